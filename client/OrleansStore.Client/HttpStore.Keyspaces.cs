@@ -49,11 +49,27 @@ public sealed partial class HttpStore
     /// <returns>False where there is none of that name, or none any more.</returns>
     /// <exception cref="ArgumentException"><paramref name="name"/> can name no keyspace.</exception>
     /// <exception cref="StoreException">It is the default one, or there was no answer before the deadline: ask again.</exception>
-    public async ValueTask<bool> DeleteKeyspaceAsync(string name, CallOptions? options = null, CancellationToken cancellationToken = default)
+    public ValueTask<bool> DeleteKeyspaceAsync(string name, CallOptions? options = null, CancellationToken cancellationToken = default) =>
+        RemoveKeyspaceAsync(name, isForced: false, options, cancellationToken);
+
+    /// <summary>Deletes a keyspace without asking its buckets, which may be lost. A transaction that is under way between it and others may then be performed in part.</summary>
+    /// <inheritdoc cref="DeleteKeyspaceAsync"/>
+    public ValueTask<bool> AbandonKeyspaceAsync(string name, CallOptions? options = null, CancellationToken cancellationToken = default) =>
+        RemoveKeyspaceAsync(name, isForced: true, options, cancellationToken);
+
+    /// <summary>Describes a keyspace with its <see cref="StoreKeyspace.Usage"/>. That wakes all its buckets.</summary>
+    /// <param name="name">Its name.</param>
+    /// <param name="options">The deadline; null for the default one.</param>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <exception cref="StoreException">There is no such keyspace, or a bucket did not answer before the deadline.</exception>
+    public async ValueTask<StoreKeyspace> MeasureKeyspaceAsync(string name, CallOptions? options = null, CancellationToken cancellationToken = default) =>
+        (await RunKeyspaceCallAsync(KeyspaceCall.Measure(CheckName(name), _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(false))[0];
+
+    private async ValueTask<bool> RemoveKeyspaceAsync(string name, bool isForced, CallOptions? options, CancellationToken cancellationToken)
     {
         try
         {
-            await RunKeyspaceCallAsync(KeyspaceCall.Delete(CheckName(name), _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(false);
+            await RunKeyspaceCallAsync(KeyspaceCall.Delete(CheckName(name), isForced, _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(false);
             return true;
         }
         catch (StoreException e) when (e.Code == ErrorCode.KeyspaceNotFound)

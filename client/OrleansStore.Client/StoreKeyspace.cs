@@ -10,4 +10,13 @@ public sealed record StoreKeyspace(string Name, long Id, int Buckets, string? Pr
 {
     /// <summary>The name of the keyspace that every store has from the beginning.</summary>
     public const string DefaultName = "default";
+
+    /// <summary>Whether <see cref="Primary"/> moves to where most requests come from.</summary>
+    public bool FollowsCallers { get; init; }
+
+    /// <summary>What differs from a keyspace without a policy.</summary>
+    public KeyspacePolicy Policy { get; init; } = new();
+
+    /// <summary>What it holds; only from <see cref="HttpStore.MeasureKeyspaceAsync"/>.</summary>
+    public KeyspaceUsage? Usage { get; init; }
 }

@@ -112,4 +112,11 @@ public static class TextKeyExtensions
         ArgumentNullException.ThrowIfNull(store);
         return store.UpdateAsync(StoreKey.FromText(key), change, options, cancellationToken);
     }
+
+    /// <inheritdoc cref="NearCache.GetAsync"/>
+    public static ValueTask<StoreItem?> GetAsync(this NearCache cache, string key, ReadOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(cache);
+        return cache.GetAsync(StoreKey.FromText(key), options, cancellationToken);
+    }
 }

@@ -49,7 +49,7 @@ internal sealed class SettingsBinder
             },
             ReadPostgres(),
             _values.Reserve(SettingDefinitions.DiskReserve) ?? new StorageOptions(),
-            new SiloOptions { MemoryLimitBytes = _values.Size(SettingDefinitions.MemoryLimit) });
+            new SiloOptions { MemoryLimitBytes = _values.Size(SettingDefinitions.MemoryLimit), CopyBytesPerSecond = _values.Size(SettingDefinitions.CopyRate) });
     }
 
     /// <summary>Reads the rest.</summary>

@@ -88,6 +88,9 @@ public enum ErrorCode
     /// <summary>The keyspace is being deleted. REST: <c>keyspace-deleting</c>.</summary>
     KeyspaceDeleting = 28,
 
+    /// <summary>The keyspace has used up its quota of bytes.</summary>
+    QuotaExceeded = 29,
+
     /// <summary>A write or fsync of the store's own files failed. The storage accepts nothing until the process is restarted.</summary>
     StorageFailed = 100,
 

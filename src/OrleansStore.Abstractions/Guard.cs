@@ -75,4 +75,21 @@ public sealed partial class Guard
 
         return [.. revisions];
     }
+
+    /// <summary>The keyspace of <see cref="Key"/>; null for that of the store which gets the transaction.</summary>
+    public string? Keyspace { get; private set; }
+
+    /// <summary>Returns the same for the key of another keyspace, so that one transaction can span several.</summary>
+    /// <param name="keyspace">Its name; null for that of the store which gets the transaction.</param>
+    public Guard In(string? keyspace)
+    {
+        if (keyspace == Keyspace)
+        {
+            return this;
+        }
+
+        var moved = (Guard)MemberwiseClone();
+        moved.Keyspace = keyspace;
+        return moved;
+    }
 }

@@ -81,4 +81,21 @@ public sealed partial class Operation
     /// <summary>Removes a record. Where there is none this is no failure: the operation's outcome says so.</summary>
     /// <exception cref="ArgumentException"><paramref name="key"/> is the default value.</exception>
     public static Operation Delete(StoreKey key) => new(OperationKind.Delete, key);
+
+    /// <summary>The keyspace of <see cref="Key"/>; null for that of the store which gets the transaction.</summary>
+    public string? Keyspace { get; private set; }
+
+    /// <summary>Returns the same for the key of another keyspace, so that one transaction can span several.</summary>
+    /// <param name="keyspace">Its name; null for that of the store which gets the transaction.</param>
+    public Operation In(string? keyspace)
+    {
+        if (keyspace == Keyspace)
+        {
+            return this;
+        }
+
+        var moved = (Operation)MemberwiseClone();
+        moved.Keyspace = keyspace;
+        return moved;
+    }
 }

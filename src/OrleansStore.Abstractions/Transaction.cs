@@ -41,6 +41,7 @@ public sealed class Transaction
         Otherwise = HasOtherwise ? otherwise : [];
         IsExtended = HasOtherwise || FindExtension(guards, operations);
         IsReadOnly = AllOperations.All(static operation => operation.IsRead);
+        NamesKeyspaces = guards.Any(static guard => guard.Keyspace is not null) || AllOperations.Any(static operation => operation.Keyspace is not null);
         if (IsExtended && AllOperations.Any(static operation => operation.Kind == OperationKind.Lock || (!operation.IsRead && LeaseId.IsLease(operation.Key))))
         {
             throw new ArgumentException("A lock is taken, and a lease made and ended, without compares, reads and a second branch.", nameof(operations));
@@ -84,6 +85,9 @@ public sealed class Transaction
 
     /// <summary>Whether it changes nothing, whatever it finds.</summary>
     public bool IsReadOnly { get; }
+
+    /// <summary>Whether a guard or an operation names its keyspace.</summary>
+    public bool NamesKeyspaces { get; }
 
     /// <summary>Creates a transaction of one operation and the guards it depends on.</summary>
     /// <exception cref="ArgumentException">As for the constructor.</exception>
@@ -228,13 +232,13 @@ public sealed class Transaction
             return;
         }
 
-        var keys = new StoreKey[operations.Length];
+        var keys = new (StoreKey Key, string? Keyspace)[operations.Length];
         var count = 0;
         foreach (var operation in operations)
         {
             if (!operation.IsRead)
             {
-                keys[count++] = operation.Key;
+                keys[count++] = (operation.Key, operation.Keyspace);
             }
         }
 

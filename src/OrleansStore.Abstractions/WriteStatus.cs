@@ -64,4 +64,10 @@ public enum WriteStatus : byte
 
     /// <summary>The lease has <see cref="StoreLimits.MaxLeaseRecords"/> records in the bucket, or the bucket <see cref="StoreLimits.MaxLeases"/> leases. Nothing changed.</summary>
     LeaseLimit = 20,
+
+    /// <summary>The keyspace has used up its quota, and the write would make it larger. Nothing was proposed.</summary>
+    QuotaExceeded = 21,
+
+    /// <summary>A keyspace of the transaction is being deleted. Nothing changed.</summary>
+    KeyspaceDeleting = 22,
 }

@@ -24,11 +24,14 @@ public sealed partial class RaftCore
     /// others come first, but it does campaign: it may be the only one whose log holds everything.</summary>
     public IReadOnlyCollection<ReplicaId> Spared { get; set; } = [];
 
+    /// <summary>Members that may hold the log without the state. No leader hands over to one. It campaigns last, and wins only to pass on entries that the others lack.</summary>
+    public IReadOnlyCollection<ReplicaId> Stateless { get; set; } = [];
+
     /// <summary>Whether this replica is among the <see cref="Spared"/>.</summary>
     public bool IsSpared => Spared.Contains(Id);
 
     // Longer than the others take, the last in the order of campaigning included.
-    private int SparedTicks => IsSpared ? 2 * _options.ElectionTimeoutTicks : 0;
+    private int SparedTicks => IsSpared || Stateless.Contains(Id) ? 2 * _options.ElectionTimeoutTicks : 0;
 
     /// <summary>Whether this replica could become leader now: it votes, it may lead, and no snapshot is being installed.</summary>
     public bool IsPromotable =>

@@ -41,7 +41,7 @@ public sealed partial class RaftCore
         {
             foreach (var member in _tracker.Members)
             {
-                var canLead = member.Id != Id && member is { IsLearner: false, RecentActive: true, State: ProgressState.Replicate } && member.Match == _log.LastIndex;
+                var canLead = member.Id != Id && !Stateless.Contains(member.Id) && member is { IsLearner: false, RecentActive: true, State: ProgressState.Replicate } && member.Match == _log.LastIndex;
                 found = canLead && (found == ReplicaId.None || RankOf(member.Id) > RankOf(found)) ? member.Id : found;
             }
         }
@@ -69,7 +69,7 @@ public sealed partial class RaftCore
     private int RankOf(ReplicaId member) => (Spared.Contains(member) ? 0 : 2) + (member == PreferredLeader ? 1 : 0);
 
     private bool CanTakeOverSoon(ReplicaId replica) =>
-        replica != Id && _tracker.Config.IsVoter(replica)
+        replica != Id && _tracker.Config.IsVoter(replica) && !Stateless.Contains(replica)
         && _tracker.Find(replica) is { RecentActive: true, State: ProgressState.Replicate } member
         && member.Match >= _log.Commit;
 

@@ -35,7 +35,8 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
             });
             if (silo.Moves is { IsComplete: false } moves)
             {
-                readiness = Warn(ReadinessCodes.BucketsMoving, $"{moves.Total - moves.Settled} of {moves.Total} buckets are on their way to where the topology of epoch {moves.Epoch} wants them.");
+                var estimate = moves.Remaining is { } left ? $" At this pace that takes {Math.Ceiling(left.TotalSeconds)} s more." : string.Empty;
+                readiness = Warn(ReadinessCodes.BucketsMoving, $"{moves.Total - moves.Settled} of {moves.Total} buckets are on their way to where the topology of epoch {moves.Epoch} wants them.{estimate}");
             }
 
             return uplink.PendingUpgrade is { } pending ? Warn(ReadinessCodes.UpgradePending, pending) : readiness;

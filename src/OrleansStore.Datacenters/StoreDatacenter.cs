@@ -169,6 +169,16 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         return _uplink.Topology.Encode();
     }
 
+    /// <summary>Proposes a topology for another silo of this datacenter, as <see cref="Silos.ISiloCluster.ProposeTopologyAsync"/>.</summary>
+    /// <param name="topology">As <see cref="Topology.Encode"/> writes it.</param>
+    /// <param name="cancellationToken">Gives the proposal up; it may be agreed all the same.</param>
+    /// <exception cref="StoreException">It was refused.</exception>
+    public async Task<byte[]> ProposeTopologyAsync(byte[] topology, CancellationToken cancellationToken)
+    {
+        var next = Topology.Decode(topology);
+        return (await _uplink.ChangeTopologyAsync(present => present.Epoch.Next == next.Epoch ? next : present, change: null, cancellationToken)).Encode();
+    }
+
     /// <summary>Ends cleanly: takes no new requests, hands leadership over, finishes what is in flight, closes the log so that it vouches for its own end.</summary>
     /// <param name="patience">How long to wait for what is in flight.</param>
     public async Task StopAsync(TimeSpan patience)

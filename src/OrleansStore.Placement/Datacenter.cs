@@ -21,4 +21,7 @@ public sealed record Datacenter(DatacenterId Id, string Name, int Weight = 1)
 
     /// <summary>Where its peers reach it, as printable ASCII that the engine understands; null where the settings of every datacenter say it, as they do for those that founded the store.</summary>
     public string? Address { get; init; }
+
+    /// <summary>The region that it is in, written like a name; null for one of its own. Copies of a bucket go to different regions first.</summary>
+    public string? Region { get; init; }
 }

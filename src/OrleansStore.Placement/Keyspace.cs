@@ -26,6 +26,18 @@ public sealed record Keyspace(KeyspaceId Id, string Name, BucketCount BucketCoun
     /// <summary>The replica of each datacenter that could hold its buckets when it was created, by ascending datacenter. The first members of a bucket are among them, for ever: a datacenter whose folder was wiped since has another one.</summary>
     public ImmutableArray<ReplicaId> Founders { get; init; } = [];
 
+    /// <summary>The datacenters that it names for its copies.</summary>
+    public KeyspaceLayout Layout { get; init; } = KeyspaceLayout.Ring;
+
+    /// <summary>The rest of its policy.</summary>
+    public KeyspaceRules Rules { get; init; } = KeyspaceRules.None;
+
+    /// <summary>The fewest voters that one of its layouts ever named; 0 where the ring has always placed it. A group may still have so few.</summary>
+    public int FewestVoters { get; internal init; }
+
+    /// <summary>The <see cref="Layout"/> that it was created with: its voters are the first members.</summary>
+    internal KeyspaceLayout FoundingLayout { get; init; } = KeyspaceLayout.Ring;
+
     /// <summary>The <see cref="Primary"/> that it was created with: it has a part in who the first members are.</summary>
     internal DatacenterId FoundingPrimary { get; init; }
 

@@ -89,9 +89,18 @@ public sealed class PlacementMap
 
     /// <summary>The datacenters that are to hold a bucket: the primary datacenter, then the others in ring order, the order in which they campaign.</summary>
     /// <param name="bucket">A bucket of this store.</param>
-    /// <returns><see cref="ReplicasPerBucket"/> distinct datacenters; the memory is this map's own. Of a bucket whose keyspace is gone they mean nothing.</returns>
+    /// <returns>The voters: <see cref="ReplicasPerBucket"/> distinct datacenters, or those that its keyspace names, a witness last. The memory is this map's own. Of a bucket whose keyspace is gone they mean nothing.</returns>
     /// <exception cref="ArgumentOutOfRangeException">The store has no such bucket, or it was split: this version knows no split generation but 0.</exception>
     public ReadOnlySpan<DatacenterId> DatacentersOf(BucketId bucket) => _keyspaces.TryGetValue(bucket.Keyspace, out var keyspace) ? keyspace.DatacentersOf(bucket.Number) : Slice(_datacenters, bucket, ReplicasPerBucket);
+
+    /// <summary>The datacenters that are to hold a bucket without a vote: the asynchronous ones of its keyspace.</summary>
+    public ReadOnlySpan<DatacenterId> LearnersOf(BucketId bucket) => LayoutOf(bucket).Asynchronous.AsSpan();
+
+    /// <summary>The datacenters that the keyspace of a bucket names.</summary>
+    public KeyspaceLayout LayoutOf(BucketId bucket) => KeyspaceOf(bucket)?.Layout ?? KeyspaceLayout.Ring;
+
+    /// <summary>Whether a datacenter is to have a replica of a bucket, with a vote or without.</summary>
+    public bool IsHeldBy(BucketId bucket, DatacenterId datacenter) => DatacentersOf(bucket).Contains(datacenter) || LearnersOf(bucket).Contains(datacenter);
 
     /// <summary>The datacenters that held a bucket when its keyspace was created, which the default one was with the store: its first members, whatever the ring is now. Some may be gone.</summary>
     /// <param name="bucket">A bucket of this store.</param>

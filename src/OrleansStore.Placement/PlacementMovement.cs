@@ -22,14 +22,21 @@ public readonly record struct PlacementMovement(int Primaries, int Replicas)
         var replicas = 0;
         foreach (var bucket in before.AllBuckets.Where(after.Contains))
         {
-            var old = before.DatacentersOf(bucket);
-            primaries += old[0] != after.PrimaryOf(bucket) ? 1 : 0;
-            foreach (var datacenter in after.DatacentersOf(bucket))
-            {
-                replicas += old.Contains(datacenter) ? 0 : 1;
-            }
+            primaries += before.PrimaryOf(bucket) != after.PrimaryOf(bucket) ? 1 : 0;
+            replicas += CountNew(before, bucket, after.DatacentersOf(bucket)) + CountNew(before, bucket, after.LearnersOf(bucket));
         }
 
         return new PlacementMovement(primaries, replicas);
+    }
+
+    private static int CountNew(PlacementMap before, BucketId bucket, ReadOnlySpan<DatacenterId> holders)
+    {
+        var count = 0;
+        foreach (var datacenter in holders)
+        {
+            count += before.IsHeldBy(bucket, datacenter) ? 0 : 1;
+        }
+
+        return count;
     }
 }

@@ -28,9 +28,12 @@ public sealed partial class Topology
     /// <param name="bucketCount">How many buckets it has, for ever.</param>
     /// <param name="replicaOf">The present replica of a datacenter; <see cref="ReplicaId.None"/> where that has not joined yet.</param>
     /// <param name="primary">The datacenter that is to lead them; <see cref="DatacenterId.None"/>: the ring spreads them.</param>
+    /// <param name="layout">The datacenters of its copies; null leaves them to the ring.</param>
+    /// <param name="rules">The rest of its policy; null for none.</param>
     /// <exception cref="ArgumentException">A rule is broken, or a datacenter that is to hold buckets has not joined; the message holds every error.</exception>
-    public Topology AddKeyspace(string name, BucketCount bucketCount, Func<DatacenterId, ReplicaId> replicaOf, DatacenterId primary = default)
+    public Topology AddKeyspace(string name, BucketCount bucketCount, Func<DatacenterId, ReplicaId> replicaOf, DatacenterId primary = default, KeyspaceLayout? layout = null, KeyspaceRules? rules = null)
     {
+        layout ??= KeyspaceLayout.Ring;
         ArgumentNullException.ThrowIfNull(replicaOf);
         RequireHolder(primary);
         if (Datacenters.FirstOrDefault(datacenter => !datacenter.IsDraining && replicaOf(datacenter.Id) == ReplicaId.None) is { } absent)
@@ -43,23 +46,38 @@ public sealed partial class Topology
             Changed = Epoch.Next,
             Primary = primary,
             FoundingPrimary = primary,
+            Layout = layout,
+            FoundingLayout = layout,
+            FewestVoters = layout.VoterCount,
+            Rules = rules ?? KeyspaceRules.None,
             FoundingGoal = PastGoals.Length,
             Founders = [.. Goal.Datacenters.Select(datacenter => replicaOf(datacenter.Id))],
         };
-        return With(new KeyspaceSet(added.Id, Keyspaces.Add(added)));
+        return With(new KeyspaceSet(added.Id, Keyspaces.Add(added)), movesBuckets: !layout.IsRing);
     }
 
     /// <summary>Makes the topology of the next epoch with another primary datacenter for a keyspace.</summary>
     /// <exception cref="ArgumentException">There is no such keyspace, or the datacenter holds no buckets.</exception>
-    public Topology MoveKeyspace(string name, DatacenterId primary)
-    {
-        RequireHolder(primary);
-        var next = With(Change(name, keyspace => keyspace with { Primary = primary }));
+    public Topology MoveKeyspace(string name, DatacenterId primary) => ChangeKeyspace(name, primary, layout: null, rules: null);
 
-        // Where not every datacenter holds every bucket, some have to move: from now on who holds them is told by their groups alone, as after any other change of the goal.
-        return HasChanged || Goal.Datacenters.Length <= Goal.ReplicasPerBucket
-            ? next
-            : new Topology(next.Epoch, BucketCount, LastDatacenter, Datacenters, Goal, [Goal], next.KeyspaceSet);
+    /// <summary>Makes the topology of the next epoch with another policy for a keyspace.</summary>
+    /// <param name="name">The keyspace.</param>
+    /// <param name="primary">Its primary datacenter; <see cref="DatacenterId.None"/> spreads its leaders.</param>
+    /// <param name="layout">The datacenters of its copies; null leaves them as they are.</param>
+    /// <param name="rules">The rest of its policy; null leaves it as it is.</param>
+    /// <exception cref="ArgumentException">There is no such keyspace, or the policy breaks a rule.</exception>
+    public Topology ChangeKeyspace(string name, DatacenterId primary, KeyspaceLayout? layout, KeyspaceRules? rules)
+    {
+        var isMoved = FindKeyspace(name)?.Primary != primary;
+        RequireHolder(isMoved ? primary : DatacenterId.None);
+        var changed = Change(name, keyspace => keyspace with
+        {
+            Primary = primary,
+            Layout = layout ?? keyspace.Layout,
+            Rules = rules ?? keyspace.Rules,
+            FewestVoters = layout is { IsRing: false } && (keyspace.FewestVoters == 0 || layout.VoterCount < keyspace.FewestVoters) ? layout.VoterCount : keyspace.FewestVoters,
+        });
+        return With(changed, movesBuckets: layout is { IsRing: false } || (isMoved && Goal.Datacenters.Length > Goal.ReplicasPerBucket));
     }
 
     /// <summary>Makes the topology of the next epoch in which a keyspace serves nobody any more.</summary>
@@ -72,10 +90,12 @@ public sealed partial class Topology
         ? With(KeyspaceSet with { All = Keyspaces.Remove(found) })
         : throw new ArgumentException($"There is no closed keyspace {name}.", nameof(name));
 
-    private Topology With(KeyspaceSet keyspaces)
+    private Topology With(KeyspaceSet keyspaces, bool movesBuckets = false)
     {
-        ThrowIfAny(keyspaces.Check(PastGoals.Length + 1), nameof(keyspaces));
-        return new(Epoch.Next, BucketCount, LastDatacenter, Datacenters, Goal, PastGoals, keyspaces);
+        ThrowIfAny([.. keyspaces.Check(PastGoals.Length + 1), .. keyspaces.CheckHolders(Datacenters)], nameof(keyspaces));
+
+        // Once buckets move, only their groups can tell who holds them, as after a change of the goal. A past goal records that.
+        return new(Epoch.Next, BucketCount, LastDatacenter, Datacenters, Goal, movesBuckets && !HasChanged ? [Goal] : PastGoals, keyspaces);
     }
 
     private KeyspaceSet Change(string name, Func<Keyspace, Keyspace> change) => FindKeyspace(name) is { } found
@@ -90,9 +110,16 @@ public sealed partial class Topology
         }
     }
 
-    /// <summary>Keyspaces whose primary datacenter leaves the store are led by the ring's.</summary>
-    private KeyspaceSet WithoutPrimariesOutside(ImmutableArray<Datacenter> datacenters) => KeyspaceSet with
+    /// <summary>A successor takes over what keyspaces want of a datacenter. Those whose primary datacenter leaves without one are led by the ring's.</summary>
+    private KeyspaceSet KeyspacesUnder(TopologyDraft draft) => KeyspaceSet with
     {
-        All = [.. Keyspaces.Select(keyspace => datacenters.Any(datacenter => datacenter.Id == keyspace.Primary) ? keyspace : keyspace with { Primary = DatacenterId.None })],
+        All =
+        [
+            .. Keyspaces
+                .Select(keyspace => draft.Succession is var (old, successor) && (keyspace.Primary == old || keyspace.Layout.All.Contains(old))
+                    ? keyspace with { Layout = keyspace.Layout.Replace(old, successor), Primary = keyspace.Primary == old ? successor : keyspace.Primary, Changed = Epoch.Next }
+                    : keyspace)
+                .Select(keyspace => draft.Datacenters.Any(datacenter => datacenter.Id == keyspace.Primary) ? keyspace : keyspace with { Primary = DatacenterId.None }),
+        ],
     };
 }

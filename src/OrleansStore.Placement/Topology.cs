@@ -95,6 +95,7 @@ public sealed partial class Topology : IEquatable<Topology>
     {
         ArgumentNullException.ThrowIfNull(draft);
         var errors = TopologyRules.CheckSuccessor(this, draft);
+        errors = errors.IsEmpty ? [.. KeyspacesUnder(draft).CheckHolders(draft.Datacenters)] : errors;
         return PastGoals.Length < MaxPastGoals
             ? errors
             : errors.Add($"There are {PastGoals.Length} past goals, the most that are kept: forget them first, at a time when many buckets may move.");
@@ -109,7 +110,7 @@ public sealed partial class Topology : IEquatable<Topology>
         var datacenters = Sort(draft);
         var goal = GoalOf(draft, datacenters);
         var last = datacenters[^1].Id > LastDatacenter ? datacenters[^1].Id : LastDatacenter;
-        return new Topology(Epoch.Next, BucketCount, last, datacenters, goal, goal.Equals(Goal) ? PastGoals : PastGoals.Add(Goal), WithoutPrimariesOutside(datacenters));
+        return new Topology(Epoch.Next, BucketCount, last, datacenters, goal, goal.Equals(Goal) ? PastGoals : PastGoals.Add(Goal), KeyspacesUnder(draft));
     }
 
     /// <summary>Makes the topology of the next epoch with the same goal and no past but the <see cref="FoundingGoal"/> and what led to the goals that keyspaces were created under. This may move most replicas: plan it like a
@@ -160,8 +161,14 @@ public sealed partial class Topology : IEquatable<Topology>
 
     private static ImmutableArray<Datacenter> Sort(TopologyDraft draft) => [.. draft.Datacenters.OrderBy(datacenter => datacenter.Id)];
 
-    private static PlacementGoal GoalOf(TopologyDraft draft, ImmutableArray<Datacenter> datacenters) =>
-        new(draft.ReplicationFactor, draft.PrimaryDatacenter, [.. datacenters.Where(static datacenter => !datacenter.IsDraining).Select(datacenter => new DatacenterWeight(datacenter.Id, datacenter.Weight))]);
+    private static PlacementGoal GoalOf(TopologyDraft draft, ImmutableArray<Datacenter> datacenters)
+    {
+        var holders = datacenters.Where(static datacenter => !datacenter.IsDraining).ToArray();
+
+        // Only shared regions count, so that a label which moves nothing leaves the goal as it is.
+        var shared = holders.GroupBy(static each => each.Region).Where(static region => region.Key is not null && region.Count() > 1).Select(static region => region.Key).ToList();
+        return new(draft.ReplicationFactor, draft.PrimaryDatacenter, [.. holders.Select(each => new DatacenterWeight(each.Id, each.Weight) { Region = (byte)(shared.IndexOf(each.Region) + 1) })]);
+    }
 
     private static void ThrowIfAny(ImmutableArray<string> errors, string parameter)
     {

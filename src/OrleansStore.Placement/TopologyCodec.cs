@@ -26,6 +26,8 @@ namespace OrleansStore.Placement;
 ///              1  datacenters that are being drained, each: number (2), weight (4), name length (1), name (ASCII)
 ///              2  addresses, each: number of the datacenter (2), length (1), text (ASCII)
 ///              3  keyspaces, once there was one: as KeyspaceCodec draws it
+///              4  policies of keyspaces: as PolicyCodec draws it
+///              5  regions: as addresses
 ///   last    4  CRC32C of everything before
 ///
 /// goal: offset size
@@ -35,7 +37,7 @@ namespace OrleansStore.Placement;
 ///            3    1  0, reserved
 ///            4    2  number of the datacenter of all primaries, or 0
 ///            6    2  number of datacenters
-///            8    8  each: number (2), part (1: holds full replicas; other values reserved), 0 (1), weight (4)
+///            8    8  each: number (2), part (1: holds full replicas; other values reserved), number of a shared region or 0 (1), weight (4)
 /// </code>
 /// A reader refuses reserved values that are set: they belong to a later format, and what it does not know it must not ignore (invariant "versioned formats").
 /// </remarks>
@@ -46,6 +48,8 @@ internal static class TopologyCodec
     private const ushort DrainingSection = 1;
     private const ushort AddressSection = 2;
     private const ushort KeyspaceSection = 3;
+    private const ushort PolicySection = 4;
+    private const ushort RegionSection = 5;
     private const int HeaderBytes = 24;
     private const int ChecksumBytes = 4;
 
@@ -194,6 +198,7 @@ internal static class TopologyCodec
         }
 
         errors.AddRange(keyspaces.Check(pastGoals.Count + 1));
+        errors.AddRange(keyspaces.CheckHolders(datacenters));
         if (errors.Count > 0)
         {
             throw Damage(string.Join(' ', errors));
@@ -217,12 +222,12 @@ internal static class TopologyCodec
         writer.Write((byte)0);
         writer.Write(goal.PrimaryDatacenter.Value);
         writer.Write((ushort)goal.Datacenters.Length);
-        foreach (var (id, weight) in goal.Datacenters)
+        foreach (var datacenter in goal.Datacenters)
         {
-            writer.Write(id.Value);
+            writer.Write(datacenter.Id.Value);
             writer.Write(FullReplicas);
-            writer.Write((byte)0);
-            writer.Write(weight);
+            writer.Write(datacenter.Region);
+            writer.Write(datacenter.Weight);
         }
     }
 
@@ -238,12 +243,17 @@ internal static class TopologyCodec
         {
             var id = new DatacenterId(reader.ReadUInt16());
             Expect(FullReplicas, reader.ReadByte(), $"part of datacenter {id}");
-            Expect(0, reader.ReadByte(), $"reserved byte of datacenter {id}");
-            datacenters.Add(new DatacenterWeight(id, reader.ReadInt32()));
+            var region = reader.ReadByte();
+            datacenters.Add(new DatacenterWeight(id, reader.ReadInt32()) { Region = region });
             if (datacenters.Count > 1 && datacenters[^2].Id >= id)
             {
                 throw Damage($"datacenter {id} stands after {datacenters[^2].Id}");
             }
+        }
+
+        if (datacenters.CountBy(static datacenter => datacenter.Region).Any(static region => region is { Key: > 0, Value: 1 }))
+        {
+            throw Damage("a datacenter shares its region with no other one");
         }
 
         return new PlacementGoal(replicationFactor, primary, datacenters.ToImmutable());
@@ -251,8 +261,11 @@ internal static class TopologyCodec
 
     private static void WriteSections(BinaryWriter writer, ImmutableArray<Datacenter> datacenters, KeyspaceSet keyspaces)
     {
-        var (draining, addressed) = (datacenters.Where(static datacenter => datacenter.IsDraining).ToArray(), datacenters.Where(static datacenter => datacenter.Address is not null).ToArray());
-        writer.Write((ushort)((draining.Length > 0 ? 1 : 0) + (addressed.Length > 0 ? 1 : 0) + (keyspaces.Last != KeyspaceId.Default ? 1 : 0)));
+        var draining = datacenters.Where(static datacenter => datacenter.IsDraining).ToArray();
+        var (addresses, regions) = (ListTexts(datacenters, static each => each.Address), ListTexts(datacenters, static each => each.Region));
+        var hasPolicies = keyspaces.All.Any(PolicyCodec.HasPolicy);
+        ReadOnlySpan<bool> sections = [draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0];
+        writer.Write((ushort)sections.Count(true));
         if (draining.Length > 0)
         {
             writer.Write(DrainingSection);
@@ -265,21 +278,36 @@ internal static class TopologyCodec
             }
         }
 
-        if (addressed.Length > 0)
-        {
-            writer.Write(AddressSection);
-            writer.Write(addressed.Sum(static datacenter => 3 + datacenter.Address!.Length));
-            foreach (var datacenter in addressed)
-            {
-                writer.Write(datacenter.Id.Value);
-                WriteText(writer, datacenter.Address!);
-            }
-        }
-
+        WriteTexts(writer, AddressSection, addresses);
         if (keyspaces.Last != KeyspaceId.Default)
         {
             writer.Write(KeyspaceSection);
             KeyspaceCodec.Write(writer, keyspaces);
+        }
+
+        if (hasPolicies)
+        {
+            writer.Write(PolicySection);
+            PolicyCodec.Write(writer, keyspaces);
+        }
+
+        WriteTexts(writer, RegionSection, regions);
+    }
+
+    private static (DatacenterId Id, string Text)[] ListTexts(ImmutableArray<Datacenter> datacenters, Func<Datacenter, string?> textOf) =>
+        [.. datacenters.Where(each => textOf(each) is not null).Select(each => (each.Id, textOf(each)!))];
+
+    private static void WriteTexts(BinaryWriter writer, ushort section, (DatacenterId Id, string Text)[] texts)
+    {
+        if (texts.Length > 0)
+        {
+            writer.Write(section);
+            writer.Write(texts.Sum(static each => 3 + each.Text.Length));
+            foreach (var (id, text) in texts)
+            {
+                writer.Write(id.Value);
+                WriteText(writer, text);
+            }
         }
     }
 
@@ -289,13 +317,13 @@ internal static class TopologyCodec
         for (var count = reader.ReadUInt16(); count > 0; count--)
         {
             var (kind, length) = (reader.ReadUInt16(), reader.ReadInt32());
-            if (kind == KeyspaceSection)
+            if (kind is KeyspaceSection or PolicySection)
             {
-                keyspaces = KeyspaceCodec.Read(reader, length);
+                keyspaces = kind == KeyspaceSection ? KeyspaceCodec.Read(reader, length) : PolicyCodec.Read(reader, length, keyspaces);
                 continue;
             }
 
-            if (kind is not (DrainingSection or AddressSection))
+            if (kind is not (DrainingSection or AddressSection or RegionSection))
             {
                 throw Damage($"section {kind}, which this version of the program does not know");
             }
@@ -304,7 +332,7 @@ internal static class TopologyCodec
             while (reader.BaseStream.Position < end)
             {
                 var id = new DatacenterId(reader.ReadUInt16());
-                datacenters = kind == DrainingSection ? datacenters.Add(ReadDraining(reader, id)) : WithAddress(datacenters, id, ReadText(reader));
+                datacenters = kind == DrainingSection ? datacenters.Add(ReadDraining(reader, id)) : WithText(datacenters, id, kind, ReadText(reader));
             }
         }
 
@@ -317,10 +345,10 @@ internal static class TopologyCodec
         return new Datacenter(id, ReadText(reader), weight) { IsDraining = true };
     }
 
-    private static ImmutableArray<Datacenter> WithAddress(ImmutableArray<Datacenter> datacenters, DatacenterId id, string address) =>
+    private static ImmutableArray<Datacenter> WithText(ImmutableArray<Datacenter> datacenters, DatacenterId id, ushort section, string text) =>
         datacenters.FirstOrDefault(datacenter => datacenter.Id == id) is { } found
-            ? datacenters.Replace(found, found with { Address = address })
-            : throw Damage($"an address of datacenter {id}, which there is not");
+            ? datacenters.Replace(found, section == AddressSection ? found with { Address = text } : found with { Region = text })
+            : throw Damage($"an address or region of datacenter {id}, which there is not");
 
     internal static void WriteText(BinaryWriter writer, string text)
     {

@@ -17,4 +17,7 @@ public sealed record TopologyDraft
 
     /// <summary>The datacenter that is to be primary of every bucket; <see cref="DatacenterId.None"/>: the ring spreads the primaries by weight.</summary>
     public DatacenterId PrimaryDatacenter { get; init; }
+
+    /// <summary>A datacenter, and the one that takes over its part in the policies of keyspaces; null for none.</summary>
+    public (DatacenterId Old, DatacenterId Successor)? Succession { get; init; }
 }

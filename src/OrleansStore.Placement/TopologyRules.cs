@@ -94,6 +94,11 @@ internal static class TopologyRules
                 errors.Add($"Datacenter {id} ({name}) has weight {weight}, but it must be in [1, {Datacenter.MaxWeight}].");
             }
 
+            if (datacenter.Region is { } region && !IsName(region))
+            {
+                errors.Add($"Datacenter {id} ({name}) is in region '{region}'; a region is 1 to {Datacenter.MaxNameLength} ASCII letters, digits, - and _, first a letter or digit.");
+            }
+
             if (datacenter.Address is { } address && (address.Length is < 1 or > Datacenter.MaxAddressLength || !address.All(static character => character is > ' ' and <= '~')))
             {
                 errors.Add($"Datacenter {id} ({name}) has an address of {address.Length} characters; it must be 1 to {Datacenter.MaxAddressLength} printable ASCII characters without spaces.");

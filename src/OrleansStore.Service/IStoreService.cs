@@ -155,6 +155,14 @@ public interface IStoreService
     /// datacenters have answered: ask again.</exception>
     ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken) => throw new StoreException(ErrorCode.KeyspaceNotFound, "This store has one keyspace only.");
 
+    /// <summary>Deletes a keyspace without asking its buckets, which may be lost. A transaction that is under way between it and others may then be performed in part.</summary>
+    /// <inheritdoc cref="DeleteKeyspaceAsync"/>
+    ValueTask AbandonKeyspaceAsync(string name, CancellationToken cancellationToken) => DeleteKeyspaceAsync(name, cancellationToken);
+
+    /// <summary>Tells what this keyspace holds. It wakes all its buckets.</summary>
+    /// <exception cref="StoreException">A bucket did not answer in time; transient.</exception>
+    ValueTask<KeyspaceUsage> GetUsageAsync(CancellationToken cancellationToken) => throw new StoreException(ErrorCode.Unavailable, "This store does not tell.");
+
     /// <summary>Whether this datacenter may be stopped, or replaced by an empty one, now. Wakes no bucket; waits for the other datacenters for a few seconds at most.</summary>
     ValueTask<StopAdvice> AdviseStopAsync() => new(StopAdvice.Unknown("This store does not tell."));
 

@@ -4,7 +4,7 @@ namespace OrleansStore.Client.Tests;
 
 /// <summary>A keyspace behaves like a store of its own.</summary>
 [Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class KeyspaceStoreTests(RealStore real) : StoreBehaviour, IAsyncLifetime
+public sealed class KeyspaceStoreTests(RealStore real) : SpanningBehaviour, IAsyncLifetime
 {
     private const string Keyspace = "tests";
 

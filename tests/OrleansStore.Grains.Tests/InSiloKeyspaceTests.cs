@@ -7,7 +7,7 @@ namespace OrleansStore.Grains.Tests;
 
 /// <summary>The same as <see cref="InSiloTests"/> in a keyspace.</summary>
 [Collection(SharedClustersCollection.Name), Trait("Category", "Integration")]
-public sealed class InSiloKeyspaceTests(SharedClusters shared) : StoreBehaviour
+public sealed class InSiloKeyspaceTests(SharedClusters shared) : SpanningBehaviour
 {
     protected override IStore Store { get; } = ((GrainStore)shared.Clusters.InSilo(1)).InKeyspace(SharedClusters.Keyspace);
 }

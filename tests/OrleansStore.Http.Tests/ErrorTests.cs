@@ -34,6 +34,8 @@ public sealed class ErrorTests : IAsyncLifetime
     [InlineData(WriteStatus.LockHeld, 409, "lock-held")]
     [InlineData(WriteStatus.LeaseEnded, 412, "lease-ended")]
     [InlineData(WriteStatus.LeaseLimit, 409, "lease-limit")]
+    [InlineData(WriteStatus.QuotaExceeded, 409, "quota-exceeded")]
+    [InlineData(WriteStatus.KeyspaceDeleting, 409, "keyspace-deleting")]
     [InlineData(WriteStatus.OutOfRange, 412, "out-of-range")]
     [InlineData(WriteStatus.NotANumber, 409, "not-a-number")]
     [InlineData(WriteStatus.RangeTooLarge, 400, "range-too-large")]

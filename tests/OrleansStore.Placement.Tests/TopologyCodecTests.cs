@@ -91,7 +91,7 @@ public sealed class TopologyCodecTests
     [InlineData(28, 9, "PrimaryDatacenter=9")]
     [InlineData(32, 2, "datacenter 2 stands after 2")]
     [InlineData(34, 2, "part of datacenter 1 is 2")]
-    [InlineData(35, 1, "reserved byte of datacenter 1 is 1")]
+    [InlineData(35, 1, "shares its region with no other one")]
     [InlineData(39, 255, "weight -")]
     public void Decode_RefusesReservedAndInvalidValues_WhenTheChecksumFits(int offset, byte value, string expected)
     {

@@ -36,8 +36,8 @@ public sealed class DeadRouterTests(ITestOutputHelper output)
 
         output.WriteLine($"after the router died keys were locked for {times.Max().TotalMilliseconds:F0} ms at most, {times.Order().ElementAt(Rounds / 2).TotalMilliseconds:F0} ms in the median");
 
-        // The time that is left to the router, and that until its silence is noticed: who leads the other bucket may have to be found out.
-        Assert.InRange(times.Max(), TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
+        // At worst the time that is left to the router, and a round of questions.
+        Assert.InRange(times.Max(), TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(1));
         Assert.InRange(times.Order().ElementAt(Rounds / 2), TimeSpan.Zero, TimeSpan.FromMilliseconds(500));
     }
 
@@ -56,14 +56,14 @@ public sealed class DeadRouterTests(ITestOutputHelper output)
         var router = cluster.Datacenters.Skip(1).First(datacenter => leaders.Values.Count(leader => leader != datacenter) > 1 && (!leads || leaders.ContainsValue(datacenter)));
         var first = keys.First(key => leaders[cluster.BucketOf(key)] != router);
         var second = keys.First(key => cluster.BucketOf(key) != cluster.BucketOf(first) && leaders[cluster.BucketOf(key)] == router == leads);
-        var probe = keys.Last(key => cluster.BucketOf(key) == cluster.BucketOf(second));
+        StoreKey[] probes = [.. new[] { first, second }.Select(locked => keys.Last(key => cluster.BucketOf(key) == cluster.BucketOf(locked)))];
         _ = WriteAsync(router, new Transaction([], [Put(first), Put(second)]));
         world.RunUntil(world.Time + diesAfter);
         router.Crash(CrashLoss.Random);
 
         var other = cluster.Datacenters[0];
-        var (isFree, hasLeader) = (Task.WhenAll(PutAsync(other, first), PutAsync(other, second)), PutAsync(other, probe));
-        Assert.Equal(WriteStatus.Applied, world.Await(hasLeader, Patience));
+        var (isFree, hasLeader) = (Task.WhenAll(PutAsync(other, first), PutAsync(other, second)), Task.WhenAll(probes.Select(probe => PutAsync(other, probe))));
+        Assert.All(world.Await(hasLeader, Patience), status => Assert.Equal(WriteStatus.Applied, status));
         var from = world.Time;
         Assert.All(world.Await(isFree, Patience), status => Assert.Equal(WriteStatus.Applied, status));
         return world.Time - from;

@@ -12,6 +12,9 @@ namespace OrleansStore.Simulation;
 /// <param name="Patience">After how long no further seed is begun.</param>
 internal sealed record SeedRange(ulong First, int Count, bool StopsAtViolation, TimeSpan Patience)
 {
+    /// <summary>From one seed to the next, as <c>SIM_STEP</c> says: what a run does depends on the remainders of its seed, so this picks runs of one kind.</summary>
+    public ulong Step { get; } = ulong.Parse(Environment.GetEnvironmentVariable("SIM_STEP") ?? "1", CultureInfo.InvariantCulture);
+
     /// <summary>What the environment says, and otherwise what a test wants.</summary>
     public static SeedRange Read(ulong first, int count)
     {
@@ -50,7 +53,7 @@ internal sealed record SeedRange(ulong First, int Count, bool StopsAtViolation, 
 
             try
             {
-                await run(First + (ulong)offset);
+                await run(First + ((ulong)offset * Step));
             }
             catch (Xunit.Sdk.FailException e)
             {

@@ -51,6 +51,7 @@ internal sealed class SimChecks
     private readonly LeaseChecker _leases;
     private readonly Dictionary<(ReplicaId, BucketId), Glance> _glances = [];
     private readonly Dictionary<(ReplicaId, BucketId), long> _activations = [];
+    private readonly Dictionary<(ReplicaId, BucketId), Revision> _revisions = [];
     private readonly Dictionary<BucketId, (Revision From, Revision Last)> _seenChanges = [];
     private readonly List<ChangeEvent> _page = [];
 
@@ -186,9 +187,9 @@ internal sealed class SimChecks
                 NoteFailure($"dc{datacenter.Number} did not start", failure);
             }
 
-            for (uint number = 0; number < (uint)_cluster.Placement.Topology.BucketCount.Value && datacenter.Silo is not null; number++)
+            foreach (var bucket in datacenter.Silo is null ? [] : _cluster.Buckets)
             {
-                Watch(datacenter, new BucketId(number));
+                Watch(datacenter, bucket);
             }
         }
 
@@ -374,7 +375,14 @@ internal sealed class SimChecks
         _glances[key] = glance;
         _cluster.World.Observe(bucket.Number, status.Term.Value, (ulong)status.Role, status.Commit.Value, status.Applied.Value);
         var view = silo.ViewOf(bucket);
-        var revision = view?.Revision ?? Revision.None;
+         // A replica that has dropped its records has no revision.
+        var revision = view?.Revision ?? (glance.Activation == last.Activation ? _revisions.GetValueOrDefault(key) : Revision.None);
+        _revisions[key] = revision;
+        if (status.IsHollow)
+        {
+            _cluster.Reached(status.Role == RaftRole.Leader ? "witness leads" : "replica without records");
+        }
+
         _progress.Observe(new ProgressSeen(bucket, datacenter.Replica, glance.Activation, _cluster.Placement.Topology.Epoch, status.Term, status.Commit, status.Applied, revision));
         if (status.Role == RaftRole.Leader)
         {
@@ -406,9 +414,9 @@ internal sealed class SimChecks
         var now = _cluster.World.Time;
         var datacenters = _cluster.Datacenters;
         Span<TimeSpan> ends = stackalloc TimeSpan[datacenters.Count];
-        for (uint number = 0; number < (uint)_cluster.Placement.Topology.BucketCount.Value; number++)
+        foreach (var bucket in _cluster.Buckets)
         {
-            var (bucket, held) = (new BucketId(number), 0);
+            var held = 0;
             for (var i = 0; i < ends.Length; i++)
             {
                 ends[i] = datacenters[i].LeaseEndOf(bucket);
@@ -566,6 +574,11 @@ internal sealed class SimChecks
 
     private void CheckLiveness()
     {
+        if (_cluster.Edition >= SimEdition.Policies && !_cluster.World.RunUntil(() => _cluster.HasSettled, 2 * Patience))
+        {
+            throw NotAlive("not all buckets have followed the topology");
+        }
+
         // Processes that were lost last come back, and nobody asks for anything any more: what stays awake then costs its processes for ever.
         RunUntilQuiet();
 
@@ -606,10 +619,12 @@ internal sealed class SimChecks
     /// <summary>Nobody moves anything any more: everybody must be able to read all accounts, and see the same.</summary>
     private void CheckTransfers()
     {
-        var timeout = TimeSpan.FromSeconds(10);
+        // It asks every bucket twice, and on a slow disk the first ones have left memory again by the time that the last one is loaded.
+        var timeout = TimeSpan.FromSeconds(Math.Min(20, _cluster.Faults.Router.MaxTimeout.TotalSeconds));
         foreach (var store in _cluster.Transactors.Count == 0 ? [] : _cluster.Datacenters.Select(datacenter => datacenter.Store).OfType<StoreRouter>())
         {
             var status = _cluster.World.Await(_cluster.Transactors[0].ReadAsync(store, timeout), timeout * 1.5);
+
             if (status != WriteStatus.Applied)
             {
                 throw NotAlive($"a healthy store answers a transaction over all buckets with {status}");
@@ -643,9 +658,8 @@ internal sealed class SimChecks
     {
         foreach (var silo in _cluster.Datacenters.Select(datacenter => datacenter.Silo).OfType<BucketSilo>())
         {
-            for (uint number = 0; number < (uint)_cluster.Placement.Topology.BucketCount.Value; number++)
+            foreach (var bucket in _cluster.Buckets)
             {
-                var bucket = new BucketId(number);
                 foreach (var space in silo.ViewOf(bucket) is { } view ? new[] { (view, NamespaceId.System), (view, NamespaceId.Default) } : [])
                 {
                     _records.Clear();
@@ -751,9 +765,8 @@ internal sealed class SimChecks
                 return $"dc{datacenter.Number} does not hear dc{unheard.Number}";
             }
 
-            for (uint number = 0; number < (uint)_cluster.Placement.Topology.BucketCount.Value; number++)
+            foreach (var bucket in _cluster.Buckets)
             {
-                var bucket = new BucketId(number);
                 if (silo.FailureOf(bucket) is null && silo.IsAwake(bucket))
                 {
                     return $"bucket {bucket} of dc{datacenter.Number} does not fall asleep";
@@ -790,16 +803,31 @@ internal sealed class SimChecks
     /// <summary>Every bucket, also one that nobody has asked for since, has taken in the incarnations that there are, and none that is gone.</summary>
     private void CheckMembers()
     {
-        for (uint number = 0; number < (uint)_cluster.Placement.Topology.BucketCount.Value; number++)
+        foreach (var bucket in _cluster.Buckets)
         {
-            var bucket = new BucketId(number);
             var wanted = _cluster.Placement.DatacentersOf(bucket).ToArray().Select(_cluster.Current).ToHashSet();
+            var learners = _cluster.Placement.LearnersOf(bucket).ToArray().Select(_cluster.Current).ToHashSet();
+            CheckCopies(bucket);
             var seen = _cluster.Datacenters.Select(datacenter => datacenter.Silo?.StatusOf(bucket)).Where(status => status is not null).ToList();
 
             // What a minority knows may be old: the others have started since, and have not had the bucket in memory.
-            if (seen.Count > wanted.Count / 2 && seen.MaxBy(status => status!.Value.Commit) is { Config: var config } && (config.IsJoint || !wanted.SetEquals(config.Members)))
+            if (seen.Count > wanted.Count / 2 && seen.MaxBy(status => status!.Value.Commit) is { Config: var config } && (config.IsJoint || !wanted.SetEquals(config.Voters) || !learners.SetEquals(config.Learners)))
             {
                 throw NotAlive($"bucket {bucket} has the members {string.Join(", ", config.Members)} and should have {string.Join(", ", wanted)}, although nothing is wrong");
+            }
+        }
+    }
+
+    /// <summary>The witness has dropped its records, and every other member has all of them.</summary>
+    private void CheckCopies(BucketId bucket)
+    {
+        var (layout, holders) = (_cluster.Placement.LayoutOf(bucket), _cluster.Datacenters.Where(each => _cluster.Placement.IsHeldBy(bucket, each.Id)).ToList());
+        var commit = holders.Max(each => each.Silo?.StatusOf(bucket)?.Commit);
+        foreach (var holder in holders)
+        {
+            if (holder.Silo?.StatusOf(bucket) is { } status && (status.IsHollow != (holder.Id == layout.Witness) || (layout.Asynchronous.Contains(holder.Id) && status.Commit < commit)))
+            {
+                throw new SimulationViolationException(new Violation(VerifiedProperty.Keyspaces, $"bucket {bucket} of dc{holder.Number} has other records than its policy wants, at commit {commit}: {status}"));
             }
         }
     }

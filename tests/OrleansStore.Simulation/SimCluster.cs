@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using OrleansStore.Consensus.Membership;
 using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
@@ -25,6 +26,7 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
     private const int MinOperations = 500;
 
     private readonly List<SimDatacenter> _datacenters = [];
+    private readonly PlacementMap _work;
     private readonly Dictionary<string, int> _reached = new(StringComparer.Ordinal);
 
     public SimCluster(ulong seed, SimEdition edition)
@@ -33,16 +35,20 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
         Pace = SimPace.Draw(seed, edition);
         World = new SimWorld(seed);
         Faults = SimFaults.Draw(seed, edition, World.Random);
-        MustDoWithoutOthers = edition >= SimEdition.Whole && seed % 3 == 0;
-        MustDoWithoutRoom = edition >= SimEdition.FullMemory && seed % 3 == 1;
+        Policies = edition >= SimEdition.Policies && seed % 8 is 2 or 5 ? new SimPolicies(this, isNarrow: seed % 32 < 8) : null;
+        MustDoWithoutOthers = SurvivesLosses && edition >= SimEdition.Whole && seed % 3 == 0;
+        MustDoWithoutRoom = SurvivesLosses && edition >= SimEdition.FullMemory && seed % 3 == 1;
         Network = new SimNetwork(World, Faults, Reached);
         Gate = new SimGate(this, seed);
-        Placement = FirstPlacement = PlacementMap.Create(Topology.Create(new TopologyDraft
+        var topology = Topology.Create(new TopologyDraft
         {
             Datacenters = [.. Enumerable.Range(1, Faults.Datacenters).Select(number => new Datacenter(new DatacenterId((ushort)number), $"dc{number}"))],
             ReplicationFactor = Faults.ReplicationFactor,
             BucketCount = BucketCount,
-        }));
+        });
+        Placement = FirstPlacement = PlacementMap.Create(Policies?.AddTo(topology) ?? topology);
+        _work = Placement.In(Placement.Topology.LastKeyspace)!;
+        Buckets = [.. Placement.AllBuckets.Where(bucket => bucket.Keyspace == _work.Keyspace)];
         Checks = new SimChecks(this);
         Nemesis = new SimNemesis(this);
         for (var number = 1; number <= Faults.Datacenters; number++)
@@ -62,6 +68,15 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
     }
 
     public SimEdition Edition { get; }
+
+    /// <summary>Null where the work is in the default keyspace.</summary>
+    public SimPolicies? Policies { get; }
+
+    /// <summary>Whether every bucket has enough voters to lose one.</summary>
+    public bool SurvivesLosses => Policies is not { IsNarrow: true };
+
+    /// <summary>The buckets that the work is in.</summary>
+    public ImmutableArray<BucketId> Buckets { get; }
 
     /// <summary>Whether a quorum must answer while the others are still cut off, after everything else was healed.</summary>
     public bool MustDoWithoutOthers { get; }
@@ -106,7 +121,7 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
 
     /// <summary>Whether a bucket is changing its members somewhere.</summary>
     public bool IsAnyGroupJoint => _datacenters.Exists(datacenter =>
-        datacenter.Silo is { } silo && Enumerable.Range(0, BucketCount).Any(number => silo.StatusOf(new BucketId((uint)number)) is { Config.IsJoint: true }));
+        datacenter.Silo is { } silo && Buckets.Any(bucket => silo.StatusOf(bucket) is { Config.IsJoint: true }));
 
     public SimDatacenter this[int number] => _datacenters[number - 1];
 
@@ -119,7 +134,7 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
     /// <summary>Gives a datacenter an empty folder, under a new incarnation.</summary>
     public static void Replace(SimDatacenter datacenter) => datacenter.BecomeNew(ReplicaId.Create(datacenter.Id.Value, datacenter.Replica.Incarnation + 1));
 
-    public BucketId BucketOf(StoreKey key) => Placement.BucketOf(key.Namespace, key.Bytes.Span);
+    public BucketId BucketOf(StoreKey key) => _work.BucketOf(key.Namespace, key.Bytes.Span);
 
     /// <summary>Notes the states of a group that are worth reaching.</summary>
     public void Reached(GroupConfig config, long activation, bool isNewLeader)
@@ -175,7 +190,7 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
     {
         var topology = Placement.Topology;
         var datacenter = topology.Datacenters[World.Random.Next(topology.Datacenters.Length)];
-        var canDrain = topology.Datacenters.Count(each => !each.IsDraining) > Faults.ReplicationFactor;
+        var canDrain = topology.Datacenters.Count(each => !each.IsDraining) > Faults.ReplicationFactor && !Placement.LayoutOf(Buckets[0]).All.Contains(datacenter.Id);
         var next = datacenter.IsDraining || (canDrain && World.Random.Next(2) == 0) ? datacenter with { IsDraining = !datacenter.IsDraining } : datacenter with { Weight = 1 + World.Random.Next(4) };
         if (next != datacenter && ChangeTopology(_ => topology.Replace(topology.ToDraft() with { Datacenters = topology.Datacenters.Replace(datacenter, next) })))
         {
@@ -192,13 +207,12 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
         Nemesis.Start();
         if (Faults.TopologyChanges)
         {
-            World.Recur(TimeSpan.FromSeconds(4), () =>
-            {
-                if (Network.IsHostile)
-                {
-                    ChangeDatacenters();
-                }
-            });
+            RecurWhileHostile(TimeSpan.FromSeconds(4), ChangeDatacenters);
+        }
+
+        if (Policies is not null)
+        {
+            RecurWhileHostile(TimeSpan.FromSeconds(1) + World.Milliseconds(12_000), Policies.Change);
         }
 
         if (Faults.ClocksAreFastAtFirst)
@@ -244,6 +258,14 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
         }
     }
 
+    private void RecurWhileHostile(TimeSpan period, Action act) => World.Recur(period, () =>
+    {
+        if (Network.IsHostile)
+        {
+            act();
+        }
+    });
+
     /// <summary>Where nothing is wrong any more everybody must say so, without being asked for anything.</summary>
     private void AwaitReadiness()
     {
@@ -286,9 +308,9 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
         {
             var links = datacenter.Links?.Status().Select(link => $"{link.Peer} {link.State}") ?? [];
             lines.Add($"dc{datacenter.Number}: up {datacenter.IsUp}, links {string.Join(", ", links)}");
-            for (uint number = 0; number < BucketCount && datacenter.Silo is { } silo; number++)
+            if (datacenter.Silo is { } silo)
             {
-                lines.Add($"  bucket {number}: active {silo.IsActive(new BucketId(number))}, {silo.StatusOf(new BucketId(number))}, writes refused with {silo.ClusterView.RefusesWritesWith}");
+                lines.AddRange(Placement.AllBuckets.Select(bucket => $"  bucket {bucket}: active {silo.IsActive(bucket)}, {silo.StatusOf(bucket)}, writes refused with {silo.ClusterView.RefusesWritesWith}"));
             }
         }
 
@@ -331,7 +353,7 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
         Checks.Watch();
     }
 
-    private static bool HasFoundDamage(SimDatacenter datacenter) =>
+    private bool HasFoundDamage(SimDatacenter datacenter) =>
         datacenter.StartFailure is not null
-        || (datacenter.Silo is { } silo && Enumerable.Range(0, BucketCount).Any(number => silo.FailureOf(new BucketId((uint)number)) is not null));
+        || (datacenter.Silo is { } silo && (Edition >= SimEdition.Policies ? Placement.AllBuckets : Buckets).Any(bucket => silo.FailureOf(bucket) is not null));
 }

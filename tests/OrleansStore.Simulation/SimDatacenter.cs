@@ -23,6 +23,7 @@ internal sealed class SimDatacenter
     private static readonly TimeSpan MaxSkew = TimeSpan.FromSeconds(3);
 
     private readonly SimCluster _cluster;
+    private StoreRouter? _router;
     private readonly int _driftPerMille;
     private TimeSpan _wallOffset;
 
@@ -150,9 +151,9 @@ internal sealed class SimDatacenter
 
         // Meters are known to the whole test process: one that is not disposed of keeps its silo in memory for ever.
         Silo?.Metrics.Dispose();
-        Store?.Dispose();
+        _router?.Dispose();
         Silo = null;
-        Store = null;
+        _router = Store = null;
         Links = null;
     }
 
@@ -173,7 +174,7 @@ internal sealed class SimDatacenter
         {
             Placement = placement;
             Silo?.ChangeTopology(placement);
-            Store?.OnTopologyChanged(placement.Topology);
+            _router?.OnTopologyChanged(placement.Topology);
         }
     }
 
@@ -370,7 +371,8 @@ internal sealed class SimDatacenter
         silo.Start(storage);
         silo.ChangeTopology(Placement);
         Silo = silo;
-        Store = _cluster.CreateStore(Placement, silo, time);
+        _router = _cluster.CreateStore(Placement, silo, time);
+        Store = (StoreRouter)await _router.OpenKeyspaceAsync(_cluster.Policies is null ? Keyspace.DefaultName : SimPolicies.Name, CancellationToken.None);
         if (_cluster.Faults.ReturnsAtOnce)
         {
             AskPeers();

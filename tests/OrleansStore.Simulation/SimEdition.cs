@@ -56,4 +56,7 @@ internal enum SimEdition
 
     /// <summary>Also keyspaces that come and go.</summary>
     Keyspaces = 18,
+
+    /// <summary>Also runs whose whole work is in a keyspace whose policy changes, and transactions over keyspaces of which one is deleted.</summary>
+    Policies = 19,
 }

@@ -62,7 +62,7 @@ internal sealed class SimNemesis(SimCluster cluster)
             absent.Add(damaged);
         }
 
-        while (absent.Count < (cluster.Faults.ReplicationFactor - 1) / 2)
+        while (absent.Count < (cluster.Policies is null ? (cluster.Faults.ReplicationFactor - 1) / 2 : 1))
         {
             var next = Any();
             if (!absent.Contains(next))
@@ -240,7 +240,7 @@ internal sealed class SimNemesis(SimCluster cluster)
                 datacenter.Crash(CrashLoss.All);
                 Wipe(datacenter, duration);
                 return true;
-            case SimFaultKind.Replacement when _toBeReplaced.Count == 0:
+            case SimFaultKind.Replacement when _toBeReplaced.Count == 0 && cluster.SurvivesLosses:
                 foreach (var next in Datacenters.Skip(datacenter.Number - 1).Concat(Datacenters.Take(datacenter.Number - 1)))
                 {
                     _toBeReplaced.Enqueue(next);
@@ -312,7 +312,7 @@ internal sealed class SimNemesis(SimCluster cluster)
     /// <summary>Whether nothing is wrong that nobody has noticed yet, and so no answer can tell; and that of five datacenters only one joins: the rest of a run counts on that.</summary>
     private bool IsIntact() => Datacenters.All(datacenter => datacenter is { IsBroken: false, MayBeDamaged: false } && (Datacenters.Count == 3 || !datacenter.IsJoining));
 
-    private bool MayLoseData() => cluster.HasSettled &&
+    private bool MayLoseData() => cluster.HasSettled && cluster.SurvivesLosses &&
         Datacenters.All(datacenter => datacenter is { IsUp: true, IsBroken: false, MayBeDamaged: false }) && (_damaged is null || (cluster.Edition >= SimEdition.Replacing ? _damaged.IsReady : _damaged.Silo!.VotesEverywhere()));
 
     private void Wipe(SimDatacenter datacenter, TimeSpan duration)

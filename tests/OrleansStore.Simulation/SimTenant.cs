@@ -9,7 +9,7 @@ namespace OrleansStore.Simulation;
 
 /// <summary>Creates a keyspace, writes numbers in it and reads them through every datacenter, and deletes it; then the next one takes its name.</summary>
 /// <remarks>Nobody else writes there, so each key shows the last number that was acknowledged, or one of which nobody knows whether it was written.</remarks>
-internal sealed class SimTenant(SimCluster cluster) : SimUser(cluster)
+internal sealed partial class SimTenant(SimCluster cluster) : SimUser(cluster)
 {
     private const string Name = "tenant";
     private const int KeyCount = 4;
@@ -21,6 +21,7 @@ internal sealed class SimTenant(SimCluster cluster) : SimUser(cluster)
     // What each key may show: first the number that was acknowledged or read last, 0 for no record; then those of which nobody knows.
     private readonly List<long>[] _possible = [.. Enumerable.Range(0, KeyCount).Select(static _ => new List<long>())];
     private long _lastNumber;
+    private KeyspaceId _id;
 
     protected override async Task WorkAsync()
     {
@@ -49,6 +50,7 @@ internal sealed class SimTenant(SimCluster cluster) : SimUser(cluster)
             return;
         }
 
+        _id = Cluster.Placement.Topology.LastKeyspace;
         Cluster.Reached("keyspace created");
         IStoreService? last = null;
         for (var steps = 10 + Next(40); steps > 0 && !IsStopped; steps--)
@@ -61,7 +63,9 @@ internal sealed class SimTenant(SimCluster cluster) : SimUser(cluster)
             }
         }
 
+        var spanning = Cluster.Edition >= SimEdition.Policies ? await SpanAndDetachAsync() : [];
         await DeleteAsync();
+        await CheckSpanningAsync(spanning);
         if (last is not null)
         {
             await CheckGoneAsync(last);
@@ -69,16 +73,17 @@ internal sealed class SimTenant(SimCluster cluster) : SimUser(cluster)
     }
 
     /// <summary>The keyspace as some datacenter has it; null where that has not heard of it.</summary>
-    private async Task<IStoreService?> FindAsync()
+    private async Task<IStoreService?> FindAsync(string name = Name)
     {
-        if (Cluster.Datacenters[Next(Cluster.Datacenters.Count)] is not { Store: { } store, IsStopped: false })
+        if (Cluster.Datacenters[Next(Cluster.Datacenters.Count)] is not { Store: { } store, IsStopped: false } datacenter
+            || (Cluster.Edition >= SimEdition.Policies && datacenter.Placement.Topology.LastKeyspace.Value < _id.Value))
         {
             return null;
         }
 
         try
         {
-            return await store.OpenKeyspaceAsync(Name, CancellationToken.None);
+            return await store.OpenKeyspaceAsync(name, CancellationToken.None);
         }
         catch (StoreException reason) when (reason.Code is ErrorCode.KeyspaceNotFound or ErrorCode.KeyspaceDeleting)
         {

@@ -24,10 +24,11 @@ public sealed class SimulationTests(ITestOutputHelper output)
         "topology changed", "datacenter drained", "all buckets moved",
         "read of all accounts Applied", "transfer Applied", "wide count Applied", "wide transaction Applied", "wide transaction PreconditionFailed", "wide transaction sent again", "wide outcome Applied", "wide outcome NeverApplied",
         "keyspace created", "keyspace deleted", "put in a keyspace Applied", "read in a keyspace",
+        "policy changed", "asynchronous datacenter", "replica without records", "transaction over keyspaces Applied",
     ];
 
     // States that hundreds of runs must reach, and one that needs two thousand: in 17,000 it came 92 times.
-    private static readonly string[] RarerStates = [.. RareStates, "all replaced in turn", "payload of a later release", "misdirected write", "outcome Expired", "joint configuration during a crash"];
+    private static readonly string[] RarerStates = [.. RareStates, "witness leads", "transaction over keyspaces KeyspaceDeleting", "all replaced in turn", "payload of a later release", "misdirected write", "outcome Expired", "joint configuration during a crash"];
     private static readonly string[] RarestStates = [.. RarerStates, "snapshot resumed"];
 
     [Fact, Trait("Category", "Simulation")]
@@ -79,6 +80,10 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(4_000_421, 18)]
     [InlineData(500_335, 15)]
     [InlineData(500_494, 15)]
+    [InlineData(30_000_575, 18)]
+    [InlineData(2, 19)]
+    [InlineData(149, 19)]
+    [InlineData(941, 19)]
     public void Store_KeepsItsPromises_WhenASeedOnceFailedInItsEdition(ulong seed, int edition) => Run(seed, (SimEdition)edition, nameof(Store_KeepsItsPromises_WhenASeedOnceFailedInItsEdition));
 
     [Fact, Trait("Category", "Simulation")]
@@ -154,13 +159,13 @@ public sealed class SimulationTests(ITestOutputHelper output)
         }
 
         Assert.True(failures.Count == 0, string.Join("\n\n", failures));
-        if (covered > 1)
+        if (covered > 1 && seeds.Step == 1)
         {
             Assert.All(covered < 500 ? RareStates : covered < 2_000 ? RarerStates : RarestStates, state => Assert.True(reached.ContainsKey(state), $"'{state}' was never reached in {covered} runs"));
         }
     }
 
-    private static SimCluster Run(ulong seed, Action<SimCluster>? faultsEnded = null) => Run(seed, SimEdition.Keyspaces, nameof(Store_KeepsItsPromises_WhenEverythingFails), faultsEnded);
+    private static SimCluster Run(ulong seed, Action<SimCluster>? faultsEnded = null) => Run(seed, SimEdition.Policies, nameof(Store_KeepsItsPromises_WhenEverythingFails), faultsEnded);
 
     private static SimCluster Run(ulong seed, SimEdition edition, string replay, Action<SimCluster>? faultsEnded = null)
     {

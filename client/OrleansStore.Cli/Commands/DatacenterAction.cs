@@ -20,4 +20,7 @@ internal enum DatacenterAction
 
     /// <summary>Tells whether one may be stopped.</summary>
     OkToStop = 6,
+
+    /// <summary>Gives one another weight or region.</summary>
+    Set = 7,
 }

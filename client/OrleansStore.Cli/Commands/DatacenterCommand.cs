@@ -3,6 +3,7 @@ using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Cli.Stopping;
 using OrleansStore.Cli.Topologies;
+using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Commands;
 
@@ -13,7 +14,7 @@ internal sealed class DatacenterCommand : CliCommand
 
     private readonly Argument<DatacenterAction> _action = ChoiceOf<DatacenterAction>.Argument(
         "action",
-        "list: the datacenters, and how far the buckets have followed. add: takes another one in, and prints what to start it with. drain: its buckets go to the others. resume: takes that back. "
+        "list: the datacenters, and how far the buckets have followed. add: takes another one in, and prints what to start it with. set: gives it another weight or region. drain: its buckets go to the others. resume: takes that back. "
         + "remove: takes a drained one out. ok-to-stop: tells whether the datacenter may be stopped, or replaced by an empty one, now.");
 
     private readonly Argument<string?> _name = new("name")
@@ -23,11 +24,12 @@ internal sealed class DatacenterCommand : CliCommand
     };
 
     private readonly Option<string?> _address = new("--address") { Description = "add: where the others reach its peer port. Without it their --peers must say so.", HelpName = "HOST:PORT" };
-    private readonly Option<int?> _weight = new("--weight") { Description = "add: its part of the buckets, in proportion to the others' weights. Default: 1.", HelpName = "N" };
+    private readonly Option<int?> _weight = new("--weight") { Description = "add, set: its part of the buckets, in proportion to the others' weights. Default: 1.", HelpName = "N" };
+    private readonly Option<string?> _region = new("--region") { Description = "add, set: its region, or none. Copies of a bucket go to different regions first.", HelpName = "NAME" };
     private readonly Option<string?> _insteadOf = new("--instead-of") { Description = "add: whose place it takes. That one may be lost; it is drained in the same step, so that buckets are copied once.", HelpName = "NAME" };
     private readonly DefaultedOption<TimeSpan> _wait = DurationOption.Create(
         "--wait", "remove: drains the datacenter if it is not drained, and waits for so long until its buckets have moved.", TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromDays(7));
-    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "add, drain, resume: only tells what would move." };
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "add, set, drain, resume: only tells what would move." };
 
     public DatacenterCommand(CommandRunner runner)
         : base(
@@ -36,6 +38,7 @@ internal sealed class DatacenterCommand : CliCommand
             "Adds, drains and removes datacenters while the store runs; its buckets follow by themselves. Or tells whether a datacenter may be stopped: whether the others have a majority of every bucket, with everything that is committed. The exit code is 0 if so, 1 if not, and 6 if it does not answer.",
             "ostore datacenter add dc4 --address 10.0.4.1:5201",
             "ostore datacenter add dc4 --address 10.0.4.1:5201 --instead-of dc1",
+            "ostore datacenter set dc2 --weight 2 --region europe",
             "ostore datacenter drain dc1 --dry-run",
             "ostore datacenter remove dc1 --wait 1h",
             "ostore datacenter ok-to-stop --endpoints http://10.0.1.1:5101",
@@ -45,6 +48,7 @@ internal sealed class DatacenterCommand : CliCommand
         Arguments.Add(_name);
         Options.Add(_address);
         Options.Add(_weight);
+        Options.Add(_region);
         Options.Add(_insteadOf);
         Options.Add(_wait);
         Options.Add(_dryRun);
@@ -78,9 +82,15 @@ internal sealed class DatacenterCommand : CliCommand
     private async Task<ExitCode> ChangeAsync(CliSession session, ParseResult arguments, DatacenterAction action, string? name, CancellationToken cancellationToken)
     {
         var (address, weight, insteadOf, isDryRun) = (arguments.GetValue(_address), arguments.GetValue(_weight), arguments.GetValue(_insteadOf), arguments.GetValue(_dryRun));
-        if (action != DatacenterAction.Add && (address is not null || weight is not null || insteadOf is not null))
+        var region = arguments.GetValue(_region);
+        if (action != DatacenterAction.Add && (address is not null || insteadOf is not null))
         {
-            throw new UsageException("Only a datacenter that is added has an --address and a --weight, and takes the place of another.");
+            throw new UsageException("Only a datacenter that is added has an --address, and takes the place of another.");
+        }
+
+        if (action != DatacenterAction.Add && (weight is null && region is null) == (action == DatacenterAction.Set))
+        {
+            throw new UsageException("--weight and --region go with add and set, and set needs one of them.");
         }
 
         if (_wait.IsGiven(arguments) && (action != DatacenterAction.Remove || isDryRun))
@@ -90,7 +100,7 @@ internal sealed class DatacenterCommand : CliCommand
 
         if (action == DatacenterAction.List)
         {
-            TopologyReport.Write(session, await TopologyClient.SendAsync(session, HttpMethod.Get, "/v1/topology", cancellationToken), isDryRun, name);
+            TopologyReport.Write(session, await session.Connection.GetTopologyAsync(cancellationToken: cancellationToken), isDryRun, name);
             return ExitCode.Ok;
         }
 
@@ -99,15 +109,16 @@ internal sealed class DatacenterCommand : CliCommand
             throw new UsageException($"Which datacenter? ostore datacenter {ChoiceOf<DatacenterAction>.WordOf(action)} NAME");
         }
 
-        string?[] query =
-        [
-            isDryRun ? "dry-run=true" : null, address is null ? null : $"address={Uri.EscapeDataString(address)}", weight is null ? null : $"weight={weight}",
-            insteadOf is null ? null : $"instead-of={Uri.EscapeDataString(insteadOf)}",
-        ];
-        var path = $"/v1/datacenters/{Uri.EscapeDataString(name)}/{ChoiceOf<DatacenterAction>.WordOf(action)}?{string.Join('&', query.Where(static each => each is not null))}".TrimEnd('?');
-        var answer = _wait.Read(arguments) is var wait && wait > TimeSpan.Zero
-            ? await DatacenterRemoval.RunAsync(session, name, wait, cancellationToken)
-            : await TopologyClient.SendAsync(session, HttpMethod.Post, path, cancellationToken);
+        var options = new TopologyChangeOptions { Address = address, Weight = weight, InsteadOf = insteadOf, Region = region == "none" ? string.Empty : region, IsDryRun = isDryRun };
+        var answer = action switch
+        {
+            DatacenterAction.Add => await session.Connection.AddDatacenterAsync(name, options, cancellationToken),
+            DatacenterAction.Set => await session.Connection.SetDatacenterAsync(name, options, cancellationToken),
+            DatacenterAction.Drain => await session.Connection.DrainDatacenterAsync(name, options, cancellationToken),
+            DatacenterAction.Resume => await session.Connection.ResumeDatacenterAsync(name, options, cancellationToken),
+            _ when _wait.Read(arguments) is var wait && wait > TimeSpan.Zero => await DatacenterRemoval.RunAsync(session, name, wait, cancellationToken),
+            _ => await session.Connection.RemoveDatacenterAsync(name, options, cancellationToken),
+        };
         TopologyReport.Write(session, answer, isDryRun, name);
         return ExitCode.Ok;
     }

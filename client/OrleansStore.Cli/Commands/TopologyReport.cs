@@ -1,14 +1,14 @@
 using System.Text.Json;
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
-using OrleansStore.Cli.Topologies;
+using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Commands;
 
 /// <summary>Shows the datacenters of a store, and what a change of them takes.</summary>
 internal static class TopologyReport
 {
-    public static void Write(CliSession session, TopologyView topology, bool isDryRun, string? added)
+    public static void Write(CliSession session, StoreTopology topology, bool isDryRun, string? added)
     {
         if (session.IsJson)
         {
@@ -22,7 +22,8 @@ internal static class TopologyReport
             output.WriteLine(isDryRun ? $"{copies} replicas of buckets would be copied; nothing was changed" : $"the datacenters have agreed; {copies} replicas of buckets are copied");
         }
 
-        output.WriteLine(topology.Done ? $"all {topology.Buckets} buckets are where they should be" : $"{topology.SettledBuckets} of {topology.Buckets} buckets are where they should be; the others are on their way");
+        var estimate = topology.RemainingSeconds is { } seconds ? $", for about {seconds} s more" : string.Empty;
+        output.WriteLine(topology.Done ? $"all {topology.Buckets} buckets are where they should be" : $"{topology.SettledBuckets} of {topology.Buckets} buckets are where they should be; the others are on their way{estimate}");
         if (topology.Join is { } join)
         {
             output.WriteLine($"start {added} with an empty data folder, all datacenters in --peers (on Orleans the others in --remotes), and: --join {join}");
@@ -32,7 +33,9 @@ internal static class TopologyReport
         var table = new TextTable("datacenter", "#number", "#weight", "state", "#buckets", "topology");
         foreach (var datacenter in topology.Datacenters)
         {
-            table.Add(datacenter.Name, $"{datacenter.Id}", $"{datacenter.Weight}", datacenter.State, $"{datacenter.Buckets}", datacenter.Epoch is not { } epoch ? "cannot be reached" : epoch == topology.Epoch ? "the same" : $"{epoch}, an older one");
+            table.Add(
+                datacenter.Region is { } region ? $"{datacenter.Name} ({region})" : datacenter.Name,
+                $"{datacenter.Id}", $"{datacenter.Weight}", datacenter.State, $"{datacenter.Buckets}", datacenter.Epoch is not { } epoch ? "cannot be reached" : epoch == topology.Epoch ? "the same" : $"{epoch}, an older one");
         }
 
         foreach (var line in table.Lines())
@@ -41,12 +44,17 @@ internal static class TopologyReport
         }
     }
 
-    private static void Write(Utf8JsonWriter json, TopologyView topology)
+    private static void Write(Utf8JsonWriter json, StoreTopology topology)
     {
         json.WriteNumber("epoch"u8, topology.Epoch);
         json.WriteBoolean("done"u8, topology.Done);
         json.WriteNumber("settledBuckets"u8, topology.SettledBuckets);
         json.WriteNumber("buckets"u8, topology.Buckets);
+        if (topology.RemainingSeconds is { } seconds)
+        {
+            json.WriteNumber("remainingSeconds"u8, seconds);
+        }
+
         if (topology.Copies is { } copies)
         {
             json.WriteNumber("copies"u8, copies);
@@ -66,6 +74,11 @@ internal static class TopologyReport
             json.WriteNumber("weight"u8, datacenter.Weight);
             json.WriteString("state"u8, datacenter.State);
             json.WriteNumber("buckets"u8, datacenter.Buckets);
+            if (datacenter.Region is { } region)
+            {
+                json.WriteString("region"u8, region);
+            }
+
             if (datacenter.Epoch is { } epoch)
             {
                 json.WriteNumber("epoch"u8, epoch);

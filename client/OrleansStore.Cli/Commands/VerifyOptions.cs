@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Text;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Cli.Verify;
+using OrleansStore.Client;
 using OrleansStore.Verification.Nemesis;
 using OrleansStore.Verification.Nemesis.Faults;
 using OrleansStore.Verification.Nemesis.Links;
@@ -63,6 +64,9 @@ internal sealed class VerifyOptions
             RequiresAllFaults = !FaultList.IsAll(faults),
             CallTimeout = session.Timeout,
             RecoveryBound = _recovery.Read(arguments),
+            Keyspace = session.Keyspace is null or StoreKeyspace.DefaultName || isAttached
+                ? session.Keyspace ?? StoreKeyspace.DefaultName
+                : throw new UsageException("--keyspace goes with --endpoints: a cluster of this tool's own has no other keyspace."),
             KeyPrefix = string.Create(CultureInfo.InvariantCulture, $"{space}verify-{random.Name:x16}/"),
             Seed = arguments.GetValue(_seed) ?? random.Seed,
         };
@@ -139,6 +143,7 @@ internal sealed class VerifyOptions
         Add("--bandwidth", arguments.GetValue(_bandwidth) is not null, arguments.GetValue(_bandwidth));
         Add("--timeout", run.CallTimeout != new NemesisOptions { KeyPrefix = "-" }.CallTimeout, DurationOption.Show(run.CallTimeout));
         Add("--recovery", _recovery.IsGiven(arguments), DurationOption.Show(run.RecoveryBound));
+        Add("--keyspace", run.Keyspace != StoreKeyspace.DefaultName, run.Keyspace);
         Add("--seed", true, run.Seed);
         return command.ToString();
 

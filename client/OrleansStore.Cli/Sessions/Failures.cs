@@ -34,6 +34,7 @@ internal static class Failures
         ErrorCode.LockHeld => "lock-held",
         ErrorCode.LeaseEnded => "lease-ended",
         ErrorCode.LeaseLimit => "lease-limit",
+        ErrorCode.QuotaExceeded => "quota-exceeded",
         ErrorCode.OutcomeUnknown => "outcome-unknown",
         ErrorCode.Forbidden => "forbidden",
         _ => "failed",
@@ -45,7 +46,7 @@ internal static class Failures
         ErrorCode.NotFound or ErrorCode.KeyspaceNotFound => ExitCode.NotFound,
         ErrorCode.PreconditionFailed or ErrorCode.OutOfRange or ErrorCode.LockLost or ErrorCode.LockHeld or ErrorCode.LeaseEnded or ErrorCode.LeaseLimit or ErrorCode.CountDiffers or ErrorCode.KeyspaceDiffers => ExitCode.PreconditionFailed,
         ErrorCode.OutcomeUnknown => ExitCode.OutcomeUnknown,
-        ErrorCode.Unavailable or ErrorCode.Throttled or ErrorCode.DiskFull or ErrorCode.MemoryFull or ErrorCode.NotUpgraded => ExitCode.Unavailable,
+        ErrorCode.Unavailable or ErrorCode.Throttled or ErrorCode.DiskFull or ErrorCode.MemoryFull or ErrorCode.NotUpgraded or ErrorCode.QuotaExceeded => ExitCode.Unavailable,
         ErrorCode.BadRequest or ErrorCode.CrossBucket or ErrorCode.KeyTooLarge or ErrorCode.ValueTooLarge or ErrorCode.RangeTooLarge => ExitCode.Usage,
         _ => ExitCode.Failed,
     };
@@ -86,6 +87,7 @@ internal static class Failures
         ErrorCode.Throttled => "The store takes no more for now; nothing changed. Try again, more slowly, or with a longer --timeout.",
         ErrorCode.DiskFull => "A datacenter is short of disk space; nothing changed. Reads still work.",
         ErrorCode.MemoryFull => "Delete records, or give the datacenters more memory (--memory-limit of the silo, or a larger machine). Reads and deletes still work.",
+        ErrorCode.QuotaExceeded => "ostore keyspace list NAME --usage tells what it holds; ostore keyspace set NAME --quota-bytes SIZE changes the quota.",
         ErrorCode.NotUpgraded => "A datacenter runs an older release, or may go back to it. Finish the upgrade, then try again.",
         _ => null,
     };

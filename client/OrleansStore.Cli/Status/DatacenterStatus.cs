@@ -24,6 +24,9 @@ internal sealed record DatacenterStatus(
         init;
     }
 
+    /// <summary>The keyspaces besides the default one; null where there are none.</summary>
+    public IReadOnlyList<KeyspaceView>? Keyspaces { get; init; }
+
     /// <summary>How many buckets it leads.</summary>
     public int LedCount => Buckets.Count(bucket => bucket.State == "leader");
 

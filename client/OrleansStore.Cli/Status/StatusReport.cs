@@ -51,6 +51,12 @@ internal static class StatusReport
         json.WriteEndObject();
         json.WritePropertyName("links"u8);
         JsonSerializer.Serialize(json, status.Links, StatusJson.Default.IReadOnlyListLinkView);
+        if (status.Keyspaces is { } keyspaces)
+        {
+            json.WritePropertyName("keyspaces"u8);
+            JsonSerializer.Serialize(json, keyspaces, StatusJson.Default.IReadOnlyListKeyspaceView);
+        }
+
         if (withBuckets)
         {
             json.WritePropertyName("buckets"u8);

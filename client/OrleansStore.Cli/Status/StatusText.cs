@@ -19,8 +19,20 @@ internal static class StatusText
             yield return $"{status.Datacenter} {(reason.Blocking ? "is not ready" : "warns")}: {reason.Detail}";
         }
 
+        // The datacenter with the latest topology comes first, and speaks for a keyspace.
+        var keyspaces = known.OrderByDescending(status => status.Epoch).SelectMany(status => (status.Keyspaces ?? []).Select(view => (status.Datacenter, View: view))).ToList();
+        foreach (var same in keyspaces.Where(each => each.View.Trouble is not null).GroupBy(each => (each.View.Name, each.View.Trouble), each => each.Datacenter))
+        {
+            yield return $"keyspace {same.Key.Name}, seen from {string.Join(", ", same)}, {same.Key.Trouble}";
+        }
+
         yield return "";
         foreach (var line in Datacenters(endpoints).Lines().Append("").Concat(Links(known).Lines()))
+        {
+            yield return line;
+        }
+
+        foreach (var line in keyspaces.Count > 0 ? Keyspaces(keyspaces).Lines().Prepend("") : [])
         {
             yield return line;
         }
@@ -56,6 +68,18 @@ internal static class StatusText
             {
                 table.Add("?", endpoint.Origin, "", "", "", "", endpoint.Problem!);
             }
+        }
+
+        return table;
+    }
+
+    private static TextTable Keyspaces(IEnumerable<(string Datacenter, KeyspaceView View)> seen)
+    {
+        var table = new TextTable("keyspace", "#buckets", "primary", "led by", "policy");
+        foreach (var views in seen.GroupBy(each => each.View.Name))
+        {
+            var (keyspace, leaders) = (views.First().View, views.Where(each => each.View.Led > 0).Select(each => $"{each.Datacenter} {each.View.Led}").DefaultIfEmpty("-"));
+            table.Add(keyspace.Name, $"{keyspace.Buckets}", KeyspaceView.Describe(keyspace.Primary, keyspace.FollowsCallers), string.Join(", ", leaders), keyspace.Policy);
         }
 
         return table;

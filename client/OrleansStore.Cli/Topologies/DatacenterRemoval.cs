@@ -1,4 +1,5 @@
 using OrleansStore.Cli.Sessions;
+using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Topologies;
 
@@ -13,23 +14,23 @@ internal static class DatacenterRemoval
     /// <param name="patience">How long to wait for its buckets.</param>
     /// <param name="cancellationToken">Ends the waiting; the datacenter stays drained.</param>
     /// <exception cref="StoreException">It is refused, or its buckets have not moved in time: then it stays drained, and the same command goes on.</exception>
-    public static async Task<TopologyView> RunAsync(CliSession session, string name, TimeSpan patience, CancellationToken cancellationToken)
+    public static async Task<StoreTopology> RunAsync(CliSession session, string name, TimeSpan patience, CancellationToken cancellationToken)
     {
-        var path = $"/v1/datacenters/{Uri.EscapeDataString(name)}/";
+        var store = session.Connection;
         var time = session.Host.Time;
         var since = time.GetTimestamp();
-        if ((await TopologyClient.SendAsync(session, HttpMethod.Get, "/v1/topology", cancellationToken)).Datacenters.Any(datacenter => datacenter.Name == name))
+        if ((await store.GetTopologyAsync(cancellationToken: cancellationToken)).Datacenters.Any(datacenter => datacenter.Name == name))
         {
-            await TopologyClient.SendAsync(session, HttpMethod.Post, path + "drain", cancellationToken);
+            await store.DrainDatacenterAsync(name, cancellationToken: cancellationToken);
         }
 
         while (true)
         {
             try
             {
-                return await TopologyClient.SendAsync(session, HttpMethod.Post, path + "remove", cancellationToken);
+                return await store.RemoveDatacenterAsync(name, cancellationToken: cancellationToken);
             }
-            catch (StoreException reason) when (reason.Code is ErrorCode.Unsafe or ErrorCode.Unavailable && time.GetElapsedTime(since) < patience)
+            catch (StoreException reason) when (reason.Code is ErrorCode.Unsafe or ErrorCode.Unavailable or ErrorCode.OutcomeUnknown && time.GetElapsedTime(since) < patience)
             {
                 await Task.Delay(Interval, time, cancellationToken);
             }

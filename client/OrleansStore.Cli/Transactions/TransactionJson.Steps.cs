@@ -9,7 +9,7 @@ internal static partial class TransactionJson
 
     private static Guard ReadCompare(JsonElement element, string place)
     {
-        CheckNames(element, place, ["key", "prefix", "op", .. Compared]);
+        CheckNames(element, place, ["key", "prefix", "op", .. Compared, "keyspace"]);
         var (key, isPrefix) = ReadPlace(element, place);
         var op = !element.TryGetProperty("op", out _) ? CompareOperator.Equal : ReadText(element, "op", place) switch
         {
@@ -47,7 +47,7 @@ internal static partial class TransactionJson
         if (element.TryGetProperty("increment", out var increment))
         {
             place = $"{place}.increment";
-            CheckNames(increment, place, "key", "by", "min", "max");
+            CheckNames(increment, place, "key", "by", "min", "max", "keyspace");
             return Operation.Increment(
                 ReadKey(increment, place), ReadInteger(increment, "by", place, 1), ReadInteger(increment, "min", place, long.MinValue), ReadInteger(increment, "max", place, long.MaxValue));
         }
@@ -58,7 +58,7 @@ internal static partial class TransactionJson
         }
 
         place = $"{place}.get";
-        CheckNames(get, place, "key", "prefix", "limit", "count");
+        CheckNames(get, place, "key", "prefix", "limit", "count", "keyspace");
         var (key, isPrefix) = ReadPlace(get, place);
         var (hasLimit, counts) = (get.TryGetProperty("limit", out _), get.TryGetProperty("count", out _) && ReadBoolean(get, "count", place));
         return (isPrefix, hasLimit, counts) switch

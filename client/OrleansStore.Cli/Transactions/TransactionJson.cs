@@ -37,14 +37,14 @@ internal static partial class TransactionJson
         {
             foreach (var guard in ReadGuard(element, $"guards[{index}]"))
             {
-                guards.Add(guard);
+                guards.Add(guard.In(ReadKeyspace(element, $"guards[{index}]")));
                 places.Add(index);
             }
         }
 
         foreach (var (element, index) in Elements(root, "if"))
         {
-            guards.Add(ReadCompare(element, $"if[{index}]"));
+            guards.Add(ReadCompare(element, $"if[{index}]").In(ReadKeyspace(element, $"if[{index}]")));
             places.Add(index);
         }
 
@@ -53,11 +53,11 @@ internal static partial class TransactionJson
     }
 
     private static ImmutableArray<Operation> ReadOperations(JsonElement root, string name) =>
-        [.. Elements(root, name).Select(step => ReadOperation(step.Element, $"{name}[{step.Index}]"))];
+        [.. Elements(root, name).Select(step => ReadOperation(step.Element, $"{name}[{step.Index}]").In(ReadKeyspace(step.Element.EnumerateObject().Single().Value, $"{name}[{step.Index}]")))];
 
     private static List<Guard> ReadGuard(JsonElement element, string place)
     {
-        CheckNames(element, place, "key", "revision", "exists", "value", "text");
+        CheckNames(element, place, "key", "revision", "exists", "value", "text", "keyspace");
         var key = ReadKey(element, place);
         List<Guard> guards = [];
         if (element.TryGetProperty("exists", out var exists))
@@ -101,7 +101,7 @@ internal static partial class TransactionJson
         switch (element.TryGetProperty("put", out var put), element.TryGetProperty("delete", out var delete))
         {
             case (true, false):
-                CheckNames(put, $"{place}.put", "key", "value", "text", "contentType", "ttl", "expires", "lease");
+                CheckNames(put, $"{place}.put", "key", "value", "text", "contentType", "ttl", "expires", "lease", "keyspace");
                 return Operation.Put(
                     ReadKey(put, $"{place}.put"),
                     ReadValue(put, $"{place}.put"),
@@ -109,7 +109,7 @@ internal static partial class TransactionJson
                     ReadExpiry(put, $"{place}.put"),
                     ReadLease(put, $"{place}.put"));
             case (false, true):
-                CheckNames(delete, $"{place}.delete", "key");
+                CheckNames(delete, $"{place}.delete", "key", "keyspace");
                 return Operation.Delete(ReadKey(delete, $"{place}.delete"));
             default:
                 throw Wrong(place, "it is either a put or a delete, or a get or an increment");
@@ -130,6 +130,8 @@ internal static partial class TransactionJson
                 throw Wrong(place, "it ends by one of ttl, as 30s or 10m, and expires, as 2026-01-31T12:00:00Z");
         }
     }
+
+    private static string? ReadKeyspace(JsonElement element, string place) => element.TryGetProperty("keyspace", out _) ? ReadText(element, "keyspace", place) : null;
 
     private static RecordOwner? ReadLease(JsonElement put, string place) => !put.TryGetProperty("lease", out _) ? null
         : LeaseId.TryParse(ReadText(put, "lease", place), out var lease) ? lease.Owner

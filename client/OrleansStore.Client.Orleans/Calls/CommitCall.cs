@@ -34,6 +34,8 @@ internal sealed class CommitCall(IStoreRouter router, Transaction transaction, W
         WriteStatus.LockHeld => Judgement<TResult>.Refused(ErrorCode.LockHeld, "Others hold the lock."),
         WriteStatus.LeaseEnded => Judgement<TResult>.Refused(ErrorCode.LeaseEnded, "The lease that a record is to belong to has ended; nothing changed."),
         WriteStatus.LeaseLimit => Judgement<TResult>.Refused(ErrorCode.LeaseLimit, "The lease has as many records, or the store as many leases, as it can; nothing changed."),
+        WriteStatus.QuotaExceeded => Judgement<TResult>.Refused(ErrorCode.QuotaExceeded, "The keyspace has used up its quota of bytes; nothing was proposed."),
+        WriteStatus.KeyspaceDeleting => Judgement<TResult>.Refused(ErrorCode.KeyspaceDeleting, "A keyspace of the transaction is being deleted; nothing changed."),
         WriteStatus.RequestExpired or WriteStatus.NeverApplied => Judgement<TResult>.Refused(ErrorCode.RequestExpired, "The request id can no longer be used."),
         WriteStatus.IdempotencyMismatch => Judgement<TResult>.Refused(ErrorCode.IdempotencyMismatch, "The request id was used for another request."),
         WriteStatus.Throttled => Judgement<TResult>.NotServed(ErrorCode.Throttled, "A bound was reached; nothing was proposed.", retryAfter),

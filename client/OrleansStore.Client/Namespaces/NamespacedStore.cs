@@ -29,9 +29,9 @@ internal sealed partial class NamespacedStore(IStore store, StoreNamespace space
     {
         ArgumentNullException.ThrowIfNull(transaction);
         var qualified = new Transaction(
-            [.. transaction.Guards.Select(Qualify)],
-            [.. transaction.Operations.Select(Qualify)],
-            transaction.HasOtherwise ? [.. transaction.Otherwise.Select(Qualify)] : default,
+            [.. transaction.Guards.Select(guard => Qualify(guard).In(guard.Keyspace))],
+            [.. transaction.Operations.Select(operation => Qualify(operation).In(operation.Keyspace))],
+            transaction.HasOtherwise ? [.. transaction.Otherwise.Select(operation => Qualify(operation).In(operation.Keyspace))] : default,
             StoreLimits.MaxValueBytes);
         var outcome = await store.CommitAsync(qualified, options, cancellationToken).ConfigureAwait(false);
         return outcome is WriteOutcome.Applied { Results.IsEmpty: false } applied ? applied with { Results = [.. applied.Results.Select(Strip)] } : outcome;

@@ -16,6 +16,8 @@ namespace OrleansStore.Buckets.Commands;
 /// ExtendedTransaction  as Transaction
 /// Prepare            part (PartCodec)
 /// Resolve            verdict 1 | id (PartCodec) | count of finished ones 1 (0..250) | their ids
+/// SetPolicy          epoch 8 | default time to live 8, milliseconds | history age 8, milliseconds | history bytes 8
+/// SetStateless       witness 8 | held index 8 | count of unfilled replicas 2 | each 8
 /// </code>
 /// Empty data is no command: the entry with which a leader opens its term.
 /// </remarks>
@@ -64,6 +66,12 @@ public static class CommandCodec
             case PrepareCommand prepare:
                 PartCodec.Write(ref writer, prepare.Part);
                 break;
+            case SetPolicyCommand policy:
+                policy.Write(ref writer);
+                break;
+            case SetStatelessCommand stateless:
+                stateless.Write(ref writer);
+                break;
             case ResolveCommand resolve:
                 WriteResolve(ref writer, resolve);
                 break;
@@ -88,7 +96,7 @@ public static class CommandCodec
 
         var kind = (CommandKind)reader.ReadByte("kind");
         reader.Require(kind != default, "kind", 0);
-        if (kind > CommandKind.Resolve)
+        if (kind > CommandKind.SetStateless)
         {
             throw new UnknownCommandException($"Commands of kind {(byte)kind} are not known to this version.");
         }
@@ -103,6 +111,8 @@ public static class CommandCodec
                 CommandKind.AdvanceTime => new AdvanceTimeCommand(stamp),
                 CommandKind.Prepare => new PrepareCommand(stamp, PartCodec.Read(ref reader, bytes)),
                 CommandKind.Resolve => ReadResolve(ref reader, stamp),
+                CommandKind.SetPolicy => SetPolicyCommand.Read(ref reader, stamp),
+                CommandKind.SetStateless => SetStatelessCommand.Read(ref reader, stamp),
                 _ => new RaiseFeatureLevelCommand(stamp, reader.ReadUInt16("feature level")),
             };
             reader.RequireEnd();
@@ -125,6 +135,8 @@ public static class CommandCodec
         RaiseFeatureLevelCommand => sizeof(ushort),
         PrepareCommand prepare => PartCodec.Measure(prepare.Part),
         ResolveCommand resolve => 2 + (PartCodec.IdBytes * (1 + resolve.Finished.Length)),
+        SetPolicyCommand => SetPolicyCommand.BodyBytes,
+        SetStatelessCommand stateless => stateless.BodyBytes,
         _ => 0,
     };
 

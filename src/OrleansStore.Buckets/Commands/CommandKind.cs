@@ -23,4 +23,10 @@ public enum CommandKind : byte
 
     /// <summary>Concludes such a part: <see cref="ResolveCommand"/>. From feature level 2 on.</summary>
     Resolve = 7,
+
+    /// <summary>Puts a <see cref="StateMachine.BucketPolicy"/> in force. From feature level 2 on.</summary>
+    SetPolicy = 8,
+
+    /// <summary>Replaces the <see cref="StateMachine.StatelessMembers"/>. From feature level 2 on.</summary>
+    SetStateless = 9,
 }

@@ -144,6 +144,18 @@ internal sealed class PartTable(BucketLimits limits)
         }
     }
 
+    /// <summary>All parts that were performed while other buckets may not know it, however young.</summary>
+    public IEnumerable<(PartId Id, ImmutableArray<Participant> Others)> FindAllUnfinished()
+    {
+        for (var cursor = _items.Current.Seek([]); cursor.MoveNext();)
+        {
+            if (new PartItem(cursor.Current) is { State: PartState.Committed } item)
+            {
+                yield return (item.Id, item.ReadOthers());
+            }
+        }
+    }
+
     /// <summary>Forgets what nobody will ask for any more, the oldest first, as much as one command may.</summary>
     public void ForgetOld(WallTime now)
     {

@@ -37,6 +37,7 @@ public sealed partial class BucketReplica
             }
 
             RetryBlocked();
+            ProposePolicyIfDue();
             RaiseLevelIfDue();
             ProposeAll();
             RefuseReadsOfOldTerm();
@@ -49,6 +50,7 @@ public sealed partial class BucketReplica
             }
 
             AnswerConfirmedReads();
+            AnswerConfirmedWrites();
             AnswerLockWaiters();
             SendErrands();
             ObserveVotes();
@@ -56,6 +58,7 @@ public sealed partial class BucketReplica
         }
         while (_unproposed.Count > 0 || _unasked.Count > 0 || _core.HasReady || IsBlockedRetryDue);
 
+        DropRecordsIfDue();
         TakeSnapshotIfDue();
         TrimLog();
         StoreDueTimeIfChanged();
@@ -80,14 +83,14 @@ public sealed partial class BucketReplica
     private void HandOverIfUnfit()
     {
         // One that sleeps leads nobody, and the driver drops it from memory before it could.
-        if (_core.Role != RaftRole.Leader || _core.Hibernation == HibernationPhase.Asleep || _core.TransferTarget != ReplicaId.None || _time.Now - _handedOverAt < _options.StallPatience)
+        if (_core.Role != RaftRole.Leader || _core.Hibernation == HibernationPhase.Asleep || _core.TransferTarget != ReplicaId.None || (!_state.IsHollow && _time.Now - _handedOverAt < _options.StallPatience))
         {
             return;
         }
 
         var isStalled = _writesInFlight.TryPeek(out var oldest) && _time.Now - oldest.Since >= _options.StallPatience;
         var successor = _core.IsSpared ? _core.FindRelief() : ReplicaId.None;
-        if (successor == ReplicaId.None && (isStalled || !_core.MayLead))
+        if (successor == ReplicaId.None && (isStalled || !_core.MayLead || _core.Stateless.Contains(_core.Id)))
         {
             successor = _core.FindSuccessor();
         }
@@ -223,6 +226,7 @@ public sealed partial class BucketReplica
         {
             Invariant.Check(entry.Index == _applied.Next, $"entry {entry.Index} is applied after {_applied}");
             ApplyResult result = default;
+            var stateless = _state.Stateless;
             if (entry.Type == EntryType.ConfigChange)
             {
                 _core.ApplyConfigChange(_time.Now, ConfigChange.Decode(entry.Data.Span));
@@ -240,6 +244,13 @@ public sealed partial class BucketReplica
             _appliedTerm = entry.Term;
             _logBytesSinceSnapshot += entry.SizeBytes;
             _appliedBytesSinceTrim += entry.SizeBytes;
+            _bytesSinceRelease += entry.SizeBytes;
+            if (entry.Type == EntryType.ConfigChange || !ReferenceEquals(stateless, _state.Stateless))
+            {
+                ObserveStateless();
+                Invariant.Check(_core.Config.Voters.Count(_state.Stateless.Contains) < Math.Min(2, _core.Config.Voters.Length), $"too many voters of {_core.Config} may lack the records");
+            }
+
             if (_proposed.Remove(entry.Index, out var proposal))
             {
                 Answer(proposal, entry, result);
@@ -272,11 +283,11 @@ public sealed partial class BucketReplica
         }
         else if (result.Vote is { } vote)
         {
-            Tell(proposal.Token, vote);
+            Tell(proposal.Token, vote, request);
         }
         else if (result.Write is { } write)
         {
-            Effects.Replies.Add(new BucketReply(proposal.Token, Write: Describe(write, request, entry.Index)));
+            Acknowledge(request, new BucketReply(proposal.Token, Write: Describe(write, request, entry.Index)));
         }
         else if (request is WriteRequest old)
         {
@@ -300,7 +311,7 @@ public sealed partial class BucketReplica
     private WriteResult Describe(WriteResult write, BucketRequest request, LogIndex index) => write with
     {
         DurableCopies = _core.CountDurableCopies(index),
-        ExpiresAt = write.Status == WriteStatus.Applied && request is WriteRequest { Transaction.Operations: [{ Expiry.Kind: not ExpiryKind.Never } put] }
+        ExpiresAt = write.Status == WriteStatus.Applied && request is WriteRequest { Transaction.Operations: [{ Kind: OperationKind.Put } put] } && (put.Expiry.Kind != ExpiryKind.Never || _state.Policy.DefaultTimeToLive > TimeSpan.Zero)
             && _state.Records.TryGet(put.Key, out var record) && record.ModifyRevision == write.Revision ? record.ExpiresAt : null,
     };
 

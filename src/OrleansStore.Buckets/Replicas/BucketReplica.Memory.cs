@@ -49,8 +49,7 @@ public sealed partial class BucketReplica
     {
         foreach (var operation in transaction.AllOperations)
         {
-            // An increment may add some digits; what counts is whether it makes a record.
-            if (!operation.IsDeletion && !operation.IsRead && !(_state.Records.TryGet(operation.Key, out var record) && record.ValueBytes >= operation.Value.Length))
+            if (MakesLarger(operation))
             {
                 return true;
             }
@@ -59,12 +58,21 @@ public sealed partial class BucketReplica
         return false;
     }
 
+    // An increment may add some digits; what counts is whether it makes a record.
+    private bool MakesLarger(Operation operation) =>
+        !operation.IsDeletion && !operation.IsRead && !(_state.Records.TryGet(operation.Key, out var record) && record.ValueBytes >= operation.Value.Length);
+
     /// <inheritdoc/>
     RaftSnapshot? ISnapshotSource.Latest
     {
         get
         {
-            if (Latest is { } latest && latest.Metadata.Index.Next >= _core.FirstIndex)
+            if (_state.IsHollow)
+            {
+                return null;
+            }
+
+            if (Latest is { } latest && latest.Metadata.Index.Next >= _core.FirstIndex && _refills.TrueForAll(refill => refill.From <= latest.Metadata.Index))
             {
                 return latest;
             }
@@ -78,7 +86,7 @@ public sealed partial class BucketReplica
     private void TrimLog()
     {
         var recent = Math.Clamp(_state.RecordBytes / RecentLogDivisor, MinRecentLogBytes, MaxRecentLogBytes);
-        if (_appliedBytesSinceTrim < recent || _isSnapshotWanted)
+        if (_appliedBytesSinceTrim < recent || _isSnapshotWanted || IsWitness || _state.IsHollow)
         {
             // What follows the snapshot that a member waits for stays: without that it would need the next one, and never end to.
             return;

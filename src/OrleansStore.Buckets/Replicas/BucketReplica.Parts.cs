@@ -69,9 +69,9 @@ public sealed partial class BucketReplica
     {
         if (_state.FindVote(part.Id, part) is { } known)
         {
-            Tell(token, known);
+            Tell(token, known, request);
         }
-        else if (FindPartObstacle(part.Transaction) is { } obstacle)
+        else if (FindPartObstacle(request, part) is { } obstacle)
         {
             Tell(token, new Vote(VoteStatus.None, new WriteResult(obstacle, Revision.None) { RetryAfter = _options.ThrottleDelay }));
         }
@@ -93,6 +93,10 @@ public sealed partial class BucketReplica
     }
 
     /// <summary>Why the bucket does not vote on a part; null where it does.</summary>
+    private WriteStatus? FindPartObstacle(PartRequest request, TransactionPart part) =>
+        // Another attempt of a request that was performed, or may be, must find that out.
+        FindPartObstacle(part.Transaction) ?? (ExceedsQuota(request, part.Transaction) && !_state.Knows(part) ? WriteStatus.QuotaExceeded : null);
+
     private WriteStatus? FindPartObstacle(Transaction transaction) =>
         RefusesWritesWith is { } status && (RefusesDeletes || (status == WriteStatus.MemoryFull ? MakesLarger(transaction) : !OnlyDeletes(transaction))) ? IsBeingRelieved() ? WriteStatus.Throttled : status
 
@@ -245,8 +249,17 @@ public sealed partial class BucketReplica
         }
     }
 
-    private void Tell(ulong token, Vote vote) => Effects.Replies.Add(new BucketReply(token)
+    private void Tell(ulong token, Vote vote, BucketRequest? request = null)
     {
-        Vote = vote.Status is VoteStatus.Yes or VoteStatus.Committed ? new Vote(vote.Status, vote.Result with { DurableCopies = _core.CountDurableCopies(_applied) }, vote.Time) : vote,
-    });
+        var isYes = vote.Status is VoteStatus.Yes or VoteStatus.Committed;
+        var reply = new BucketReply(token) { Vote = isYes ? new Vote(vote.Status, vote.Result with { DurableCopies = _core.CountDurableCopies(_applied) }, vote.Time) : vote };
+        if (isYes && request is PartRequest { Command: PrepareCommand })
+        {
+            Acknowledge(request, reply);
+        }
+        else
+        {
+            Effects.Replies.Add(reply);
+        }
+    }
 }

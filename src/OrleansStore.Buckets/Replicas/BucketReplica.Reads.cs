@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Reads;
 
@@ -145,6 +146,12 @@ public sealed partial class BucketReplica
     {
         if (request is ReadRequest { Consistency: ReadConsistency.Linearizable, Key.Namespace: var space } own && space == NamespaceId.System && TryAnswerOwn(token, own))
         {
+            return;
+        }
+
+        if (request is ReadRequest { Key: var key } && key == BucketSurvey.Key)
+        {
+            Reply(token, _state.Survey().ToRecord());
             return;
         }
 

@@ -19,7 +19,7 @@ public sealed partial class BucketReplica
     // Proposals by their place in the log.
     private readonly Dictionary<LogIndex, PendingProposal> _proposed = [];
 
-    private int PendingRequests => _awaitingLeader.Count + _unproposed.Count + _proposed.Count + PendingReads + _blocked.Count;
+    private int PendingRequests => _awaitingLeader.Count + _unproposed.Count + _proposed.Count + PendingReads + _blocked.Count + _unconfirmed.Count;
 
     /// <summary>Takes a request in. Exactly one <see cref="BucketReply"/> with its token follows, unless the replica is dropped first.</summary>
     /// <param name="time">The time; read after the request arrived.</param>
@@ -30,9 +30,9 @@ public sealed partial class BucketReplica
         Observe(time);
         _lastUsed = time.Now;
         _core.IsIdle = false;
-        if (!_core.Config.IsMember(_core.Id))
+        if (!_core.Config.IsMember(_core.Id) || _state.IsHollow)
         {
-            // The bucket is on its way here, or has left: whatever is asked for is elsewhere.
+            // The bucket is on its way here, has left, or has only a witness here: whatever is asked for is elsewhere.
             Refuse(token, request, Refusal.NotLeader);
         }
         else if (request is ReadRequest { Consistency: not ReadConsistency.Linearizable } or PageRequest { Scan.Consistency: not ReadConsistency.Linearizable })
@@ -58,8 +58,9 @@ public sealed partial class BucketReplica
         {
             Accept(token, request);
         }
-        else if (_core.Leader != ReplicaId.None && _core.Role == RaftRole.Follower && _core.Hibernation == HibernationPhase.Awake)
+        else if (_core.Config.IsLearner(_core.Id) || (_core.Leader != ReplicaId.None && _core.Role == RaftRole.Follower && _core.Hibernation == HibernationPhase.Awake))
         {
+            // A learner starts no election, so it has none to wait for.
             Refuse(token, request, Refusal.NotLeader);
         }
         else
@@ -119,16 +120,21 @@ public sealed partial class BucketReplica
         if (request.Identity.Id.Form != RequestIdForm.None && _state.FindAnswer(command) is { } known)
         {
             // A remembered answer was applied, so it was committed: every replica with the same applied index has it.
-            Effects.Replies.Add(new BucketReply(token, Write: Describe(known, request, _applied)));
+            Acknowledge(request, new BucketReply(token, Write: Describe(known, request, _applied)));
         }
         else if (TimeBasedKey.MadeAt(request.Identity.Id.Key) is { } made && command.Stamp - made > _state.Limits.KeyRetention)
         {
             // The key may have been forgotten, so the write must not be applied. Settling that in the log also stops copies that are still on their way.
             Enqueue(token, request, new SettleOutcomeCommand(command.Stamp, request.Identity.Id, made));
         }
-        else if (RefusesWritesWith is { } status && (RefusesDeletes || (!ErrandKeys.IsDelivery(request.Transaction) && (status == WriteStatus.MemoryFull ? MakesLarger(request.Transaction) : !OnlyDeletes(request.Transaction)))))
+        else if (RefusesWritesWith is { } status && (RefusesDeletes || (!ErrandKeys.IsDelivery(request.Transaction) && !BucketSurvey.IsSeal(request.Transaction)
+            && (status == WriteStatus.MemoryFull ? MakesLarger(request.Transaction) : !OnlyDeletes(request.Transaction)))))
         {
             Effects.Replies.Add(new BucketReply(token, Write: new WriteResult(IsBeingRelieved() ? WriteStatus.Throttled : status, Revision.None) { RetryAfter = _options.ThrottleDelay }));
+        }
+        else if (ExceedsQuota(request, request.Transaction))
+        {
+            Effects.Replies.Add(new BucketReply(token, Write: new WriteResult(WriteStatus.QuotaExceeded, Revision.None)));
         }
         else if (FindObstacle(request.Transaction) is { } obstacle)
         {
@@ -238,6 +244,7 @@ public sealed partial class BucketReplica
             // Due work is tried again at the next tick.
             _isAdvancingTime = false;
             _raised = default;
+            _proposedPolicy.Term = Term.None;
         }
     }
 

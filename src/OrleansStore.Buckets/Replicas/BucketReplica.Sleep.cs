@@ -61,8 +61,8 @@ public sealed partial class BucketReplica
         return passed > _time.Wall ? passed : _time.Wall;
     }
 
-    // Buckets are woken by the wall clock, which this one is ahead of.
-    private bool WouldWakeLate => _state.NextDueTime is not null && ReadBucketTime() - _time.Wall > MaxLeadAsleep;
+    // Buckets are woken by the wall clock, which this one is ahead of. What is due only after the wall clock has caught up is in time.
+    private bool WouldWakeLate => _state.NextDueTime is { } due && ReadBucketTime() - _time.Wall is var lead && lead > MaxLeadAsleep && (due - _time.Wall) * (1 - RateWhileAhead) < lead;
 
     private void AdvanceTimeIfDue()
     {
@@ -99,7 +99,7 @@ public sealed partial class BucketReplica
         {
             _core.TryDoze(_time.Now);
         }
-        else if (!IsChangingMembers && !WouldWakeLate && !_core.TryHibernate(_time.Now, Unreachable))
+        else if (!IsChangingMembers && !_state.IsHollow && !WouldWakeLate && !_core.TryHibernate(_time.Now, Unreachable))
         {
             // Somebody lags behind: look again later, not with every tick.
             _lastUsed = _time.Now + (_options.HibernateAfter * -0.9);

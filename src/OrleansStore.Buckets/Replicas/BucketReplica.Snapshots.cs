@@ -101,12 +101,14 @@ public sealed partial class BucketReplica
     {
         Observe(time);
         _core.ReportSnapshot(time.Now, peer, isDelivered);
+        ObserveTransferEnd(peer);
     }
 
     private void Install(RaftSnapshot snapshot)
     {
         var isHere = _received.Remove(snapshot.Handle, out var state);
         Invariant.Check(isHere && state is not null, $"snapshot {snapshot.Metadata.LastEntry} has no state");
+        Invariant.Check(!state.IsHollow, $"snapshot {snapshot.Metadata.LastEntry} of a leader has no records");
         (_state, _wholeLog) = (state, null);
         _applied = snapshot.Metadata.Index;
         _appliedTerm = snapshot.Metadata.Term;
@@ -117,6 +119,8 @@ public sealed partial class BucketReplica
         _ordered = default;
         Latest = snapshot;
         _areLocksGone = true;
+        _refills.Clear();
+        ObserveStateless();
         SettleOvertakenProposals();
     }
 
@@ -145,7 +149,7 @@ public sealed partial class BucketReplica
 
     private void TakeSnapshotIfDue()
     {
-        if (_isTakingSnapshot || _applied <= (Latest?.Metadata.Index ?? LogIndex.None) || _applied != _core.AppliedIndex)
+        if (_isTakingSnapshot || !MayTakeSnapshot || _applied <= (Latest?.Metadata.Index ?? LogIndex.None) || _applied != _core.AppliedIndex)
         {
             return;
         }
@@ -194,7 +198,7 @@ public sealed partial class BucketReplica
     private void CompactUnder(RaftSnapshot snapshot)
     {
         var covered = snapshot.Metadata.LastEntry;
-        var last = FindCompactionPoint(covered.Index);
+        var last = _leftAt >= covered.Index ? covered.Index : IsWitness || _state.IsHollow ? FindWitnessCompactionPoint(covered.Index) : FindCompactionPoint(covered.Index);
         if (last >= _core.FirstIndex)
         {
             _core.Compact(last);

@@ -62,6 +62,7 @@ public sealed partial class BucketReplica : ISnapshotSource
         _snapshotRecordBytes = snapshot is null ? 0 : state.RecordBytes;
         _core = new RaftCore(options.Raft, start, this, random, time.Now);
         BeginCatchUp(start);
+        ObserveStateless();
     }
 
     /// <summary>What is to be done; filled by <see cref="Flush"/>, cleared by the driver.</summary>
@@ -93,6 +94,8 @@ public sealed partial class BucketReplica : ISnapshotSource
     {
         ConfigIndex = _configIndex,
         HasNewerConfig = _core.HasNewerConfig,
+        Stateless = _state.Stateless,
+        IsHollow = _state.IsHollow,
     };
 
     /// <summary>The last log index that the state contains.</summary>
@@ -160,10 +163,10 @@ public sealed partial class BucketReplica : ISnapshotSource
     public bool IsSpaceShort { get; set; }
 
     /// <summary>How many ticks may pass before one must be delivered, as of the last flush and if nothing else comes in; at least 1.</summary>
-    public int TicksUntilDue => PendingRequests > 0 || IsCatchingUp || (_core.Role == RaftRole.Leader && WakeAt is not null) ? 1 : _core.TicksUntilDue;
+    public int TicksUntilDue => PendingRequests > 0 || IsCatchingUp || (_core.Role == RaftRole.Leader && (WakeAt is not null || IsChangingMembers || _state.IsHollow)) ? 1 : _core.TicksUntilDue;
 
     /// <summary>Whether <see cref="Flush"/> would have something to do.</summary>
-    public bool HasWork => _core.HasReady || !Effects.IsEmpty || _unproposed.Count > 0 || _unasked.Count > 0 || IsRiseDue || IsBlockedRetryDue;
+    public bool HasWork => _core.HasReady || !Effects.IsEmpty || _unproposed.Count > 0 || _unasked.Count > 0 || IsRiseDue || IsBlockedRetryDue || (_isSnapshotWanted && !_isTakingSnapshot);
 
     /// <summary>Counts ticks that went by without being delivered, before any other input that came after them.</summary>
     public void PassTicks(int count) => _core.PassTicks(count);
@@ -173,7 +176,10 @@ public sealed partial class BucketReplica : ISnapshotSource
     {
         Observe(time);
 
-        // First: a heartbeat that the same tick sends, and that comes after the handshake, would wake the members again.
+        // Before the group may sleep, or the witness would keep what nobody needs.
+        ServeStateless();
+
+        // Before the core: a heartbeat that the same tick sends, and that comes after the handshake, would wake the members again.
         HibernateIfIdle();
         _core.IsIdle = PendingRequests == 0 && !IsChangingMembers && time.Now - _lastUsed >= _options.Raft.TickInterval * _options.Raft.HeartbeatTicks;
         _core.Tick(time.Now);
@@ -183,6 +189,7 @@ public sealed partial class BucketReplica : ISnapshotSource
         AdvanceTimeIfDue();
         SendErrands();
         SettleParts();
+        AnswerConfirmedWrites();
     }
 
     /// <summary>Takes a message of another replica in.</summary>
@@ -235,9 +242,10 @@ public sealed partial class BucketReplica : ISnapshotSource
         _core.TransferLeadership(time.Now, target);
     }
 
-    /// <summary>Whether a member holds nearly everything that is committed, so that making it a voter would not stop the bucket. False where this replica does not lead.</summary>
+    /// <summary>Whether a member holds the records, nearly everything that is committed and all that a witness may have dropped, so that making it a voter would not stop the bucket. False where this replica does not lead.</summary>
     public bool IsCaughtUp(ReplicaId member) =>
-        _core.MatchIndexOf(member) is { } match && match != LogIndex.None && match.Value + MaxCaughtUpLag >= _core.CommitIndex.Value;
+        _core.MatchIndexOf(member) is { } match && match != LogIndex.None && match.Value + MaxCaughtUpLag >= _core.CommitIndex.Value
+        && match >= _state.Stateless.Held && !_state.Stateless.Unfilled.Contains(member);
 
     /// <summary>Proposes a change of the members; a result comes with the next configuration in <see cref="Status"/>, or never.</summary>
     public ProposeResult ProposeConfigChange(ReplicaTime time, ConfigChange change)

@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Membership;
 
@@ -21,4 +22,10 @@ public readonly record struct ReplicaStatus(
 
     /// <summary>Whether the log holds a change of the members that is not applied yet, committed or not.</summary>
     public bool HasNewerConfig { get; init; }
+
+    /// <summary>The replicas that may lack the records, as of what is applied.</summary>
+    public StatelessMembers Stateless { get; init; } = StatelessMembers.None;
+
+    /// <summary>Whether this replica has dropped its records.</summary>
+    public bool IsHollow { get; init; }
 }

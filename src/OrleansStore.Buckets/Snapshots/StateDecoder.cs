@@ -88,8 +88,7 @@ public sealed class StateDecoder
         switch (_section)
         {
             case StateSection.Header:
-                TakeHeader(bytes);
-                StartSection(StateSection.Records);
+                StartSection(TakeHeader(bytes) == StateFormat.Version ? StateSection.Records : StateSection.Settings);
                 break;
             case StateSection.Hash:
                 TakeHash(bytes);
@@ -161,6 +160,7 @@ public sealed class StateDecoder
             StateSection.Records or StateSection.History => PackedRecord.MaxBytes,
             StateSection.Sessions => SessionItem.TotalBytes,
             StateSection.Parts => PartItem.MaxBytes,
+            StateSection.Settings => CommandCodec.MaxOverheadBytes + SetStatelessCommand.MaxBodyBytes,
             _ => MaxAnswerItemBytes,
         };
         var length = reader.ReadLength("item length", _section == StateSection.Sessions ? max : 1, max);
@@ -179,6 +179,9 @@ public sealed class StateDecoder
     {
         switch (_section)
         {
+            case StateSection.Settings:
+                TakeSetting(bytes);
+                break;
             case StateSection.Records:
                 var record = PackedRecord.Parse(bytes);
                 RequireAscending<ByKey>(bytes);
@@ -213,6 +216,17 @@ public sealed class StateDecoder
         _previous = bytes;
     }
 
+    private void TakeSetting(byte[] bytes)
+    {
+        var expected = _previous.Length == 0 ? (CommandKind.SetPolicy, 2UL) : (CommandKind.SetStateless, 1UL);
+        if (bytes is not [CommandCodec.FormatVersion, var kind, ..] || ((CommandKind)kind, _itemsLeft) != expected)
+        {
+            throw new CorruptionException($"{Subject} has something else in the place of its settings.");
+        }
+
+        _state!.ApplySetting(CommandCodec.Decode(bytes));
+    }
+
     private void TakeSessionResult(byte[] bytes)
     {
         var reader = new SpanReader(bytes, "A session's result");
@@ -237,7 +251,8 @@ public sealed class StateDecoder
         _state!.RestoreKey(new KeyItem(bytes), answer.Revision);
     }
 
-    private void TakeHeader(byte[] bytes)
+    /// <returns>The format version.</returns>
+    private ushort TakeHeader(byte[] bytes)
     {
         var reader = new SpanReader(bytes, Subject);
         var magic = reader.ReadUInt32("magic");
@@ -246,10 +261,10 @@ public sealed class StateDecoder
         var level = reader.ReadUInt16("feature level");
         reader.Require(version != 0, "format version", 0);
         reader.Require(level != 0, "feature level", 0);
-        if (version != StateFormat.Version || level > FeatureLevels.Supported)
+        if (version > StateFormat.HollowVersion || level > FeatureLevels.Supported)
         {
             throw new UnknownStateFormatException(
-                $"The state has format version {version} and feature level {level}; this version knows {StateFormat.Version} and {FeatureLevels.Supported}.");
+                $"The state has format version {version} and feature level {level}; this version knows {StateFormat.HollowVersion} and {FeatureLevels.Supported}.");
         }
 
         var limits = BucketLimits.Read(ref reader);
@@ -258,7 +273,9 @@ public sealed class StateDecoder
         _previousRevision = new Revision(reader.ReadUInt64("compacted revision"));
         _state = BucketState.BeginRestore(limits, level, appliedTime, revision);
         _state.RestoreHorizons(_previousRevision, reader.ReadWallTime("time of forgotten keys"));
+        _state.IsHollow = version == StateFormat.HollowVersion;
         reader.RequireEnd();
+        return version;
     }
 
     private void TakeHash(byte[] bytes)

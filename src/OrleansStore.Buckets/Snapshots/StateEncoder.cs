@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using OrleansStore.Buckets.Binary;
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Map;
@@ -22,6 +23,7 @@ public sealed class StateEncoder
     private TreeCursor<KeyByText> _keys;
     private TreeCursor<PartById> _parts;
     private HistoryCursor _history;
+    private int _settingsWritten;
 
     // What is written next: first the small buffer, then the item.
     private StateSection _section = StateSection.Header;
@@ -102,6 +104,7 @@ public sealed class StateEncoder
     {
         var hasItem = _section switch
         {
+            StateSection.Settings => LoadSetting(),
             StateSection.Records => LoadItem(ref _records),
             StateSection.Sessions => LoadItem(ref _sessions),
             StateSection.SessionResults => LoadItem(ref _results),
@@ -115,11 +118,12 @@ public sealed class StateEncoder
             return;
         }
 
-        _section = StateFormat.Next(_section, _view.FeatureLevel);
+        _section = _section == StateSection.Header && StateFormat.VersionOf(_view) == StateFormat.Version ? StateSection.Records : StateFormat.Next(_section, _view.FeatureLevel);
         if (_section != StateSection.End)
         {
             SetSmall(_section switch
             {
+                StateSection.Settings => StateFormat.SettingCount,
                 StateSection.Records => (ulong)_view.RecordTree.Count,
                 StateSection.Sessions => (ulong)_view.Sessions.Count,
                 StateSection.SessionResults => (ulong)_view.SessionResults.Count,
@@ -131,15 +135,19 @@ public sealed class StateEncoder
         }
     }
 
-    private bool LoadItem<TKey>(ref TreeCursor<TKey> cursor)
-        where TKey : struct, IItemKey
+    private bool LoadSetting() => _settingsWritten++ switch
     {
-        if (!cursor.MoveNext())
-        {
-            return false;
-        }
+        0 => LoadItem(CommandCodec.Encode(new SetPolicyCommand(WallTime.Zero, _view.Policy))),
+        1 => LoadItem(CommandCodec.Encode(new SetStatelessCommand(WallTime.Zero, _view.Stateless))),
+        _ => false,
+    };
 
-        _item = cursor.Current;
+    private bool LoadItem<TKey>(ref TreeCursor<TKey> cursor)
+        where TKey : struct, IItemKey => cursor.MoveNext() && LoadItem(cursor.Current);
+
+    private bool LoadItem(ReadOnlyMemory<byte> item)
+    {
+        _item = item;
         BinaryPrimitives.WriteUInt32LittleEndian(_small, (uint)_item.Length);
         (_smallStart, _smallEnd) = (0, StateFormat.ItemHeaderBytes);
         return true;
@@ -180,7 +188,7 @@ public sealed class StateEncoder
     {
         var writer = new SpanWriter(_small);
         writer.Write(StateFormat.Magic);
-        writer.Write(StateFormat.Version);
+        writer.Write(StateFormat.VersionOf(_view));
         writer.Write(_view.FeatureLevel);
         _view.Limits.Write(ref writer);
         writer.Write(_view.AppliedTime);

@@ -1,11 +1,14 @@
+using OrleansStore.Buckets.StateMachine;
+
 namespace OrleansStore.Buckets.Snapshots;
 
 /// <summary>The one encoding of a bucket's replicated state. Equal states have equal bytes, and no bytes can be read in two ways.</summary>
 /// <remarks>
 /// <code>
 /// little-endian
-/// magic "OSBS" 4 | format version 2 (= 1) | feature level 2
+/// magic "OSBS" 4 | format version 2 (1; 2 with settings; 3 with settings and hollow) | feature level 2
 /// limits 68 (BucketLimits) | applied time 8 | revision 8 | compacted revision 8 | keys forgotten through 8
+/// settings         from format version 2 on: count 8 (= 2) | policy, then stateless members: length 4 | the command that sets it, with stamp 0 (CommandCodec)
 /// records          count 8 | per record, by namespace and key:     length 4 | packed record (PackedRecord)
 /// sessions         count 8 | per session, by id:                   length 4 | session (SessionItem)
 /// session results  count 8 | per result, by session and sequence:  length 4 | result (SessionResultItem)
@@ -22,11 +25,17 @@ internal static class StateFormat
 {
     public const uint Magic = 0x5342_534F;
     public const ushort Version = 1;
+    public const ushort SettingsVersion = 2;
+    public const ushort HollowVersion = 3;
+    public const int SettingCount = 2;
     public const int HeaderBytes = 8 + StateMachine.BucketLimits.EncodedBytes + (4 * sizeof(ulong));
     public const int CountBytes = sizeof(ulong);
     public const int ItemHeaderBytes = sizeof(uint);
     public const int EventHeaderBytes = sizeof(uint) + 1 + sizeof(long);
     public const int HashBytes = sizeof(ulong);
+
+    /// <summary>The lowest format version that can hold a state.</summary>
+    public static ushort VersionOf(BucketView view) => view.IsHollow ? HollowVersion : view.Policy != default || !view.Stateless.IsEmpty ? SettingsVersion : Version;
 
     /// <summary>The part of a state that follows another one.</summary>
     public static StateSection Next(StateSection section, ushort featureLevel) =>

@@ -4,12 +4,13 @@ namespace OrleansStore.Buckets.Snapshots;
 internal enum StateSection
 {
     Header = 1,
-    Records = 2,
-    Sessions = 3,
-    SessionResults = 4,
-    Keys = 5,
-    Parts = 6,
-    History = 7,
-    Hash = 8,
-    End = 9,
+    Settings = 2,
+    Records = 3,
+    Sessions = 4,
+    SessionResults = 5,
+    Keys = 6,
+    Parts = 7,
+    History = 8,
+    Hash = 9,
+    End = 10,
 }

@@ -22,7 +22,15 @@ public sealed partial class BucketState
     internal IReadOnlyCollection<PreparedPart> PreparedParts => _parts.Prepared;
 
     /// <summary>Parts that were performed while other buckets may not know it, and that nobody will tell them any more.</summary>
-    internal IEnumerable<(PartId Id, ImmutableArray<Participant> Others)> FindUnfinishedParts() => _parts.FindUnfinished(AppliedTime);
+    internal IEnumerable<(PartId Id, ImmutableArray<Participant> Others)> FindUnfinishedParts() => BucketSurvey.FindSeal(Records) is { } own
+        ? _parts.FindUnfinished(AppliedTime).Concat(_parts.FindAllUnfinished().Where(part => Leaves(own, part.Others)))
+        : _parts.FindUnfinished(AppliedTime);
+
+    internal BucketSurvey Survey() => new(
+        RecordBytes,
+        Records.Count,
+        IsDetached: BucketSurvey.FindSeal(Records) is { } own
+            && !_parts.Prepared.Any(prepared => Leaves(own, prepared.Part.Others)) && !_parts.FindAllUnfinished().Any(part => Leaves(own, part.Others)));
 
     /// <summary>Whether a transaction needs a key that a prepared part has locked. It then changes nothing, and is to be tried again when the lock has gone.</summary>
     internal bool IsBlocked(Transaction transaction) =>
@@ -49,6 +57,9 @@ public sealed partial class BucketState
         return locks.Blocks(transaction);
     }).Select(static prepared => prepared.Part.Id)];
 
+    /// <summary>Whether an earlier attempt of a part's request is prepared or answered.</summary>
+    internal bool Knows(TransactionPart part) => IsPending(part.Identity.Id) || FindAnswer(part) is not null;
+
     /// <summary>Whether an attempt waits for its conclusion.</summary>
     internal bool IsPrepared(PartId id) => _parts.FindPrepared(id) is not null;
 
@@ -62,6 +73,8 @@ public sealed partial class BucketState
         PartState.Refused => CreateVote(VoteStatus.No, FindAnswer(part) ?? new WriteResult(WriteStatus.Throttled, Revision)),
         _ => CreateVote(VoteStatus.Committed, FindAnswer(part) ?? new WriteResult(WriteStatus.RequestExpired, Revision)),
     };
+
+    private static bool Leaves(KeyspaceId own, ImmutableArray<Participant> others) => others.Any(other => other.Bucket.Keyspace != own);
 
     private Vote CreateVote(VoteStatus status, WriteResult result) => new(status, result, AppliedTime);
 
@@ -109,6 +122,12 @@ public sealed partial class BucketState
         if (TimeBasedKey.MadeAt(part.Identity.Id.Key) is { } made && AppliedTime - made > Limits.KeyRetention)
         {
             return Refuse(part.Id, isInTime, new WriteResult(WriteStatus.RequestExpired, Revision));
+        }
+
+        if (BucketSurvey.FindSeal(Records) is { } own && Leaves(own, part.Others))
+        {
+            // A yes would be lost with the keyspace, and the others could no longer tell how the transaction ends.
+            return Refuse(part.Id, isInTime, new WriteResult(WriteStatus.KeyspaceDeleting, Revision));
         }
 
         var answer = FindRejection(part.Transaction)

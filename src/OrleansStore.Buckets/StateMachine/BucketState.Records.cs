@@ -95,7 +95,7 @@ public sealed partial class BucketState
             create: replaces ? previous.CreateRevision : revision,
             modify: revision,
             version: replaces ? previous.Version + 1 : 1,
-            put.Expiry.EndsAt(AppliedTime));
+            ExpiryOf(put).EndsAt(AppliedTime));
         _records.Put(record);
         AddEvent(ChangeKind.Put, record, previous);
         FollowPut(put.Key, replaces);

@@ -98,7 +98,7 @@ public sealed partial class BucketState
     {
         _restored = [];
         Require(lastEvent == Revision, "the history does not reach the revision");
-        Require(_history.Count <= Limits.MaxHistoryEvents && _history.Bytes <= MaxHistoryBytes, "the history is longer than allowed");
+        Require(_history.Count <= MaxHistoryEvents && _history.Bytes <= MaxHistoryBytes, "the history is longer than allowed");
     }
 
     private static void Require(bool condition, string otherwise)

@@ -73,7 +73,7 @@ public sealed partial class BucketState
 
     /// <summary>The most bytes of change events. With the records before the changes they have twice as many, which mostly are shared with the events before; and a change of the largest value must stay until those
     /// who watch have read it.</summary>
-    private long MaxHistoryBytes => FeatureLevel >= FeatureLevels.Coordination ? 4 * Limits.MaxHistoryBytes : Limits.MaxHistoryBytes;
+    private long MaxHistoryBytes => Policy.HistoryBytes > 0 ? Policy.HistoryBytes : FeatureLevel >= FeatureLevels.Coordination ? 4 * Limits.MaxHistoryBytes : Limits.MaxHistoryBytes;
 
     internal long CopiedNodes => _records.CopiedNodes;
 
@@ -106,6 +106,12 @@ public sealed partial class BucketState
             throw new UnknownCommandException($"Feature level {tooHigh.Level} is above {FeatureLevels.Supported}, the highest that this version knows.");
         }
 
+        if (IsHollow)
+        {
+            ApplySetting(command);
+            return default;
+        }
+
         _isApplying = true;
         PassTime(command.Stamp);
         var result = Execute(command);
@@ -124,12 +130,15 @@ public sealed partial class BucketState
         Parts = _parts.View(),
         KeysForgottenThrough = _keys.ForgottenThrough,
         History = _history.View(),
+        Policy = Policy,
+        Stateless = Stateless,
+        IsHollow = IsHollow,
     };
 
     /// <summary>A state of its own that goes on from this one, without its history. Costs O(1): what either changes later it copies first.</summary>
     internal BucketState Fork()
     {
-        var fork = new BucketState(Limits, _records.Fork(), _sessions.Fork(), _keys.Fork(), _parts.Fork()) { FeatureLevel = FeatureLevel, AppliedTime = AppliedTime, Revision = Revision };
+        var fork = new BucketState(Limits, _records.Fork(), _sessions.Fork(), _keys.Fork(), _parts.Fork()) { FeatureLevel = FeatureLevel, AppliedTime = AppliedTime, Revision = Revision, Policy = Policy };
         fork._history.RestoreCompacted(Revision);
         return fork;
     }
@@ -190,14 +199,12 @@ public sealed partial class BucketState
                 return IsPending(settle.RequestId)
                     ? new ApplyResult(null, new OutcomeResult(OutcomeStatus.Throttled), IsRepeat: false, default) { IsBlocked = true }
                     : new ApplyResult(null, Settle(settle), IsRepeat: false, default);
-            case RaiseFeatureLevelCommand raise:
-                FeatureLevel = Math.Max(FeatureLevel, raise.Level);
-                return default;
             case PrepareCommand prepare:
                 return new ApplyResult(null, null, IsRepeat: false, default) { Vote = Prepare(prepare.Part) };
             case ResolveCommand resolve:
                 return new ApplyResult(null, null, IsRepeat: false, default) { Vote = Resolve(resolve) };
             default:
+                ApplySetting(command);
                 return default;
         }
     }
@@ -226,10 +233,10 @@ public sealed partial class BucketState
             _history.Append(change);
         }
 
-        _history.Trim(Limits.MaxHistoryEvents, MaxHistoryBytes);
+        _history.Trim(MaxHistoryEvents, MaxHistoryBytes);
         if (FeatureLevel >= FeatureLevels.Coordination)
         {
-            _history.TrimBefore(AppliedTime + -StoreLimits.MaxHistoryAge);
+            _history.TrimBefore(AppliedTime + -MaxHistoryAge);
         }
     }
 }

@@ -46,6 +46,13 @@ public sealed class BucketView
 
     internal HistoryView History { get; init; }
 
+    internal BucketPolicy Policy { get; init; }
+
+    internal StatelessMembers Stateless { get; init; } = StatelessMembers.None;
+
+    /// <inheritdoc cref="BucketState.IsHollow"/>
+    public bool IsHollow { get; internal init; }
+
     /// <summary>Collects change events, whole revisions only.</summary>
     /// <param name="from">The first revision wanted; <see cref="Revision.None"/> means the very first.</param>
     /// <param name="maxEvents">How many events to collect, at least 1; the last revision is completed beyond that.</param>

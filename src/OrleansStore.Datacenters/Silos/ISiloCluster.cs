@@ -39,4 +39,12 @@ public interface ISiloCluster
     /// <exception cref="StoreException">It was refused, or that silo did not answer.</exception>
     ValueTask<ReadOnlyMemory<byte>> ChangeDatacenterAsync(SiloName silo, DatacenterChange change) =>
         throw new StoreException(ErrorCode.BadRequest, "Datacenters of several silos cannot be added, drained or removed on this engine.");
+
+    /// <summary>Has another silo, which holds the links, propose a topology if that follows the present one.</summary>
+    /// <param name="silo">Not this silo.</param>
+    /// <param name="topology">As <see cref="Placement.Topology.Encode"/> writes it.</param>
+    /// <returns>The topology in force afterwards, in the same form.</returns>
+    /// <exception cref="StoreException">It was refused, or that silo did not answer.</exception>
+    ValueTask<ReadOnlyMemory<byte>> ProposeTopologyAsync(SiloName silo, byte[] topology) =>
+        throw new StoreException(ErrorCode.Unavailable, $"Silo {silo} holds the links: ask that one, or another datacenter.", isTransient: true);
 }

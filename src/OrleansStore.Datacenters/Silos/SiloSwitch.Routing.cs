@@ -91,7 +91,7 @@ public sealed partial class SiloSwitch
 
     private bool HasReplica(BucketId bucket) =>
         _placement.Contains(bucket)
-        && (_placement.DatacentersOf(bucket).Contains(_local) || _former.ContainsKey(bucket) || (_placement.HasChanged && _placement.FoundersOf(bucket).Contains(_local)));
+        && (_placement.IsHeldBy(bucket, _local) || _former.ContainsKey(bucket) || (_placement.HasChanged && _placement.FoundersOf(bucket).Contains(_local)));
 
     private bool Hand(SiloName silo, DatacenterId from, LinkClass linkClass, byte hops, ReadOnlySpan<byte> payload) =>
         silo == _cluster.Self ? Deliver(from, linkClass, payload) : PassOn(silo, from, linkClass, hops, payload);

@@ -71,7 +71,7 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
     internal void ChangeTopology(PlacementMap next)
     {
         var before = _placement;
-        foreach (var bucket in before.AllBuckets.Where(bucket => before.DatacentersOf(bucket).Contains(_local)))
+        foreach (var bucket in before.AllBuckets.Where(bucket => before.IsHeldBy(bucket, _local)))
         {
             _former[bucket] = true;
         }

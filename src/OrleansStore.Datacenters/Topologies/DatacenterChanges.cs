@@ -120,7 +120,7 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
         var (topology, held) = (map.Topology, new Dictionary<DatacenterId, int>());
         foreach (var bucket in map.AllBuckets)
         {
-            foreach (var datacenter in map.DatacentersOf(bucket))
+            foreach (var datacenter in (ReadOnlySpan<DatacenterId>)[.. map.DatacentersOf(bucket), .. map.LearnersOf(bucket)])
             {
                 held[datacenter] = held.GetValueOrDefault(datacenter) + 1;
             }
@@ -130,8 +130,8 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
         ImmutableArray<TopologyDatacenter> datacenters =
         [
             .. topology.Datacenters.Select(each => new TopologyDatacenter(
-                each.Id, each.Name, each.Weight, each.IsDraining, held.GetValueOrDefault(each.Id), epochs.TryGetValue(each.Id, out var epoch) ? epoch : null)),
+                each.Id, each.Name, each.Weight, each.IsDraining, held.GetValueOrDefault(each.Id), epochs.TryGetValue(each.Id, out var epoch) ? epoch : null) { Region = each.Region }),
         ];
-        return new TopologyStatus(topology.Epoch, datacenters, settled, map.AllBuckets.Length);
+        return new TopologyStatus(topology.Epoch, datacenters, settled, map.AllBuckets.Length) { Remaining = silo.Moves is { } pace && pace.Epoch == topology.Epoch ? pace.Remaining : null };
     }
 }

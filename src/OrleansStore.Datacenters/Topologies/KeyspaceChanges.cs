@@ -15,11 +15,13 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan StragglerPatience = TimeSpan.FromSeconds(2);
 
     /// <summary>As <see cref="Service.IStoreService.PutKeyspaceAsync"/>.</summary>
     public Task<KeyspaceStatus> PutAsync(KeyspaceWish wish, CancellationToken cancellationToken) => InTimeAsync(async token =>
     {
         var isNew = false;
+        wish = wish.Primary == KeyspaceWish.Here && !uplink.Topology.Datacenters.Any(static each => each.Name == KeyspaceWish.Here) ? wish with { Primary = uplink.Local.Name } : wish;
         var next = await ChangeAsync(topology =>
         {
             var granted = KeyspacePlan.Put(topology, wish, new MemberDirectory(uplink).Current);
@@ -27,6 +29,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
             return granted;
         }, token);
         await UntilAsync(next.Epoch, holders => IsMajority(next, holders), token);
+        await AwaitReachableAsync(next.Epoch, token);
         return KeyspaceStatus.Of(next, next.FindKeyspace(wish.Name)) with { IsNew = isNew };
     }, cancellationToken);
 
@@ -35,7 +38,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
     {
         var closed = await ChangeAsync(topology => KeyspacePlan.Close(topology, name), token);
         var keyspace = KeyspacePlan.Find(closed, name);
-        var others = await UntilAsync(closed.Epoch, holders => closed.Datacenters.Length - holders <= FewestReplicas(closed) / 2, token);
+        var others = await UntilAsync(closed.Epoch, holders => closed.Datacenters.Length - holders <= FewestReplicas(closed, keyspace) / 2, token);
         if (others > 0)
         {
             // One of them may lead, and read without a round while its lease lasts.
@@ -87,10 +90,20 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         }
     }
 
+    /// <summary>Gives the other datacenters that answer a moment, too: one of them may lead the bucket of the caller's next write, which should meet the new policy.</summary>
+    private async Task AwaitReachableAsync(Epoch epoch, CancellationToken cancellationToken)
+    {
+        for (var since = time.GetTimestamp(); time.GetElapsedTime(since) < StragglerPatience && (await silo.AskEpochsAsync()).Values.Any(held => held < epoch);)
+        {
+            await Task.Delay(AskInterval, time, cancellationToken);
+        }
+    }
+
     private static bool IsMajority(Topology topology, int datacenters) => datacenters > topology.Datacenters.Length / 2;
 
     /// <summary>The fewest voters that a group may have, also one that has not followed the topology yet.</summary>
-    private static int FewestReplicas(Topology topology) => topology.PastGoals.Add(topology.Goal).Min(static goal => goal.ReplicasPerBucket);
+    private static int FewestReplicas(Topology topology, Keyspace keyspace) =>
+        Math.Min(topology.PastGoals.Add(topology.Goal).Min(static goal => goal.ReplicasPerBucket), keyspace.FewestVoters > 0 ? keyspace.FewestVoters : int.MaxValue);
 
     private async Task<T> InTimeAsync<T>(Func<CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {

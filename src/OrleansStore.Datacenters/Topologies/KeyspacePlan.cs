@@ -29,13 +29,18 @@ internal static class KeyspacePlan
 
         if (wish.Name == Keyspace.DefaultName)
         {
-            return wish.Primary is null ? topology : throw Refuse($"The primary datacenter of {Keyspace.DefaultName} is fixed when the store is created.");
+            return wish.Primary is null && wish.Policy == new KeyspacePolicy() ? topology : throw Refuse($"The keyspace {Keyspace.DefaultName} has no policy, and its primary datacenter is fixed when the store is created: create another keyspace.");
         }
 
-        var primary = FindPrimary(topology, wish.Primary) ?? found?.Primary ?? DatacenterId.None;
-        return found is null ? Add(topology, wish, replicaOf, primary)
-            : found.Primary == primary ? topology
-            : topology.MoveKeyspace(found.Name, primary);
+        try
+        {
+            return Grant(topology, found, wish, replicaOf);
+        }
+        catch (ArgumentException reason)
+        {
+            // A bound was reached, the name is none, or the policy contradicts itself. The name of our parameter means nothing to the caller.
+            throw Refuse(reason.Message.Replace($" (Parameter '{reason.ParamName}')", string.Empty, StringComparison.Ordinal));
+        }
     }
 
     /// <summary>Closes a keyspace, as the first step of deleting it.</summary>
@@ -67,23 +72,24 @@ internal static class KeyspacePlan
 
     private static DatacenterId? FindPrimary(Topology topology, string? name) => name switch
     {
-        null => null,
+        null or KeyspaceWish.FollowCallers => null,
         KeyspaceWish.Ring => DatacenterId.None,
         _ => topology.Datacenters.FirstOrDefault(datacenter => datacenter.Name == name && !datacenter.IsDraining)?.Id
             ?? throw Refuse($"No datacenter {name} could lead the buckets, but {string.Join(", ", topology.Datacenters.Where(static each => !each.IsDraining).Select(static each => each.Name))} could, or {KeyspaceWish.Ring} for all of them."),
     };
 
-    private static Topology Add(Topology topology, KeyspaceWish wish, Func<DatacenterId, ReplicaId> replicaOf, DatacenterId primary)
+    private static Topology Grant(Topology topology, Keyspace? found, KeyspaceWish wish, Func<DatacenterId, ReplicaId> replicaOf)
     {
-        try
-        {
-            return topology.AddKeyspace(wish.Name, new BucketCount(wish.Buckets ?? BucketCount.Default.Value), replicaOf, primary);
-        }
-        catch (ArgumentException reason)
-        {
-            // A bound was reached, or the name is none.
-            throw Refuse(reason.Message);
-        }
+        var layout = PolicyPlan.Apply(topology, found?.Layout ?? KeyspaceLayout.Ring, wish.Policy);
+        var rules = PolicyPlan.Apply(found?.Rules ?? KeyspaceRules.None, wish.Policy);
+        rules = wish.Primary is null || wish.KeepsFollowing ? rules : rules with { FollowsCallers = wish.Primary == KeyspaceWish.FollowCallers };
+
+        // A primary that the callers have chosen must not stand in an operator's way.
+        var present = found is null || (rules.FollowsCallers && !layout.IsRing && !layout.Synchronous.Contains(found.Primary)) ? DatacenterId.None : found.Primary;
+        var primary = FindPrimary(topology, wish.Primary) ?? present;
+        return found is null ? topology.AddKeyspace(wish.Name, new BucketCount(wish.Buckets ?? BucketCount.Default.Value), replicaOf, primary, layout, rules)
+            : (found.Primary, found.Layout, found.Rules) == (primary, layout, rules) ? topology
+            : topology.ChangeKeyspace(found.Name, primary, layout, rules);
     }
 
     private static StoreException Refuse(string reason) => new(ErrorCode.BadRequest, reason);

@@ -27,6 +27,7 @@ internal static class TopologyPlan
         {
             DatacenterChangeKind.Add when change.InsteadOf is { } old => Apply(topology, new DatacenterChange(DatacenterChangeKind.Drain, old)),
             DatacenterChangeKind.Drain when !found.IsDraining => Drain(topology, found),
+            DatacenterChangeKind.Set when found with { Weight = change.Weight == 0 ? found.Weight : change.Weight, Region = RegionOf(change, found) } is var next && next != found => With(topology, found, next),
             DatacenterChangeKind.Resume when found.IsDraining => With(topology, found, found with { IsDraining = false }),
             DatacenterChangeKind.Remove when !found.IsDraining => throw new StoreException(ErrorCode.Unsafe, $"{found.Name} holds buckets: drain it first, and remove it when they are gone."),
             DatacenterChangeKind.Remove => With(topology, found, null),
@@ -36,7 +37,7 @@ internal static class TopologyPlan
 
     private static Topology Add(Topology topology, DatacenterChange change)
     {
-        var added = new Datacenter(new DatacenterId((ushort)(topology.LastDatacenter.Value + 1)), change.Name, change.Weight) { Address = change.Address };
+        var added = new Datacenter(new DatacenterId((ushort)(topology.LastDatacenter.Value + 1)), change.Name, change.Weight) { Address = change.Address, Region = RegionOf(change, null) };
         if (change.InsteadOf is not { } name)
         {
             return Replace(topology, topology.ToDraft() with { Datacenters = topology.Datacenters.Add(added) });
@@ -47,10 +48,13 @@ internal static class TopologyPlan
         var draft = topology.ToDraft();
         return Replace(topology, draft with
         {
-            Datacenters = topology.Datacenters.Replace(old, old with { IsDraining = true }).Add(added),
+            Datacenters = topology.Datacenters.Replace(old, old with { IsDraining = true }).Add(added with { Region = RegionOf(change, old) }),
+            Succession = (old.Id, added.Id),
             PrimaryDatacenter = draft.PrimaryDatacenter == old.Id ? added.Id : draft.PrimaryDatacenter,
         });
     }
+
+    private static string? RegionOf(DatacenterChange change, Datacenter? before) => change.Region is "" ? null : change.Region ?? before?.Region;
 
     private static Topology Drain(Topology topology, Datacenter found)
     {

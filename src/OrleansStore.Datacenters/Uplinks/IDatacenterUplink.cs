@@ -30,7 +30,7 @@ internal interface IDatacenterUplink : IMemberDirectory, IAsyncDisposable
     /// <summary>Has the datacenters agree on another topology.</summary>
     /// <param name="apply">Gives the topology that is to follow another one; that one itself where it is as wished. It may be asked again, of a later one, and throws a <see cref="StoreException"/> where the wish cannot be
     /// granted.</param>
-    /// <param name="change">The same in words, for another process that holds the links; null where it cannot be said so, and only that process can do it.</param>
+    /// <param name="change">The same in words, for another process that holds the links; null where this process can work the next topology out itself.</param>
     /// <param name="cancellationToken">Gives the wish up; it may come true all the same.</param>
     /// <returns>The topology that is as wished; a majority of those that choose the next one have it.</returns>
     /// <exception cref="StoreException">It was not granted, or this engine cannot change it.</exception>

@@ -114,7 +114,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
         if (change is null)
         {
-            throw new StoreException(ErrorCode.Unavailable, $"Silo {holder} holds the links of {Local.Name}: ask that one, or another datacenter.", isTransient: true);
+            return await ProposeAsync(holder, apply, cancellationToken);
         }
 
         var next = Topology.Decode((await _cluster.ChangeDatacenterAsync(holder, change).AsTask().WaitAsync(cancellationToken)).Span);

@@ -16,4 +16,12 @@ internal struct TransactionSurrogate
 
     [Id(3)]
     public Operation[]? Otherwise;
+
+    // Only where a step names its keyspace. Both other lists of guards are null then, so that a silo which would ignore the names fails.
+    [Id(4)]
+    public Guard[]? SpanningGuards;
+
+    // Of each guard, then of each operation of both branches.
+    [Id(5)]
+    public string?[]? Keyspaces;
 }

@@ -21,7 +21,11 @@ internal interface ISiloPost : IGrainService
     /// <summary>Changes the topology, where this silo holds the links; the parameters are those of <see cref="OrleansStore.Service.Status.DatacenterChange"/>.</summary>
     /// <returns>The topology; or the code and message of a refusal, and whether it passes.</returns>
     [ResponseTimeout("00:00:20")]
-    ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> ChangeDatacenterAsync(int kind, string name, string? address, string? insteadOf, int weight);
+    ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> ChangeDatacenterAsync(int kind, string name, string? address, string? insteadOf, int weight, string? region);
+
+    /// <summary>As <see cref="OrleansStore.Datacenters.Silos.ISiloCluster.ProposeTopologyAsync"/>, with the answer of <see cref="ChangeDatacenterAsync"/>.</summary>
+    [ResponseTimeout("00:00:20")]
+    ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> ProposeTopologyAsync([Immutable] byte[] topology);
 
     /// <summary>As <see cref="IPeerGatewayGrain.OpenAsync"/>, of a silo whose gateway was called and that does not hold the links.</summary>
     [ResponseTimeout("00:00:01")]

@@ -73,11 +73,16 @@ internal sealed partial class SiloCluster(
         }
     }
 
-    public async ValueTask<ReadOnlyMemory<byte>> ChangeDatacenterAsync(SiloName silo, DatacenterChange change)
+    public ValueTask<ReadOnlyMemory<byte>> ChangeDatacenterAsync(SiloName silo, DatacenterChange change) =>
+        ChangeAsync(silo, post => post.ChangeDatacenterAsync((int)change.Kind, change.Name, change.Address, change.InsteadOf, change.Weight, change.Region));
+
+    public ValueTask<ReadOnlyMemory<byte>> ProposeTopologyAsync(SiloName silo, byte[] topology) => ChangeAsync(silo, post => post.ProposeTopologyAsync(topology));
+
+    private async ValueTask<ReadOnlyMemory<byte>> ChangeAsync(SiloName silo, Func<ISiloPost, ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)>> change)
     {
         try
         {
-            var (topology, code, message, isTransient) = await posts.Of(silo).ChangeDatacenterAsync((int)change.Kind, change.Name, change.Address, change.InsteadOf, change.Weight);
+            var (topology, code, message, isTransient) = await change(posts.Of(silo));
             return topology ?? throw new StoreException((ErrorCode)code, message, isTransient: isTransient);
         }
         catch (Exception reason) when (reason is not StoreException && IsFailure(reason))

@@ -12,21 +12,21 @@ namespace OrleansStore.Grains.Silos;
 [Reentrant]
 internal sealed class SiloPost(GrainId id, Silo silo, ILoggerFactory loggers, StoreEngine engine, GatewayStreams streams) : GrainService(id, silo, loggers), ISiloPost
 {
+    // Less than the caller waits: a proposal that stays would keep all later ones out.
+    private static readonly TimeSpan ProposalPatience = TimeSpan.FromSeconds(15);
+
     public ValueTask<ulong[]?> DeliverAsync(string from, byte[] batch) =>
         new(engine.Switch is { } network ? [.. network.Receive(new SiloName(from), batch).Select(static bucket => bucket.Packed)] : null);
 
     public ValueTask<byte[]?> ReportAsync() => new(engine.Buckets is { } buckets ? ReplicaReport.Encode(buckets.ListReplicas()) : null);
 
-    public async ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> ChangeDatacenterAsync(int kind, string name, string? address, string? insteadOf, int weight)
+    public ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> ChangeDatacenterAsync(int kind, string name, string? address, string? insteadOf, int weight, string? region) =>
+        AnswerAsync(() => engine.Datacenter.ChangeTopologyAsync(new DatacenterChange((DatacenterChangeKind)kind, name) { Address = address, InsteadOf = insteadOf, Weight = weight, Region = region }));
+
+    public async ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> ProposeTopologyAsync(byte[] topology)
     {
-        try
-        {
-            return (await engine.Datacenter.ChangeTopologyAsync(new DatacenterChange((DatacenterChangeKind)kind, name) { Address = address, InsteadOf = insteadOf, Weight = weight }), 0, string.Empty, false);
-        }
-        catch (StoreException refusal)
-        {
-            return (null, (int)refusal.Code, refusal.Message, refusal.IsTransient);
-        }
+        using var patience = new CancellationTokenSource(ProposalPatience);
+        return await AnswerAsync(() => engine.Datacenter.ProposeTopologyAsync(topology, patience.Token));
     }
 
     public ValueTask<bool> OpenAsync(StreamId stream, string from, string to, bool isBulk) =>
@@ -38,5 +38,17 @@ internal sealed class SiloPost(GrainId id, Silo silo, ILoggerFactory loggers, St
     {
         streams.Break(stream, from);
         return ValueTask.CompletedTask;
+    }
+
+    private static async ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> AnswerAsync(Func<Task<byte[]>> change)
+    {
+        try
+        {
+            return (await change(), 0, string.Empty, false);
+        }
+        catch (StoreException refusal)
+        {
+            return (null, (int)refusal.Code, refusal.Message, refusal.IsTransient);
+        }
     }
 }

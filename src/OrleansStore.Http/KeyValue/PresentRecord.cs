@@ -7,7 +7,7 @@ internal static class PresentRecord
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The revision of a key's record; <see cref="Revision.None"/> where there is no record, null where nobody can tell in time, or may not tell this caller.</summary>
-    public static async ValueTask<Revision?> FindRevisionAsync(Exchange exchange, StoreKey key) => await FindAsync(exchange, key) switch
+    public static async ValueTask<Revision?> FindRevisionAsync(Exchange exchange, StoreKey key, string? keyspace = null) => await FindAsync(exchange, key, keyspace) switch
     {
         { Status: ReadStatus.Found } found => found.Record!.ModifyRevision,
         { Status: ReadStatus.NotFound } => Revision.None,
@@ -15,7 +15,7 @@ internal static class PresentRecord
     };
 
     /// <summary>What a key's record is; null where nobody can tell in time, or may not tell this caller.</summary>
-    public static async ValueTask<ReadResult?> FindAsync(Exchange exchange, StoreKey key)
+    public static async ValueTask<ReadResult?> FindAsync(Exchange exchange, StoreKey key, string? keyspace = null)
     {
         if (exchange.Remaining <= TimeSpan.Zero)
         {
@@ -26,7 +26,8 @@ internal static class PresentRecord
         {
             var context = exchange.Enter(isWrite: false);
             var inTime = context with { Timeout = context.Timeout < Patience ? context.Timeout : Patience };
-            var reply = await exchange.Store.ReadAsync(key, ReadConsistency.Linearizable, inTime, exchange.Http.RequestAborted);
+            var store = keyspace is null ? exchange.Store : await exchange.Store.OpenKeyspaceAsync(keyspace, exchange.Http.RequestAborted);
+            var reply = await store.ReadAsync(key, ReadConsistency.Linearizable, inTime, exchange.Http.RequestAborted);
             return reply.Result;
         }
         catch (StoreException)

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Conditions;
@@ -14,7 +13,6 @@ namespace OrleansStore.Http.Keyspaces;
 internal static class KeyspaceHandler
 {
     private const int MaxBodyBytes = 4096;
-    private static readonly string[] Names = ["buckets", "primary"];
 
     /// <summary>GET and HEAD of all keyspaces.</summary>
     public static async Task ListAsync(Exchange exchange)
@@ -31,7 +29,7 @@ internal static class KeyspaceHandler
             reply.Writer.WriteStartArray("keyspaces"u8);
             foreach (var keyspace in keyspaces)
             {
-                Write(reply.Writer, keyspace);
+                KeyspaceJson.Write(reply.Writer, keyspace);
             }
 
             reply.Writer.WriteEndArray();
@@ -42,7 +40,7 @@ internal static class KeyspaceHandler
     /// <summary>GET and HEAD of one.</summary>
     public static async Task ReadAsync(Exchange exchange)
     {
-        if (!QueryParameters.TryRead(exchange.Target.Query, [], out _, out var problem))
+        if (ReadSwitch(exchange, "usage", out var wantsUsage) is { } problem)
         {
             await Reply.ProblemAsync(exchange, problem);
             return;
@@ -50,9 +48,11 @@ internal static class KeyspaceHandler
 
         var name = NameOf(exchange);
         var found = (await exchange.Store.ListKeyspacesAsync(exchange.Http.RequestAborted)).FirstOrDefault(keyspace => keyspace.Name == name);
+        var aborted = exchange.Http.RequestAborted;
+        KeyspaceUsage? usage = wantsUsage && found is { IsDeleting: false } ? await (await exchange.Store.OpenKeyspaceAsync(name, aborted)).GetUsageAsync(aborted) : null;
         await (found is null
             ? Reply.ProblemAsync(exchange, new Problem(ProblemTypes.KeyspaceNotFound, $"The store has no keyspace '{name}'."))
-            : AnswerAsync(exchange, StatusCodes.Status200OK, found));
+            : AnswerAsync(exchange, StatusCodes.Status200OK, found, usage));
     }
 
     /// <summary>PUT of one: creates it, or changes what can change.</summary>
@@ -70,7 +70,7 @@ internal static class KeyspaceHandler
         KeyspaceWish wish;
         try
         {
-            wish = Read(new KeyspaceWish(NameOf(exchange)), body.Bytes);
+            wish = KeyspaceJson.Read(new KeyspaceWish(NameOf(exchange)), body.Bytes);
         }
         catch (MalformedJsonException e)
         {
@@ -96,53 +96,35 @@ internal static class KeyspaceHandler
     /// <summary>DELETE of one, with everything in it.</summary>
     public static async Task DeleteAsync(Exchange exchange)
     {
-        if (!QueryParameters.TryRead(exchange.Target.Query, [], out _, out var problem))
+        if (ReadSwitch(exchange, "force", out var isForced) is { } problem)
         {
             await Reply.ProblemAsync(exchange, problem);
             return;
         }
 
-        await exchange.Store.DeleteKeyspaceAsync(NameOf(exchange), exchange.Http.RequestAborted);
+        var (name, aborted) = (NameOf(exchange), exchange.Http.RequestAborted);
+        await (isForced ? exchange.Store.AbandonKeyspaceAsync(name, aborted) : exchange.Store.DeleteKeyspaceAsync(name, aborted));
         Reply.Start(exchange, StatusCodes.Status204NoContent);
     }
 
     private static string NameOf(Exchange exchange) => Uri.UnescapeDataString(exchange.Target.Path[Route.KeyspacePrefix.Length..]);
 
-    private static Task AnswerAsync(Exchange exchange, int status, KeyspaceStatus keyspace)
+    private static Task AnswerAsync(Exchange exchange, int status, KeyspaceStatus keyspace, KeyspaceUsage? usage = null)
     {
         exchange.Response.Headers.ETag = $"\"{keyspace.Changed}\"";
-        return Reply.JsonAsync(exchange, status, keyspace, static (reply, keyspace) => Write(reply.Writer, keyspace));
+        return Reply.JsonAsync(exchange, status, (keyspace, usage), static (reply, content) => KeyspaceJson.Write(reply.Writer, content.keyspace, content.usage));
     }
 
-    /// <exception cref="MalformedJsonException">The body is no policy of a keyspace.</exception>
-    private static KeyspaceWish Read(KeyspaceWish wish, ReadOnlySpan<byte> body)
+    /// <summary>Reads a query that has at most one parameter, which is true or false.</summary>
+    private static Problem? ReadSwitch(Exchange exchange, string name, out bool isOn)
     {
-        if (body.IsEmpty)
+        isOn = false;
+        if (!QueryParameters.TryRead(exchange.Target.Query, [name], out var parameters, out var problem))
         {
-            return wish;
+            return problem;
         }
 
-        var json = new StrictJson(body);
-        var seen = json.StartObject();
-        while (json.TryReadName(seen, Names, out var name))
-        {
-            wish = name == "buckets"
-                ? wish with { Buckets = json.ReadNumber() is <= int.MaxValue and var count ? (int)count : throw json.Error("There cannot be so many buckets.") }
-                : wish with { Primary = json.ReadText() };
-        }
-
-        json.End();
-        return wish;
-    }
-
-    private static void Write(Utf8JsonWriter writer, KeyspaceStatus keyspace)
-    {
-        writer.WriteStartObject();
-        writer.WriteString("name"u8, keyspace.Name);
-        writer.WriteNumber("id"u8, keyspace.Id.Value);
-        writer.WriteNumber("buckets"u8, keyspace.Buckets);
-        writer.WriteString("primary"u8, keyspace.Primary ?? KeyspaceWish.Ring);
-        writer.WriteString("state"u8, keyspace.IsDeleting ? "deleting"u8 : "active"u8);
-        writer.WriteEndObject();
+        isOn = parameters[0] == "true";
+        return parameters[0] is null or "true" or "false" ? null : Problem.BadRequest($"{name} is true or false.");
     }
 }

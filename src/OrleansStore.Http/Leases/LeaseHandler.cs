@@ -47,7 +47,7 @@ internal static class LeaseHandler
             {
                 json.Writer.WriteStartObject();
                 json.Writer.WriteString("lease"u8, made.lease.ToString());
-                json.Writer.WriteString("ttl"u8, DurationText.Format(made.timeToLive));
+                json.Writer.WriteString("ttl"u8, Durations.Format(made.timeToLive));
                 json.Writer.WriteEndObject();
             })
             : Reply.ProblemAsync(exchange, ProblemDetails.Of(reply.Result, exchange.Store.Shortage)));
@@ -90,7 +90,7 @@ internal static class LeaseHandler
                 var (lease, state) = content;
                 json.Writer.WriteStartObject();
                 json.Writer.WriteString("lease"u8, lease.ToString());
-                json.Writer.WriteString("ttl"u8, DurationText.Format(state.TimeToLive));
+                json.Writer.WriteString("ttl"u8, Durations.Format(state.TimeToLive));
                 WriteSeconds(json.Writer, state.Remaining);
                 json.Writer.WriteNumber("count"u8, state.KeyCount);
                 json.Writer.WriteStartArray("keys"u8);
@@ -139,7 +139,7 @@ internal static class LeaseHandler
     {
         json.WriteStartObject();
         json.WriteString("lease"u8, lease.ToString());
-        json.WriteString("ttl"u8, timeToLive is { Ticks: > 0 } time ? DurationText.Format(time) : null);
+        json.WriteString("ttl"u8, timeToLive is { Ticks: > 0 } time ? Durations.Format(time) : null);
         WriteSeconds(json, timeToLive);
         json.WriteEndObject();
     }
@@ -166,7 +166,7 @@ internal static class LeaseHandler
         {
             timeToLive = DurationText.TryRead(json.ReadText(), StoreLimits.MaxLeaseTimeToLive, out var time) && time >= StoreLimits.MinLeaseTimeToLive
                 ? time
-                : throw json.Error($"A time from {DurationText.Format(StoreLimits.MinLeaseTimeToLive)} to {DurationText.Format(StoreLimits.MaxLeaseTimeToLive)} is expected, as 30s or 10m.");
+                : throw json.Error($"A time from {Durations.Format(StoreLimits.MinLeaseTimeToLive)} to {Durations.Format(StoreLimits.MaxLeaseTimeToLive)} is expected, as 30s or 10m.");
         }
 
         json.End();

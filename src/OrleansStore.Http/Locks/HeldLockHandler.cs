@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
-using OrleansStore.Http.Targets;
 
 namespace OrleansStore.Http.Locks;
 
@@ -52,7 +51,7 @@ internal static class HeldLockHandler
             json.Writer.WriteNumber("holder"u8, state.First.Fence.Value);
             json.Writer.WriteBase64String("value"u8, state.Value.Span);
             json.Writer.WriteString("since"u8, state.Since.ToString());
-            json.Writer.WriteString("ttl"u8, DurationText.Format(state.TimeToLive));
+            json.Writer.WriteString("ttl"u8, Durations.Format(state.TimeToLive));
             json.Writer.WriteNumber("holders"u8, state.Holders);
             json.Writer.WriteNumber("waiters"u8, state.Waiters);
             json.Writer.WriteEndObject();

@@ -4,7 +4,6 @@ using OrleansStore.Http.Bodies;
 using OrleansStore.Http.KeyValue;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
-using OrleansStore.Http.Targets;
 using OrleansStore.Http.Transactions;
 
 namespace OrleansStore.Http.Locks;
@@ -83,7 +82,7 @@ internal static class LockHandler
             JsonText.WriteKey(json.Writer, "name"u8, content.token.Name);
             json.Writer.WriteString("lock"u8, content.token.ToString());
             json.Writer.WriteNumber("fence"u8, content.token.Fence.Value);
-            json.Writer.WriteString("ttl"u8, DurationText.Format(content.timeToLive));
+            json.Writer.WriteString("ttl"u8, Durations.Format(content.timeToLive));
             json.Writer.WriteEndObject();
         });
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Http.Keyspaces;
 using OrleansStore.Http.Replies;
 using OrleansStore.Http.Targets;
 using OrleansStore.Service.Peers;
@@ -64,6 +65,7 @@ internal static class StatusHandler
         }
 
         writer.WriteEndArray();
+        KeyspaceJson.WriteHealth(writer, status.Keyspaces);
         writer.WriteStartArray("links"u8);
         foreach (var link in status.Links)
         {

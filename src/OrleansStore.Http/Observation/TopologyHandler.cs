@@ -66,7 +66,7 @@ internal static class TopologyHandler
     private static bool TryReadChange(Exchange exchange, out DatacenterChange? change, out Problem? problem)
     {
         change = null;
-        if (!QueryParameters.TryRead(exchange.Target.Query, ["dry-run", "address", "weight", "instead-of"], out var parameters, out problem))
+        if (!QueryParameters.TryRead(exchange.Target.Query, ["dry-run", "address", "weight", "instead-of", "region"], out var parameters, out problem))
         {
             return false;
         }
@@ -79,15 +79,17 @@ internal static class TopologyHandler
                 "drain" => DatacenterChangeKind.Drain,
                 "resume" => DatacenterChangeKind.Resume,
                 "remove" => DatacenterChangeKind.Remove,
+                "set" => DatacenterChangeKind.Set,
                 _ => null,
             }
             : null;
-        var weight = 1;
-        problem = kind is null ? new Problem(ProblemTypes.NotFound, "A datacenter can be added, drained, resumed and removed: /v1/datacenters/{name}/add, and so on.")
+        var weight = kind == DatacenterChangeKind.Set ? 0 : 1;
+        problem = kind is null ? new Problem(ProblemTypes.NotFound, "A datacenter can be added, set, drained, resumed and removed: /v1/datacenters/{name}/add, and so on.")
             : parameters[0] is not (null or "true" or "false") ? Problem.BadRequest("dry-run is true or false.")
-            : kind != DatacenterChangeKind.Add && (parameters[1] ?? parameters[2] ?? parameters[3]) is not null
-                ? Problem.BadRequest("Only a datacenter that is added has an address and a weight, and takes the place of another.")
-            : parameters[2] is { } text && !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out weight) ? Problem.BadRequest("weight is a number.")
+            : kind != DatacenterChangeKind.Add && (parameters[1] ?? parameters[3]) is not null ? Problem.BadRequest("Only a datacenter that is added has an address, and takes the place of another.")
+            : kind != DatacenterChangeKind.Add && (parameters[2] ?? parameters[4]) is null == (kind == DatacenterChangeKind.Set)
+                ? Problem.BadRequest("weight and region go with add and set, and set needs one of them.")
+            : parameters[2] is { } text && !(int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out weight) && weight > 0) ? Problem.BadRequest("weight is a number above 0.")
             : null;
         if (problem is not null)
         {
@@ -99,6 +101,7 @@ internal static class TopologyHandler
             Address = parameters[1] is { } address ? Uri.UnescapeDataString(address) : null,
             InsteadOf = parameters[3] is { } old ? Uri.UnescapeDataString(old) : null,
             Weight = weight,
+            Region = parameters[4] is { } region ? Uri.UnescapeDataString(region) : null,
             IsDryRun = parameters[0] == "true",
         };
         return true;
@@ -111,6 +114,11 @@ internal static class TopologyHandler
         writer.WriteBoolean("done"u8, status.SettledBuckets == status.Buckets);
         writer.WriteNumber("settledBuckets"u8, status.SettledBuckets);
         writer.WriteNumber("buckets"u8, status.Buckets);
+        if (status.Remaining is { } remaining)
+        {
+            writer.WriteNumber("remainingSeconds"u8, (long)Math.Ceiling(remaining.TotalSeconds));
+        }
+
         if (status.Copies is { } copies)
         {
             writer.WriteNumber("copies"u8, copies);
@@ -130,6 +138,11 @@ internal static class TopologyHandler
             writer.WriteNumber("weight"u8, datacenter.Weight);
             writer.WriteString("state"u8, datacenter.IsDraining ? "draining"u8 : "active"u8);
             writer.WriteNumber("buckets"u8, datacenter.Buckets);
+            if (datacenter.Region is { } region)
+            {
+                writer.WriteString("region"u8, region);
+            }
+
             if (datacenter.Holds is { } epoch)
             {
                 writer.WriteNumber("epoch"u8, epoch.Value);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using OrleansStore.Http.Targets;
 using OrleansStore.Service;
 
 namespace OrleansStore.Http.Problems;
@@ -7,7 +6,7 @@ namespace OrleansStore.Http.Problems;
 /// <summary>What the statuses of the store mean to a caller, in a sentence.</summary>
 internal static class ProblemDetails
 {
-    private static readonly string Kept = $"it has the last {DurationText.Format(StoreLimits.MaxHistoryAge)} of changes, and less where much is written";
+    private static readonly string Kept = $"by default it has the last {Durations.Format(StoreLimits.MaxHistoryAge)} of changes, and less where much is written";
 
     /// <summary>The problem of a write that did not succeed.</summary>
     /// <param name="result">Its answer; not <see cref="WriteStatus.Applied"/>.</param>
@@ -86,6 +85,8 @@ internal static class ProblemDetails
         WriteStatus.LockHeld => "Others hold the lock, and the request does not wait, or too many do.",
         WriteStatus.LeaseEnded => "The lease that the record is to belong to has ended, or was never made.",
         WriteStatus.LeaseLimit => $"A lease has at most {StoreLimits.MaxLeaseRecords} records in a bucket, and a bucket at most {StoreLimits.MaxLeases} leases.",
+        WriteStatus.QuotaExceeded => "The keyspace has used up its quota of bytes. Delete records, or raise the quota.",
+        WriteStatus.KeyspaceDeleting => "Somebody has begun to delete a keyspace of this transaction, so it takes no transactions with other keyspaces.",
         WriteStatus.NotLeader or WriteStatus.Unavailable => "No leader with a quorum could be reached. The write was not proposed.",
         WriteStatus.NotFound => "The key has no record; there was nothing to delete.",
         WriteStatus.RequestExpired => "The request id lies outside of what the store remembers. This copy changed nothing; whether an earlier one did can no longer be told.",

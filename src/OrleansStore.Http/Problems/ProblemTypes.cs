@@ -28,6 +28,7 @@ internal static class ProblemTypes
     public static readonly ProblemType LockLost = new("lock-lost", 412, "The lock is lost; nothing changed.");
     public static readonly ProblemType LeaseEnded = new("lease-ended", 412, "The lease has ended; nothing changed.");
     public static readonly ProblemType LeaseLimit = new("lease-limit", 409, "The lease has too many records, or there are too many leases; nothing changed.");
+    public static readonly ProblemType QuotaExceeded = new("quota-exceeded", 409, "The keyspace has used up its quota; nothing was proposed.");
     public static readonly ProblemType OutOfRange = new("out-of-range", 412, "The number would leave its bounds; nothing changed.");
     public static readonly ProblemType ValueTooLarge = new("value-too-large", 413, "The value or body is too long.");
     public static readonly ProblemType UnsupportedEncoding = new("unsupported-encoding", 415, "Bodies are taken without an encoding only.");
@@ -43,7 +44,7 @@ internal static class ProblemTypes
     public static readonly ImmutableArray<ProblemType> All =
     [
         BadRequest, CrossBucket, RangeTooLarge, KeyTooLarge, Forbidden, NotFound, MethodNotAllowed, LockHeld, LeaseLimit, NotANumber, Unsafe, RequestExpired, Compacted, PreconditionFailed, CountDiffers, LockLost, LeaseEnded, OutOfRange,
-        KeyspaceNotFound, KeyspaceDiffers, KeyspaceDeleting, ValueTooLarge, UnsupportedEncoding, IdempotencyMismatch,
+        KeyspaceNotFound, KeyspaceDiffers, KeyspaceDeleting, QuotaExceeded, ValueTooLarge, UnsupportedEncoding, IdempotencyMismatch,
         Internal, Unavailable, Throttled, DiskFull, MemoryFull, NotUpgraded, OutcomeUnknown,
     ];
 
@@ -56,6 +57,8 @@ internal static class ProblemTypes
         WriteStatus.LockHeld => LockHeld,
         WriteStatus.LeaseEnded => LeaseEnded,
         WriteStatus.LeaseLimit => LeaseLimit,
+        WriteStatus.QuotaExceeded => QuotaExceeded,
+        WriteStatus.KeyspaceDeleting => KeyspaceDeleting,
         WriteStatus.NotLeader or WriteStatus.Unavailable => Unavailable,
         WriteStatus.NotFound => NotFound,
         WriteStatus.RequestExpired or WriteStatus.NeverApplied => RequestExpired,
@@ -102,6 +105,7 @@ internal static class ProblemTypes
         ErrorCode.LockHeld => LockHeld,
         ErrorCode.LeaseEnded => LeaseEnded,
         ErrorCode.LeaseLimit => LeaseLimit,
+        ErrorCode.QuotaExceeded => QuotaExceeded,
         ErrorCode.ValueTooLarge => ValueTooLarge,
         ErrorCode.IdempotencyMismatch => IdempotencyMismatch,
         ErrorCode.RequestExpired => RequestExpired,

@@ -5,11 +5,6 @@ namespace OrleansStore.Http.Targets;
 /// <summary>Lengths of time as the interface writes them: a whole number and its unit, <c>500ms</c>, <c>30s</c>, <c>10m</c>, <c>24h</c>, <c>7d</c>.</summary>
 internal static class DurationText
 {
-    private static readonly (string Unit, TimeSpan Length)[] Units =
-    [
-        ("ms", TimeSpan.FromMilliseconds(1)), ("s", TimeSpan.FromSeconds(1)), ("m", TimeSpan.FromMinutes(1)), ("h", TimeSpan.FromHours(1)), ("d", TimeSpan.FromDays(1)),
-    ];
-
     /// <summary>Reads a time to live.</summary>
     /// <param name="text">The text.</param>
     /// <param name="expiry">What it says, if the result is true.</param>
@@ -25,7 +20,7 @@ internal static class DurationText
     /// <returns>False where the text is none in [1 ms, <paramref name="longest"/>].</returns>
     public static bool TryRead(string text, TimeSpan longest, out TimeSpan length)
     {
-        foreach (var (unit, one) in Units)
+        foreach (var (unit, one) in Durations.Units)
         {
             if (text.EndsWith(unit, StringComparison.Ordinal)
                 && long.TryParse(text.AsSpan(0, text.Length - unit.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
@@ -38,12 +33,5 @@ internal static class DurationText
 
         length = TimeSpan.Zero;
         return false;
-    }
-
-    /// <summary>Writes a length of whole milliseconds in the largest unit that gives a whole number.</summary>
-    public static string Format(TimeSpan time)
-    {
-        var (unit, length) = Units.Last(each => time.Ticks % each.Length.Ticks == 0);
-        return string.Create(CultureInfo.InvariantCulture, $"{time.Ticks / length.Ticks}{unit}");
     }
 }

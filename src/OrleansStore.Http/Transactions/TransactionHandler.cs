@@ -83,7 +83,7 @@ internal static class TransactionHandler
         {
             FailedGuard = parsed.GuardPlaces[failed],
             FailedKey = PercentEncoding.Encode(key.Bytes.Span),
-            PresentRevision = await PresentRecord.FindRevisionAsync(exchange, key),
+            PresentRevision = await PresentRecord.FindRevisionAsync(exchange, key, parsed.Transaction.Guards[failed].Keyspace),
         };
     }
 }

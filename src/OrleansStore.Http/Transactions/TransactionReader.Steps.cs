@@ -9,9 +9,9 @@ internal sealed partial class TransactionReader
 {
     private const int DefaultLimit = 100;
 
-    private static readonly string[] CompareNames = ["key", "prefix", "createRevision", "revision", "version", "value", "text", "exists", "count", "lease", "op"];
-    private static readonly string[] GetNames = ["key", "prefix", "limit", "count"];
-    private static readonly string[] IncrementNames = ["key", "by", "min", "max"];
+    private static readonly string[] CompareNames = ["key", "prefix", "createRevision", "revision", "version", "value", "text", "exists", "count", "lease", "op", "keyspace"];
+    private static readonly string[] GetNames = ["key", "prefix", "limit", "count", "keyspace"];
+    private static readonly string[] IncrementNames = ["key", "by", "min", "max", "keyspace"];
 
     private Guard ReadCompare(ref StrictJson json)
     {
@@ -20,7 +20,7 @@ internal sealed partial class TransactionReader
         var op = CompareOperator.Equal;
         (string Name, ulong Number, byte[]? Value)? compared = null;
         var seen = json.StartObject();
-        while (json.TryReadName(seen, CompareNames, out var name))
+        while (TryReadMember(ref json, seen, CompareNames, out var name))
         {
             switch (name)
             {
@@ -38,7 +38,7 @@ internal sealed partial class TransactionReader
         }
 
         var place = key ?? throw json.Error("The key or prefix is missing.");
-        var (what, number, value) = compared ?? throw json.Error($"The compare looks at nothing: {string.Join(", ", CompareNames[2..^1])}.");
+        var (what, number, value) = compared ?? throw json.Error($"The compare looks at nothing: {string.Join(", ", CompareNames[2..^2])}.");
         if (what == "lease")
         {
             var lease = value is null ? (LeaseId?)null : new LeaseId(BinaryPrimitives.ReadUInt128BigEndian(value));
@@ -110,7 +110,7 @@ internal sealed partial class TransactionReader
         StoreKey? key = null;
         var seen = json.StartObject();
         var (limit, counts) = (DefaultLimit, false);
-        while (json.TryReadName(seen, GetNames, out var name))
+        while (TryReadMember(ref json, seen, GetNames, out var name))
         {
             switch (name)
             {
@@ -130,7 +130,7 @@ internal sealed partial class TransactionReader
         Count(ref json, place.Bytes.Length);
         if (!seen.Contains("prefix"))
         {
-            return seen.Count == 1 ? Operation.Get(place) : throw json.Error("Only the get of a prefix has a limit or a count.");
+            return !seen.Contains("limit") && !seen.Contains("count") ? Operation.Get(place) : throw json.Error("Only the get of a prefix has a limit or a count.");
         }
 
         return !counts ? Operation.GetRange(place, limit) : seen.Contains("limit") ? throw json.Error("A count has no limit.") : Operation.CountRange(place);
@@ -141,7 +141,7 @@ internal sealed partial class TransactionReader
         StoreKey? key = null;
         var (by, min, max) = (1L, long.MinValue, long.MaxValue);
         var seen = json.StartObject();
-        while (json.TryReadName(seen, IncrementNames, out var name))
+        while (TryReadMember(ref json, seen, IncrementNames, out var name))
         {
             switch (name)
             {

@@ -13,16 +13,19 @@ namespace OrleansStore.Http.Transactions;
 internal sealed partial class TransactionReader(int maxValueBytes)
 {
     private static readonly string[] BodyNames = ["guards", "if", "then", "else", "lock"];
-    private static readonly string[] GuardNames = ["key", "revision", "exists", "value", "text"];
+    private static readonly string[] GuardNames = ["key", "revision", "exists", "value", "text", "keyspace"];
     private static readonly string[] OperationNames = ["put", "delete", "get", "increment"];
-    private static readonly string[] PutNames = ["key", "value", "text", "contentType", "ttl", "expires", "lease", "flags"];
-    private static readonly string[] DeleteNames = ["key"];
+    private static readonly string[] PutNames = ["key", "value", "text", "contentType", "ttl", "expires", "lease", "flags", "keyspace"];
+    private static readonly string[] DeleteNames = ["key", "keyspace"];
 
     private readonly ImmutableArray<Guard>.Builder _guards = ImmutableArray.CreateBuilder<Guard>();
     private readonly List<Guard> _locks = [];
     private readonly ImmutableArray<int>.Builder _places = ImmutableArray.CreateBuilder<int>();
     private int _steps;
     private long _bytes;
+
+    // The keyspace that the guard or operation names which is being read.
+    private string? _keyspace;
 
     /// <summary>Reads a body.</summary>
     /// <param name="body">The body; nothing of it is kept.</param>
@@ -99,7 +102,7 @@ internal sealed partial class TransactionReader(int maxValueBytes)
     private ImmutableArray<Operation> ReadOperations(ref StrictJson json)
     {
         var operations = ImmutableArray.CreateBuilder<Operation>();
-        HashSet<StoreKey> changed = [];
+        HashSet<(StoreKey, string?)> changed = [];
 
         // Both branches have so many steps together.
         for (var i = 0; json.TryReadElement(i, StoreLimits.MaxOperations - _steps); i++)
@@ -118,7 +121,7 @@ internal sealed partial class TransactionReader(int maxValueBytes)
         bool? exists = null;
         byte[]? value = null;
         var seen = json.StartObject();
-        while (json.TryReadName(seen, GuardNames, out var name))
+        while (TryReadMember(ref json, seen, GuardNames, out var name))
         {
             switch (name)
             {
@@ -163,11 +166,11 @@ internal sealed partial class TransactionReader(int maxValueBytes)
         }
 
         Count(ref json, guard.Key.Bytes.Length);
-        _guards.Add(guard);
+        _guards.Add(guard.In(_keyspace));
         _places.Add(place);
     }
 
-    private Operation ReadOperation(ref StrictJson json, HashSet<StoreKey> changed)
+    private Operation ReadOperation(ref StrictJson json, HashSet<(StoreKey, string?)> changed)
     {
         Operation? operation = null;
         var seen = json.StartObject();
@@ -185,7 +188,8 @@ internal sealed partial class TransactionReader(int maxValueBytes)
                 "get" => ReadGet(ref json),
                 _ => ReadIncrement(ref json),
             };
-            if (!operation.IsRead && !changed.Add(operation.Key))
+            operation = operation.In(_keyspace);
+            if (!operation.IsRead && !changed.Add((operation.Key, _keyspace)))
             {
                 throw json.Error("Another operation changes the same key.");
             }
@@ -203,7 +207,7 @@ internal sealed partial class TransactionReader(int maxValueBytes)
         LeaseId? lease = null;
         var flags = 0u;
         var seen = json.StartObject();
-        while (json.TryReadName(seen, PutNames, out var name))
+        while (TryReadMember(ref json, seen, PutNames, out var name))
         {
             switch (name)
             {
@@ -248,7 +252,7 @@ internal sealed partial class TransactionReader(int maxValueBytes)
     {
         StoreKey? key = null;
         var seen = json.StartObject();
-        while (json.TryReadName(seen, DeleteNames, out _))
+        while (TryReadMember(ref json, seen, DeleteNames, out _))
         {
             key = ReadKey(ref json);
         }
@@ -256,6 +260,23 @@ internal sealed partial class TransactionReader(int maxValueBytes)
         var deleted = key ?? throw json.Error("The key is missing.");
         Count(ref json, deleted.Bytes.Length);
         return Operation.Delete(deleted);
+    }
+
+    /// <summary>Goes to the next member of a guard or operation, and takes its keyspace in on the way.</summary>
+    private bool TryReadMember(ref StrictJson json, HashSet<string> seen, string[] names, out string name)
+    {
+        _keyspace = seen.Count == 0 ? null : _keyspace;
+        while (json.TryReadName(seen, names, out name))
+        {
+            if (name != "keyspace")
+            {
+                return true;
+            }
+
+            _keyspace = json.ReadText() is { Length: >= 1 and <= Placement.Keyspace.MaxNameLength } text ? text : throw json.Error("The name of a keyspace is expected.");
+        }
+
+        return false;
     }
 
     private static StoreKey ReadKey(ref StrictJson json) =>

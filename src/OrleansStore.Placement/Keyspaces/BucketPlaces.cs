@@ -11,7 +11,7 @@ internal sealed record BucketPlaces(BucketCount Count, PlacementGoal Goal, Immut
 {
     public int PerBucket => Goal.ReplicasPerBucket;
 
-    public static BucketPlaces Of(Topology topology, PlacementGoal goal, RingPlacement placement) => new(topology.BucketCount, goal, placement.ToOrderedDatacenters());
+    public static BucketPlaces Of(Topology topology, PlacementGoal goal, RingPlacement placement) => new(topology.BucketCount, goal, RegionSpread.Apply(placement.ToOrderedDatacenters(), goal));
 
     public ReadOnlySpan<DatacenterId> Of(int bucket) => Datacenters.AsSpan().Slice(bucket * PerBucket, PerBucket);
 

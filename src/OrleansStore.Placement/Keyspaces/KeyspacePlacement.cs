@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
+using OrleansStore.Placement.Rings;
 
 namespace OrleansStore.Placement.Keyspaces;
 
@@ -22,9 +23,9 @@ internal sealed class KeyspacePlacement
     public KeyspacePlacement(Keyspace keyspace, BucketPlaces present, BucketPlaces founding)
     {
         Keyspace = keyspace;
-        (_replicas, _founderCount) = (present.PerBucket, founding.PerBucket);
-        _datacenters = Place(keyspace, present, keyspace.Primary);
-        _founders = Place(keyspace, founding, keyspace.FoundingPrimary);
+        _datacenters = keyspace.Layout.IsRing ? Place(keyspace, present, keyspace.Primary) : Place(keyspace, keyspace.Layout, keyspace.Primary);
+        _founders = keyspace.FoundingLayout.IsRing ? Place(keyspace, founding, keyspace.FoundingPrimary) : Place(keyspace, keyspace.FoundingLayout, keyspace.FoundingPrimary);
+        (_replicas, _founderCount) = (_datacenters.Length / keyspace.BucketCount.Value, _founders.Length / keyspace.BucketCount.Value);
     }
 
     public Keyspace Keyspace { get; }
@@ -52,13 +53,41 @@ internal sealed class KeyspacePlacement
             companions.Of(CompanionOf(keyspace.Id, keyspace.BucketCount, (uint)bucket, companions.Count)).CopyTo(own);
             if (companions.Holds(primary))
             {
-                // It takes its own place, or that of the last one; the others keep their order.
-                var place = own.IndexOf(primary) is var found and >= 0 ? found : count - 1;
-                own[..place].CopyTo(own[1..]);
-                own[0] = primary;
+                RegionSpread.Admit(own, primary, companions.Goal);
+                PutFirst(own, primary);
             }
         }
 
         return ImmutableCollectionsMarshal.AsImmutableArray(placed);
+    }
+
+    /// <summary>Every bucket is in all the named datacenters. They take turns in the first place, and the witness has the last one.</summary>
+    private static ImmutableArray<DatacenterId> Place(Keyspace keyspace, KeyspaceLayout layout, DatacenterId primary)
+    {
+        var (count, full) = (layout.VoterCount, layout.Synchronous.Length);
+        var placed = new DatacenterId[keyspace.BucketCount.Value * count];
+        for (var bucket = 0; bucket < keyspace.BucketCount.Value; bucket++)
+        {
+            var own = placed.AsSpan(bucket * count, count);
+            for (var place = 0; place < count; place++)
+            {
+                own[place] = place < full ? layout.Synchronous[((int)keyspace.Id.Value + bucket + place) % full] : layout.Witness;
+            }
+
+            if (primary != DatacenterId.None)
+            {
+                PutFirst(own, primary);
+            }
+        }
+
+        return ImmutableCollectionsMarshal.AsImmutableArray(placed);
+    }
+
+    // It takes its own place, or that of the last one; the others keep their order.
+    private static void PutFirst(Span<DatacenterId> own, DatacenterId primary)
+    {
+        var place = own.IndexOf(primary) is var found and >= 0 ? found : own.Length - 1;
+        own[..place].CopyTo(own[1..]);
+        own[0] = primary;
     }
 }

@@ -59,6 +59,11 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
                 errors.Add($"Keyspace {keyspace.Name} has state {(byte)keyspace.State} and was created under goal {keyspace.FoundingGoal} of {goals}.");
             }
 
+            if (FindPolicyError(keyspace) is { } error)
+            {
+                errors.Add($"Keyspace {keyspace.Name}: {error}.");
+            }
+
             for (var i = 0; i < keyspace.Founders.Length; i++)
             {
                 if (keyspace.Founders[i].Incarnation == 0 || (i > 0 && keyspace.Founders[i].Datacenter <= keyspace.Founders[i - 1].Datacenter))
@@ -72,4 +77,18 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
 
         return errors.ToImmutable();
     }
+
+    /// <summary>Names the keyspaces that want a copy in a datacenter which holds none: one sentence each.</summary>
+    public IEnumerable<string> CheckHolders(ImmutableArray<Datacenter> datacenters) =>
+        from keyspace in All
+        where keyspace.State == KeyspaceState.Active
+        from named in keyspace.Layout.All
+        let found = datacenters.FirstOrDefault(datacenter => datacenter.Id == named)
+        where found is not { IsDraining: false }
+        select $"Keyspace {keyspace.Name} names datacenter {found?.Name ?? named.ToString()}, which would hold no buckets: change the keyspace first, or add a datacenter instead of that one.";
+
+    private static string? FindPolicyError(Keyspace keyspace) => keyspace.Layout.FindError() ?? keyspace.FoundingLayout.FindError() ?? (
+        !keyspace.Rules.IsValid ? "a limit is negative, or a time is not whole milliseconds"
+        : !keyspace.Layout.IsRing && keyspace.Primary != DatacenterId.None && !keyspace.Layout.Synchronous.Contains(keyspace.Primary) ? "its primary datacenter must be one of the synchronous ones"
+        : null);
 }

@@ -8,4 +8,7 @@ public sealed record MoveProgress(Epoch Epoch, int Settled, int Total)
 {
     /// <summary>Whether all of them are.</summary>
     public bool IsComplete => Settled == Total;
+
+    /// <summary>How long the rest takes at the pace of the last minutes; null where no bucket has arrived in them.</summary>
+    public TimeSpan? Remaining { get; init; }
 }

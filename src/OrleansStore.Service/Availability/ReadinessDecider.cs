@@ -98,7 +98,7 @@ public static class ReadinessDecider
     }
 
     // A datacenter that reaches fewer than half of the buckets is on the smaller side of a partition: another one serves more. Where half of all datacenters are down, what is left still serves what it can.
-    internal static bool IsCutOff(BucketReach? buckets) => buckets is not null && 2 * buckets.WithoutMajority > buckets.Total;
+    internal static bool IsCutOff(BucketReach? buckets) => buckets is not null && 2 * (buckets.WithoutMajority - buckets.Pinned.WithoutMajority) > buckets.Total - buckets.Pinned.Total;
 
     private static string Describe(CatchUpState state) => state.Missing == 0
         ? "This datacenter finds out what was written while it was away."

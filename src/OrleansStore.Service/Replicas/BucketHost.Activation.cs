@@ -138,7 +138,7 @@ internal sealed partial class BucketHost
         var stored = opened.State;
         _log = opened.Log;
         _claim = opened.Claim;
-        _sendable = stored.Snapshot;
+        _sendable = state.IsHollow ? null : stored.Snapshot;
         var start = new RaftStartState
         {
             HardState = stored.HardState,
@@ -153,7 +153,7 @@ internal sealed partial class BucketHost
             _silo.Options.ForReplica(Id, Priority()), WithKnownCommit(start), state, snapshot, StoredTimes.ToWallTime(stored.DueTime), _silo.ForkRandom(), _silo.ReadTime());
         _promisedUntil = null;
         State = HostState.Active;
-        _seen = null;
+        (_seen, _seenPlacement, _filledAt) = (null, null, LogIndex.None);
         ApplyClusterView(_replica);
         _silo.Metrics.CountActivation();
         _silo.OnHostActivated(this);

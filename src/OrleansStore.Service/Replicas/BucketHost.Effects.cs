@@ -55,6 +55,11 @@ internal sealed partial class BucketHost
             _silo.OnWakeAtChanged(this);
         }
 
+        if (TryReloadFilled(replica))
+        {
+            return;
+        }
+
         if (replica.CanDeactivate && _mailbox.IsEmpty && _blockedWrites.Count == 0)
         {
             SleepOn(replica);

@@ -42,7 +42,7 @@ internal sealed partial class BucketHost
 
         // Where silos share the datacenter, the next one to have the bucket would not know who waits here.
         _asleepSince = _silo.Gate.IsShared && _asleepSince is not null ? _silo.Now : _asleepSince;
-        if (!HoldsClaim)
+        if (!HoldsClaim || replica.State.IsHollow)
         {
             input.Reply(Refusals.Unavailable(request));
         }
@@ -72,6 +72,11 @@ internal sealed partial class BucketHost
     /// <summary>Answers those whose revision has come.</summary>
     private void TellFollowers(BucketReplica replica)
     {
+        if (replica.State.IsHollow)
+        {
+            DismissFollowers();
+        }
+
         for (var i = _followers.Count - 1; i >= 0; i--)
         {
             if (_followers[i].Content is HistoryRequest request && request.From <= replica.State.Revision)
@@ -94,7 +99,7 @@ internal sealed partial class BucketHost
             {
                 var follower = _followers[i];
                 _followers.RemoveAt(i);
-                follower.Reply(_replica is { } replica ? new BucketReply(0) { History = replica.ReadHistory(request) } : AnswerAsleep(request));
+                follower.Reply(_replica is { State.IsHollow: true } ? Refusals.Unavailable(request) : _replica is { } replica ? new BucketReply(0) { History = replica.ReadHistory(request) } : AnswerAsleep(request));
             }
         }
 
@@ -109,8 +114,8 @@ internal sealed partial class BucketHost
     /// <summary>The replica leaves memory. Waiting callers go on waiting, unless another process may get the bucket next.</summary>
     private void LeaveFollowers(BucketReplica replica)
     {
-        _leftAt = _silo.Gate.IsShared ? null : replica.State.Revision;
-        if (_silo.Gate.IsShared)
+        _leftAt = _silo.Gate.IsShared || replica.State.IsHollow ? null : replica.State.Revision;
+        if (_leftAt is null)
         {
             DismissFollowers();
         }

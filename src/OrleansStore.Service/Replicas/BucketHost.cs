@@ -3,6 +3,7 @@ using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Membership;
 using OrleansStore.Consensus.Messages;
+using OrleansStore.Placement;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
 using OrleansStore.Storage;
@@ -41,6 +42,8 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
     // What the replica was told of the outside last, and for which members. Invariant: equal references mean that there is nothing to tell.
     private ClusterView? _seen;
     private GroupConfig? _seenConfig;
+    private StatelessMembers? _seenStateless;
+    private PlacementMap? _seenPlacement;
 
     // The members that were found to be as they should be, given what was seen then.
     private GroupConfig? _settledConfig;
@@ -87,8 +90,8 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
     /// <summary>When the bucket wants to be woken; null for never. As of the end of its last turn.</summary>
     public WallTime? WakeAt { get; private set; }
 
-    /// <summary>The state as it is; null while the replica is not in memory. Only between turns: on the one thread of a simulation.</summary>
-    public BucketView? TakeView() => State == HostState.Active ? _replica?.State.TakeView() : null;
+    /// <summary>The state as it is; null while the replica is not in memory, or has no records. Only between turns: on the one thread of a simulation.</summary>
+    public BucketView? TakeView() => State == HostState.Active && _replica is { State.IsHollow: false } ? _replica.State.TakeView() : null;
 
     /// <summary>When the lease of the replica ends; null where it holds none, or may not speak. Only between turns, like <see cref="TakeView"/>.</summary>
     public MonotonicTime? LeaseEnd() => HoldsClaim ? _replica?.LeaseEndAt(_silo.Now) : null;
@@ -329,6 +332,9 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
                 replica.MayLead = false;
                 replica.TransferLeadership(time, successor);
                 break;
+            case HostInput.Vacate vacate:
+                replica.Vacate(time, vacate.Commit);
+                break;
             case HostInput.Delivered delivered:
                 replica.CompleteErrands(time, delivered.Target, delivered.Performed);
                 break;
@@ -369,6 +375,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
 
         // Reads of the local replica wake nobody, and keep it in memory.
         _asleepSince = _asleepSince is null ? null : _silo.Now;
+        ApplyPolicy(replica);
         var token = ++_lastToken;
         _replies.Add(token, request.Reply);
         replica.Submit(_silo.ReadTime(), token, request.Content);
@@ -406,12 +413,12 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
     private void ApplyClusterView(BucketReplica replica)
     {
         var (cluster, config) = (_silo.ClusterView, replica.Config);
-        if (ReferenceEquals(cluster, _seen) && ReferenceEquals(config, _seenConfig))
+        if (ReferenceEquals(cluster, _seen) && ReferenceEquals(config, _seenConfig) && ReferenceEquals(replica.State.Stateless, _seenStateless))
         {
             return;
         }
 
-        (_seen, _seenConfig, _settledConfig) = (cluster, config, null);
+        (_seen, _seenConfig, _seenStateless, _settledConfig) = (cluster, config, replica.State.Stateless, null);
         replica.RefusesWritesWith = cluster.RefusesWritesWith ?? (HasMajorityMemory(cluster, config) ? null : WriteStatus.MemoryFull);
         replica.RefusesDeletes = cluster.Space == DiskSpaceState.Critical;
         replica.IsSpaceShort = cluster.Space != DiskSpaceState.Ample;
@@ -419,8 +426,8 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         replica.MayLead = cluster.MayLead;
         replica.FeatureFloor = cluster.FeatureFloor;
         replica.PreferredLeader = FindPreferredLeader(cluster, config);
-        replica.CampaignsFirst = cluster.FirstToLead(_silo.Placement.DatacentersOf(Bucket)) == _silo.Local;
-        replica.Spared = cluster.FindSpared(config);
+        replica.CampaignsFirst = cluster.FirstToLead(_silo.LeadersOf(Bucket)) == _silo.Local;
+        replica.Spared = cluster.FindSpared(config, _seenStateless);
         var unreachable = new List<ReplicaId>();
         foreach (var member in config.Members)
         {
@@ -450,71 +457,6 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         }
 
         return full == 0 || voters - full > voters / 2;
-    }
-
-    private void MoveMembers(BucketReplica replica, ReplicaTime time)
-    {
-        var config = replica.Config;
-        if (ReferenceEquals(config, _settledConfig))
-        {
-            return;
-        }
-
-        if (!replica.IsAwakeLeader)
-        {
-            EndMove();
-            return;
-        }
-
-        var wanted = _silo.Placement.DatacentersOf(Bucket);
-
-        // One at a time. Proposed again while the last one is under way, it would only lengthen the log: and then nobody could take over from a leader whose disk is full.
-        var change = replica.Status.HasNewerConfig ? null : MembershipStep.Next(config, wanted, _seen!, learner => replica.IsCaughtUp(learner), Id);
-        if (change is not null && (!MembershipStep.Moves(config, change) || (_seen!.IsReachable(new DatacenterId(change.Changes[0].Id.Datacenter)) && TryBeginMove())))
-        {
-            replica.ProposeConfigChange(time, change);
-        }
-        else if (_isMoving && config.Learners.Any(learner => !_seen!.IsReachable(new DatacenterId(learner.Datacenter))))
-        {
-            // Others need not wait for a datacenter that has gone.
-            EndMove();
-        }
-
-        replica.IsChangingMembers = !MembershipStep.IsSettled(config, wanted, _seen!);
-        if (!replica.IsChangingMembers)
-        {
-            _settledConfig = config;
-            EndMove();
-        }
-    }
-
-    /// <summary>The replica in the primary datacenter; where the bucket is about to leave this datacenter, the first that it is to stay in, so that this one need not lead any more.</summary>
-    private ReplicaId FindPreferredLeader(ClusterView cluster, GroupConfig config)
-    {
-        var ring = _silo.Placement.DatacentersOf(Bucket);
-        if (!ring.Contains(_silo.Local))
-        {
-            foreach (var datacenter in ring)
-            {
-                if (cluster.IsReachable(datacenter) && config.IsVoter(cluster.Current(datacenter)))
-                {
-                    return cluster.Current(datacenter);
-                }
-            }
-        }
-
-        return cluster.Current(ring[0]);
-    }
-
-    private bool TryBeginMove() => _isMoving = _isMoving || _silo.TryBeginMove();
-
-    private void EndMove()
-    {
-        if (_isMoving)
-        {
-            _isMoving = false;
-            _silo.EndMove();
-        }
     }
 
     private void Fail(Exception reason)

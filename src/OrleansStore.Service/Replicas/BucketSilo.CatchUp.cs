@@ -66,7 +66,9 @@ public sealed partial class BucketSilo
                 _mustCompare = true;
             }
 
-            _catchUp = new CatchUpState(_catchUp.IsDone || missed is { IsKnown: true, Buckets.Count: 0 }, missed.Buckets.Count);
+            // With only a witness to catch up from, a bucket may have to wait for another datacenter. The other keyspaces must not.
+            var isDone = missed.IsKnown && missed.Buckets.All(bucket => Placement.LayoutOf(bucket) is var layout && layout.Witness != DatacenterId.None && !layout.Synchronous.All(IsReachable));
+            _catchUp = new CatchUpState(_catchUp.IsDone || isDone, missed.Buckets.Count);
             WakeMissing(missed.Buckets);
         }
         catch (Exception reason) when (IsPassing(reason))

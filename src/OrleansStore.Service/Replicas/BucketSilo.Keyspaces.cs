@@ -65,8 +65,12 @@ public sealed partial class BucketSilo
 
     private void EraseLater(BucketId bucket, BucketHost? host)
     {
-        // Silos that share a database hold the claims of its buckets in turn: there nobody can tell whose task it would be.
-        if (!Gate.IsShared && _erasures.TryAdd(bucket, new Erasure(default)))
+        // Silos that share a database hold the claims of its buckets in turn: there nobody can tell whose task it would be. Only the memory is given back.
+        if (Gate.IsShared)
+        {
+            host?.Post(new HostInput.Leave(new TaskCompletionSource()));
+        }
+        else if (_erasures.TryAdd(bucket, new Erasure(default)))
         {
             RunInTurns(() => EraseAsync(bucket, host));
         }

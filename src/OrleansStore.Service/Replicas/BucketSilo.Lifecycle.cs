@@ -164,7 +164,7 @@ public sealed partial class BucketSilo
     private HashSet<BucketId> ListCountedOn() => Moves is null ? [] : _countedOn;
 
     private bool IsSettled(BucketId bucket, Dictionary<BucketId, LogIndex> stored) =>
-        FindFinalConfig(bucket, stored) is { } config && (!Placement.HasChanged || (VotersOf(bucket, stored) != 0 && IsWhereItShouldBe(config, Placement.DatacentersOf(bucket))));
+        FindFinalConfig(bucket, stored) is { } config && (!Placement.HasChanged || (VotersOf(bucket, stored) != 0 && IsWhereItShouldBe(bucket, config)));
 
     /// <summary>Who votes in a bucket's group, as <see cref="ReplicaPosition.Voters"/>.</summary>
     private ulong VotersOf(BucketId bucket, Dictionary<BucketId, LogIndex> stored) =>
@@ -183,8 +183,10 @@ public sealed partial class BucketSilo
         return stored.GetValueOrDefault(bucket) >= status.ConfigIndex ? config : null;
     }
 
-    private static bool IsWhereItShouldBe(GroupConfig config, ReadOnlySpan<DatacenterId> ring)
+    private bool IsWhereItShouldBe(BucketId bucket, GroupConfig config)
     {
+        var placement = Placement;
+        var ring = placement.DatacentersOf(bucket);
         foreach (var datacenter in ring)
         {
             if (!config.Voters.Any(voter => voter.Datacenter == datacenter.Value))
@@ -193,7 +195,9 @@ public sealed partial class BucketSilo
             }
         }
 
-        return MembershipStep.HasNoOther(config, ring);
+        var witness = placement.LayoutOf(bucket).Witness;
+        return MembershipStep.HasNoOther(config, ring, placement.LearnersOf(bucket))
+            && StatusOf(bucket)?.Stateless.IsSettled(config, config.Voters.FirstOrDefault(voter => voter.Datacenter == witness.Value)) == true;
     }
 
     // Whether a bucket is led here that a datacenter in reach could lead.
@@ -205,7 +209,7 @@ public sealed partial class BucketSilo
     {
         ReplicaId? found = null;
         var config = StatusOf(bucket)?.Config;
-        foreach (var datacenter in Placement.DatacentersOf(bucket))
+        foreach (var datacenter in LeadersOf(bucket))
         {
             if (datacenter == Local || !IsReachable(datacenter) || config?.IsVoter(Members.Current(datacenter)) == false)
             {
@@ -221,5 +225,12 @@ public sealed partial class BucketSilo
         }
 
         return found;
+    }
+
+    /// <summary>The datacenters that are to lead a bucket, in their order: its voters without the witness.</summary>
+    internal ReadOnlySpan<DatacenterId> LeadersOf(BucketId bucket)
+    {
+        var placement = Placement;
+        return placement.DatacentersOf(bucket)[..^(placement.LayoutOf(bucket).Witness == DatacenterId.None ? 0 : 1)];
     }
 }

@@ -19,6 +19,7 @@ public sealed partial class BucketSilo
     // Buckets that are not where they should be, and whose group has a voter of this datacenter, or may have one. As of the last look around, and never changed.
     private volatile HashSet<BucketId> _countedOn = [];
     private volatile MoveProgress? _moves;
+    private readonly MoveEstimate _estimate = new();
     private volatile bool _isCheckingMoves;
     private MonotonicTime _nextMoveCheck;
     private int _moving;
@@ -58,7 +59,7 @@ public sealed partial class BucketSilo
         }
 
         // The next tick looks around, and every group that is awake sees that it may have to change.
-        _mustCompare = true;
+        _mustCompare = _mayLearnersLag = true;
         LogTopologyChanged(next.Topology.Epoch, string.Join(", ", next.Topology.Datacenters.Select(static datacenter => datacenter.Name)));
     }
 
@@ -84,7 +85,7 @@ public sealed partial class BucketSilo
         }
 
         var placement = Placement;
-        return placement.DatacentersOf(bucket).Contains(Local)
+        return placement.IsHeldBy(bucket, Local)
             || (placement.HasChanged && (placement.FoundersOf(bucket).Contains(Local) || _stored.ContainsKey(bucket)));
     }
 
@@ -143,9 +144,14 @@ public sealed partial class BucketSilo
                 if (IsSettledEverywhere(placement, bucket, own, others))
                 {
                     settled++;
-                    if (HasLeft(placement, bucket))
+                    if (HasLeft(placement, bucket) && own[bucket].Last > LogIndex.None)
                     {
-                        // Had it not heard that it was removed, it would campaign for ever. Its term, vote and log stay: it must not come back as one that never voted.
+                        // Its term, vote and last entry stay: it must not come back as one that never voted.
+                        HostOfMember(bucket)?.Post(new HostInput.Vacate(FindLeastCommit(placement, bucket, others)));
+                    }
+                    else if (_left.ContainsKey(bucket) && IsAwake(bucket))
+                    {
+                        // Had it not heard that it was removed, it would campaign for ever.
                         await CloseAsync(bucket);
                     }
 
@@ -170,7 +176,8 @@ public sealed partial class BucketSilo
             }
 
             _countedOn = countedOn;
-            _moves = new MoveProgress(placement.Topology.Epoch, settled, placement.AllBuckets.Length);
+            var progress = new MoveProgress(placement.Topology.Epoch, settled, placement.AllBuckets.Length);
+            _moves = progress with { Remaining = _estimate.Update(progress, Now) };
         }
         catch (Exception reason) when (IsPassing(reason))
         {
@@ -198,6 +205,9 @@ public sealed partial class BucketSilo
         return true;
     }
 
+    private static LogIndex FindLeastCommit(PlacementMap placement, BucketId bucket, IReadOnlyDictionary<DatacenterId, PositionAnswer> others) =>
+        placement.DatacentersOf(bucket).ToArray().Min(holder => others[holder].Report![bucket].Commit);
+
     // A replica that came after the founders, and that no leader has talked to, can do nothing for its group.
     private bool HasSay(PlacementMap placement, BucketId bucket, PositionReport own) =>
         own[bucket].Last > LogIndex.None || (placement.FoundersOf(bucket).Contains(Local) && Members.Current(Local) == FounderOf(bucket, Local));
@@ -215,7 +225,7 @@ public sealed partial class BucketSilo
             }
 
             _voters.TryRemove(bucket, out _);
-            return !placement.DatacentersOf(bucket).Contains(Local) && _left.TryAdd(bucket, true);
+            return !placement.IsHeldBy(bucket, Local) && _left.TryAdd(bucket, true);
         }
     }
 }

@@ -46,6 +46,7 @@ public sealed partial class BucketSilo
     /// <inheritdoc/>
     public void OnLinkChanged(DatacenterId peer, LinkState state)
     {
+        _mayLearnersLag = true;
         if (state == LinkState.Up)
         {
             // Either side may have gone on without the other.

@@ -60,14 +60,16 @@ public sealed partial class BucketSilo
 
         (_countedIn, _countedAt) = (cluster, Now);
         var (without, lost) = (0, 0);
+        var pinned = (Total: 0, WithoutMajority: 0);
         foreach (var bucket in Placement.AllBuckets)
         {
             var (hasMajority, isLost) = ReachOf(bucket, cluster);
             without += hasMajority ? 0 : 1;
             lost += isLost ? 1 : 0;
+            pinned = Placement.LayoutOf(bucket).IsRing ? pinned : (pinned.Total + 1, pinned.WithoutMajority + (hasMajority ? 0 : 1));
         }
 
-        _reach = new BucketReach(Placement.AllBuckets.Length, without, lost);
+        _reach = new BucketReach(Placement.AllBuckets.Length, without, lost) { Pinned = pinned };
         if (lost > 0 && !_isLossTold)
         {
             LogBucketsLost(lost, Placement.AllBuckets.Length);

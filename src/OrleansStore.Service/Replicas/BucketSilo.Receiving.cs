@@ -19,7 +19,7 @@ public sealed partial class BucketSilo
             return;
         }
 
-        if (host.LastStatus?.Commit >= snapshot.Metadata.Index)
+        if (host.LastStatus is { } status && status.Commit >= snapshot.Metadata.Index && !status.Stateless.Unfilled.Contains(host.Id))
         {
             // It has more than that already, and the leader must hear how much: its own log may not reach back to where it would find out.
             host.Post(new HostInput.Unneeded(offer.ToMessage(snapshot.Metadata, snapshot.Metadata.Index.Value)));
@@ -103,7 +103,7 @@ public sealed partial class BucketSilo
         var snapshot = await receiver.CommitAsync();
         var state = await BucketHost.LoadAsync(Storage.Snapshots, snapshot);
         host.Post(new HostInput.Received(reception.Offer.ToMessage(snapshot.Metadata, snapshot.Metadata.Index.Value), snapshot, state));
-        return true;
+        return !state.IsHollow;
     }
 
     private void EndReceptionsFrom(DatacenterId datacenter)

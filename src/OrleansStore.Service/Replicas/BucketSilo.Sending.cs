@@ -24,6 +24,9 @@ public sealed partial class BucketSilo
     private readonly ConcurrentDictionary<DatacenterId, SemaphoreSlim> _sendingLines = new();
     private ulong _lastTransfer;
 
+    // When the chunks sent so far are within the rate. Guarded by _gate.
+    private MonotonicTime _copiesPaidAt;
+
     /// <summary>Starts to send a leader's snapshot. One transfer per bucket and receiver runs at a time.</summary>
     internal void SendSnapshot(BucketHost host, RaftMessage message)
     {
@@ -42,10 +45,12 @@ public sealed partial class BucketSilo
             var isDelivered = false;
             var line = _sendingLines.GetOrAdd(peer, static _ => new SemaphoreSlim(MaxSendingsPerPeer));
             await line.WaitAsync();
+
+            // The newest one by now: storage has deleted those before it.
+            var snapshot = host.Sendable;
             try
             {
-                // The newest one by now: storage has deleted those before it.
-                isDelivered = host.Sendable is { } snapshot && await SendAsync(host.Bucket, peer, snapshot, sending);
+                isDelivered = snapshot is not null && await SendAsync(host.Bucket, peer, snapshot, sending);
             }
             catch (Exception reason) when (reason is StoreException or CorruptionException or IOException)
             {
@@ -55,7 +60,7 @@ public sealed partial class BucketSilo
             {
                 line.Release();
                 _sendings.TryRemove(path, out _);
-                host.Post(new HostInput.Sent(message.To, message.Term, isDelivered));
+                host.Post(new HostInput.Sent(message.To, message.Term, isDelivered, snapshot?.Metadata.Index ?? LogIndex.None));
             }
         });
     }
@@ -98,6 +103,16 @@ public sealed partial class BucketSilo
             }
 
             var length = await reader.ReadStoredAsync(next, chunk, CancellationToken.None);
+            if (ReserveRate(length) is { Ticks: > 0 } pause)
+            {
+                // The pause is not the receiver's silence.
+                var silence = sending.SilenceAt(Now);
+                sending.ExpectNothing();
+                await Task.WhenAny(Task.Delay(pause, _environment.Time, Stopping));
+                sending.Expect(sending.Read().Acknowledged == acknowledged ? Now + -silence : Now);
+                advancedAt += pause;
+            }
+
             if (Messenger.TrySendChunk(peer, bucket, sending.Id, next, chunk.AsMemory(0, length)))
             {
                 next += length;
@@ -107,6 +122,23 @@ public sealed partial class BucketSilo
                 // The queue of the link is full; the next tick looks again.
                 await changed;
             }
+        }
+    }
+
+    /// <summary>How long a chunk has to wait for its turn. It waits here and not in the link, where large requests of callers would wait behind it.</summary>
+    private TimeSpan ReserveRate(int bytes)
+    {
+        if (Options.CopyBytesPerSecond is not { } rate)
+        {
+            return TimeSpan.Zero;
+        }
+
+        lock (_gate)
+        {
+            var now = Now;
+            var turn = _copiesPaidAt > now ? _copiesPaidAt : now;
+            _copiesPaidAt = turn + TimeSpan.FromSeconds((double)bytes / rate);
+            return turn - now;
         }
     }
 

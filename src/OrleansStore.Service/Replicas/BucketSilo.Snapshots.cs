@@ -28,7 +28,7 @@ public sealed partial class BucketSilo
         {
             for ((BucketHost Host, WriterEpoch Writer, SnapshotOrder Order)? next = (host, writer, order); next is { } each; next = NextSnapshotOrder())
             {
-                each.Host.Post(new HostInput.Snapshotted(each.Writer, each.Order.Metadata, await TrySaveAsync(each.Host.Bucket, each.Order)));
+                each.Host.Post(new HostInput.Snapshotted(each.Writer, each.Order.Metadata, await TrySaveAsync(each.Host.Bucket, each.Order), each.Order.View.IsHollow));
             }
         });
     }

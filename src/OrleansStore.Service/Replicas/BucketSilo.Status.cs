@@ -32,7 +32,7 @@ public sealed partial class BucketSilo : IStoreStatusSource
     }
 
     /// <summary>What is known of the replica of a bucket in this process; null where there is none, or another process may have it in memory.</summary>
-    private LocalReplicaStatus? FindReplica(BucketId bucket) => Placement.DatacentersOf(bucket).Contains(Local) && Gate.IsHere(bucket) ? Recall(bucket) : null;
+    private LocalReplicaStatus? FindReplica(BucketId bucket) => Placement.IsHeldBy(bucket, Local) && Gate.IsHere(bucket) ? Recall(bucket) : null;
 
     private LocalReplicaStatus Recall(BucketId bucket)
     {

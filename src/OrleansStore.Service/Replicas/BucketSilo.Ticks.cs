@@ -87,6 +87,7 @@ public sealed partial class BucketSilo
                 CountReach();
                 CatchUp();
                 FollowTopology();
+                FollowLearners();
                 TickHosts();
                 WakeWaiting();
                 ExpireCalls();

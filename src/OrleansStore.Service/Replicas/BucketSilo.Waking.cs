@@ -100,7 +100,7 @@ public sealed partial class BucketSilo
 
             _wakesLeft--;
             _isToWake.Remove(bucket);
-            if (_clusterView.FirstToLead(Placement.DatacentersOf(bucket)) == Local)
+            if (_clusterView.FirstToLead(LeadersOf(bucket)) == Local)
             {
                 _campaigning.Add((bucket, Now));
             }

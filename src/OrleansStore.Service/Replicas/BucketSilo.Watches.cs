@@ -83,14 +83,15 @@ public sealed partial class BucketSilo : IWatchedBuckets
     private DatacenterId? SourceOf(BucketId bucket)
     {
         var holders = _voters.TryGetValue(bucket, out var voters) ? voters : Placement.DatacentersOf(bucket);
-        if (holders.Contains(Local))
+        var witness = holders.Length > 1 ? Placement.LayoutOf(bucket).Witness : DatacenterId.None;
+        if (Local != witness && (holders.Contains(Local) || (voters is null && Placement.LearnersOf(bucket).Contains(Local))))
         {
             return Local;
         }
 
         foreach (var holder in holders)
         {
-            if (IsReachable(holder) && _environment.Links.FeatureLevelOf(holder) >= HistoryLevel)
+            if (holder != witness && IsReachable(holder) && _environment.Links.FeatureLevelOf(holder) >= HistoryLevel)
             {
                 return holder;
             }

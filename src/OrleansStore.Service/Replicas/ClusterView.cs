@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus.Membership;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
@@ -103,7 +104,7 @@ internal sealed class ClusterView
     }
 
     /// <summary>The members of a group that shall lead only where no other can: their datacenters lack something, and a voter that can be reached has everything. Empty where there is no such voter.</summary>
-    public IReadOnlyCollection<ReplicaId> FindSpared(GroupConfig config)
+    public IReadOnlyCollection<ReplicaId> FindSpared(GroupConfig config, StatelessMembers? stateless = null)
     {
         List<ReplicaId> spared = [];
         var hasOther = false;
@@ -116,7 +117,7 @@ internal sealed class ClusterView
             }
             else
             {
-                hasOther |= view.IsReachable && view.Current == member && config.IsVoter(member);
+                hasOther |= view.IsReachable && view.Current == member && config.IsVoter(member) && stateless?.Contains(member) != true;
             }
         }
 

@@ -39,6 +39,12 @@ internal abstract record HostInput
         public override bool Wakes => true;
     }
 
+    /// <summary>The bucket has moved away: the replica gives its room back.</summary>
+    public sealed record Vacate(LogIndex Commit) : HostInput
+    {
+        public override bool Wakes => true;
+    }
+
     /// <summary>The process is about to stop: somebody else shall lead.</summary>
     public sealed record Resign : HostInput;
 
@@ -59,9 +65,9 @@ internal abstract record HostInput
 
     public sealed record Capacity : HostInput;
 
-    public sealed record Snapshotted(WriterEpoch Writer, SnapshotMetadata Metadata, SnapshotDescriptor? Snapshot) : HostInput;
+    public sealed record Snapshotted(WriterEpoch Writer, SnapshotMetadata Metadata, SnapshotDescriptor? Snapshot, bool IsHollow = false) : HostInput;
 
-    public sealed record Sent(ReplicaId Peer, Term Term, bool IsDelivered) : HostInput;
+    public sealed record Sent(ReplicaId Peer, Term Term, bool IsDelivered, LogIndex Index = default) : HostInput;
 
     /// <summary>A delivery of errands has ended.</summary>
     public sealed record Delivered(BucketId Target, ErrandMark? Performed) : HostInput;

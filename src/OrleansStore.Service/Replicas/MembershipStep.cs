@@ -17,7 +17,8 @@ internal static class MembershipStep
     /// <param name="cluster">The incarnations.</param>
     /// <param name="isCaughtUp">Whether a learner holds nearly everything that is committed.</param>
     /// <param name="leader">Who takes the step; <see cref="ReplicaId.None"/> only where nobody has to leave the group.</param>
-    public static ConfigChange? Next(GroupConfig config, ReadOnlySpan<DatacenterId> wanted, ClusterView cluster, Func<ReplicaId, bool> isCaughtUp, ReplicaId leader = default)
+    /// <param name="learners">The datacenters that should have a replica without a vote.</param>
+    public static ConfigChange? Next(GroupConfig config, ReadOnlySpan<DatacenterId> wanted, ClusterView cluster, Func<ReplicaId, bool> isCaughtUp, ReplicaId leader = default, ReadOnlySpan<DatacenterId> learners = default)
     {
         if (config.IsJoint)
         {
@@ -26,6 +27,8 @@ internal static class MembershipStep
         }
 
         var goers = FindGoers(config, wanted, cluster, leader);
+        var staying = learners.ToArray().Select(cluster.Current).Where(static learner => learner != ReplicaId.None).ToList();
+        goers.RemoveAll(member => staying.Contains(member) && config.IsLearner(member));
         var isComplete = true;
         foreach (var datacenter in wanted)
         {
@@ -49,14 +52,20 @@ internal static class MembershipStep
             if (isCaughtUp(current) && FindReplaced(config, goers, datacenter, cluster) is { } replaced)
             {
                 return new ConfigChange(
-                    ConfigTransition.JointImplicit, [new MemberChange(ConfigChangeType.AddVoter, current), .. replaced.Select(member => new MemberChange(ConfigChangeType.Remove, member))]);
+                    ConfigTransition.JointImplicit, [new MemberChange(ConfigChangeType.AddVoter, current), .. replaced.Select(Dismiss)]);
             }
         }
 
         // Not before all that are wanted vote: until then the others are needed.
-        return isComplete && goers.Count > 0
-            ? new ConfigChange(ConfigTransition.JointImplicit, [.. goers.Select(member => new MemberChange(ConfigChangeType.Remove, member))])
-            : null;
+        if (isComplete && goers.Count > 0)
+        {
+            return new ConfigChange(ConfigTransition.JointImplicit, [.. goers.Select(Dismiss)]);
+        }
+
+        var missing = staying.Find(learner => !config.IsMember(learner) && cluster.IsReachable(new DatacenterId(learner.Datacenter)));
+        return isComplete && missing != ReplicaId.None ? new ConfigChange(ConfigTransition.Auto, [new MemberChange(ConfigChangeType.AddLearner, missing)]) : null;
+
+        MemberChange Dismiss(ReplicaId member) => new(staying.Contains(member) ? ConfigChangeType.AddLearner : ConfigChangeType.Remove, member);
     }
 
     /// <summary>Whether a change has a bucket copied to a datacenter that had no replica of it.</summary>
@@ -77,7 +86,8 @@ internal static class MembershipStep
     /// <param name="config">The configuration in force.</param>
     /// <param name="wanted">The datacenters that should have a voter.</param>
     /// <param name="cluster">The incarnations.</param>
-    public static bool IsSettled(GroupConfig config, ReadOnlySpan<DatacenterId> wanted, ClusterView cluster)
+    /// <param name="learners">The datacenters that should have a replica without a vote.</param>
+    public static bool IsSettled(GroupConfig config, ReadOnlySpan<DatacenterId> wanted, ClusterView cluster, ReadOnlySpan<DatacenterId> learners = default)
     {
         foreach (var datacenter in wanted)
         {
@@ -87,21 +97,35 @@ internal static class MembershipStep
             }
         }
 
-        return !config.IsJoint && HasNoOther(config, wanted);
-    }
-
-    /// <summary>Whether a group has no member outside some datacenters.</summary>
-    public static bool HasNoOther(GroupConfig config, ReadOnlySpan<DatacenterId> wanted)
-    {
-        foreach (var member in config.Members)
+        foreach (var datacenter in learners)
         {
-            if (!wanted.Contains(new DatacenterId(member.Datacenter)))
+            if (!config.IsLearner(cluster.Current(datacenter)))
             {
                 return false;
             }
         }
 
-        return true;
+        return !config.IsJoint && HasNoOther(config, wanted, learners);
+    }
+
+    /// <summary>Whether a group has no member outside some datacenters, but for one learner in each of some others.</summary>
+    public static bool HasNoOther(GroupConfig config, ReadOnlySpan<DatacenterId> wanted, ReadOnlySpan<DatacenterId> learners)
+    {
+        var found = 0;
+        foreach (var member in config.Members)
+        {
+            var datacenter = new DatacenterId(member.Datacenter);
+            if (learners.Contains(datacenter) && config.IsLearner(member))
+            {
+                found++;
+            }
+            else if (!wanted.Contains(datacenter))
+            {
+                return false;
+            }
+        }
+
+        return found == learners.Length;
     }
 
     /// <summary>The members that have to go, without the leader: those that were lost, then those outside the wanted datacenters, the ones that cannot be reached first.</summary>

@@ -8,6 +8,7 @@ namespace OrleansStore.Service.Replicas;
 public sealed class SiloOptions
 {
     private const long MinMemoryLimitBytes = 64L << 20;
+    private const long MinCopyBytesPerSecond = 1L << 20;
 
     /// <summary>Times and bounds of consensus; <see cref="RaftOptions.Id"/> and <see cref="RaftOptions.Priority"/> are set per bucket.</summary>
     public RaftOptions Raft { get; init; } = new() { Id = new ReplicaId(1) };
@@ -39,6 +40,9 @@ public sealed class SiloOptions
     /// <summary>Buckets led here of which a copy is on its way to a datacenter that had none, at a time: after the topology has changed. 4 by default.</summary>
     public int MaxMovingBuckets { get; init; } = 4;
 
+    /// <summary>Bytes of snapshots that this process sends in a second, to all datacenters together; at least 1 MiB. Null, the default, leaves only the bound of each link.</summary>
+    public long? CopyBytesPerSecond { get; init; }
+
     /// <summary>Watches at a time; past it they are throttled. 20,000 by default.</summary>
     public int MaxWatches { get; init; } = 20_000;
 
@@ -55,6 +59,7 @@ public sealed class SiloOptions
         Require(MaxConcurrentActivations > 0, $"MaxConcurrentActivations = {MaxConcurrentActivations} must be above 0.");
         Require(MaxConcurrentSnapshots > 0, $"MaxConcurrentSnapshots = {MaxConcurrentSnapshots} must be above 0.");
         Require(MaxMovingBuckets > 0, $"MaxMovingBuckets = {MaxMovingBuckets} must be above 0.");
+        Require(CopyBytesPerSecond is null or >= MinCopyBytesPerSecond, $"CopyBytesPerSecond = {CopyBytesPerSecond} must be at least {MinCopyBytesPerSecond}.");
         Require(MaxWatches > 0, $"MaxWatches = {MaxWatches} must be above 0.");
         Require(MemoryLimitBytes is null or >= MinMemoryLimitBytes, $"MemoryLimitBytes = {MemoryLimitBytes} must be at least {MinMemoryLimitBytes}.");
         return mistakes;

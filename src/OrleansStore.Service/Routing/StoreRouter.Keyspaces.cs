@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Routing.Policies;
 using OrleansStore.Service.Routing.Sessions;
 using OrleansStore.Service.Status;
 
@@ -15,11 +16,14 @@ public sealed partial class StoreRouter
     private static readonly TimeSpan TopologyPatience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan TopologyInterval = TimeSpan.FromMilliseconds(10);
 
+    // The router of the default keyspace, which knows all the others.
+    private readonly StoreRouter _whole;
+
     private StoreRouter(StoreRouter whole, PlacementMap map)
     {
         (_client, _authorizer, _status, _time, _options, _metrics) = (whole._client, whole._authorizer, whole._status, whole._time, whole._options, whole._metrics);
         (_caller, _random, _inFlight, _scans, Datacenter) = (whole._caller, whole._random, whole._inFlight, whole._scans, whole.Datacenter);
-        _map = map;
+        (_whole, _map, _byteQuota) = (whole, map, new ByteQuota(map.BucketCount.Value));
         _hints = new LeaderHints(map.BucketCount.Value);
         _sessions = new SessionPools(map.BucketCount.Value, _options, _random, _metrics);
     }
@@ -28,7 +32,7 @@ public sealed partial class StoreRouter
     public ValueTask<IStoreService> OpenKeyspaceAsync(string name, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return Open(name) is { } known ? new(known) : OpenUnknownAsync(name, cancellationToken);
+        return Open(name) is { } known ? new(known) : _whole.OpenUnknownAsync(name, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -47,7 +51,23 @@ public sealed partial class StoreRouter
     }
 
     /// <inheritdoc/>
-    public ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken)
+    public async ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        await CatchUpWithTopologyAsync(cancellationToken);
+        if (_keyspaces.GetValueOrDefault(name) is { } router && !await router.TryDetachAsync(cancellationToken))
+        {
+            throw new StoreException(
+                ErrorCode.Unavailable,
+                $"The keyspace {name} is not deleted yet: a bucket has no majority or no room, or waits for a transaction with another keyspace. It takes no more of those. Ask again, or use force if the bucket is lost.",
+                isTransient: true);
+        }
+
+        await _status.DeleteKeyspaceAsync(name, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask AbandonKeyspaceAsync(string name, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(name);
         return _status.DeleteKeyspaceAsync(name, cancellationToken);
@@ -80,7 +100,7 @@ public sealed partial class StoreRouter
         }
     }
 
-    private StoreRouter? Open(string name) => name == Keyspace.DefaultName ? this : _keyspaces.GetValueOrDefault(name);
+    private StoreRouter? Open(string name) => name == Keyspace.DefaultName ? _whole : _whole._keyspaces.GetValueOrDefault(name);
 
     private StoreRouter? FindKeyspace(KeyspaceId keyspace) => _keyspaces.Values.FirstOrDefault(each => each._map.Keyspace == keyspace);
 
@@ -104,6 +124,7 @@ public sealed partial class StoreRouter
                 router = new StoreRouter(this, own);
             }
 
+            router._keyspace = keyspace;
             next.Add(keyspace.Name, router);
         }
 

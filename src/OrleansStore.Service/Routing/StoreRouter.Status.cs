@@ -29,6 +29,7 @@ public sealed partial class StoreRouter
             buckets.MoveToImmutable())
         {
             Readiness = _status.Readiness,
+            Keyspaces = [.. topology.Keyspaces.Select(keyspace => HealthOf(map, keyspace, find))],
         };
     }
 
@@ -53,6 +54,16 @@ public sealed partial class StoreRouter
 
     /// <inheritdoc/>
     public ValueTask<StoreVersion> FinalizeUpgradeAsync(CancellationToken cancellationToken) => _status.FinalizeUpgradeAsync(cancellationToken);
+
+    private KeyspaceHealth HealthOf(PlacementMap map, Keyspace keyspace, Func<BucketId, LocalReplicaStatus?> find)
+    {
+        var buckets = Enumerable.Range(0, keyspace.BucketCount.Value).Select(number => new BucketId((uint)number) { Keyspace = keyspace.Id }).Where(map.Contains).ToArray();
+        return new KeyspaceHealth(
+            KeyspaceStatus.Of(map.Topology, keyspace),
+            buckets.Count(bucket => find(bucket)?.State == "leader"),
+            buckets.Select(bucket => map.DatacentersOf(bucket).ToArray()).Count(voters => voters.Count(_client.IsReachable) <= voters.Length / 2),
+            [.. keyspace.Layout.All.Where(datacenter => !_client.IsReachable(datacenter)).Select(datacenter => NameOf(map, datacenter)).OfType<string>()]);
+    }
 
     private BucketStatus StatusOf(PlacementMap map, BucketId bucket, Func<BucketId, LocalReplicaStatus?> find)
     {

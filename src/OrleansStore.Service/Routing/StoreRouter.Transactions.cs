@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
-using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Transactions;
 
@@ -17,6 +16,8 @@ public sealed partial class StoreRouter
     // Buckets are told of many attempts at a time that they need not remember.
     private static readonly TimeSpan FinishDelay = TimeSpan.FromSeconds(1);
 
+    private static readonly WriteResult NoKeyspace = new(WriteStatus.Unavailable, Revision.None);
+
     private readonly ConcurrentDictionary<BucketId, FinishedParts> _finishedParts = new();
 
     // By how much buckets are ahead of the clock here, where that is more than they allow for.
@@ -28,7 +29,6 @@ public sealed partial class StoreRouter
         ArgumentNullException.ThrowIfNull(settlement);
         if (bucket.Keyspace != _map.Keyspace)
         {
-            // All parts of a transaction are in one keyspace, and go with it.
             await (FindKeyspace(bucket.Keyspace)?.SettleAsync(bucket, settlement, cancellationToken) ?? ValueTask.CompletedTask);
             return;
         }
@@ -52,7 +52,7 @@ public sealed partial class StoreRouter
         var (question, verdict) = (isLate ? PartVerdict.Settle : PartVerdict.Ask, (PartVerdict?)PartVerdict.Commit);
         foreach (var (bucket, id) in all.Skip(1))
         {
-            var vote = await AskAsync(bucket, new ResolveCommand(WallTime.Zero, id, question), waits: false, context, clock);
+            var vote = await ResolveAsync(bucket, new ResolveCommand(WallTime.Zero, id, question), context, clock);
             if (vote.Status == VoteStatus.No)
             {
                 return PartVerdict.Abort;
@@ -68,11 +68,15 @@ public sealed partial class StoreRouter
     }
 
     private ValueTask<Vote> AskAsync(BucketId bucket, BucketCommand command, bool waits, RequestContext context, RequestClock clock) =>
-        _caller.CallAsync(PlanFor(_map, bucket, ReadConsistency.Linearizable), new PartFate(command, waits, _options), context, clock);
+        FindPlan(bucket) is { } plan
+            ? _caller.CallAsync(plan, new PartFate(command, waits, _options), context, clock)
+            : new(new Vote(VoteStatus.None, NoKeyspace));
+
+    private RoutePlan? FindPlan(BucketId bucket) => RouterOf(bucket) is { } router ? router.PlanFor(router._map, bucket, ReadConsistency.Linearizable) : null;
 
     private async Task TellAsync(ImmutableArray<(BucketId Bucket, PartId Id)> all, PartVerdict verdict, RequestContext context, RequestClock clock)
     {
-        var answers = await Task.WhenAll(all.Select(part => AskAsync(part.Bucket, new ResolveCommand(WallTime.Zero, part.Id, verdict), waits: false, context, clock).AsTask()));
+        var answers = await Task.WhenAll(all.Select(part => ResolveAsync(part.Bucket, new ResolveCommand(WallTime.Zero, part.Id, verdict), context, clock).AsTask()));
 
         // One that has forgotten it was told before that all have performed theirs.
         if (verdict == PartVerdict.Commit && Array.TrueForAll(answers, static vote => vote.Status == VoteStatus.Committed || vote.Result.Status == WriteStatus.RequestExpired))
@@ -100,7 +104,7 @@ public sealed partial class StoreRouter
         }
     }
 
-    private async ValueTask<(RequestId Id, WriteResult Result)> TransactAsync(PlacementMap map, SplitTransaction split, RequestIdentity callersId, RequestContext context, RequestClock clock)
+    private async ValueTask<(RequestId Id, WriteResult Result)> TransactAsync( SplitTransaction split, RequestIdentity callersId, RequestContext context, RequestClock clock)
     {
         // What a caller has named itself it may ask for later: that stands in the logs.
         if (split.Whole.IsReadOnly && callersId.Id.Form != RequestIdForm.Opaque && await new InstantRead(split, QueryAsync).RunAsync() is { } read)
@@ -108,11 +112,11 @@ public sealed partial class StoreRouter
             return (callersId.Id, read);
         }
 
-        var port = new TransactionPort(this, map, context, clock);
+        var port = new TransactionPort(this, context, clock);
         while (true)
         {
             // Sessions are with one bucket each.
-            var identity = callersId.Id == RequestId.None ? new RequestIdentity(_sessions.Of(split.Shares[0].Bucket).MakeKey()) : callersId;
+            var identity = callersId.Id == RequestId.None ? new RequestIdentity(_sessions.Of(new BucketId(0)).MakeKey()) : callersId;
             var result = await new TransactionRun(split, identity, port).RunAsync();
             if (callersId.Id != RequestId.None || !split.Whole.IsReadOnly || !result.Steps.Any(static step => step.IsCompacted))
             {
@@ -123,10 +127,10 @@ public sealed partial class StoreRouter
         }
 
         ValueTask<WriteResult> QueryAsync(TransactionShare share, Revision? since) =>
-            _caller.CallAsync(PlanFor(map, share.Bucket, ReadConsistency.Linearizable), new QueryFate(share.Transaction, since, _options), context, clock);
+            FindPlan(share.Bucket) is { } plan ? _caller.CallAsync(plan, new QueryFate(share.Transaction, since, _options), context, clock) : new(NoKeyspace);
     }
 
-    private sealed class TransactionPort(StoreRouter router, PlacementMap map, RequestContext context, RequestClock clock) : ITransactionPort
+    private sealed class TransactionPort(StoreRouter router, RequestContext context, RequestClock clock) : ITransactionPort
     {
         public WriteResult Throttled => router.ThrottledWrite();
 
@@ -145,10 +149,15 @@ public sealed partial class StoreRouter
 
         public async ValueTask<WriteResult?> OpenLeasesAsync(TransactionShare share)
         {
-            var write = new PendingWrite(share.Transaction, router.PlanFor(map, share.Bucket, ReadConsistency.Linearizable), context, clock);
+            if (router.RouterOf(share.Bucket) is not { } own)
+            {
+                return NoKeyspace;
+            }
+
+            var write = new PendingWrite(share.Transaction, own.PlanFor(own._map, share.Bucket, ReadConsistency.Linearizable), context, clock);
             foreach (var lease in LeasesOf(share.Transaction))
             {
-                var noted = await router.NoteAsync(lease, write);
+                var noted = await own.NoteAsync(lease, write);
                 if (noted.Status != WriteStatus.Applied)
                 {
                     return new WriteResult(noted.Status == WriteStatus.PreconditionFailed ? WriteStatus.LeaseEnded : noted.Status == WriteStatus.OutcomeUnknown ? WriteStatus.Unavailable : noted.Status, Revision.None)

@@ -17,33 +17,17 @@ public sealed partial class StoreRouter
     {
         ArgumentNullException.ThrowIfNull(transaction);
         CheckTimeout(context);
+        if (transaction.NamesKeyspaces)
+        {
+            return await WriteSpanningAsync(transaction, callersId, context, cancellationToken);
+        }
+
         Demand(transaction, context);
         var map = _map;
         var split = ShareBucket(map, transaction, out var bucket, out _) ? null : SplitTransaction.Create(map, transaction);
-        if (!_inFlight.TryEnter())
-        {
-            _metrics.CountRequest("write", nameof(WriteStatus.Throttled), TimeSpan.Zero);
-            return new(bucket, callersId.Id, ThrottledWrite());
-        }
-
-        var started = _client.Now;
-        var status = GaveUp;
-        try
-        {
-            using var clock = StartClock(started, context, cancellationToken);
-            var write = new PendingWrite(transaction, PlanFor(map, bucket, ReadConsistency.Linearizable), context, clock);
-            var (id, result) = split is not null ? await TransactAsync(map, split, callersId, context, clock)
-                : callersId.Id == RequestId.None
-                ? await WriteInSessionAsync(write)
-                : (callersId.Id, await WriteAsync(write, callersId));
-            status = result.Status.ToString();
-            return new(bucket, id, result);
-        }
-        finally
-        {
-            _inFlight.Exit();
-            _metrics.CountRequest("write", status, _client.Now - started);
-        }
+        return TryAdmit(transaction)
+            ? await PerformAsync(transaction, bucket, split, WeighAsync(transaction, context), callersId, context, cancellationToken)
+            : Throttle(bucket, callersId);
     }
 
     /// <inheritdoc/>
@@ -89,6 +73,36 @@ public sealed partial class StoreRouter
         {
             _inFlight.Exit();
             _metrics.CountRequest("outcome", status, _client.Now - started);
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<StoreReply<WriteResult>> PerformAsync(
+        Transaction transaction, BucketId bucket, SplitTransaction? split, Task weighing, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken)
+    {
+        if (!_inFlight.TryEnter())
+        {
+            return Throttle(bucket, callersId);
+        }
+
+        var started = _client.Now;
+        var status = GaveUp;
+        try
+        {
+            using var clock = StartClock(started, context, cancellationToken);
+            await weighing;
+            var write = new PendingWrite(transaction, PlanFor(_map, bucket, ReadConsistency.Linearizable), context, clock);
+            var (id, result) = split is not null ? await TransactAsync(split, callersId, context, clock)
+                : callersId.Id == RequestId.None
+                ? await WriteInSessionAsync(write)
+                : (callersId.Id, await WriteAsync(write, callersId));
+            status = result.Status.ToString();
+            return new(bucket, id, result);
+        }
+        finally
+        {
+            _inFlight.Exit();
+            _metrics.CountRequest("write", status, _client.Now - started);
         }
     }
 
@@ -225,6 +239,12 @@ public sealed partial class StoreRouter
             bucket ??= own;
             second = own != bucket ? own : second;
         }
+    }
+
+    private StoreReply<WriteResult> Throttle(BucketId bucket, RequestIdentity callersId)
+    {
+        _metrics.CountRequest("write", nameof(WriteStatus.Throttled), TimeSpan.Zero);
+        return new(bucket, callersId.Id, ThrottledWrite());
     }
 
     private WriteResult ThrottledWrite() => new(WriteStatus.Throttled, Revision.None) { RetryAfter = _options.ThrottleDelay };

@@ -73,6 +73,7 @@ public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDis
         }
 
         _client = client;
+        _whole = this;
         _authorizer = authorizer;
         _status = status;
         _time = time;
@@ -128,7 +129,7 @@ public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDis
         Demand(context.Principal, new AccessRequest(StoreAction.Read, key.Namespace, key.Bytes));
         var map = _map;
         var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
-        if (!_inFlight.TryEnter())
+        if (!TryAdmit(key.Namespace, consistency == ReadConsistency.Linearizable) || !_inFlight.TryEnter())
         {
             return new(bucket, RequestId.None, ThrottledRead());
         }
@@ -161,7 +162,7 @@ public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDis
         CheckTimeout(context);
         Demand(context.Principal, new AccessRequest(StoreAction.Scan, request.Namespace, request.Prefix));
         CheckMoment(request);
-        if (!_scans.TryEnter())
+        if (!TryAdmit(request.Namespace, request.Consistency == ReadConsistency.Linearizable) || !_scans.TryEnter())
         {
             _metrics.CountRequest("scan", nameof(ReadStatus.Throttled), TimeSpan.Zero);
             return new ScanReply(ReadStatus.Throttled, [], null) { RetryAfter = _options.ThrottleDelay };
@@ -174,7 +175,7 @@ public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDis
             using var clock = StartClock(started, context, cancellationToken);
             var map = _map;
             var parallelism = Math.Max(_options.SharedScanParallelism, _options.ScanParallelism / _scans.Count);
-            var run = new ScanRun(map, request, parallelism, clock, bucket => !IsAnyReachable(map.DatacentersOf(bucket)), (bucket, page) =>
+            var run = new ScanRun(map, request, parallelism, clock, bucket => !IsAnyReachable(map.DatacentersOf(bucket)) && !IsAnyReachable(map.LearnersOf(bucket)), (bucket, page) =>
                 ReadPageAsync(map, bucket, page, context, clock));
             var reply = await run.RunAsync();
             status = reply.Status.ToString();
@@ -228,7 +229,7 @@ public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDis
     }
 
     private RoutePlan PlanFor(PlacementMap map, BucketId bucket, ReadConsistency consistency) =>
-        new(map, bucket, anyReplica: consistency != ReadConsistency.Linearizable, _hints, _client, _options);
+        new(map, bucket, anyReplica: consistency != ReadConsistency.Linearizable, _hints, _client, _options) { IsOverQuota = IsOverQuota };
 
     private RequestClock StartClock(MonotonicTime now, RequestContext context, CancellationToken cancellationToken) =>
         new(now, context.Timeout, _options.AnswerMargin, _time, cancellationToken);

@@ -11,9 +11,12 @@ public sealed record DatacenterChange(DatacenterChangeKind Kind, string Name)
     /// <summary>The datacenter whose place it takes, which is drained in the same step, so that buckets are copied once; only for one that is added. Null: it takes nobody's.</summary>
     public string? InsteadOf { get; init; }
 
-    /// <summary>Its part of the buckets in proportion to the others' weights; only for one that is added.</summary>
-    public int Weight { get; init; } = 1;
+    /// <summary>Its part of the buckets in proportion to the others' weights; for one that is added or set. 0 leaves that of one that is set as it is.</summary>
+    public int Weight { get; init; } = Kind == DatacenterChangeKind.Set ? 0 : 1;
 
     /// <summary>Whether only to tell what would move.</summary>
     public bool IsDryRun { get; init; }
+
+    /// <summary>Its region; for one that is added or set. Empty for none; null leaves it as it is, or takes that of the datacenter which it replaces.</summary>
+    public string? Region { get; init; }
 }

@@ -14,4 +14,7 @@ public enum DatacenterChangeKind
 
     /// <summary>It leaves the store; it was drained before.</summary>
     Remove = 4,
+
+    /// <summary>It gets another weight or region.</summary>
+    Set = 5,
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using OrleansStore.Placement;
 
 namespace OrleansStore.Service.Status;
@@ -14,6 +15,12 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
     /// <summary>Whether the request that this answers has created it.</summary>
     public bool IsNew { get; init; }
 
+    /// <summary>Whether <see cref="Primary"/> moves to where most requests come from.</summary>
+    public bool FollowsCallers { get; init; }
+
+    /// <summary>What differs from a keyspace without a policy.</summary>
+    public KeyspacePolicy Policy { get; init; } = new();
+
     /// <summary>Describes a keyspace of a topology.</summary>
     /// <param name="topology">The topology.</param>
     /// <param name="keyspace">One of its keyspaces; null for the default one.</param>
@@ -22,6 +29,29 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
         ArgumentNullException.ThrowIfNull(topology);
         return keyspace is null
             ? new(KeyspaceId.Default, Keyspace.DefaultName, topology.BucketCount.Value, topology.Find(topology.Goal.PrimaryDatacenter)?.Name, IsDeleting: false, Epoch.None.Next)
-            : new(keyspace.Id, keyspace.Name, keyspace.BucketCount.Value, topology.Find(keyspace.Primary)?.Name, keyspace.State == KeyspaceState.Deleting, keyspace.Changed);
+            : new(keyspace.Id, keyspace.Name, keyspace.BucketCount.Value, topology.Find(keyspace.Primary)?.Name, keyspace.State == KeyspaceState.Deleting, keyspace.Changed)
+            {
+                FollowsCallers = keyspace.Rules.FollowsCallers,
+                Policy = Describe(topology, keyspace.Layout, keyspace.Rules),
+            };
     }
+
+    private static KeyspacePolicy Describe(Topology topology, KeyspaceLayout layout, KeyspaceRules rules) => new()
+    {
+        Synchronous = NamesOf(topology, layout.Synchronous),
+        Asynchronous = NamesOf(topology, layout.Asynchronous),
+        Witness = topology.Find(layout.Witness)?.Name,
+        Acknowledge = rules.AwaitsAllVoters ? Acknowledgement.AllSynchronous : null,
+        DefaultTimeToLive = UnlessZero(rules.DefaultTimeToLive),
+        History = UnlessZero(rules.HistoryAge),
+        HistoryBytes = UnlessZero(rules.HistoryBytes),
+        QuotaBytes = UnlessZero(rules.QuotaBytes),
+        QuotaRequests = UnlessZero(rules.QuotaRequests),
+    };
+
+    private static string[]? NamesOf(Topology topology, ImmutableArray<DatacenterId> datacenters) =>
+        datacenters.IsEmpty ? null : [.. datacenters.Select(id => topology.Find(id)?.Name).OfType<string>()];
+
+    private static T? UnlessZero<T>(T value)
+        where T : struct, IEquatable<T> => value.Equals(default) ? null : value;
 }

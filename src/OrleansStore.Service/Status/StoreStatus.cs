@@ -21,4 +21,7 @@ public sealed record StoreStatus(
 {
     /// <summary>Whether the datacenter should get requests, and why.</summary>
     public Readiness Readiness { get; init; } = Readiness.Ready;
+
+    /// <summary>The keyspaces besides the default one.</summary>
+    public ImmutableArray<KeyspaceHealth> Keyspaces { get; init; } = [];
 }

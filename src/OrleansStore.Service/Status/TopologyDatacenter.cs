@@ -7,4 +7,8 @@ namespace OrleansStore.Service.Status;
 /// <param name="IsDraining">Whether its buckets go to the others.</param>
 /// <param name="Buckets">How many buckets it is to hold.</param>
 /// <param name="Holds">The topology that it has on its disk; null where it cannot be reached.</param>
-public sealed record TopologyDatacenter(DatacenterId Id, string Name, int Weight, bool IsDraining, int Buckets, Epoch? Holds);
+public sealed record TopologyDatacenter(DatacenterId Id, string Name, int Weight, bool IsDraining, int Buckets, Epoch? Holds)
+{
+    /// <summary>Its region; null for one of its own.</summary>
+    public string? Region { get; init; }
+}

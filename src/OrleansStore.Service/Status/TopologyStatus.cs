@@ -14,4 +14,7 @@ public sealed record TopologyStatus(Epoch Epoch, ImmutableArray<TopologyDatacent
 
     /// <summary>What a datacenter that was added, or lost its data, is started with (<c>--join</c>); null where none was asked for.</summary>
     public string? Join { get; init; }
+
+    /// <inheritdoc cref="Availability.MoveProgress.Remaining"/>
+    public TimeSpan? Remaining { get; init; }
 }

@@ -8,7 +8,7 @@ namespace OrleansStore.Service.Wire;
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
-/// body      request kind 1 | by kind:
+/// body      OverQuota 1, only where that holds | request kind 1 | by kind:
 /// Write     identity (Buckets' RequestIdCodec) | transaction (Buckets' TransactionCodec); RememberedWrite the same
 /// Outcome   identity of a form other than None, answered up to = 0 | first sent: 0, or 1 and 8, Unix milliseconds
 /// Read      consistency | key (RecordCodec)
@@ -33,6 +33,11 @@ internal static class RequestBodyCodec
 
     public static void Write(ref WireWriter writer, BucketRequest request)
     {
+        if (request.IsOverQuota)
+        {
+            writer.Byte((byte)RequestKind.OverQuota);
+        }
+
         switch (request)
         {
             case WriteRequest write:
@@ -89,11 +94,18 @@ internal static class RequestBodyCodec
     /// <exception cref="UnknownCommandException">A part of a transaction or request id is not known to this version.</exception>
     public static BucketRequest Read(ref WireReader reader, ReadOnlyMemory<byte> memory, MonotonicTime deadline)
     {
-        var kind = (RequestKind)reader.Enum("request kind", (byte)RequestKind.Query);
+        var kind = (RequestKind)reader.Enum("request kind", (byte)RequestKind.OverQuota);
+        var isOverQuota = kind == RequestKind.OverQuota;
+        if (isOverQuota)
+        {
+            kind = (RequestKind)reader.Enum("request kind", (byte)RequestKind.Query);
+            reader.Require(kind is RequestKind.Write or RequestKind.RememberedWrite or RequestKind.Part, "kind of a request over its quota", (ulong)kind);
+        }
+
         if (kind is RequestKind.Write or RequestKind.RememberedWrite)
         {
             var identity = ReadIdentity(ref reader);
-            return new WriteRequest(identity, TransactionCodec.Decode(memory[reader.Offset..]), deadline, kind == RequestKind.RememberedWrite);
+            return new WriteRequest(identity, TransactionCodec.Decode(memory[reader.Offset..]), deadline, kind == RequestKind.RememberedWrite) { IsOverQuota = isOverQuota };
         }
 
         if (kind == RequestKind.Part)
@@ -101,7 +113,7 @@ internal static class RequestBodyCodec
             var waits = reader.Options("part options", 1) == 1;
             var command = CommandCodec.Decode(memory[reader.Offset..]);
             reader.Require(command is PrepareCommand or ResolveCommand, "command kind", (ulong)command.Kind);
-            return new PartRequest(command, waits, deadline);
+            return new PartRequest(command, waits, deadline) { IsOverQuota = isOverQuota };
         }
 
         if (kind == RequestKind.Query)

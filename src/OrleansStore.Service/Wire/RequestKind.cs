@@ -19,4 +19,7 @@ internal enum RequestKind : byte
 
     /// <summary>A transaction that changes nothing. From feature level 3 on.</summary>
     Query = 8,
+
+    /// <summary>Stands before the kind of a write or part whose keyspace has used up its quota. From feature level 3 on.</summary>
+    OverQuota = 9,
 }

@@ -70,7 +70,7 @@ internal static class ResultCodec
 
     public static WriteResult ReadWrite(ref WireReader reader)
     {
-        var status = (WriteStatus)reader.Enum("write status", (byte)WriteStatus.LeaseLimit);
+        var status = (WriteStatus)reader.Enum("write status", (byte)WriteStatus.KeyspaceDeleting);
         var revision = new Revision(reader.Varint("revision"));
         var copies = reader.Count("durable copies", 0, ushort.MaxValue);
         var result = new WriteResult(status, revision) { DurableCopies = copies, RetryAfter = ReadAdvice(ref reader) };
@@ -154,7 +154,7 @@ internal static class ResultCodec
         return milliseconds == 0 ? null : TimeSpan.FromMilliseconds((long)milliseconds - 1);
     }
 
-    private static bool IsKnown(WriteStatus status) => status is >= WriteStatus.Applied and <= WriteStatus.LeaseLimit;
+    private static bool IsKnown(WriteStatus status) => status is >= WriteStatus.Applied and <= WriteStatus.KeyspaceDeleting;
 
     private static bool Fits(OutcomeStatus outcome, WriteStatus? write) => outcome switch
     {

@@ -23,7 +23,8 @@ public readonly record struct RequestAnswered(BucketId Bucket, ulong Mark, Reque
             WriteStatus.NeverApplied => new(bucket, mark, RequestFate.ChangedNothing, Revision.None),
 
             // These were not proposed, and the caller makes no other copy: nothing will come of them.
-            WriteStatus.Unavailable or WriteStatus.Throttled or WriteStatus.DiskFull or WriteStatus.MemoryFull or WriteStatus.NotLeader or WriteStatus.NotUpgraded or WriteStatus.RangeTooLarge =>
+            WriteStatus.Unavailable or WriteStatus.Throttled or WriteStatus.DiskFull or WriteStatus.MemoryFull or WriteStatus.NotLeader or WriteStatus.NotUpgraded or WriteStatus.RangeTooLarge
+                or WriteStatus.QuotaExceeded or WriteStatus.KeyspaceDeleting =>
                 new(bucket, mark, RequestFate.ChangedNothing, Revision.None),
             _ => null,
         };

@@ -1,3 +1,4 @@
+using OrleansStore.Client;
 using OrleansStore.Verification.Nemesis.Faults;
 
 namespace OrleansStore.Verification.Nemesis;
@@ -37,6 +38,9 @@ public sealed record NemesisOptions
 
     /// <summary>Once all is healed: how soon every client must have been answered, and every datacenter be ready. Above zero.</summary>
     public TimeSpan RecoveryBound { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>The keyspace that the clients work in, which exists already.</summary>
+    public string Keyspace { get; init; } = StoreKeyspace.DefaultName;
 
     /// <summary>What every key and every request id begins with: 1 to <see cref="MaxKeyPrefix"/> characters of <c>A–Z a–z 0–9 - . _ ~ /</c>. No other run may have used it.</summary>
     public required string KeyPrefix { get; init; }

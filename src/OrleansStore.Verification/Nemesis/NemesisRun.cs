@@ -94,7 +94,13 @@ public sealed class NemesisRun
         var stores = _target.Endpoints.Select(CreateStore).ToList();
         try
         {
-            return await WorkAsync(stores, probe, cancellationToken).ConfigureAwait(false);
+            if (_options.Keyspace is var name and not StoreKeyspace.DefaultName)
+            {
+                // A name that is misspelt fails here, and not in every client.
+                await stores[0].InKeyspace(name).GetAsync(_options.KeyPrefix, ReadOptions.Eventual, cancellationToken).ConfigureAwait(false);
+            }
+
+            return await WorkAsync(stores.ConvertAll(store => store.InKeyspace(_options.Keyspace)), probe, cancellationToken).ConfigureAwait(false);
         }
         finally
         {

@@ -76,7 +76,7 @@ public sealed class AnswerTests
         [
             "bad-request", "cross-bucket", "key-too-large", "not-found", "precondition-failed", "value-too-large", "idempotency-mismatch", "request-expired", "unavailable", "throttled",
             "disk-full", "outcome-unknown", "forbidden", "memory-full", "not-upgraded", "compacted", "out-of-range", "not-a-number", "lock-lost", "lock-held", "range-too-large",
-            "lease-ended", "lease-limit", "count-differs", "unsafe", "keyspace-not-found", "keyspace-differs", "keyspace-deleting",
+            "lease-ended", "lease-limit", "count-differs", "unsafe", "keyspace-not-found", "keyspace-differs", "keyspace-deleting", "quota-exceeded",
         ];
 
         Assert.Equal(Enum.GetValues<ErrorCode>().Where(code => (int)code < 100), names.Select(name => ProblemCodes.Parse(name)!.Value));

@@ -4,6 +4,7 @@ using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing;
+using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
@@ -148,51 +149,5 @@ public sealed class KeyspaceTests
         Put(store, 2, new KeyspaceWish("later") { Buckets = 4 });
         Write(store, 4, "later", "a", "b");
         Assert.Equal("b", Read(store, 2, "later", "a"));
-    }
-
-    private static TopologyStatus Change(VirtualDatacenters store, DatacenterChangeKind kind, string name) =>
-        store.Run(1, (datacenter, _) => datacenter.ChangeDatacenterAsync(new DatacenterChange(kind, name), CancellationToken.None));
-
-    private static KeyspaceStatus Put(VirtualDatacenters store, int through, KeyspaceWish wish) => Call(store, through, (datacenter, _) => datacenter.PutKeyspaceAsync(wish, CancellationToken.None));
-
-    private static void Delete(VirtualDatacenters store, int through, string name) => Call(store, through, async (datacenter, _) =>
-    {
-        await datacenter.DeleteKeyspaceAsync(name, CancellationToken.None);
-        return name;
-    });
-
-    private static void Write(VirtualDatacenters store, int through, string keyspace, string key, string value)
-    {
-        var put = Transaction.Of(Operation.Put(StoreKey.FromText(key), Encoding.ASCII.GetBytes(value)));
-        var written = Call(store, through, async (datacenter, context) => await (await datacenter.OpenKeyspaceAsync(keyspace, CancellationToken.None)).WriteAsync(put, default, context, CancellationToken.None));
-        Assert.Equal(WriteStatus.Applied, written.Result.Status);
-    }
-
-    private static string? Read(VirtualDatacenters store, int through, string keyspace, string key)
-    {
-        var read = Call(store, through, async (datacenter, context) =>
-            await (await datacenter.OpenKeyspaceAsync(keyspace, CancellationToken.None)).ReadAsync(StoreKey.FromText(key), ReadConsistency.Linearizable, context, CancellationToken.None));
-        Assert.Contains(read.Result.Status, (ReadStatus[])[ReadStatus.Found, ReadStatus.NotFound]);
-        return read.Result.Record is { } record ? Encoding.ASCII.GetString(record.Value.Span) : null;
-    }
-
-    private static ErrorCode Refuse(Action call) => Assert.Throws<StoreException>(call).Code;
-
-    private static T Call<T>(VirtualDatacenters store, int through, Func<IStoreService, RequestContext, ValueTask<T>> call)
-    {
-        StoreException? refusal = null;
-        var answer = store.Run(through, async (datacenter, context) =>
-        {
-            try
-            {
-                return await call(datacenter, context);
-            }
-            catch (StoreException reason)
-            {
-                refusal = reason;
-                return default;
-            }
-        });
-        return refusal is null ? answer! : throw refusal;
     }
 }

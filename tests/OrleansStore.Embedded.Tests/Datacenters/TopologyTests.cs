@@ -3,6 +3,7 @@ using OrleansStore.Embedded.Testing;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing;
+using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
@@ -122,17 +123,6 @@ public sealed class TopologyTests
             }
         });
         return refusal is null ? status! : throw refusal;
-    }
-
-    private static void AwaitMoves(VirtualDatacenters store, int through)
-    {
-        var status = store.Run(through, static (datacenter, _) => datacenter.GetTopologyAsync());
-        for (var waited = 0; status.SettledBuckets < status.Buckets; waited++)
-        {
-            Assert.True(waited < 120, $"{status.SettledBuckets} of {status.Buckets} buckets have moved within two minutes");
-            store.World.RunFor(TimeSpan.FromSeconds(1));
-            status = store.Run(through, static (datacenter, _) => datacenter.GetTopologyAsync());
-        }
     }
 
     private static void Write(VirtualDatacenters store, int through, string phase)

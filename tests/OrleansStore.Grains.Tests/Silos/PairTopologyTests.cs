@@ -17,6 +17,28 @@ public sealed class PairTopologyTests
     private const int Keys = 40;
 
     [PostgresFact]
+    public async Task Keyspace_KeepsItsRecords_WhileADatacenterOfTwoSilosTakesEveryPart()
+    {
+        await using var pairs = await SiloPairs.StartAsync();
+        var asked = pairs.Engine(2, 1 - pairs.HolderOf(2)).Store;
+        KeyspacePolicy[] policies =
+        [
+            new() { Synchronous = ["dc1", "dc2"], Witness = "dc3" }, new() { Witness = "", Asynchronous = ["dc3"] }, new() { Asynchronous = [] }, new() { Synchronous = ["dc3"] },
+        ];
+        for (var step = 0; step < policies.Length; step++)
+        {
+            var changed = await asked.PutKeyspaceAsync(new KeyspaceWish("orders") { Buckets = 2, Policy = policies[step] }, CancellationToken.None);
+            await Until.TrueAsync($"the buckets have followed {changed.Policy}", async () => await asked.GetTopologyAsync() is var now && now.Epoch >= changed.Changed && now.SettledBuckets == now.Buckets);
+            var orders = await asked.OpenKeyspaceAsync("orders", CancellationToken.None);
+            var counted = await orders.WriteAsync(
+                Transaction.Of(Operation.Increment(StoreKey.FromText("count"), 1)), default, new(TimeSpan.FromSeconds(30), new()), CancellationToken.None);
+            Assert.Equal(step + 1, Assert.Single(counted.Result.Steps).Number);
+        }
+
+        await asked.DeleteKeyspaceAsync("orders", CancellationToken.None);
+    }
+
+    [PostgresFact]
     public async Task DatacenterOfTwoSilos_IsReplaced_WhicheverSiloIsAsked()
     {
         await using var pairs = await SiloPairs.StartAsync();
@@ -27,7 +49,7 @@ public sealed class PairTopologyTests
         }
 
         // A keyspace comes with a topology, too, and its buckets move with the others.
-        await pairs.Engine(1, pairs.HolderOf(1)).Store.PutKeyspaceAsync(new KeyspaceWish("orders") { Buckets = 4 }, CancellationToken.None);
+        await pairs.Engine(1, 1 - pairs.HolderOf(1)).Store.PutKeyspaceAsync(new KeyspaceWish("orders") { Buckets = 4 }, CancellationToken.None);
         var paid = Transaction.Of(Operation.Put(StoreKey.FromText("17"), "paid"u8.ToArray()));
         Assert.Equal(WriteStatus.Applied, (await (await OrdersAsync(0, 0)).WriteAsync(paid, default, Context(), CancellationToken.None)).Result.Status);
 

@@ -23,6 +23,7 @@ public sealed class FateTests
     [InlineData("NotANumber", WriteStatus.NotANumber)]
     [InlineData("RangeTooLarge", WriteStatus.RangeTooLarge)]
     [InlineData("LeaseLimit", WriteStatus.LeaseLimit)]
+    [InlineData("QuotaExceeded", WriteStatus.QuotaExceeded)]
     [InlineData("NotSent", WriteStatus.Unavailable)]
     [InlineData("NotLeader", WriteStatus.Unavailable)]
     [InlineData("Unavailable", WriteStatus.Unavailable)]

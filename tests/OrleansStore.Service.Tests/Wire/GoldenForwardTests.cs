@@ -91,6 +91,7 @@ public sealed class GoldenForwardTests
         // After kind and options a command as it stands in logs (GoldenCommandTests).
         var resolve = new ResolveCommand(new WallTime(3), new PartId(new WallTime(9), 1), PartVerdict.Abort);
         Check(GoldenPayloads.Request(new PartRequest(resolve, Waits: true, GoldenPayloads.Deadline)), Anonymous + "07 01 01 07 0300000000000000 02 0900000000000000 01000000000000000000000000000000 00");
+        Check(GoldenPayloads.Request(new PartRequest(resolve, Waits: true, GoldenPayloads.Deadline) { IsOverQuota = true }), Anonymous + "09 07 01 01 07 0300000000000000 02 0900000000000000 01000000000000000000000000000000 00");
         Check(new BucketReply(0) { Vote = new Vote(VoteStatus.No, new WriteResult(WriteStatus.Throttled, new Revision(42)), new WallTime(9)) }, "08 00 04 0900000000000000 08 2A 00 00");
     }
 
@@ -180,7 +181,7 @@ public sealed class GoldenForwardTests
     {
         // Append only, and 0 is never valid.
         CheckNumbers<WireKind>("Raft Request Reply SnapshotOffer SnapshotChunk SnapshotProgress Heartbeats PositionsQuestion Positions");
-        CheckNumbers<RequestKind>("Write Outcome Read Page RememberedWrite History Part Query");
+        CheckNumbers<RequestKind>("Write Outcome Read Page RememberedWrite History Part Query OverQuota");
         CheckNumbers<ReplyKind>("Write Outcome Read Page NotSent Lost History Vote Query");
         CheckNumbers<VoteStatus>("None Yes Committed No");
         CheckNumbers<PartVerdict>("Commit Abort Settle Ask");
@@ -193,7 +194,7 @@ public sealed class GoldenForwardTests
         CheckNumbers<RecordChangeKind>("Put Delete Expire");
         CheckNumbers<WriteStatus>(
             "Applied PreconditionFailed NotLeader OutcomeUnknown NotFound RequestExpired IdempotencyMismatch Throttled NeverApplied Unavailable DiskFull MemoryFull NotUpgraded OutOfRange NotANumber " +
-            "RangeTooLarge LockLost LockHeld LeaseEnded LeaseLimit");
+            "RangeTooLarge LockLost LockHeld LeaseEnded LeaseLimit QuotaExceeded KeyspaceDeleting");
     }
 
     private static void CheckNumbers<TEnum>(string names)

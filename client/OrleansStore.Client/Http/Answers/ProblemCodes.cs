@@ -15,6 +15,7 @@ internal static class ProblemCodes
         "lock-held" => ErrorCode.LockHeld,
         "lease-ended" => ErrorCode.LeaseEnded,
         "lease-limit" => ErrorCode.LeaseLimit,
+        "quota-exceeded" => ErrorCode.QuotaExceeded,
         "value-too-large" => ErrorCode.ValueTooLarge,
         "idempotency-mismatch" => ErrorCode.IdempotencyMismatch,
         "compacted" => ErrorCode.Compacted,

@@ -26,7 +26,9 @@ internal sealed class KeyspaceCall : ReadCall<ImmutableArray<StoreKeyspace>>
 
     public static KeyspaceCall Put(string name, KeyspaceOptions? options, int maxAnswerBytes) => new("put-keyspace", HttpMethod.Put, $"{All}/{name}", Write(options ?? new KeyspaceOptions()), maxAnswerBytes, options?.MustExist == true);
 
-    public static KeyspaceCall Delete(string name, int maxAnswerBytes) => new("delete-keyspace", HttpMethod.Delete, $"{All}/{name}", default, maxAnswerBytes);
+    public static KeyspaceCall Delete(string name, bool isForced, int maxAnswerBytes) => new("delete-keyspace", HttpMethod.Delete, $"{All}/{name}{(isForced ? "?force=true" : "")}", default, maxAnswerBytes);
+
+    public static KeyspaceCall Measure(string name, int maxAnswerBytes) => new("measure-keyspace", HttpMethod.Get, $"{All}/{name}?usage=true", default, maxAnswerBytes);
 
     public override HttpRequestMessage CreateCopy(Endpoint endpoint)
     {
@@ -49,7 +51,7 @@ internal sealed class KeyspaceCall : ReadCall<ImmutableArray<StoreKeyspace>>
         }
 
         using var body = await AnswerBody.ReadPooledAsync(response.Content, MaxAnswerBytes, cancellationToken).ConfigureAwait(false);
-        return Read(body.Span, isList: _method == HttpMethod.Get);
+        return Read(body.Span, isList: _target == All);
     }
 
     private static ReadOnlyMemory<byte> Write(KeyspaceOptions options)
@@ -67,6 +69,7 @@ internal sealed class KeyspaceCall : ReadCall<ImmutableArray<StoreKeyspace>>
             json.WriteString("primary"u8, primary);
         }
 
+        options.Policy.WriteTo(json);
         json.WriteEndObject();
         json.Flush();
         return body.WrittenMemory;
@@ -122,12 +125,56 @@ internal sealed class KeyspaceCall : ReadCall<ImmutableArray<StoreKeyspace>>
                 case "state":
                     keyspace = keyspace with { IsDeleting = JsonFields.Text(ref reader) == "deleting" };
                     break;
+                case "followsCallers":
+                    keyspace = keyspace with { FollowsCallers = JsonFields.Boolean(ref reader) };
+                    break;
+                case "bytes":
+                    keyspace = keyspace with { Usage = keyspace.Usage.GetValueOrDefault() with { Bytes = JsonFields.Integer(ref reader) } };
+                    break;
+                case "records":
+                    keyspace = keyspace with { Usage = keyspace.Usage.GetValueOrDefault() with { Records = JsonFields.Integer(ref reader) } };
+                    break;
                 default:
-                    JsonFields.Skip(ref reader);
+                    keyspace = keyspace with { Policy = ReadPolicy(ref reader, keyspace.Policy) };
                     break;
             }
         }
 
         return keyspace.Name.Length > 0 && keyspace.Buckets > 0 ? keyspace : throw new FormatException("The answer is no keyspace.");
+    }
+
+    private static KeyspacePolicy ReadPolicy(ref Utf8JsonReader reader, KeyspacePolicy policy)
+    {
+        var read = reader.GetString() switch
+        {
+            "synchronous" => policy with { Synchronous = ReadNames(ref reader) },
+            "asynchronous" => policy with { Asynchronous = ReadNames(ref reader) },
+            "witness" => policy with { Witness = JsonFields.Text(ref reader) },
+            "acknowledge" => policy with { Acknowledge = JsonFields.Text(ref reader) == "all-sync" ? Acknowledgement.AllSynchronous : Acknowledgement.Quorum },
+            "defaultTtl" => policy with { DefaultTimeToLive = JsonFields.ToLength(JsonFields.Text(ref reader)) },
+            "history" => policy with { History = JsonFields.ToLength(JsonFields.Text(ref reader)) },
+            "historyBytes" => policy with { HistoryBytes = JsonFields.Integer(ref reader) },
+            "quotaBytes" => policy with { QuotaBytes = JsonFields.Integer(ref reader) },
+            "quotaRequests" => policy with { QuotaRequests = (int)JsonFields.Number(ref reader, int.MaxValue) },
+            _ => null,
+        };
+        if (read is null)
+        {
+            JsonFields.Skip(ref reader);
+        }
+
+        return read ?? policy;
+    }
+
+    private static List<string> ReadNames(ref Utf8JsonReader reader)
+    {
+        List<string> names = [];
+        JsonFields.OpenArray(ref reader);
+        for (JsonFields.Advance(ref reader); reader.TokenType != JsonTokenType.EndArray; JsonFields.Advance(ref reader))
+        {
+            names.Add(reader.GetString() ?? throw JsonFields.Unexpected(ref reader));
+        }
+
+        return names;
     }
 }

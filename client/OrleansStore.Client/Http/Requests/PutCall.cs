@@ -40,7 +40,7 @@ internal sealed class PutCall : WriteCall
     /// <summary>The call of a transaction; null where it takes more than a put with a header.</summary>
     public static PutCall? TryCreate(Transaction transaction, WriteTicket ticket, int maxAnswerBytes)
     {
-        if (transaction.IsExtended || transaction.Operations is not [{ Kind: OperationKind.Put, Expiry.Kind: not ExpiryKind.At, Flags: 0 } put])
+        if (transaction.IsExtended || transaction.NamesKeyspaces || transaction.Operations is not [{ Kind: OperationKind.Put, Expiry.Kind: not ExpiryKind.At, Flags: 0 } put])
         {
             return null;
         }

@@ -83,6 +83,11 @@ internal static partial class TransactionJson
 
     private static void CheckCarried(Guard guard, bool isExtended)
     {
+        if (guard is { Kind: GuardKind.HoldsLock, Keyspace: not null })
+        {
+            throw new ArgumentException("Over HTTP a lock is in the keyspace of the store that gets the transaction.", nameof(guard));
+        }
+
         if ((guard.Kind == GuardKind.RevisionNotIn && !(isExtended && guard.Revisions.Length == 1)) || (guard.Kind == GuardKind.RevisionIn && guard.Revisions.Length != 1))
         {
             throw new ArgumentException("Over HTTP a guard of a transaction names one revision, unless the transaction is a single put that is guarded by its own key.", nameof(guard));
@@ -93,6 +98,7 @@ internal static partial class TransactionJson
     {
         json.WriteStartObject();
         json.WriteString(guard.Kind == GuardKind.CompareRange ? "prefix"u8 : "key"u8, KeyTarget.Encode(guard.Key.Bytes));
+        WriteKeyspace(json, guard.Keyspace);
         switch (guard.Kind)
         {
             case GuardKind.Compare or GuardKind.CompareRange:
@@ -145,8 +151,17 @@ internal static partial class TransactionJson
             WriteStep(json, operation);
         }
 
+        WriteKeyspace(json, operation.Keyspace);
         json.WriteEndObject();
         json.WriteEndObject();
+    }
+
+    private static void WriteKeyspace(Utf8JsonWriter json, string? keyspace)
+    {
+        if (keyspace is not null)
+        {
+            json.WriteString("keyspace"u8, keyspace);
+        }
     }
 
     private static void WriteExpiry(Utf8JsonWriter json, Expiry expiry)

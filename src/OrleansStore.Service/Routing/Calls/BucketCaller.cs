@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Engine;
 
 namespace OrleansStore.Service.Routing.Calls;
@@ -55,7 +56,8 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
     {
         var end = now + plan.TimeFor(hop, clock.LastCopy - now);
         var deadline = end < clock.LastCopy ? end : clock.LastCopy;
-        var call = await SendAsync(hop, plan.Bucket, fate.CreateCopy(deadline), context, clock);
+        var copy = fate.CreateCopy(deadline);
+        var call = await SendAsync(hop, plan.Bucket, plan.IsOverQuota && copy is WriteRequest or PartRequest ? copy with { IsOverQuota = true } : copy, context, clock);
         var verdict = fate.Judge(call);
         plan.Note(hop, verdict, new DatacenterId(call.Reply.Leader.Datacenter), usedItsTime: client.Now >= end);
         if (verdict == AttemptVerdict.Settled && (call.Reply.Applied != LogIndex.None || call.Reply is { Read: null, Page: null }))

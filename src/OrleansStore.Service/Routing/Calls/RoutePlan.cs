@@ -27,6 +27,9 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
 
     public BucketId Bucket => bucket;
 
+    /// <inheritdoc cref="Buckets.Replicas.BucketRequest.IsOverQuota"/>
+    public bool IsOverQuota { get; init; }
+
     /// <summary>Whether it is time to pause: with one attempt more than there are replicas, everybody was asked and one hint followed.</summary>
     public bool IsPauseDue => _attemptsSincePause > (map.HasChanged ? map.Topology.Datacenters.Length : map.ReplicasPerBucket);
 

@@ -62,7 +62,7 @@ internal sealed class WriteFate : RequestFate<WriteResult>
         WriteStatus.DiskFull when ThrottledCount < Options.MaxThrottledRetries && OnlyDeletes => Throttle(RoomReturnsAfter),
 
         // The refusal is for this copy. The answer of an earlier one, if it was proposed, is found even while the disk is full.
-        WriteStatus.DiskFull or WriteStatus.MemoryFull or WriteStatus.NotUpgraded or WriteStatus.RangeTooLarge => MayBeUnderWay ? Throttle(write.RetryAfter) : Settle(write),
+        WriteStatus.DiskFull or WriteStatus.MemoryFull or WriteStatus.NotUpgraded or WriteStatus.RangeTooLarge or WriteStatus.QuotaExceeded => MayBeUnderWay ? Throttle(write.RetryAfter) : Settle(write),
         _ => AttemptVerdict.Lost,
     };
 

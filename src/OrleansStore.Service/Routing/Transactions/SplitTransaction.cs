@@ -11,7 +11,11 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
 {
     /// <summary>Splits a transaction.</summary>
     /// <exception cref="StoreException">It says what only one bucket alone can do, or has too many buckets.</exception>
-    public static SplitTransaction Create(PlacementMap map, Transaction transaction)
+    public static SplitTransaction Create(PlacementMap map, Transaction transaction) => Create(_ => map, transaction);
+
+    /// <summary>Splits a transaction whose steps may name their keyspaces.</summary>
+    /// <exception cref="StoreException">As for one keyspace.</exception>
+    public static SplitTransaction Create(Func<string?, PlacementMap> mapOf, Transaction transaction)
     {
         if (!TransactionPart.CanBePart(transaction))
         {
@@ -22,12 +26,12 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
         var buckets = new SortedDictionary<BucketId, (List<int> Guards, List<int> Operations)>();
         for (var i = 0; i < transaction.Guards.Length; i++)
         {
-            Of(transaction.Guards[i].Key).Guards.Add(i);
+            Of(transaction.Guards[i].Key, transaction.Guards[i].Keyspace).Guards.Add(i);
         }
 
         for (var i = 0; i < transaction.Operations.Length; i++)
         {
-            Of(transaction.Operations[i].Key).Operations.Add(i);
+            Of(transaction.Operations[i].Key, transaction.Operations[i].Keyspace).Operations.Add(i);
         }
 
         return buckets.Count <= TransactionPart.MaxBuckets
@@ -39,9 +43,9 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
                 [.. bucket.Value.Operations]))])
             : throw new StoreException(ErrorCode.CrossBucket, $"The keys are in {buckets.Count} buckets; a transaction can have {TransactionPart.MaxBuckets}.");
 
-        (List<int> Guards, List<int> Operations) Of(StoreKey key)
+        (List<int> Guards, List<int> Operations) Of(StoreKey key, string? keyspace)
         {
-            var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
+            var bucket = mapOf(keyspace).BucketOf(key.Namespace, key.Bytes.Span);
             if (!buckets.TryGetValue(bucket, out var places))
             {
                 buckets.Add(bucket, places = ([], []));

@@ -17,6 +17,7 @@ internal sealed class HolderGroup : IAsyncDisposable
     private readonly NemesisClock _clock;
     private readonly string _leased;
     private readonly List<StoreKey> _names;
+    private readonly List<HttpStore> _connections;
     private readonly List<HttpStore> _stores;
     private readonly List<LockUser> _users;
     private readonly List<LeaseOwner> _owners;
@@ -34,7 +35,8 @@ internal sealed class HolderGroup : IAsyncDisposable
         (_mayLackLocks, _options, _clock, _leased) = (target.KeepsItsData, options, clock, $"{options.KeyPrefix}leased/");
         var endpoints = target.Endpoints.Distinct().ToList();
         _names = [.. Enumerable.Range(0, LockNames).Select(number => StoreKey.FromText($"{options.KeyPrefix}locked/{{{number}}}"))];
-        _stores = [.. endpoints.Select((_, first) => RovingStore.Create(endpoints, first, options.CallTimeout, clock))];
+        _connections = [.. endpoints.Select((_, first) => RovingStore.Create(endpoints, first, options.CallTimeout, clock))];
+        _stores = _connections.ConvertAll(store => store.InKeyspace(options.Keyspace));
 
         // A source of its own: whoever repeats a run by its seed gets the same clients and faults as without holders.
         var random = new SplitMix64(~options.Seed);
@@ -133,7 +135,7 @@ internal sealed class HolderGroup : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await StopAsync().ConfigureAwait(false);
-        _stores.ForEach(store => store.Dispose());
+        _connections.ForEach(store => store.Dispose());
         _stop.Dispose();
     }
 

@@ -14,6 +14,7 @@ internal sealed class WatchGroup : IAsyncDisposable
     private readonly KeyFamilies _families;
     private readonly NemesisOptions _options;
     private readonly NemesisClock _clock;
+    private readonly List<HttpStore> _connections;
     private readonly List<HttpStore> _stores;
     private readonly List<WatchClient> _watches;
     private readonly CancellationTokenSource _stop = new();
@@ -29,7 +30,8 @@ internal sealed class WatchGroup : IAsyncDisposable
     {
         (_endpoints, _mayLackWatches, _families, _options, _clock) = ([.. target.Endpoints.Distinct()], target.KeepsItsData, families, options, clock);
         var timeout = _mayLackWatches && options.CallTimeout > OpenPatience ? OpenPatience : options.CallTimeout;
-        _stores = [.. _endpoints.Select((_, first) => RovingStore.Create(_endpoints, first, timeout, clock))];
+        _connections = [.. _endpoints.Select((_, first) => RovingStore.Create(_endpoints, first, timeout, clock))];
+        _stores = _connections.ConvertAll(store => store.InKeyspace(options.Keyspace));
         _watches = [.. _stores.Select(store => new WatchClient(store, families))];
     }
 
@@ -96,7 +98,7 @@ internal sealed class WatchGroup : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await StopAsync().ConfigureAwait(false);
-        _stores.ForEach(store => store.Dispose());
+        _connections.ForEach(store => store.Dispose());
         _stop.Dispose();
     }
 

@@ -1,4 +1,4 @@
-namespace OrleansStore.Cli.Topologies;
+namespace OrleansStore.Client;
 
 /// <summary>A datacenter in the answer of a store.</summary>
 /// <param name="Id">Its number.</param>
@@ -7,4 +7,8 @@ namespace OrleansStore.Cli.Topologies;
 /// <param name="State">active or draining.</param>
 /// <param name="Buckets">How many buckets it is to hold.</param>
 /// <param name="Epoch">The topology that it has; null where it cannot be reached.</param>
-internal sealed record TopologyMember(int Id, string Name, int Weight, string State, int Buckets, ulong? Epoch);
+public sealed record TopologyMember(int Id, string Name, int Weight, string State, int Buckets, ulong? Epoch)
+{
+    /// <summary>Its region; null for one of its own.</summary>
+    public string? Region { get; init; }
+}

@@ -1,0 +1,14 @@
+namespace OrleansStore.Cli.Status;
+
+/// <summary>A keyspace in the status of one datacenter.</summary>
+internal sealed record KeyspaceView(string Name, int Buckets, string Primary, string State, string Policy, int Led, int WithoutMajority, IReadOnlyList<string> Unreachable, bool FollowsCallers = false)
+{
+    /// <summary>What is wrong with it, and what to do; null for nothing.</summary>
+    public string? Trouble =>
+        State == "deleting" ? $"is being deleted; if that has stopped, repeat: ostore keyspace delete {Name}"
+        : WithoutMajority > 0 ? $"takes no writes in {WithoutMajority} of {Buckets} buckets: bring back {(Unreachable.Count > 0 ? string.Join(", ", Unreachable) : "the datacenters that are down")}"
+        : Unreachable.Count > 0 ? $"goes on without {string.Join(", ", Unreachable)}"
+        : null;
+
+    public static string Describe(string? primary, bool followsCallers) => $"{primary ?? "ring"}{(followsCallers ? ", follows callers" : "")}";
+}

@@ -1,0 +1,41 @@
+using System.Globalization;
+using System.Net;
+using System.Text.Json;
+using OrleansStore.Client.Http.Answers;
+using OrleansStore.Client.Http.Endpoints;
+
+namespace OrleansStore.Client.Http.Requests;
+
+/// <summary>Asks for the topology, or for a change of it, which may be repeated at will.</summary>
+internal sealed class TopologyCall(HttpMethod method, string target, int maxAnswerBytes) : ReadCall<StoreTopology>(maxAnswerBytes)
+{
+    public override string Operation => "topology";
+
+    public static TopologyCall Change(string name, string action, TopologyChangeOptions? options, int maxAnswerBytes)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        (string Name, string? Value)[] parameters =
+        [
+            ("dry-run", options?.IsDryRun == true ? "true" : null), ("address", options?.Address), ("weight", options?.Weight?.ToString(CultureInfo.InvariantCulture)),
+            ("instead-of", options?.InsteadOf), ("region", options?.Region),
+        ];
+        var query = string.Join('&', parameters.Where(static each => each.Value is not null).Select(static each => $"{each.Name}={Uri.EscapeDataString(each.Value!)}"));
+        return new(HttpMethod.Post, $"/v1/datacenters/{Uri.EscapeDataString(name)}/{action}?{query}".TrimEnd('?'), maxAnswerBytes);
+    }
+
+    public override HttpRequestMessage CreateCopy(Endpoint endpoint) => new(method, endpoint.Address(target));
+
+    public override StoreTopology GiveUp(bool mayBeUnderWay, StoreException fault) => throw (
+        fault.Code == ErrorCode.NotFound ? new StoreException(ErrorCode.BadRequest, "The store runs an older release, which cannot do this.", innerException: fault)
+        : mayBeUnderWay && method == HttpMethod.Post && fault.Code == ErrorCode.Unavailable
+            ? new StoreException(ErrorCode.OutcomeUnknown, "No datacenter has answered in time. The change may take effect all the same: ask again.", isTransient: true, fault)
+        : fault);
+
+    protected override bool IsAnswer(HttpStatusCode status) => status is HttpStatusCode.OK or HttpStatusCode.Accepted;
+
+    protected override async ValueTask<StoreTopology?> ReadAnswerAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    {
+        using var body = await AnswerBody.ReadPooledAsync(response.Content, MaxAnswerBytes, cancellationToken).ConfigureAwait(false);
+        return JsonSerializer.Deserialize(body.Span, TopologyJson.Default.StoreTopology) ?? throw new FormatException("The answer is no topology.");
+    }
+}

@@ -1,0 +1,92 @@
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.StateMachine;
+
+namespace OrleansStore.Buckets.Replicas;
+
+/// <content>The policy of the bucket's keyspace: what goes into the log, and answers that wait for all voters.</content>
+public sealed partial class BucketReplica
+{
+    // A voter that takes longer is not waited for until it has caught up with that write.
+    private static readonly TimeSpan VoterPatience = TimeSpan.FromSeconds(1);
+
+    // Answers of committed writes that wait for the other voters, in the order of the log.
+    private readonly Queue<(LogIndex Index, MonotonicTime Until, BucketReply Reply)> _unconfirmed = new();
+    private LogIndex _gaveUpAt;
+    private (Term Term, Epoch Epoch) _proposedPolicy;
+
+    /// <summary>The policy that the topology has. A leader puts it into the log before its next command.</summary>
+    public BucketPolicy Policy { get; set; }
+
+    /// <summary>Whether the answer to a write waits until all voters that can be reached, and keep up, have it on their disks.</summary>
+    public bool AwaitsAllVoters { get; set; }
+
+    // An empty policy is written only where the state has another one, or entries that are not applied yet may bring one.
+    private bool IsPolicyMissing => Policy.Epoch > _state.Policy.Epoch && _proposedPolicy != (_core.Term, Policy.Epoch)
+        && !(Policy.IsEmpty && _state.Policy.IsEmpty && _proposedPolicy == default && _appliedTerm == _core.Term);
+
+    private void ProposePolicyIfDue()
+    {
+        if (_unproposed.Count > 0 && IsPolicyMissing && LevelOfProposals >= FeatureLevels.Coordination)
+        {
+            _proposedPolicy = (_core.Term, Policy.Epoch);
+            _unproposed.Insert(0, (new PendingProposal(0, null, Term.None), CommandCodec.Encode(new SetPolicyCommand(ReadBucketTime(), Policy))));
+        }
+    }
+
+    /// <summary>Whether a quota refuses a request. Locks and leases stay usable, so that their holders can clean up.</summary>
+    private bool ExceedsQuota(BucketRequest request, Transaction transaction) =>
+        request.IsOverQuota && transaction.AllOperations.Any(operation => operation.Key.Namespace != NamespaceId.System && MakesLarger(operation));
+
+    /// <summary>Answers a request whose entry is applied.</summary>
+    private void Acknowledge(BucketRequest request, BucketReply reply)
+    {
+        if (AwaitsAllVoters)
+        {
+            var until = _time.Now + VoterPatience;
+            _unconfirmed.Enqueue((_applied, until < request.Deadline ? until : request.Deadline, reply));
+        }
+        else
+        {
+            Effects.Replies.Add(reply);
+        }
+    }
+
+    private void AnswerConfirmedWrites()
+    {
+        while (_unconfirmed.TryPeek(out var first))
+        {
+            if (IsAnyVoterAwaited(first.Index))
+            {
+                if (_time.Now < first.Until)
+                {
+                    return;
+                }
+
+                _gaveUpAt = _applied;
+            }
+
+            var reply = _unconfirmed.Dequeue().Reply;
+            var copies = _core.CountDurableCopies(first.Index);
+            Effects.Replies.Add(reply switch
+            {
+                { Write: { } write } when copies > write.DurableCopies => reply with { Write = write with { DurableCopies = copies } },
+                { Vote: { } vote } when copies > vote.Result.DurableCopies => reply with { Vote = new Vote(vote.Status, vote.Result with { DurableCopies = copies }, vote.Time) },
+                _ => reply,
+            });
+        }
+    }
+
+    private bool IsAnyVoterAwaited(LogIndex index)
+    {
+        foreach (var voter in _core.Config.Voters)
+        {
+            if (_core.MatchIndexOf(voter) is { } match && match < index && match >= _gaveUpAt && !Unreachable.Contains(voter))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,192 @@
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Consensus;
+using OrleansStore.Consensus.Messages;
+
+namespace OrleansStore.Buckets.Replicas;
+
+/// <content>The leader's part in members that hold the log without the records: it names the witness, tells it which entries it may drop, and fills those that need their records back.</content>
+/// <remarks>Invariant "a majority has the records": at most one voter may lack them, and it is never the only voter. So changes of <see cref="StatelessMembers"/> and of the members go one at a time.</remarks>
+public sealed partial class BucketReplica
+{
+    private static readonly TimeSpan RefillRetryDelay = TimeSpan.FromMilliseconds(500);
+
+    // Invariant: one for each member that the applied state calls unfilled.
+    private readonly List<Refill> _refills = [];
+
+    // The last change of the stateless members that this replica proposed.
+    private EntryId _statelessChange;
+
+    // The witness is told once all other voters hold this entry; null where nothing is to be told.
+    private LogIndex? _releaseAt;
+    private long _bytesSinceRelease;
+    private Term _releaseTerm;
+
+    /// <summary>Whether this replica leads, has the records, and has applied every change of the members that its log holds.</summary>
+    public bool CanChangeMembers =>
+        IsAwakeLeader && !_state.IsHollow && _appliedTerm == _core.Term && !_core.HasNewerConfig && !_core.Config.IsJoint
+        && (_statelessChange.Term != _core.Term || _statelessChange.Index <= _applied);
+
+    /// <summary>Takes one step towards the witness that the group should have.</summary>
+    /// <param name="time">The time.</param>
+    /// <param name="wanted">That witness; <see cref="ReplicaId.None"/> for none.</param>
+    /// <param name="hasItsMembers">Whether the members are as they should be. Until then no witness is named.</param>
+    public void FollowWitness(ReplicaTime time, ReplicaId wanted, bool hasItsMembers)
+    {
+        Observe(time);
+        var present = _state.Stateless;
+        if (present.Witness == wanted)
+        {
+            return;
+        }
+
+        if (present.Witness != ReplicaId.None)
+        {
+            TryPropose(WithUnfilled(present.Witness) with { Witness = ReplicaId.None });
+        }
+        else if (hasItsMembers && _refills.Count == 0)
+        {
+            TryPropose(present with { Witness = wanted });
+        }
+    }
+
+    /// <summary>Prepares the group for a replica that is to become a member. It may have been one before, and dropped its records when it left.</summary>
+    /// <returns>Whether it can be added now.</returns>
+    public bool TryExpect(ReplicaTime time, ReplicaId newcomer)
+    {
+        Observe(time);
+        if (LevelOfProposals < FeatureLevels.Coordination || _state.Stateless.Contains(newcomer))
+        {
+            return true;
+        }
+
+        TryPropose(WithUnfilled(newcomer));
+        return false;
+    }
+
+    /// <summary>Tells the leader that a member has a snapshot with all records on its disk.</summary>
+    /// <param name="member">The member.</param>
+    /// <param name="index">The last entry that the snapshot covers.</param>
+    public void ReportFilled(ReplicaId member, LogIndex index)
+    {
+        if (_refills.Find(each => each.Member == member) is { } refill)
+        {
+            refill.IsDone |= index >= refill.From;
+        }
+    }
+
+    private void ObserveTransferEnd(ReplicaId member)
+    {
+        _refills.Find(refill => refill.Member == member)?.SentIn = Term.None;
+
+        // A witness may have all records now, also where its answer was lost.
+        _releaseAt = member == _state.Stateless.Witness ? _applied : _releaseAt;
+    }
+
+    // Earlier incarnations of the datacenter never come back, which keeps the list short.
+    private StatelessMembers WithUnfilled(ReplicaId replica) => _state.Stateless with
+    {
+        Unfilled = _state.Stateless.Unfilled.RemoveAll(each => each.Datacenter == replica.Datacenter && !_core.Config.IsMember(each)).Add(replica),
+    };
+
+    private bool TryPropose(StatelessMembers next)
+    {
+        if (!CanChangeMembers || _state.FeatureLevel < FeatureLevels.Coordination)
+        {
+            return false;
+        }
+
+        var result = _core.Propose(_time.Now, [CommandCodec.Encode(new SetStatelessCommand(ReadBucketTime(), next))]);
+        _statelessChange = result.Status == ProposeStatus.Appended ? result.FirstEntry : _statelessChange;
+        return result.Status == ProposeStatus.Appended;
+    }
+
+    /// <summary>Called whenever the members, or those without records, have changed.</summary>
+    private void ObserveStateless()
+    {
+        var (stateless, config) = (_state.Stateless, _core.Config);
+        _core.Stateless = [.. config.Members.Where(member => stateless.Contains(member) || (member == _core.Id && _state.IsHollow))];
+        _refills.RemoveAll(refill => !config.IsMember(refill.Member) || !stateless.Unfilled.Contains(refill.Member));
+        foreach (var member in stateless.Unfilled)
+        {
+            if (config.IsMember(member) && !_refills.Exists(refill => refill.Member == member))
+            {
+                _refills.Add(new Refill(member, _applied));
+            }
+        }
+
+        if (stateless.Witness == ReplicaId.None)
+        {
+            _releaseTerm = Term.None;
+        }
+
+        // The log in storage shrinks only with a snapshot.
+        _isSnapshotWanted |= IsWitness && _state.IsHollow;
+    }
+
+    /// <summary>Called with each tick.</summary>
+    private void ServeStateless()
+    {
+        if (_core.Stateless.Count == 0 || !CanChangeMembers)
+        {
+            return;
+        }
+
+        _refills.ForEach(Fill);
+        if (_state.Stateless.Witness != ReplicaId.None)
+        {
+            ReleaseWitnessLog();
+        }
+    }
+
+    private void Fill(Refill refill)
+    {
+        if (refill.IsDone || (refill.Member == _core.Id && Latest?.Metadata.Index >= refill.From))
+        {
+            TryPropose(_state.Stateless with { Unfilled = _state.Stateless.Unfilled.Remove(refill.Member) });
+            return;
+        }
+
+        // A member that is further behind may get a snapshot from the core, which does as well.
+        var isDue = refill.SentIn != _core.Term && _time.Now >= refill.RetryAt && _core.MatchIndexOf(refill.Member) >= refill.From && !Unreachable.Contains(refill.Member);
+        if (isDue && ((ISnapshotSource)this).Latest is { } snapshot)
+        {
+            (refill.SentIn, refill.RetryAt) = (_core.Term, _time.Now + RefillRetryDelay);
+            Effects.Messages.Add(new RaftMessage { Type = RaftMessageType.InstallSnapshot, From = _core.Id, To = refill.Member, Term = _core.Term, Snapshot = snapshot, SentAt = _time.Now });
+        }
+    }
+
+    private void ReleaseWitnessLog()
+    {
+        if (_releaseTerm != _core.Term || _bytesSinceRelease >= _options.MinSnapshotLogBytes)
+        {
+            (_releaseAt, _releaseTerm, _bytesSinceRelease) = (_releaseAt ?? _applied, _core.Term, 0);
+        }
+
+        var held = _applied;
+        foreach (var voter in _core.Config.Voters)
+        {
+            held = voter != _state.Stateless.Witness && _core.MatchIndexOf(voter) is { } match && match < held ? match : held;
+        }
+
+        if (held >= _releaseAt && held > _state.Stateless.Held && TryPropose(_state.Stateless with { Held = held }))
+        {
+            _releaseAt = null;
+        }
+    }
+
+    private sealed class Refill(ReplicaId member, LogIndex from)
+    {
+        public ReplicaId Member => member;
+
+        /// <summary>The oldest snapshot that will do: before this entry the member may have stored a hollow one, which would win.</summary>
+        public LogIndex From => from;
+
+        /// <summary>The term of the transfer that is under way.</summary>
+        public Term SentIn { get; set; }
+
+        public MonotonicTime RetryAt { get; set; }
+
+        public bool IsDone { get; set; }
+    }
+}

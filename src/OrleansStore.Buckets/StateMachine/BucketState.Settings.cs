@@ -1,0 +1,49 @@
+using OrleansStore.Buckets.Commands;
+
+namespace OrleansStore.Buckets.StateMachine;
+
+/// <content>What the log says about the bucket itself: its policy, and which replicas may lack its records.</content>
+public sealed partial class BucketState
+{
+    // The limits allow about one event for so many bytes of history. A policy with more bytes keeps that ratio.
+    private const int HistoryBytesPerEvent = 400;
+
+    /// <summary>The policy of the keyspace, as of the last command.</summary>
+    public BucketPolicy Policy { get; private set; }
+
+    /// <summary>The replicas that may lack the records.</summary>
+    public StatelessMembers Stateless { get; private set; } = StatelessMembers.None;
+
+    /// <summary>Whether this state has dropped everything but its settings, and ignores all other commands. It must answer no request.</summary>
+    public bool IsHollow { get; internal set; }
+
+    private TimeSpan MaxHistoryAge => Policy.HistoryAge > TimeSpan.Zero ? Policy.HistoryAge : StoreLimits.MaxHistoryAge;
+
+    private int MaxHistoryEvents => (int)Math.Clamp(Policy.HistoryBytes / HistoryBytesPerEvent, Limits.MaxHistoryEvents, int.MaxValue);
+
+    /// <summary>A state with the same settings and nothing else.</summary>
+    internal BucketState ToHollow() => new(Limits) { FeatureLevel = FeatureLevel, Policy = Policy, Stateless = Stateless, IsHollow = true };
+
+    /// <summary>Applies a command that changes a setting, and ignores every other one.</summary>
+    internal void ApplySetting(BucketCommand command)
+    {
+        switch (command)
+        {
+            case RaiseFeatureLevelCommand raise:
+                FeatureLevel = Math.Max(FeatureLevel, raise.Level);
+                break;
+            case SetPolicyCommand { Policy: var policy } when policy.Epoch > Policy.Epoch:
+                Policy = policy;
+                break;
+            case SetStatelessCommand { Members: var members }:
+                Stateless = members.IsEmpty ? StatelessMembers.None : members;
+                break;
+        }
+    }
+
+    // A record of a lease ends with that lease, and the store's own records end by their own rules.
+    private Expiry ExpiryOf(Operation put) =>
+        Policy.DefaultTimeToLive > TimeSpan.Zero && put is { Expiry.Kind: ExpiryKind.Never, Owner: null } && put.Key.Namespace != NamespaceId.System
+            ? Expiry.After(Policy.DefaultTimeToLive)
+            : put.Expiry;
+}

@@ -1,0 +1,30 @@
+using System.Collections.Immutable;
+using OrleansStore.Consensus.Membership;
+
+namespace OrleansStore.Buckets.StateMachine;
+
+/// <summary>Which replicas of a bucket may hold its log without its records. Part of the replicated state; immutable.</summary>
+/// <param name="Witness">The voter that may drop its records; <see cref="ReplicaId.None"/> for none.</param>
+/// <param name="Held">All other voters have the log up to here. The witness keeps what follows.</param>
+/// <param name="Unfilled">Replicas that may have dropped their records, as a witness or after they left. Each needs a snapshot before it counts as a full copy.</param>
+public sealed record StatelessMembers(ReplicaId Witness, LogIndex Held, ImmutableArray<ReplicaId> Unfilled)
+{
+    /// <summary>What a bucket begins with.</summary>
+    public static readonly StatelessMembers None = new(ReplicaId.None, LogIndex.None, []);
+
+    /// <summary>Whether it says nothing.</summary>
+    public bool IsEmpty => Witness == ReplicaId.None && Held == LogIndex.None && Unfilled.IsEmpty;
+
+    /// <summary>Whether a replica may lack the records.</summary>
+    public bool Contains(ReplicaId replica) => replica == Witness || Unfilled.Contains(replica);
+
+    /// <summary>Whether a group has the witness that it should have, and all other members have their records.</summary>
+    public bool IsSettled(GroupConfig config, ReplicaId witness)
+    {
+        ArgumentNullException.ThrowIfNull(config);
+        return Witness == witness && !Unfilled.Any(config.IsMember);
+    }
+
+    /// <inheritdoc/>
+    public override string ToString() => $"witness {Witness}, held {Held}, unfilled [{string.Join(' ', Unfilled)}]";
+}

@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using OrleansStore.Placement;
+
+namespace OrleansStore.Datacenters.Topologies;
+
+/// <summary>Turns a change of a policy, as users say it, into what the topology holds. Pure.</summary>
+internal static class PolicyPlan
+{
+    /// <exception cref="StoreException">A name is neither a datacenter nor a region.</exception>
+    public static KeyspaceLayout Apply(Topology topology, KeyspaceLayout present, KeyspacePolicy change) => new(
+        change.Synchronous is { } synchronous ? Find(topology, synchronous) : present.Synchronous,
+        change.Asynchronous is { } asynchronous ? Find(topology, asynchronous) : present.Asynchronous,
+        change.Witness switch
+        {
+            null => present.Witness,
+            "" => DatacenterId.None,
+            var name => Find(topology, [name]) is [var only] ? only : throw Refuse($"The witness is one datacenter, and region {name} has several."),
+        });
+
+    /// <exception cref="StoreException">A value is out of its range.</exception>
+    public static KeyspaceRules Apply(KeyspaceRules present, KeyspacePolicy change)
+    {
+        if (change.DefaultTimeToLive > StoreLimits.MaxTimeToLive)
+        {
+            throw Refuse($"The default time to live is at most {Durations.Format(StoreLimits.MaxTimeToLive)}.");
+        }
+
+        if (change.History is { Ticks: not 0 } history && (history < KeyspacePolicy.MinHistory || history > KeyspacePolicy.MaxHistory))
+        {
+            throw Refuse($"The history is from {Durations.Format(KeyspacePolicy.MinHistory)} to {Durations.Format(KeyspacePolicy.MaxHistory)} long, not {Durations.Format(history)}.");
+        }
+
+        if (change.HistoryBytes is not (null or 0 or (>= KeyspacePolicy.MinHistoryBytes and <= KeyspacePolicy.MaxHistoryBytes)))
+        {
+            throw Refuse($"The history of a bucket has from {KeyspacePolicy.MinHistoryBytes} to {KeyspacePolicy.MaxHistoryBytes} bytes, not {change.HistoryBytes}.");
+        }
+
+        return present with
+        {
+            AwaitsAllVoters = change.Acknowledge is { } acknowledge ? acknowledge == Acknowledgement.AllSynchronous : present.AwaitsAllVoters,
+            DefaultTimeToLive = change.DefaultTimeToLive ?? present.DefaultTimeToLive,
+            HistoryAge = change.History ?? present.HistoryAge,
+            HistoryBytes = change.HistoryBytes ?? present.HistoryBytes,
+            QuotaBytes = change.QuotaBytes ?? present.QuotaBytes,
+            QuotaRequests = change.QuotaRequests ?? present.QuotaRequests,
+        };
+    }
+
+    private static ImmutableArray<DatacenterId> Find(Topology topology, IReadOnlyList<string> names)
+    {
+        var holders = topology.Datacenters.RemoveAll(static datacenter => datacenter.IsDraining);
+        return [.. names.SelectMany(Expand).Select(static datacenter => datacenter.Id).Distinct().Order()];
+
+        Datacenter[] Expand(string name) =>
+            holders.FirstOrDefault(each => each.Name == name) is { } named ? [named]
+            : holders.Where(each => each.Region == name).ToArray() is { Length: > 0 } region ? region
+            : throw Refuse($"No datacenter or region '{name}' can hold buckets. These can: {string.Join(", ", holders.Select(static each => each.Name).Union(holders.Select(static each => each.Region).OfType<string>()))}.");
+    }
+
+    private static StoreException Refuse(string reason) => new(ErrorCode.BadRequest, reason);
+}

@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+
+namespace OrleansStore.Placement;
+
+/// <summary>The datacenters that a keyspace names for its copies. A keyspace that names none goes where the ring puts it.</summary>
+/// <param name="Synchronous">Those that vote and hold all records, by ascending number.</param>
+/// <param name="Asynchronous">Those that hold all records and that no write waits for, by ascending number.</param>
+/// <param name="Witness">The one that votes and holds no records; <see cref="DatacenterId.None"/> for none.</param>
+public sealed record KeyspaceLayout(ImmutableArray<DatacenterId> Synchronous, ImmutableArray<DatacenterId> Asynchronous, DatacenterId Witness = default)
+{
+    /// <summary>The most asynchronous datacenters of a keyspace: its leaders send every write to each.</summary>
+    public const int MaxAsynchronous = 8;
+
+    /// <summary>The layout that leaves everything to the ring.</summary>
+    public static readonly KeyspaceLayout Ring = new([], []);
+
+    /// <summary>Whether the ring places the keyspace.</summary>
+    public bool IsRing => Synchronous.IsEmpty;
+
+    /// <summary>How many datacenters vote; 0 where the ring decides.</summary>
+    public int VoterCount => Synchronous.Length + (Witness == DatacenterId.None ? 0 : 1);
+
+    /// <summary>All datacenters that it names.</summary>
+    public ImmutableArray<DatacenterId> All => Witness == DatacenterId.None ? [.. Synchronous, .. Asynchronous] : [.. Synchronous, .. Asynchronous, Witness];
+
+    /// <inheritdoc/>
+    public bool Equals(KeyspaceLayout? other) =>
+        other is not null && Witness == other.Witness && Synchronous.SequenceEqual(other.Synchronous) && Asynchronous.SequenceEqual(other.Asynchronous);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => All.Aggregate(Synchronous.Length, static (hash, each) => unchecked((hash * 31) + each.Value));
+
+    /// <summary>The layout in which another datacenter has the part of one.</summary>
+    internal KeyspaceLayout Replace(DatacenterId old, DatacenterId successor)
+    {
+        return new([.. Synchronous.Select(Follow).Order()], [.. Asynchronous.Select(Follow).Order()], Follow(Witness));
+
+        DatacenterId Follow(DatacenterId datacenter) => datacenter == old ? successor : datacenter;
+    }
+
+    /// <summary>The first rule that it breaks; null for none.</summary>
+    internal string? FindError() =>
+        IsRing && !All.IsEmpty ? "asynchronous datacenters and a witness need named synchronous ones"
+        : Witness != DatacenterId.None && Synchronous.Length < 2 ? "a witness needs at least two synchronous datacenters"
+        : VoterCount > Topology.MaxReplicationFactor ? $"at most {Topology.MaxReplicationFactor} datacenters can vote, not {VoterCount}"
+        : Asynchronous.Length > MaxAsynchronous ? $"at most {MaxAsynchronous} datacenters can be asynchronous, not {Asynchronous.Length}"
+        : All.Distinct().Count() != All.Length ? "a datacenter is synchronous, asynchronous or the witness, and only one of these"
+        : !Synchronous.SequenceEqual(Synchronous.Order()) || !Asynchronous.SequenceEqual(Asynchronous.Order()) ? "its datacenters are not in ascending order"
+        : null;
+}

@@ -1,0 +1,99 @@
+using System.Buffers.Binary;
+using System.Collections.Immutable;
+using System.Numerics;
+using System.Runtime.InteropServices;
+using OrleansStore.Placement.Hashing;
+
+namespace OrleansStore.Placement.Rings;
+
+/// <summary>Moves copies of a bucket that the ring has put in one region to regions that have none. Pure, and part of the stored format: first members follow from it.</summary>
+internal static class RegionSpread
+{
+    /// <summary>Spreads all buckets. Their primary datacenters stay.</summary>
+    /// <param name="ring">Bucket after bucket, the primary first.</param>
+    /// <param name="goal">The goal that the ring has reached.</param>
+    public static ImmutableArray<DatacenterId> Apply(ImmutableArray<DatacenterId> ring, PlacementGoal goal)
+    {
+        if (goal.Datacenters.All(static datacenter => datacenter.Region == 0))
+        {
+            return ring;
+        }
+
+        var (placed, count) = (ring.ToArray(), goal.ReplicasPerBucket);
+        for (var bucket = 0; bucket < placed.Length / count; bucket++)
+        {
+            var own = placed.AsSpan(bucket * count, count);
+            for (var place = count - 1; place > 0; place--)
+            {
+                if (FindNeighbour(own[..place], own[place], goal) >= 0 && Draw(own, bucket, goal) is { } other)
+                {
+                    own[place] = other;
+                }
+            }
+        }
+
+        return ImmutableCollectionsMarshal.AsImmutableArray(placed);
+    }
+
+    /// <summary>Gives a datacenter that must hold a bucket the place of one in its own region, if there is such a one.</summary>
+    public static void Admit(Span<DatacenterId> own, DatacenterId datacenter, PlacementGoal goal)
+    {
+        if (!own.Contains(datacenter) && FindNeighbour(own, datacenter, goal) is var place and >= 0)
+        {
+            own[place] = datacenter;
+        }
+    }
+
+    /// <summary>Chooses among the datacenters of regions without a copy, by weighted rendezvous hashing: one that comes or goes changes only its own buckets.</summary>
+    private static DatacenterId? Draw(ReadOnlySpan<DatacenterId> own, int bucket, PlacementGoal goal)
+    {
+        var (found, best) = ((DatacenterId?)null, ulong.MaxValue);
+        Span<byte> pair = stackalloc byte[sizeof(long)];
+        foreach (var (id, weight) in goal.Datacenters)
+        {
+            if (FindNeighbour(own, id, goal) < 0)
+            {
+                BinaryPrimitives.WriteInt64LittleEndian(pair, ((long)bucket << 16) | id.Value);
+                var score = NegativeLog(SipHash24.Hash(KeyHash.Key0, KeyHash.Key0, pair)) / (ulong)weight;
+                (found, best) = score < best ? (id, score) : (found, best);
+            }
+        }
+
+        return found;
+    }
+
+    // -log2(hash / 2^64) with 32 binary places, linear between powers of two. Math.Log may differ between machines.
+    private static ulong NegativeLog(ulong hash)
+    {
+        var zeros = BitOperations.LeadingZeroCount(hash | 1);
+        return ((ulong)(zeros + 1) << 32) - (hash << zeros << 1 >> 32);
+    }
+
+    /// <summary>The place of a datacenter, or of one in its region; -1 for none.</summary>
+    private static int FindNeighbour(ReadOnlySpan<DatacenterId> own, DatacenterId datacenter, PlacementGoal goal)
+    {
+        var region = RegionOf(datacenter, goal);
+        for (var place = 0; place < own.Length; place++)
+        {
+            if (own[place] == datacenter || (region != 0 && RegionOf(own[place], goal) == region))
+            {
+                return place;
+            }
+        }
+
+        return -1;
+    }
+
+    private static byte RegionOf(DatacenterId datacenter, PlacementGoal goal)
+    {
+        foreach (var each in goal.Datacenters)
+        {
+            if (each.Id == datacenter)
+            {
+                return each.Region;
+            }
+        }
+
+        return 0;
+    }
+}

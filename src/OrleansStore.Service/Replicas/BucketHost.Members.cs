@@ -1,0 +1,95 @@
+using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Consensus.Membership;
+
+namespace OrleansStore.Service.Replicas;
+
+/// <content>The bucket follows the topology: its members, its witness, its leader and its policy.</content>
+internal sealed partial class BucketHost
+{
+    private void MoveMembers(BucketReplica replica, ReplicaTime time)
+    {
+        var config = replica.Config;
+        if (ReferenceEquals(config, _settledConfig))
+        {
+            return;
+        }
+
+        if (!replica.IsAwakeLeader)
+        {
+            EndMove();
+            return;
+        }
+
+        var placement = _silo.Placement;
+        var wanted = placement.DatacentersOf(Bucket);
+        var learners = placement.LearnersOf(Bucket);
+        var (witness, hasItsMembers) = (_seen!.Current(placement.LayoutOf(Bucket).Witness), MembershipStep.IsSettled(config, wanted, _seen, learners));
+        replica.FollowWitness(time, witness, hasItsMembers);
+
+        // One at a time. Proposed again while the last one is under way, it would only lengthen the log: and then nobody could take over from a leader whose disk is full.
+        // A leader that may lack its records leaves it to its successor: it could end up as the only voter.
+        var change = !replica.CanChangeMembers || replica.State.Stateless.Contains(Id)
+            ? null
+            : MembershipStep.Next(config, wanted, _seen!, learner => replica.IsCaughtUp(learner), Id, learners);
+        if (change is not null && (!MembershipStep.Moves(config, change) || CanCopyTo(replica, time, change.Changes[0].Id)))
+        {
+            replica.ProposeConfigChange(time, change);
+        }
+        else if (_isMoving && replica.CanChangeMembers && !config.Learners.Any(learner => _seen.IsReachable(new DatacenterId(learner.Datacenter)) && !replica.IsCaughtUp(learner)))
+        {
+            // Nothing is being copied. Others need not wait for a datacenter that has gone.
+            EndMove();
+        }
+
+        replica.IsChangingMembers = !hasItsMembers || !replica.State.Stateless.IsSettled(config, witness);
+        if (!replica.IsChangingMembers)
+        {
+            _settledConfig = config;
+            EndMove();
+        }
+    }
+
+    /// <summary>The replica in the primary datacenter; where the bucket is about to leave this datacenter, the first that it is to stay in, so that this one need not lead any more.</summary>
+    private ReplicaId FindPreferredLeader(ClusterView cluster, GroupConfig config)
+    {
+        var ring = _silo.LeadersOf(Bucket);
+        if (!ring.Contains(_silo.Local))
+        {
+            foreach (var datacenter in ring)
+            {
+                if (cluster.IsReachable(datacenter) && config.IsVoter(cluster.Current(datacenter)) && !_seenStateless!.Contains(cluster.Current(datacenter)))
+                {
+                    return cluster.Current(datacenter);
+                }
+            }
+        }
+
+        return cluster.Current(ring[0]);
+    }
+
+    /// <summary>Called before each request, not with the next tick: a caller who has changed the policy writes at once.</summary>
+    private void ApplyPolicy(BucketReplica replica)
+    {
+        var placement = _silo.Placement;
+        if (!ReferenceEquals(placement, _seenPlacement) && (_seenPlacement = placement).KeyspaceOf(Bucket) is { Rules: var rules } keyspace)
+        {
+            replica.Policy = new BucketPolicy(keyspace.Changed, rules.DefaultTimeToLive, rules.HistoryAge, rules.HistoryBytes);
+            replica.AwaitsAllVoters = rules.AwaitsAllVoters;
+        }
+    }
+
+    private bool CanCopyTo(BucketReplica replica, ReplicaTime time, ReplicaId newcomer) =>
+        _seen!.IsReachable(new DatacenterId(newcomer.Datacenter)) && TryBeginMove() && replica.TryExpect(time, newcomer);
+
+    private bool TryBeginMove() => _isMoving = _isMoving || _silo.TryBeginMove();
+
+    private void EndMove()
+    {
+        if (_isMoving)
+        {
+            _isMoving = false;
+            _silo.EndMove();
+        }
+    }
+}

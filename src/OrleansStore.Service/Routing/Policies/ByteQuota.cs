@@ -1,0 +1,60 @@
+using OrleansStore.Buckets.StateMachine;
+
+namespace OrleansStore.Service.Routing.Policies;
+
+/// <summary>What a router knows of the size of a keyspace, and when to measure it again. Safe for concurrent use.</summary>
+/// <param name="buckets">How many buckets the keyspace has.</param>
+internal sealed class ByteQuota(int buckets)
+{
+    private const int StaleIntervals = 5;
+
+    // A measurement asks every bucket, so large keyspaces are measured less often.
+    private readonly TimeSpan _interval = TimeSpan.FromMilliseconds(Math.Max(1000, 2 * buckets));
+    private readonly long[] _sizes = new long[buckets];
+    private readonly Lock _gate = new();
+    private TaskCompletionSource? _measurement;
+    private MonotonicTime? _begunAt;
+    private long _bytes;
+
+    // What this router has sent since the last measurement began: more than the keyspace has grown by through it.
+    private long _written;
+
+    /// <summary>The size as it was measured last.</summary>
+    public long Bytes => Volatile.Read(ref _bytes);
+
+    /// <summary>Counts a write.</summary>
+    /// <returns>Whether the caller is to measure and then call <see cref="Complete"/>; and a measurement that the write waits for, because it may decide.</returns>
+    public (bool Measures, Task? Awaited) Admit(MonotonicTime now, long bytes, long quota)
+    {
+        lock (_gate)
+        {
+            var age = _begunAt is { } at ? now - at : TimeSpan.MaxValue;
+            var isNear = _bytes + _written >= quota;
+            var measures = _measurement is null && age >= (isNear ? _interval / 10 : _interval);
+            if (measures)
+            {
+                (_measurement, _begunAt, _written) = (new TaskCompletionSource(), now, 0);
+            }
+
+            _written += bytes;
+            return (measures, isNear || age > _interval * StaleIntervals ? _measurement?.Task : null);
+        }
+    }
+
+    /// <summary>Ends a measurement. A bucket that did not answer counts as it did before.</summary>
+    public void Complete(IReadOnlyList<BucketSurvey?> surveys)
+    {
+        TaskCompletionSource? ended;
+        lock (_gate)
+        {
+            for (var i = 0; i < surveys.Count; i++)
+            {
+                _sizes[i] = surveys[i]?.Bytes ?? _sizes[i];
+            }
+
+            (_bytes, ended, _measurement) = (_sizes.Sum(), _measurement, null);
+        }
+
+        ended?.SetResult();
+    }
+}

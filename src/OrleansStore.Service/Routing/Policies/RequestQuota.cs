@@ -1,0 +1,27 @@
+namespace OrleansStore.Service.Routing.Policies;
+
+/// <summary>The requests that a keyspace may make through one router: a rate, with a burst of one second's worth. Safe for concurrent use.</summary>
+internal sealed class RequestQuota
+{
+    private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new();
+
+    // When the requests taken so far are paid for.
+    private MonotonicTime _paidAt;
+
+    public bool TryTake(MonotonicTime now, int perSecond)
+    {
+        lock (_gate)
+        {
+            var next = (_paidAt > now ? _paidAt : now) + TimeSpan.FromTicks(Burst.Ticks / perSecond);
+            if (next - now > Burst)
+            {
+                return false;
+            }
+
+            _paidAt = next;
+            return true;
+        }
+    }
+}

@@ -1,0 +1,158 @@
+using System.Buffers.Binary;
+using System.Text;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Placement;
+using OrleansStore.Service.Routing.Policies;
+using OrleansStore.Service.Status;
+
+namespace OrleansStore.Service.Routing;
+
+/// <content>What the policy of a keyspace asks of its router: quotas, and a primary datacenter that follows the callers. Requests drive both, so an unused keyspace costs nothing.</content>
+public sealed partial class StoreRouter
+{
+    private const int SurveyParallelism = 64;
+
+    // About what a bucket keeps beside key and value.
+    private const int RecordOverheadBytes = 64;
+
+    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(5);
+
+    // Each router has a record with its rate: the datacenter, a slash and a random number follow.
+    private static readonly byte[] CallersPrefix = [.. "c{callers}"u8];
+
+    private readonly RequestQuota _requestQuota = new();
+    private readonly CallerCensus _callers = new();
+    private readonly ByteQuota? _byteQuota;
+    private ulong? _censusId;
+
+    // Null in the router of the default keyspace.
+    private volatile Keyspace? _keyspace;
+
+    private bool IsOverQuota => _keyspace is { Rules.QuotaBytes: > 0 and var quota } && _byteQuota!.Bytes >= quota;
+
+    /// <inheritdoc/>
+    public async ValueTask<KeyspaceUsage> GetUsageAsync(CancellationToken cancellationToken)
+    {
+        var surveys = await AskAllBucketsAsync(bucket => SurveyAsync(bucket, ReadConsistency.Linearizable, cancellationToken), isFailure: static survey => survey is null);
+        return surveys.Contains(null)
+            ? throw new StoreException(ErrorCode.Unavailable, "Not all buckets of the keyspace have told their size in time.", isTransient: true)
+            : new KeyspaceUsage(surveys.Sum(static survey => survey!.Value.Bytes), surveys.Sum(static survey => survey!.Value.Records));
+    }
+
+    /// <summary>Counts a request of a caller. Those of locks and leases pass: a busy keyspace must not cost their holders what they hold.</summary>
+    /// <returns>False where the keyspace has had its requests for now.</returns>
+    private bool TryAdmit(NamespaceId space, bool needsLeader)
+    {
+        if (_keyspace is not { Rules: var rules } keyspace)
+        {
+            return true;
+        }
+
+        if (needsLeader && rules.FollowsCallers && _callers.Count(_client.Now) is { } rate)
+        {
+            // It ends with its time, and the next window repeats what did not get through.
+            _ = FollowCallersAsync(keyspace, rate);
+        }
+
+        return rules.QuotaRequests == 0 || space == NamespaceId.System || _requestQuota.TryTake(_client.Now, rules.QuotaRequests);
+    }
+
+    private bool TryAdmit(Transaction transaction) =>
+        _keyspace is null || TryAdmit(transaction.AllOperations is [var only] ? only.Key.Namespace : NamespaceId.Default, needsLeader: true);
+
+    /// <summary>Brings <see cref="IsOverQuota"/> up to date for a write, within a part of that write's time.</summary>
+    private Task WeighAsync(Transaction transaction, RequestContext context)
+    {
+        if (_keyspace is not { Rules.QuotaBytes: > 0 and var quota })
+        {
+            return Task.CompletedTask;
+        }
+
+        var bytes = transaction.AllOperations.Sum(static operation => operation.IsRead || operation.IsDeletion ? 0L : RecordOverheadBytes + operation.Key.Bytes.Length + operation.Value.Length);
+        var (measures, awaited) = bytes == 0 ? default : _byteQuota!.Admit(_client.Now, bytes, quota);
+        if (measures)
+        {
+            _ = MeasureAsync();
+        }
+
+        return awaited is null ? Task.CompletedTask : Task.WhenAny(awaited, Task.Delay(context.Timeout / 10, _time));
+    }
+
+    private async Task MeasureAsync()
+    {
+        List<BucketSurvey?> surveys = [];
+        try
+        {
+            surveys = await AskAllBucketsAsync(bucket => SurveyAsync(bucket, ReadConsistency.Eventual, CancellationToken.None), isFailure: static _ => false);
+        }
+        finally
+        {
+            _byteQuota!.Complete(surveys);
+        }
+    }
+
+    /// <summary>Asks the buckets of the keyspace in their order, some at a time, until one fails.</summary>
+    private async Task<List<T>> AskAllBucketsAsync<T>(Func<BucketId, Task<T>> ask, Predicate<T> isFailure)
+    {
+        var (map, answers) = (_map, new List<T>());
+        foreach (var some in map.AllBuckets.Where(bucket => bucket.Keyspace == map.Keyspace).Chunk(SurveyParallelism))
+        {
+            var next = await Task.WhenAll(some.Select(ask));
+            answers.AddRange(next);
+            if (Array.Exists(next, isFailure))
+            {
+                break;
+            }
+        }
+
+        return answers;
+    }
+
+    private async Task<BucketSurvey?> SurveyAsync(BucketId bucket, ReadConsistency consistency, CancellationToken cancellationToken)
+    {
+        var context = new RequestContext(SurveyTimeout, Nobody);
+        using var clock = StartClock(_client.Now, context, cancellationToken);
+        return await ReadAsync(_map, bucket, BucketSurvey.Key, consistency, context, clock) is { Record: { } record } ? BucketSurvey.Read(record.Value.Span) : null;
+    }
+
+    private async Task FollowCallersAsync(Keyspace keyspace, long rate)
+    {
+        var (here, everywhere) = await ExchangeRatesAsync(rate);
+        var canLead = keyspace.Layout.IsRing ? _map.Topology.Find(_client.Local) is { IsDraining: false } : keyspace.Layout.Synchronous.Contains(_client.Local);
+        if (!_callers.ShouldLead(here, everywhere) || !canLead || keyspace.Primary == _client.Local)
+        {
+            return;
+        }
+
+        var (started, status) = (_client.Now, nameof(WriteStatus.Applied));
+        try
+        {
+            await _status.PutKeyspaceAsync(new KeyspaceWish(keyspace.Name) { Primary = Datacenter, KeepsFollowing = true, Expected = keyspace.Changed }, CancellationToken.None);
+        }
+        catch (StoreException refusal)
+        {
+            // An operator has changed the keyspace meanwhile, or too few datacenters agree. The next window decides anew.
+            status = refusal.Code.ToString();
+        }
+
+        _metrics.CountRequest("follow-callers", status, _client.Now - started);
+    }
+
+    /// <summary>Tells the other routers this one's rate, and reads theirs. Zeros where the bucket does not answer.</summary>
+    private async Task<(long Here, long Everywhere)> ExchangeRatesAsync(long rate)
+    {
+        byte[] local = [.. CallersPrefix, .. Encoding.ASCII.GetBytes($"{_client.Local}/")];
+        var key = new StoreKey(NamespaceId.System, (byte[])[.. local, .. Encoding.ASCII.GetBytes($"{_censusId ??= _random.NextUInt64():x}")]);
+        var value = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(value, rate);
+        var bucket = _map.BucketOf(key.Namespace, key.Bytes.Span);
+        await DeliverAsync(bucket, Transaction.Of(Operation.Put(key, value, expiry: Expiry.After(3 * CallerCensus.Window))), CancellationToken.None);
+
+        var context = new RequestContext(SurveyTimeout, Nobody);
+        using var clock = StartClock(_client.Now, context, CancellationToken.None);
+        var page = await ReadPageAsync(_map, bucket, new ScanRequest(NamespaceId.System, CallersPrefix, limit: ScanRequest.MaxLimit), context, clock);
+        return (page.Records.Where(record => record.Key.Bytes.Span.StartsWith(local)).Sum(RateOf), page.Records.Sum(RateOf));
+
+        static long RateOf(StoreRecord record) => BinaryPrimitives.ReadInt64LittleEndian(record.Value.Span);
+    }
+}

@@ -1,0 +1,201 @@
+using OrleansStore.Embedded.Tests.Harness;
+using OrleansStore.Service.Status;
+using OrleansStore.Storage.Testing;
+using Xunit.Abstractions;
+using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
+
+namespace OrleansStore.Embedded.Tests.Datacenters;
+
+/// <summary>Keyspaces that name their datacenters: synchronous ones, asynchronous ones, a witness.</summary>
+[Trait("Category", "Simulation")]
+public sealed class LayoutTests(ITestOutputHelper output)
+{
+    private const string Orders = "orders";
+    private const int Records = 40;
+    private const int ValueBytes = 100_000;
+
+    private static readonly KeyspacePolicy Witnessed = new() { Synchronous = ["dc1", "dc2"], Witness = "dc3" };
+    private static readonly KeyspacePolicy Alone = new() { Synchronous = ["dc1"], Asynchronous = ["dc2", "dc3"] };
+    private static readonly TimeSpan Latency = TimeSpan.FromMilliseconds(20);
+
+    // The survivor lacks writes that only the witness still has, as nearly always under load.
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(2, 1)]
+    public void Witness_KeepsEveryWrite_WhenEitherDatacenterDies(int dead, int survivor)
+    {
+        using var store = Create(Witnessed, primary: $"dc{dead}");
+        Write(store, dead, Orders, "first", "1");
+        store.Network.Cut(new DatacenterId((ushort)dead), new DatacenterId((ushort)survivor));
+        Write(store, dead, Orders, "last", "2");
+        store.Kill(dead, CrashLoss.All);
+        Assert.Null(Read(store, survivor, Orders, "last", ReadConsistency.Eventual));
+
+        var gap = TimeOf(store, () => Write(store, survivor, Orders, "after", "3"));
+
+        output.WriteLine($"gap {gap.TotalSeconds} s");
+        Assert.InRange(gap.TotalSeconds, 0, 2);
+        Assert.Equal("2", Read(store, 3, Orders, "last"));
+    }
+
+    [Fact]
+    public void Witness_KeepsWhatAnAbsentDatacenterMisses()
+    {
+        using var store = Create(Witnessed);
+        store.Kill(2, CrashLoss.All);
+        Fill(store);
+        store.Kill(1, CrashLoss.All);
+        store.Kill(3, CrashLoss.All);
+        store.Start(2);
+        store.Start(3);
+        store.World.RunUntil(() => store[2] is { Store.NotReadyReason: null }, TimeSpan.FromMinutes(1));
+
+        AssertFilled(store, 2, ReadConsistency.Linearizable);
+    }
+
+    [Fact]
+    public void Witness_PastItsBound_StopsTheBucketAndLosesNothing()
+    {
+        using var store = Create(Witnessed);
+        store.Kill(2, CrashLoss.All);
+        for (var round = 0; round < 5; round++)
+        {
+            Fill(store);
+        }
+
+        store.Kill(1, CrashLoss.All);
+        store.Start(2);
+        store.World.RunFor(TimeSpan.FromSeconds(10));
+        Assert.Equal(WriteStatus.Unavailable, Commit(store, 2, Orders, Transaction.Of(PutOf("a", "1"))).Status);
+        Write(store, 2, "default", "a", "1");
+        Assert.Null(store[2]!.Store.NotReadyReason);
+
+        store.Start(1);
+        store.AwaitReady();
+        AssertFilled(store, 2, ReadConsistency.Linearizable);
+    }
+
+    [Theory]
+    [InlineData("dc3")]
+    [InlineData("")]
+    public void Datacenter_DropsItsRecords_AndGetsThemBack(string witness)
+    {
+        using var store = Create(new KeyspacePolicy());
+        Fill(store);
+        Assert.True(SnapshotBytes(store, 3) > 1_000_000);
+
+        Set(store, Witnessed with { Witness = witness });
+        store.World.RunUntil(() => SnapshotBytes(store, 3) < 10_000, TimeSpan.FromMinutes(1));
+        store.Kill(3, CrashLoss.All);
+        store.Start(3);
+        store.AwaitReady();
+        AssertFilled(store, 3, ReadConsistency.Eventual);
+
+        Set(store, new KeyspacePolicy { Synchronous = ["dc3"], Witness = "" }, primary: "dc3");
+        store.Kill(1, CrashLoss.All);
+        store.Kill(2, CrashLoss.All);
+        AssertFilled(store, 3, ReadConsistency.Linearizable);
+    }
+
+    [Fact]
+    public void Write_WaitsForNoAsynchronousDatacenter_UntilItIsSynchronousAgain()
+    {
+        using var store = Create(Alone);
+        Write(store, 1, Orders, "a", "0");
+        Assert.True(TimeOf(store, () => Write(store, 1, Orders, "a", "1")) < Latency);
+
+        Set(store, new KeyspacePolicy { Synchronous = [], Asynchronous = [] });
+        Assert.True(TimeOf(store, () => Write(store, 1, Orders, "b", "2")) >= 2 * Latency);
+        store.Kill(1, CrashLoss.All);
+        Assert.Equal("1", Read(store, 2, Orders, "a"));
+    }
+
+    [Fact]
+    public void AsynchronousDatacenter_CatchesUpWithABucketThatSleeps()
+    {
+        using var store = Create(Alone, buckets: 16);
+        store.Kill(3, CrashLoss.All);
+        Write(store, 1, Orders, "a", "1");
+        store.World.RunFor(TimeSpan.FromSeconds(30));
+        store.Start(3);
+        store.World.RunFor(TimeSpan.FromSeconds(15));
+        store.Kill(1, CrashLoss.All);
+        store.World.RunFor(TimeSpan.FromSeconds(5));
+
+        Assert.Equal("1", Read(store, 3, Orders, "a", ReadConsistency.Eventual));
+
+        // Most buckets have no majority now, but that is no reason to send callers of other keyspaces away.
+        Assert.Null(store[3]!.Store.NotReadyReason);
+        var health = Assert.Single(store.Run(3, static (datacenter, _) => datacenter.GetStatusAsync()).Keyspaces);
+        Assert.Equal((16, "dc1"), (health.WithoutMajority, Assert.Single(health.Unreachable)));
+    }
+
+    [Fact]
+    public void LostKeyspace_IsDeletedByForceOnly()
+    {
+        using var store = Create(Alone);
+        store.Replace(1);
+        store.World.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(ErrorCode.Unavailable, Refuse(() => Delete(store, 2, Orders)));
+        Call(store, 2, static async (datacenter, _) =>
+        {
+            await datacenter.AbandonKeyspaceAsync(Orders, CancellationToken.None);
+            return true;
+        });
+
+        store.AwaitReady();
+        Assert.Equal(ErrorCode.KeyspaceNotFound, Refuse(() => Read(store, 1, Orders, "a")));
+    }
+
+    [Fact]
+    public void NamedDatacenter_IsNotDrained_ButReplaced()
+    {
+        using var store = Create(Witnessed);
+        Write(store, 1, Orders, "a", "1");
+        Assert.Contains("Keyspace orders names datacenter dc2", Assert.Throws<StoreException>(() => Ask(new(DatacenterChangeKind.Drain, "dc2"))).Message, StringComparison.Ordinal);
+
+        store.Retire(2);
+        store.Join(4, Ask(new(DatacenterChangeKind.Add, "dc4") { InsteadOf = "dc2" }).Join!);
+        store.AwaitReady();
+        AwaitMoves(store, 1);
+        Assert.Equal(["dc1", "dc4"], Put(store, 1, new KeyspaceWish(Orders)).Policy.Synchronous);
+        store.Kill(1, CrashLoss.All);
+        Assert.Equal("1", Read(store, 4, Orders, "a"));
+
+        TopologyStatus Ask(DatacenterChange change) => Call(store, 1, (datacenter, _) => datacenter.ChangeDatacenterAsync(change, CancellationToken.None));
+    }
+
+    private static VirtualDatacenters Create(KeyspacePolicy policy, string primary = "dc1", int buckets = 1)
+    {
+        var store = new VirtualDatacenters(3, seed: 1, Latency, buckets: 2, spares: 1);
+        Put(store, 1, new KeyspaceWish(Orders) { Buckets = buckets, Primary = primary, Policy = policy });
+        AwaitMoves(store, 1);
+        return store;
+    }
+
+    private static void Set(VirtualDatacenters store, KeyspacePolicy policy, string? primary = null)
+    {
+        Put(store, 1, new KeyspaceWish(Orders) { Policy = policy, Primary = primary });
+        AwaitMoves(store, 1);
+    }
+
+    private static long SnapshotBytes(VirtualDatacenters store, int number) =>
+        store[number]!.Buckets.Storage.Snapshots.Newest(new BucketId(0) { Keyspace = new KeyspaceId(1) })?.SizeBytes ?? 0;
+
+    private static void Fill(VirtualDatacenters store)
+    {
+        for (var i = 0; i < Records; i++)
+        {
+            Write(store, 1, Orders, $"k{i}", new string('x', ValueBytes + i));
+        }
+    }
+
+    private static void AssertFilled(VirtualDatacenters store, int through, ReadConsistency consistency)
+    {
+        for (var i = 0; i < Records; i++)
+        {
+            Assert.Equal(ValueBytes + i, Read(store, through, Orders, $"k{i}", consistency)?.Length);
+        }
+    }
+}
