@@ -72,7 +72,14 @@ internal sealed class KeyspaceCommand : CliCommand
         if (action == KeyspaceAction.Delete)
         {
             var deletion = isForced ? session.Connection.AbandonKeyspaceAsync(name, cancellationToken: cancellationToken) : session.Connection.DeleteKeyspaceAsync(name, cancellationToken: cancellationToken);
-            return await deletion ? ExitCode.Ok : throw NotFound(name);
+            try
+            {
+                return await deletion ? ExitCode.Ok : throw NotFound(name);
+            }
+            catch (StoreException e) when (e.Code == ErrorCode.Unavailable && !isForced)
+            {
+                throw new StoreException(e.Code, $"{e.Message} Deleting needs a majority of every bucket of {name}; where that is lost for good, add --force.", e.IsTransient, e);
+            }
         }
 
         var options = new KeyspaceOptions { Buckets = buckets, Primary = primary, Policy = policy, MustExist = action == KeyspaceAction.Set };

@@ -55,11 +55,14 @@ public sealed partial class StoreRouter
     {
         ArgumentNullException.ThrowIfNull(name);
         await CatchUpWithTopologyAsync(cancellationToken);
-        if (_keyspaces.GetValueOrDefault(name) is { } router && !await router.TryDetachAsync(cancellationToken))
+
+        // Where it is plain that a bucket cannot answer, the others are not sealed for nothing.
+        if (_keyspaces.GetValueOrDefault(name) is { _keyspace: { } keyspace } router
+            && (HealthOf(_map, keyspace, static _ => null).WithoutMajority > 0 || !await router.TryDetachAsync(cancellationToken)))
         {
             throw new StoreException(
                 ErrorCode.Unavailable,
-                $"The keyspace {name} is not deleted yet: a bucket has no majority or no room, or waits for a transaction with another keyspace. It takes no more of those. Ask again, or use force if the bucket is lost.",
+                $"The keyspace {name} is not deleted yet: a bucket has no majority or no room, or waits for a transaction with another keyspace. Ask again.",
                 isTransient: true);
         }
 
