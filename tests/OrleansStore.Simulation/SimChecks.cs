@@ -375,7 +375,8 @@ internal sealed class SimChecks
         _glances[key] = glance;
         _cluster.World.Observe(bucket.Number, status.Term.Value, (ulong)status.Role, status.Commit.Value, status.Applied.Value);
         var view = silo.ViewOf(bucket);
-         // A replica that has dropped its records has no revision.
+
+        // A replica that has dropped its records has no revision.
         var revision = view?.Revision ?? (glance.Activation == last.Activation ? _revisions.GetValueOrDefault(key) : Revision.None);
         _revisions[key] = revision;
         if (status.IsHollow)

@@ -42,7 +42,7 @@ public sealed class GrowthTests(ITestOutputHelper output)
             var moved = Measure(store, () =>
             {
                 store.Join(datacenters + 1, Change(store, DatacenterChangeKind.Add, $"dc{datacenters + 1}").Join!);
-                store.AwaitReady();
+                store.World.RunUntil(() => store[datacenters + 1] is { Store.NotReadyReason: null }, TimeSpan.FromMinutes(10));
                 AwaitMoves(store, 1);
             });
             output.WriteLine($"| {datacenters} | {buckets} | it has joined after {moved.Time.TotalSeconds:F0} s and {moved.Bytes / 1e6:F1} MB |");
