@@ -84,6 +84,8 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(2, 19)]
     [InlineData(149, 19)]
     [InlineData(941, 19)]
+    [InlineData(42_000_669, 19)]
+    [InlineData(42_001_097, 19)]
     public void Store_KeepsItsPromises_WhenASeedOnceFailedInItsEdition(ulong seed, int edition) => Run(seed, (SimEdition)edition, nameof(Store_KeepsItsPromises_WhenASeedOnceFailedInItsEdition));
 
     [Fact, Trait("Category", "Simulation")]

@@ -58,7 +58,7 @@ public sealed partial class BucketReplica
     /// <summary>Has all applied that is committed if it is time for that: this replica leads or wants to, or all that was put off is done, or memory is short, for what is applied need not be kept twice.</summary>
     private void EndCatchUpIfDue()
     {
-        if (IsCatchingUp && (_applied >= _catchUpTo || _core.Role != RaftRole.Follower || CampaignsFirst || IsMemoryShort))
+        if (IsCatchingUp && (_applied >= _catchUpTo || _core.Role != RaftRole.Follower || CampaignsFirst || IsMemoryShort || _applied <= LeftUpTo))
         {
             EndCatchUp();
         }

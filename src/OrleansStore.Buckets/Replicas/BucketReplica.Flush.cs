@@ -58,6 +58,7 @@ public sealed partial class BucketReplica
         }
         while (_unproposed.Count > 0 || _unasked.Count > 0 || _core.HasReady || IsBlockedRetryDue);
 
+        VacateIfDue();
         DropRecordsIfDue();
         TakeSnapshotIfDue();
         TrimLog();

@@ -13,6 +13,9 @@ public sealed partial class BucketReplica
     // What was applied when the bucket was known to have left this replica.
     private LogIndex? _leftAt;
 
+    /// <summary>What all members knew to be committed while none of them counted this replica as one; null where the bucket has not moved away. The replica gives its room back as soon as it can.</summary>
+    public LogIndex? LeftUpTo { get; set; }
+
     /// <summary>Whether the log names this replica as the witness.</summary>
     public bool IsWitness => _state.Stateless.Witness == _core.Id;
 
@@ -21,17 +24,10 @@ public sealed partial class BucketReplica
 
     private bool CanDropRecords => _core.Role != RaftRole.Leader && PendingRequests == 0 && !_isTakingSnapshot && _received.Count == 0;
 
-    /// <summary>Gives back memory and disk space after the bucket has moved away.</summary>
-    /// <param name="time">The time.</param>
-    /// <param name="commit">What all members knew to be committed while none of them counted this replica as one.</param>
-    public void Vacate(ReplicaTime time, LogIndex commit)
+    private void VacateIfDue()
     {
-        Observe(time);
-        EndCatchUp();
-        Flush();
-
         // Later entries may come from a leader that has taken this replica in again.
-        if (_applied > commit || !CanDropRecords || _state.FeatureLevel < FeatureLevels.Coordination)
+        if (!(_applied <= LeftUpTo) || _leftAt == _applied || !CanDropRecords || _state.FeatureLevel < FeatureLevels.Coordination)
         {
             return;
         }

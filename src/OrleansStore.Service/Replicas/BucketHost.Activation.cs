@@ -150,7 +150,7 @@ internal sealed partial class BucketHost
         };
         var snapshot = stored.Snapshot is { } descriptor ? new RaftSnapshot(descriptor.Metadata, descriptor.Metadata.Index.Value) : null;
         _replica = new BucketReplica(
-            _silo.Options.ForReplica(Id, Priority()), WithKnownCommit(start), state, snapshot, StoredTimes.ToWallTime(stored.DueTime), _silo.ForkRandom(), _silo.ReadTime());
+            _silo.Options.ForReplica(Id, Priority()), WithKnownCommit(start), state, snapshot, StoredTimes.ToWallTime(stored.DueTime), _silo.ForkRandom(), _silo.ReadTime()) { LeftUpTo = _leftUpTo };
         _promisedUntil = null;
         State = HostState.Active;
         (_seen, _seenPlacement, _filledAt) = (null, null, LogIndex.None);

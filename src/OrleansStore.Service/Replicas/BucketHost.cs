@@ -61,6 +61,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
     // Whether this activation may speak. Invariant: not null while a replica is in memory.
     private IReplicaClaim? _claim;
     private MonotonicTime? _promisedUntil;
+    private LogIndex? _leftUpTo;
 
     public BucketHost(BucketSilo silo, BucketId bucket)
     {
@@ -279,6 +280,12 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         {
             Fail(failed.Reason);
         }
+        else if (input is HostInput.Vacate vacate)
+        {
+            // Kept for the next activation, too: this one may have been refused, or end before it is done.
+            _leftUpTo = vacate.Commit;
+            _replica?.LeftUpTo = _leftUpTo;
+        }
         else if (input is HostInput.FollowersDue)
         {
             ExpireFollowers();
@@ -331,9 +338,6 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
             case HostInput.Resign when replica.Status is { Role: RaftRole.Leader, Hibernation: not HibernationPhase.Asleep } && _silo.SuccessorFor(Bucket) is { } successor:
                 replica.MayLead = false;
                 replica.TransferLeadership(time, successor);
-                break;
-            case HostInput.Vacate vacate:
-                replica.Vacate(time, vacate.Commit);
                 break;
             case HostInput.Delivered delivered:
                 replica.CompleteErrands(time, delivered.Target, delivered.Performed);
