@@ -32,13 +32,13 @@ internal sealed class WatchGroup : IAsyncDisposable
         var timeout = _mayLackWatches && options.CallTimeout > OpenPatience ? OpenPatience : options.CallTimeout;
         _connections = [.. _endpoints.Select((_, first) => RovingStore.Create(_endpoints, first, timeout, clock))];
         _stores = _connections.ConvertAll(store => store.InKeyspace(options.Keyspace));
-        _watches = [.. _stores.Select(store => new WatchClient(store, families))];
+        _watches = [.. _stores.Select(store => new WatchClient(store, families, clock))];
     }
 
     /// <summary>Returns when all that is written from now on is followed.</summary>
     public async Task BeginAsync()
     {
-        _running = Task.WhenAll(_watches.Select(watch => watch.RunAsync(_stop.Token)));
+        _running = Task.WhenAll(_watches.Select(watch => watch.RunAsync(_mayLackWatches ? TimeSpan.Zero : _options.RecoveryBound, _stop.Token)));
         await Task.WhenAll(_watches.Select(watch => watch.Opened)).ConfigureAwait(false);
     }
 
