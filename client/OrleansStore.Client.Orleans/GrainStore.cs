@@ -116,6 +116,11 @@ public sealed partial class GrainStore : IStore
     public ValueTask<OutcomeResult> GetOutcomeAsync(
         StoreKey key, RequestId requestId, OutcomeOptions? options = null, CancellationToken cancellationToken = default)
     {
+        if (options?.Keyspace is { } keyspace)
+        {
+            return InKeyspace(keyspace).GetOutcomeAsync(key, requestId, options with { Keyspace = null }, cancellationToken);
+        }
+
         CheckKey(key);
         return requestId.Form is RequestIdForm.None
             ? throw new ArgumentException("A request without identity has no outcome to ask for.", nameof(requestId))

@@ -22,6 +22,9 @@ public sealed record OutcomeOptions : CallOptions
         }
     }
 
+    /// <summary>The keyspace of the key, where the write named one (<see cref="Operation.In"/>); null for that of the store.</summary>
+    public string? Keyspace { get; init; }
+
     /// <summary><see cref="FirstSent"/> as the store takes it.</summary>
     internal WallTime? FirstSentTime => FirstSent is { } time ? new WallTime(time.ToUnixTimeMilliseconds()) : null;
 }

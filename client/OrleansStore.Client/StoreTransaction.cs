@@ -1,49 +1,55 @@
+using System.Collections.Immutable;
 using System.Text;
+using OrleansStore.Client.Transactions;
 
 namespace OrleansStore.Client;
 
 /// <summary>One round of <see cref="TransactExtensions.TransactAsync{T}"/>: what it reads stays as it is until all that it writes happens at once, or nothing does and the next round begins.</summary>
 /// <remarks>
-/// Reads go to the store at once, writes when the round has ended. While it runs others may change what it has read: then what it reads next may not fit, and the round will be repeated. So it does nothing that cannot
-/// be repeated. Not safe for concurrent use.
+/// <para>Reads go to the store at once, writes when the round has ended. Reads show the round's own writes, with <see cref="Revision.None"/>. Others may change what it has read while it runs: then what it reads next may not
+/// fit, and the round is repeated. So it does nothing that cannot be repeated.</para>
+/// <para>A round writes at most <see cref="StoreLimits.MaxOperations"/> keys and reads at most <see cref="StoreLimits.MaxGuards"/>; a list counts as two. Safe for concurrent use, so reads can overlap. After the
+/// round every member throws <see cref="InvalidOperationException"/>.</para>
 /// </remarks>
 public sealed class StoreTransaction
 {
-    private readonly IStore _store;
-    private readonly Func<TimeSpan?> _remaining;
-    private readonly Dictionary<StoreKey, StoreItem?> _read = [];
-    private readonly Dictionary<StoreKey, Operation> _written = [];
-    private readonly List<Guard> _guards = [];
+    private readonly TransactRound _round;
+    private readonly string? _keyspace;
 
-    internal StoreTransaction(IStore store, Func<TimeSpan?> remaining) => (_store, _remaining) = (store, remaining);
+    internal StoreTransaction(TransactRound round, string? keyspace) => (_round, _keyspace) = (round, keyspace);
 
-    /// <summary>Whether there is nothing to write, and what was read needs no proof that it belongs together.</summary>
-    internal bool IsTrivial => _written.Count == 0 && _read.Count <= 1 && _guards.Count == 0;
+    /// <summary>The same round with the keys of another keyspace.</summary>
+    /// <param name="keyspace">Not the keyspace of the store itself: a key must have one name in a round.</param>
+    /// <exception cref="ArgumentException"><paramref name="keyspace"/> is empty.</exception>
+    public StoreTransaction In(string keyspace)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(keyspace);
+        return new StoreTransaction(_round, keyspace);
+    }
 
-    /// <summary>Reads a record, once in a round. What the round itself has written it does not see.</summary>
+    /// <summary>Reads a record. The store is asked once in a round.</summary>
     /// <param name="key">The key.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="ArgumentException"><paramref name="key"/> is no key.</exception>
+    /// <exception cref="ArgumentException"><paramref name="key"/> is no key, or the round reads too many.</exception>
     /// <exception cref="StoreException">The read was not served in time, or was refused.</exception>
-    public async ValueTask<StoreItem?> GetAsync(StoreKey key, CancellationToken cancellationToken = default)
-    {
-        if (!_read.TryGetValue(key, out var item))
-        {
-            item = await _store.GetAsync(key, new ReadOptions { Timeout = _remaining() }, cancellationToken).ConfigureAwait(false);
-            _read[key] = item;
-        }
+    public ValueTask<StoreItem?> GetAsync(StoreKey key, CancellationToken cancellationToken = default) => _round.GetAsync(new RoundKey(_keyspace, key), cancellationToken);
 
-        return item;
-    }
+    /// <summary>Reads all records whose keys begin with a prefix, in key order. The round is repeated where others add, change or remove one.</summary>
+    /// <param name="prefix">Holds a whole <c>{partition key}</c>, unless the keyspace has one bucket.</param>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <exception cref="ArgumentException"><paramref name="prefix"/> is empty, or the round reads too much.</exception>
+    /// <exception cref="StoreException">The read was not served in time, or was refused: with <see cref="ErrorCode.CrossBucket"/> where the keys may be in several buckets, with <see cref="ErrorCode.RangeTooLarge"/>
+    /// above <see cref="StoreLimits.MaxReadRecords"/> records or <see cref="StoreLimits.MaxReadBytes"/> bytes.</exception>
+    public ValueTask<ImmutableArray<StoreItem>> ListAsync(StoreKey prefix, CancellationToken cancellationToken = default) => _round.ListAsync(new RoundKey(_keyspace, prefix), cancellationToken);
 
     /// <summary>Puts a record when the round has ended. The last change of a key counts.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The value; not copied.</param>
     /// <param name="contentType">Printable ASCII; null for none.</param>
     /// <param name="timeToLive">How long the record stays; null for ever.</param>
-    /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
+    /// <exception cref="ArgumentException">A parameter is out of its range, or the round writes too many keys.</exception>
     public void Put(StoreKey key, ReadOnlyMemory<byte> value, string? contentType = null, TimeSpan? timeToLive = null) =>
-        _written[key] = Operation.Put(key, value, contentType, timeToLive is { } time ? Expiry.After(time) : Expiry.Never);
+        _round.Write(Operation.Put(key, value, contentType, timeToLive is { } time ? Expiry.After(time) : Expiry.Never).In(_keyspace));
 
     /// <summary>Puts the UTF-8 bytes of a text when the round has ended.</summary>
     /// <inheritdoc cref="Put(StoreKey, ReadOnlyMemory{byte}, string?, TimeSpan?)"/>
@@ -51,17 +57,15 @@ public sealed class StoreTransaction
 
     /// <summary>Removes a record when the round has ended. A key without one is no failure.</summary>
     /// <param name="key">The key.</param>
-    /// <exception cref="ArgumentException"><paramref name="key"/> is no key.</exception>
-    public void Delete(StoreKey key) => _written[key] = Operation.Delete(key);
+    /// <exception cref="ArgumentException"><paramref name="key"/> is no key, or the round writes too many.</exception>
+    public void Delete(StoreKey key) => _round.Write(Operation.Delete(key).In(_keyspace));
 
     /// <summary>Demands something else that must hold when the round has ended; where it does not, the round is repeated.</summary>
-    /// <param name="guard">What must hold.</param>
+    /// <param name="guard">What must hold. It counts as a read.</param>
+    /// <exception cref="ArgumentException">The round reads too much.</exception>
     public void When(Guard guard)
     {
         ArgumentNullException.ThrowIfNull(guard);
-        _guards.Add(guard);
+        _round.Demand(guard.In(guard.Keyspace ?? _keyspace));
     }
-
-    internal Transaction Build() => new(
-        [.. _read.Select(static read => read.Value is { } item ? Guard.RevisionIn(read.Key, item.Revision) : Guard.NotExists(read.Key)), .. _guards], [.. _written.Values], StoreLimits.MaxValueBytes);
 }

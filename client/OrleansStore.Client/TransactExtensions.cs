@@ -19,7 +19,7 @@ public static class TransactExtensions
     /// </code></example>
     /// <typeparam name="T">The type of the result.</typeparam>
     /// <param name="store">The store.</param>
-    /// <param name="work">What is done in each round. An exception of its own ends the transaction, and nothing is written.</param>
+    /// <param name="work">What is done in each round. An exception of its own ends the transaction, and nothing is written; but where others have changed what it had read, the next round begins.</param>
     /// <param name="options">The deadline of the whole; null for the default one for each call.</param>
     /// <param name="cancellationToken">Ends the waiting, not a write that is under way.</param>
     /// <returns>What the round gave that was performed. All that it read was true at one instant, also where it wrote nothing.</returns>

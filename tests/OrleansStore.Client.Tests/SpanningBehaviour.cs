@@ -43,6 +43,40 @@ public abstract class SpanningBehaviour : StoreBehaviour
         Assert.Equal(ErrorCode.LockLost, (await Assert.ThrowsAsync<StoreException>(async () => await write.CommitAsync())).Code);
     }
 
+    [Fact]
+    public async Task Transact_ReadsAndWritesTwoKeyspaces_AndIsRepeatedForEither()
+    {
+        var rounds = 0;
+
+        await Store.TransactAsync(async tx =>
+        {
+            tx.Put(_key, $"saw {(await tx.In(Other).GetAsync(_key))?.GetText()}");
+            if (++rounds == 1)
+            {
+                (await Store.Transact().Then(Operation.Increment(_key, 7).In(Other)).CommitAsync()).ThrowIfNotApplied();
+            }
+
+            tx.In(Other).Delete(_key);
+        });
+
+        Assert.Equal((2, "saw 7"), (rounds, (await Store.GetAsync(_key))!.GetText()));
+        Assert.Null(await Store.TransactAsync(tx => tx.In(Other).GetAsync(_key)));
+    }
+
+    // The keyspace of the store knows nothing of the write, and would say that it never happened.
+    [Fact]
+    public async Task Transact_IsPerformedOnce_WhenTheAnswerOfAnotherKeyspaceIsLost()
+    {
+        var faulty = new FaultyStore(Store)
+        {
+            OnCommit = async (transaction, options) => transaction.IsReadOnly ? null : new WriteOutcome.Unknown((await Store.CommitAsync(transaction, options)).RequestId),
+        };
+
+        await faulty.TransactAsync(async tx => tx.In(Other).Put(_key, (await tx.In(Other).GetAsync(_key))?.GetText() + "x"));
+
+        Assert.Equal("x", (await Store.TransactAsync(tx => tx.In(Other).GetAsync(_key)))!.GetText());
+    }
+
     [Theory]
     [InlineData("nowhere", ErrorCode.KeyspaceNotFound)]
     [InlineData("tests", ErrorCode.BadRequest)]

@@ -5,7 +5,7 @@ namespace OrleansStore.Client.Transactions;
 /// <typeparam name="T">The type of the result.</typeparam>
 internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, ValueTask<T>> work, CallOptions? options)
 {
-    // The first pause after a round that came too late; it grows with the rounds, so that those who are in each other's way spread.
+    // The first pause after a round that came too late; it grows with the rounds and is drawn at random, so that those who are in each other's way spread.
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
     private const int MaxPauses = 50;
 
@@ -14,20 +14,57 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
     /// <exception cref="StoreException">No round was performed, or it is not known whether the last one was.</exception>
     public async ValueTask<T> RunAsync(CancellationToken cancellationToken)
     {
+        var reader = new RoundReader(store, _deadline, cancellationToken);
         for (var round = 1; round <= TransactExtensions.MaxRounds; round++)
         {
-            var transaction = new StoreTransaction(store, _deadline.Remaining);
-            var result = await work(transaction).ConfigureAwait(false);
-            if (transaction.IsTrivial || await TryCommitAsync(transaction.Build(), cancellationToken).ConfigureAwait(false))
+            cancellationToken.ThrowIfCancellationRequested();
+            if (await TryRoundAsync(new TransactRound(reader), cancellationToken).ConfigureAwait(false) is (true, var result))
             {
-                return result;
+                return result!;
             }
 
-            await Task.Delay(FirstPause * Math.Min(round, MaxPauses), cancellationToken).ConfigureAwait(false);
+            await Task.Delay(FirstPause * Math.Min(round, MaxPauses) * (0.5 + Random.Shared.NextDouble()), cancellationToken).ConfigureAwait(false);
         }
 
         throw new StoreException(
             ErrorCode.Throttled, $"Others changed what the transaction had read in each of {TransactExtensions.MaxRounds} rounds; nothing was written.", isTransient: true);
+    }
+
+    private async ValueTask<(bool IsPerformed, T? Result)> TryRoundAsync(TransactRound round, CancellationToken cancellationToken)
+    {
+        T result;
+        try
+        {
+            result = await work(new StoreTransaction(round, keyspace: null)).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            // The function may have failed on a state that never was: half of it from before a transaction of others, half from after.
+            if (round.End(isAbandoned: true) is { } reads && failure is not (StoreException or OperationCanceledException) && !await AreUnchangedAsync(reads, failure, cancellationToken).ConfigureAwait(false))
+            {
+                return (false, default);
+            }
+
+            throw;
+        }
+
+        return (round.End(isAbandoned: false) is not { } transaction || await TryCommitAsync(transaction, cancellationToken).ConfigureAwait(false), result);
+    }
+
+    private async ValueTask<bool> AreUnchangedAsync(Transaction reads, Exception failure, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await TryCommitAsync(reads, cancellationToken).ConfigureAwait(false);
+        }
+        catch (StoreException refusal)
+        {
+            throw new StoreException(
+                refusal.Code == ErrorCode.OutcomeUnknown ? ErrorCode.Unavailable : refusal.Code,
+                $"The function of the transaction failed, and the store did not confirm what it had read; nothing was written. {refusal.Message}",
+                refusal.IsTransient || refusal.Code == ErrorCode.OutcomeUnknown,
+                failure);
+        }
     }
 
     /// <returns>False where the round has changed nothing and never will.</returns>
@@ -45,10 +82,10 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
     private async ValueTask<bool> SettleAsync(Transaction transaction, WriteOutcome unknown, CancellationToken cancellationToken)
     {
         // The question has a deadline of its own: that of the transaction is used up, as a rule.
-        var key = transaction.Operations.IsEmpty ? transaction.Guards[0].Key : transaction.Operations[0].Key;
+        var (key, keyspace) = transaction.Operations is [var first, ..] ? (first.Key, first.Keyspace) : (transaction.Guards[0].Key, transaction.Guards[0].Keyspace);
         try
         {
-            var settled = await store.GetOutcomeAsync(key, unknown.RequestId, new OutcomeOptions { Timeout = options?.Timeout }, cancellationToken).ConfigureAwait(false);
+            var settled = await store.GetOutcomeAsync(key, unknown.RequestId, new OutcomeOptions { Timeout = options?.Timeout, Keyspace = keyspace }, cancellationToken).ConfigureAwait(false);
             return settled.Status switch
             {
                 OutcomeStatus.Applied => true,

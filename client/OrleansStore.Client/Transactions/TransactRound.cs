@@ -1,0 +1,137 @@
+using System.Collections.Immutable;
+
+namespace OrleansStore.Client.Transactions;
+
+/// <summary>What one round has read and wants to write. Safe for concurrent use.</summary>
+internal sealed class TransactRound(RoundReader reader)
+{
+    // How many records there are, and that none is newer than the newest that was read. The second alone would miss deletions.
+    private const int GuardsPerList = 2;
+
+    private static readonly Comparer<StoreItem> ByKey = Comparer<StoreItem>.Create(static (left, right) => left.Key.Bytes.Span.SequenceCompareTo(right.Key.Bytes.Span));
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<RoundKey, Task<StoreItem?>> _gets = [];
+    private readonly Dictionary<RoundKey, Task<ImmutableArray<StoreItem>>> _lists = [];
+    private readonly Dictionary<RoundKey, Operation> _written = [];
+    private readonly List<Guard> _demands = [];
+    private bool _isOver;
+
+    public async ValueTask<StoreItem?> GetAsync(RoundKey key, CancellationToken cancellationToken)
+    {
+        Task<StoreItem?> read;
+        lock (_gate)
+        {
+            ThrowIfOver();
+            if (_written.TryGetValue(key, out var own))
+            {
+                return ItemOf(own);
+            }
+
+            read = ReadOnce(_gets, key, 1, reader.GetAsync);
+        }
+
+        return await read.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    public async ValueTask<ImmutableArray<StoreItem>> ListAsync(RoundKey prefix, CancellationToken cancellationToken)
+    {
+        Task<ImmutableArray<StoreItem>> read;
+        Dictionary<StoreKey, StoreItem?> own;
+        lock (_gate)
+        {
+            ThrowIfOver();
+            read = ReadOnce(_lists, prefix, GuardsPerList, reader.ListAsync);
+            own = _written.Where(each => each.Key.IsUnder(prefix)).ToDictionary(static each => each.Key.Key, static each => ItemOf(each.Value));
+        }
+
+        var stored = await read.WaitAsync(cancellationToken).ConfigureAwait(false);
+        return own.Count == 0 ? stored : [.. stored.Where(item => !own.ContainsKey(item.Key)).Concat(own.Values.OfType<StoreItem>()).Order(ByKey)];
+    }
+
+    public void Write(Operation operation)
+    {
+        var key = new RoundKey(operation.Keyspace, operation.Key);
+        lock (_gate)
+        {
+            ThrowIfOver();
+            if (_written.Count == StoreLimits.MaxOperations && !_written.ContainsKey(key))
+            {
+                throw new ArgumentException($"A transaction writes at most {StoreLimits.MaxOperations} keys.", nameof(operation));
+            }
+
+            _written[key] = operation;
+        }
+    }
+
+    public void Demand(Guard guard)
+    {
+        lock (_gate)
+        {
+            ThrowIfOver();
+            CheckRoomFor(1);
+            _demands.Add(guard);
+        }
+    }
+
+    /// <summary>Ends the round.</summary>
+    /// <param name="isAbandoned">Whether it is only to be found out if its reads belong together.</param>
+    /// <returns>What is to be committed; null where there is nothing to write, and one read at most, which needs no proof.</returns>
+    public Transaction? End(bool isAbandoned)
+    {
+        lock (_gate)
+        {
+            _isOver = true;
+
+            // The caller has seen nothing of a read that failed or is still under way.
+            var gets = _gets.Where(static each => each.Value.IsCompletedSuccessfully).ToList();
+            var lists = _lists.Where(static each => each.Value.IsCompletedSuccessfully).ToList();
+            ImmutableArray<Guard> demands = isAbandoned ? [] : [.. _demands];
+            ImmutableArray<Operation> writes = isAbandoned ? [] : [.. _written.Values];
+            return writes.IsEmpty && demands.IsEmpty && gets.Count + lists.Count <= 1
+                ? null
+                : new Transaction(
+                    [.. gets.Select(static each => GuardOf(each.Key, each.Value.Result)), .. lists.SelectMany(static each => GuardsOf(each.Key, each.Value.Result)), .. demands], writes, StoreLimits.MaxValueBytes);
+        }
+    }
+
+    private static Guard GuardOf(RoundKey key, StoreItem? item) => (item is null ? Guard.NotExists(key.Key) : Guard.RevisionIn(key.Key, item.Revision)).In(key.Keyspace);
+
+    private static Guard[] GuardsOf(RoundKey prefix, ImmutableArray<StoreItem> items) =>
+    [
+        Guard.CompareRange(prefix.Key, CompareField.Count, CompareOperator.Equal, (ulong)items.Length).In(prefix.Keyspace),
+        Guard.CompareRange(prefix.Key, CompareField.Revision, CompareOperator.Less, items.Select(static item => item.Revision.Value).DefaultIfEmpty().Max() + 1).In(prefix.Keyspace),
+    ];
+
+    private static StoreItem? ItemOf(Operation write) => write.Kind == OperationKind.Put
+        ? new StoreItem(write.Key, Revision.None, write.Value, write.Value.Length, write.ContentType.Length > 0 ? write.ContentType : StoreItem.DefaultContentType)
+        : null;
+
+    private Task<T> ReadOnce<T>(Dictionary<RoundKey, Task<T>> reads, RoundKey key, int guards, Func<RoundKey, Task<T>> read)
+    {
+        if (reads.TryGetValue(key, out var earlier) && !earlier.IsFaulted && !earlier.IsCanceled)
+        {
+            return earlier;
+        }
+
+        reads.Remove(key);
+        CheckRoomFor(guards);
+        return reads[key] = read(key);
+    }
+
+    private void CheckRoomFor(int guards)
+    {
+        if (_gets.Count + (GuardsPerList * _lists.Count) + _demands.Count + guards > StoreLimits.MaxGuards)
+        {
+            throw new ArgumentException($"A transaction reads and compares at most {StoreLimits.MaxGuards} keys; a list counts as {GuardsPerList}, however many records it has.");
+        }
+    }
+
+    private void ThrowIfOver()
+    {
+        if (_isOver)
+        {
+            throw new InvalidOperationException("This round of the transaction is over. Await all that uses it before the function returns.");
+        }
+    }
+}

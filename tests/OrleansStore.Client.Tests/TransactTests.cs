@@ -1,0 +1,72 @@
+using OrleansStore.Client.Tests.Support;
+
+namespace OrleansStore.Client.Tests;
+
+/// <summary>Transactions that read, compute and write: their limits, and answers that are lost.</summary>
+[Collection(RealStoreCollection.Name)]
+public sealed class TransactTests(RealStore real) : IDisposable
+{
+    private readonly HttpStore _store = real.Connect();
+    private readonly string _id = TestKeys.Unique();
+
+    public void Dispose() => _store.Dispose();
+
+    [Fact]
+    public async Task Round_IsRefusedAtOnce_PastItsLimits()
+    {
+        await _store.TransactAsync(async tx =>
+        {
+            for (var i = 0; i < StoreLimits.MaxOperations; i++)
+            {
+                await tx.GetAsync($"{{{_id}}}{i}");
+                tx.Put($"{{{_id}}}{i}", "x");
+            }
+
+            tx.Delete($"{{{_id}}}0");
+            Assert.Contains("writes at most 128", Assert.Throws<ArgumentException>(() => tx.Put(_id, "x")).Message, StringComparison.Ordinal);
+            Assert.Contains("compares at most 128", (await Assert.ThrowsAsync<ArgumentException>(async () => await tx.GetAsync(_id))).Message, StringComparison.Ordinal);
+        });
+
+        Assert.Equal(StoreLimits.MaxOperations - 1, await _store.TransactAsync(async tx => (await tx.ListAsync($"{{{_id}}}")).Length));
+    }
+
+    [Fact]
+    public async Task List_IsRefused_WhereItWouldBeIncomplete()
+    {
+        for (var i = 0; i < 3; i++)
+        {
+            (await _store.PutAsync($"{{{_id}}}{i}", new byte[StoreLimits.DefaultMaxValueBytes])).ThrowIfNotApplied();
+        }
+
+        Assert.Equal(ErrorCode.RangeTooLarge, await RefusalOfAsync($"{{{_id}}}"));
+        Assert.Equal(ErrorCode.CrossBucket, await RefusalOfAsync(_id));
+
+        async Task<ErrorCode> RefusalOfAsync(string prefix) => (await Assert.ThrowsAsync<StoreException>(async () => await _store.TransactAsync(tx => tx.ListAsync(prefix)))).Code;
+    }
+
+    [Fact]
+    public async Task Read_WithoutAnAnswer_IsNoUnknownOutcome()
+    {
+        var faulty = new FaultyStore(_store) { OnCommit = static (_, _) => Task.FromResult<WriteOutcome?>(new WriteOutcome.Unknown(RequestId.ForKey("lost"))) };
+
+        var failure = await Assert.ThrowsAsync<StoreException>(async () => await faulty.TransactAsync(tx => tx.ListAsync($"{{{_id}}}")));
+
+        Assert.Equal((ErrorCode.Unavailable, true), (failure.Code, failure.IsTransient));
+    }
+
+    [Fact]
+    public async Task FailureOfTheFunction_IsNotTrusted_WhereItsReadsCannotBeConfirmed()
+    {
+        var faulty = new FaultyStore(_store) { OnCommit = static (_, _) => throw new StoreException(ErrorCode.Unavailable, "No majority.", isTransient: true) };
+
+        var failure = await Assert.ThrowsAsync<StoreException>(async () => await faulty.TransactAsync(async tx =>
+        {
+            await tx.GetAsync(_id + "a");
+            await tx.GetAsync(_id + "b");
+            throw new InvalidDataException("They differ.");
+        }));
+
+        Assert.True(failure.IsTransient);
+        Assert.IsType<InvalidDataException>(failure.InnerException);
+    }
+}
