@@ -31,6 +31,10 @@ public sealed partial class BucketReplica
     private bool _areLocksGone;
     private bool _awaitsArrivals;
 
+    /// <summary>The part that has locked its keys for longest; null where there is none, or this replica cannot tell because it knows no leader or has not applied its log.</summary>
+    public TransactionPart? FindOldestPart() =>
+        _state.PreparedParts.Count == 0 || IsCatchingUp || _core.Leader == ReplicaId.None ? null : _state.PreparedParts.MinBy(static prepared => (prepared.SettleAt, prepared.Part.Id.Attempt))!.Part;
+
     private bool IsBlockedRetryDue => _areLocksGone && _blocked.Count > 0;
 
     private void AcceptPart(ulong token, PartRequest request)

@@ -39,6 +39,9 @@ public static class ReadinessCodes
     /// <summary>Warns. Some buckets have lost the majority of their replicas for good.</summary>
     public const string BucketsLost = "buckets-lost";
 
+    /// <summary>Warns. Transactions keep keys locked until another bucket has a majority again.</summary>
+    public const string KeysLocked = "keys-locked";
+
     /// <summary>Warns. Some replicas here have stopped because of damage or a bug.</summary>
     public const string ReplicasFailed = "replicas-failed";
 

@@ -76,6 +76,14 @@ public static class ReadinessDecider
                 $"{buckets.Lost} of {buckets.Total} buckets have lost the majority of their replicas for good: datacenters were replaced before others had joined. Only an export brings their records back.");
         }
 
+        if (facts.LockedKeys is { } locked)
+        {
+            Warn(
+                true,
+                ReadinessCodes.KeysLocked,
+                $"Transactions have kept keys of {Describe(locked.Buckets)} locked for {locked.Longest.TotalSeconds:0} s. They need the vote of {Describe(locked.Awaited)}, and end by themselves once a majority of the replicas there answers.");
+        }
+
         Warn(facts.CatchUp is { IsDone: true, Missing: > 0 }, ReadinessCodes.CatchingUp, Describe(facts.CatchUp));
         Warn(facts.OlderReleases.Length > 0, ReadinessCodes.OlderRelease, $"{string.Join(", ", facts.OlderReleases.Take(MaxNamed))} runs an older release, which does not tell what its replicas hold.");
         foreach (var (name, reason) in IsCutOff(facts.Buckets) || facts.WaitsFor is not null ? [] : facts.Unreachable.Take(MaxNamed))
@@ -103,6 +111,9 @@ public static class ReadinessDecider
     private static string Describe(CatchUpState state) => state.Missing == 0
         ? "This datacenter finds out what was written while it was away."
         : $"This datacenter catches up: {state.Missing} buckets lack what was written while it was away.";
+
+    private static string Describe(ImmutableArray<string> buckets) =>
+        $"{(buckets.Length == 1 ? "bucket" : "buckets")} {string.Join(", ", buckets.Take(MaxNamed))}{(buckets.Length > MaxNamed ? $" and {buckets.Length - MaxNamed} more" : string.Empty)}";
 
     private static string Describe(ImmutableArray<UnreachableDatacenter> datacenters) =>
         string.Concat(datacenters.Take(MaxNamed).Select(static datacenter => $"; {datacenter.Name}: {datacenter.Reason?.TrimEnd('.') ?? "no connection"}"));

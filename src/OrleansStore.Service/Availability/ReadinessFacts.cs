@@ -26,6 +26,9 @@ public sealed record ReadinessFacts
     /// <summary>Which buckets can work; null before anybody has looked.</summary>
     public BucketReach? Buckets { get; init; }
 
+    /// <summary>What transactions keep locked for long; null where they keep nothing so.</summary>
+    public LockedKeys? LockedKeys { get; init; }
+
     /// <summary>Whether the datacenter has what was written while it was away.</summary>
     public CatchUpState CatchUp { get; init; } = new(IsDone: true, 0);
 

@@ -42,6 +42,7 @@ internal sealed partial class BucketHost
 
         ReportForgetful(replica);
         TellFollowers(replica);
+        ObserveParts(replica);
         var status = replica.Status;
         if (_lastStatus?.Value != status)
         {

@@ -169,7 +169,7 @@ public sealed partial class BucketSilo
                     countedOn.Add(bucket);
                 }
 
-                if (!IsAwake(bucket) && HasSay(placement, bucket, own))
+                if (!IsAwake(bucket) && HasSay(placement, bucket, own) && IsAnyUnsettled(placement, bucket, own, others))
                 {
                     WakeInTurn(bucket);
                 }
@@ -191,18 +191,24 @@ public sealed partial class BucketSilo
     }
 
     /// <summary>Whether all that are to hold a bucket have applied a configuration that has them and nobody else, and hold no later one.</summary>
-    private bool IsSettledEverywhere(PlacementMap placement, BucketId bucket, PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others)
+    private bool IsSettledEverywhere(PlacementMap placement, BucketId bucket, PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others) =>
+        CountHolders(placement, bucket, own, others, isSettled: true) == placement.DatacentersOf(bucket).Length;
+
+    /// <summary>Whether the group has something to do. A holder that is down, or has not heard of the topology yet, is no reason to wake it: that would change nothing.</summary>
+    private bool IsAnyUnsettled(PlacementMap placement, BucketId bucket, PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others) =>
+        CountHolders(placement, bucket, own, others, isSettled: false) > 0;
+
+    /// <summary>Counts those that are to hold a bucket and have said, in this topology, that it is settled, or that it is not.</summary>
+    private int CountHolders(PlacementMap placement, BucketId bucket, PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others, bool isSettled)
     {
+        var count = 0;
         foreach (var holder in placement.DatacentersOf(bucket))
         {
             var report = holder == Local ? own : others.GetValueOrDefault(holder).Report;
-            if (report is null || report.Epoch != placement.Topology.Epoch || !report[bucket].IsSettled)
-            {
-                return false;
-            }
+            count += report is not null && report.Epoch == placement.Topology.Epoch && report[bucket].IsSettled == isSettled ? 1 : 0;
         }
 
-        return true;
+        return count;
     }
 
     private static LogIndex FindLeastCommit(PlacementMap placement, BucketId bucket, IReadOnlyDictionary<DatacenterId, PositionAnswer> others) =>

@@ -10,7 +10,12 @@ public sealed partial class BucketSilo
     // While members change, what is counted changes without anything else to see.
     private static readonly TimeSpan CountInterval = TimeSpan.FromMilliseconds(500);
 
+    // Longer than an election and the conclusion after it take: what lasts so long needs an operator.
+    private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(5);
+
     private volatile BucketReach? _reach;
+    private volatile LockedKeys? _lockedKeys;
+    private MonotonicTime _nextLockCheck;
     private ClusterView? _countedIn;
     private MonotonicTime _countedAt;
     private int _failedReplicas;
@@ -33,6 +38,7 @@ public sealed partial class BucketSilo
             StorageFailure = storage?.Failure?.Message,
             StorageImpediment = storage?.Impediment,
             Buckets = _reach,
+            LockedKeys = _lockedKeys,
             CatchUp = _catchUp,
             OlderReleases =
             [
@@ -48,6 +54,38 @@ public sealed partial class BucketSilo
     }
 
     private string NameOf(DatacenterId datacenter) => Placement.Topology.Find(datacenter)?.Name ?? datacenter.ToString();
+
+    private string NameOf(BucketId bucket) => Placement.KeyspaceOf(bucket) is { } keyspace ? $"{bucket.Number} of keyspace {keyspace.Name}" : $"{bucket}";
+
+    /// <summary>Called with each tick.</summary>
+    private void FindLockedKeys()
+    {
+        if (Now < _nextLockCheck)
+        {
+            return;
+        }
+
+        _nextLockCheck = Now + (2 * CountInterval);
+        var stuck = new SortedList<BucketId, BucketHost.SeenPart>();
+        foreach (var (bucket, host) in _active)
+        {
+            if (host.OldestPart is { } part && Now - part.Since >= LockPatience)
+            {
+                stuck[bucket] = part;
+            }
+        }
+
+        _lockedKeys = stuck.Count == 0 ? null : DescribeLocks(stuck);
+    }
+
+    private LockedKeys DescribeLocks(SortedList<BucketId, BucketHost.SeenPart> stuck)
+    {
+        var others = stuck.Values.SelectMany(static seen => seen.Part.Others).Select(static other => other.Bucket).Distinct().Order().ToList();
+
+        // Where all seem to have a majority from here, any of them may be the one that does not answer.
+        var silent = others.FindAll(bucket => IsBucket(bucket) && !ReachOf(bucket, _clusterView).HasMajority);
+        return new LockedKeys([.. stuck.Keys.Select(NameOf)], [.. (silent.Count > 0 ? silent : others).Select(NameOf)], stuck.Values.Max(seen => Now - seen.Since));
+    }
 
     private void CountReach()
     {

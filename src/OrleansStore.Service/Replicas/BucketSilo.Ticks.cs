@@ -85,6 +85,7 @@ public sealed partial class BucketSilo
                 CheckClock();
                 RefreshClusterView();
                 CountReach();
+                FindLockedKeys();
                 CatchUp();
                 FollowTopology();
                 FollowLearners();

@@ -1,4 +1,5 @@
 using OrleansStore.Embedded.Tests.Harness;
+using OrleansStore.Service.Availability;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing;
 using Xunit.Abstractions;
@@ -128,6 +129,55 @@ public sealed class LayoutTests(ITestOutputHelper output)
         Assert.Null(store[3]!.Store.NotReadyReason);
         var health = Assert.Single(store.Run(3, static (datacenter, _) => datacenter.GetStatusAsync()).Keyspaces);
         Assert.Equal((16, "dc1"), (health.WithoutMajority, Assert.Single(health.Unreachable)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void PolicyChange_WakesNoBucket_ThatStaysWhereItIs(bool isOneDown)
+    {
+        using var store = Create(new KeyspacePolicy(), buckets: 4);
+        Set(store, new KeyspacePolicy { Synchronous = ["dc2", "dc3"] }, primary: "dc2");
+        Set(store, new KeyspacePolicy { Synchronous = [] }, primary: "dc1");
+        if (isOneDown)
+        {
+            store.Kill(3, CrashLoss.All);
+        }
+
+        store.World.RunFor(TimeSpan.FromMinutes(1));
+        Put(store, 1, new KeyspaceWish(Orders) { Policy = new KeyspacePolicy { QuotaRequests = 1000 } });
+
+        for (var look = 0; look < 20; look++)
+        {
+            store.World.RunFor(TimeSpan.FromMilliseconds(500));
+            Assert.All(store.Run(1, static (datacenter, _) => datacenter.GetStatusAsync()).Buckets, static bucket => Assert.Equal("hibernated", bucket.State));
+        }
+    }
+
+    [Fact]
+    public void Status_NamesLockedKeys_UntilTheOtherBucketIsBack()
+    {
+        using var store = Create(new KeyspacePolicy { Synchronous = ["dc3"] }, primary: "dc3");
+        var both = new Transaction([], [PutOf("a", "1"), PutOf("a", "1").In(Orders)]);
+        Assert.Equal(WriteStatus.Applied, Commit(store, 1, "default", both).Status);
+        store.World.RunFor(TimeSpan.FromSeconds(10));
+        Assert.Null(Warning(1));
+
+        // The question is lost with the datacenter, so nobody knows whether it has voted.
+        store.SetDiskTime(3, TimeSpan.FromMinutes(10));
+        Assert.Equal(WriteStatus.OutcomeUnknown, Commit(store, 1, "default", both).Status);
+        store.Kill(3, CrashLoss.All);
+        store.World.RunFor(TimeSpan.FromSeconds(10));
+        output.WriteLine(Warning(1));
+        Assert.All([1, 2], number => Assert.Matches(@"keys of bucket \d locked for \d+ s. They need the vote of bucket 0 of keyspace orders,", Warning(number)));
+        Assert.Null(store[1]!.Store.NotReadyReason);
+
+        store.SetDiskTime(3, null);
+        store.Start(3);
+        store.World.RunUntil(() => Warning(1) is null && Warning(2) is null, TimeSpan.FromMinutes(1));
+        Write(store, 1, "default", "a", "2");
+
+        string? Warning(int number) => store[number]!.Store.Readiness.Reasons.SingleOrDefault(static reason => reason.Code == ReadinessCodes.KeysLocked)?.Text;
     }
 
     [Fact]
