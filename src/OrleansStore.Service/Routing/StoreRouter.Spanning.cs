@@ -65,7 +65,7 @@ public sealed partial class StoreRouter
         }
 
         var weighing = Task.WhenAll(parts.Select(part => part.Router.WeighAsync(part.Steps, context)));
-        return await PerformAsync(transaction, split.Shares[0].Bucket, split, weighing, callersId, context, cancellationToken);
+        return await PerformOverBucketsAsync(split, split.Shares[0].Bucket, weighing, callersId, context, cancellationToken);
 
         StoreRouter RouterOf(string? name) => routers.Find(each => each.Name == name).Router;
     }

@@ -104,7 +104,8 @@ public sealed partial class StoreRouter
         }
     }
 
-    private async ValueTask<(RequestId Id, WriteResult Result)> TransactAsync( SplitTransaction split, RequestIdentity callersId, RequestContext context, RequestClock clock)
+    private async ValueTask<(RequestId Id, WriteResult Result)> TransactAsync(
+        SplitTransaction split, RequestIdentity callersId, RequestContext context, RequestClock clock, CancellationToken cancellationToken)
     {
         // What a caller has named itself it may ask for later: that stands in the logs.
         if (split.Whole.IsReadOnly && callersId.Id.Form != RequestIdForm.Opaque && await new InstantRead(split, QueryAsync).RunAsync() is { } read)
@@ -117,7 +118,7 @@ public sealed partial class StoreRouter
         {
             // Sessions are with one bucket each.
             var identity = callersId.Id == RequestId.None ? new RequestIdentity(_sessions.Of(new BucketId(0)).MakeKey()) : callersId;
-            var result = await new TransactionRun(split, identity, port).RunAsync();
+            var result = await new TransactionRun(split, identity, port).RunAsync(cancellationToken);
             if (callersId.Id != RequestId.None || !split.Whole.IsReadOnly || !result.Steps.Any(static step => step.IsCompacted))
             {
                 return (identity.Id, result);
@@ -187,7 +188,6 @@ public sealed partial class StoreRouter
             }
             catch (OperationCanceledException) when (clock.Token.IsCancellationRequested)
             {
-                clock.ThrowIfCallerGaveUp();
                 return false;
             }
         }

@@ -25,9 +25,9 @@ public sealed partial class StoreRouter
         Demand(transaction, context);
         var map = _map;
         var split = ShareBucket(map, transaction, out var bucket, out _) ? null : SplitTransaction.Create(map, transaction);
-        return TryAdmit(transaction)
-            ? await PerformAsync(transaction, bucket, split, WeighAsync(transaction, context), callersId, context, cancellationToken)
-            : Throttle(bucket, callersId);
+        return !TryAdmit(transaction) ? Throttle(bucket, callersId)
+            : split is null ? await PerformAsync(transaction, bucket, split: null, WeighAsync(transaction, context), callersId, context, cancellationToken)
+            : await PerformOverBucketsAsync(split, bucket, WeighAsync(transaction, context), callersId, context, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -76,6 +76,11 @@ public sealed partial class StoreRouter
         }
     }
 
+    /// <remarks>A caller who gives up ends the waiting, not the attempt: its keys would stay locked until the buckets take this router for dead.</remarks>
+    private Task<StoreReply<WriteResult>> PerformOverBucketsAsync(
+        SplitTransaction split, BucketId bucket, Task weighing, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken) =>
+        PerformAsync(split.Whole, bucket, split, weighing, callersId, context, cancellationToken).AsTask().WaitAsync(cancellationToken);
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<StoreReply<WriteResult>> PerformAsync(
         Transaction transaction, BucketId bucket, SplitTransaction? split, Task weighing, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken)
@@ -89,10 +94,10 @@ public sealed partial class StoreRouter
         var status = GaveUp;
         try
         {
-            using var clock = StartClock(started, context, cancellationToken);
+            using var clock = StartClock(started, context, split is null ? cancellationToken : CancellationToken.None);
             await weighing;
             var write = new PendingWrite(transaction, PlanFor(_map, bucket, ReadConsistency.Linearizable), context, clock);
-            var (id, result) = split is not null ? await TransactAsync(split, callersId, context, clock)
+            var (id, result) = split is not null ? await TransactAsync(split, callersId, context, clock, cancellationToken)
                 : callersId.Id == RequestId.None
                 ? await WriteInSessionAsync(write)
                 : (callersId.Id, await WriteAsync(write, callersId));

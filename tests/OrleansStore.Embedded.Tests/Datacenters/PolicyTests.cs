@@ -78,6 +78,33 @@ public sealed class PolicyTests(ITestOutputHelper output) : IDisposable
         WriteStatus Add(int i) => Commit(_store, 2, Orders, Transaction.Of(PutOf($"{{k}}{i}", new string('x', 10_000))), new RequestIdentity(RequestId.ForKey($"add-{i}"))).Status;
     }
 
+    // The buckets would conclude it by themselves, after 750 ms.
+    [Theory]
+    [InlineData(0, "0")]
+    [InlineData(1, "1")]
+    public void Transaction_LeavesNoKeyLocked_WhenItsCallerGivesUp(int afterMilliseconds, string expected)
+    {
+        Set(new());
+        Assert.Equal(WriteStatus.Applied, Commit(_store, 1, Orders, new Transaction([], [PutOf("warm", "1"), PutOf("warm", "1").In("default")])).Status);
+        Write(_store, 1, "default", "a", "0");
+        Write(_store, 1, Orders, "a", "0");
+        using var caller = new CancellationTokenSource();
+        var transaction = new Transaction([], [PutOf("a", "1"), PutOf("a", "1").In("default")]);
+        if (afterMilliseconds == 0)
+        {
+            caller.Cancel();
+        }
+
+        var call = In(_store, 1, Orders, (own, context) => ValueTask.FromResult(own.WriteAsync(transaction, default, context, caller.Token).AsTask()));
+        _store.World.RunFor(TimeSpan.FromMilliseconds(afterMilliseconds));
+        caller.Cancel();
+        _store.World.RunFor(TimeSpan.FromMilliseconds(1));
+        Assert.True(call.IsCanceled);
+
+        _store.World.RunFor(10 * Latency);
+        Assert.All([Orders, "default"], keyspace => Assert.Equal(expected, Read(_store, 1, keyspace, "a", ReadConsistency.Eventual)));
+    }
+
     [Fact]
     public void QuotaOfRequests_ThrottlesOneKeyspace_ForASecond()
     {

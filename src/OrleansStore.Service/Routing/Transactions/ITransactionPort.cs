@@ -19,7 +19,6 @@ internal interface ITransactionPort
     void LearnTime(BucketId bucket, WallTime time);
 
     /// <summary>Asks a bucket.</summary>
-    /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     ValueTask<Vote> AskAsync(BucketId bucket, BucketCommand command, bool waits);
 
     /// <summary>Begins to tell all buckets how an attempt ends; nobody waits for that.</summary>

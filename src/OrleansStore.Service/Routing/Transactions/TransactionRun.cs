@@ -24,12 +24,14 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
     private readonly int _count = split.Shares.Length;
 
     /// <summary>Performs it.</summary>
-    /// <exception cref="OperationCanceledException">The caller gave up. What is under way the buckets conclude among themselves.</exception>
-    public async ValueTask<WriteResult> RunAsync()
+    /// <param name="cancellationToken">Keeps further attempts from beginning. One that has begun is concluded.</param>
+    /// <exception cref="OperationCanceledException">The caller gave up.</exception>
+    public async ValueTask<WriteResult> RunAsync(CancellationToken cancellationToken)
     {
         var isInTurn = false;
         for (var attempt = 0; ; attempt++)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             var ids = BeginAttempt();
             var votes = isInTurn ? await VoteInTurnAsync(ids) : await VoteTogetherAsync(ids);
             await SettleAsync(ids, votes);
