@@ -5,6 +5,7 @@ using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Http;
 using OrleansStore.Service;
+using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Routing;
 using OrleansStore.Storage.Testing;
@@ -17,6 +18,7 @@ internal sealed class VirtualDatacenters : IDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     private readonly ulong _seed;
+    private readonly SiloOptions _settings;
     private readonly int? _buckets;
     private readonly TimeSpan _diskTime;
     private readonly string[] _names;
@@ -40,8 +42,10 @@ internal sealed class VirtualDatacenters : IDisposable
     /// <param name="diskTime">What a write, a sync or a read of a disk takes at most; by default it takes no time.</param>
     /// <param name="program">What all run at first; the present one by default.</param>
     /// <param name="spares">Datacenters that have not joined yet; see <see cref="Join"/>.</param>
-    public VirtualDatacenters(int count, ulong seed, TimeSpan? latency = null, int? buckets = null, TimeSpan diskTime = default, ProgramRelease? program = null, int spares = 0)
+    /// <param name="settings">Those of all datacenters; the defaults by default.</param>
+    public VirtualDatacenters(int count, ulong seed, TimeSpan? latency = null, int? buckets = null, TimeSpan diskTime = default, ProgramRelease? program = null, int spares = 0, SiloOptions? settings = null)
     {
+        _settings = settings ?? new SiloOptions();
         (_seed, _buckets, _diskTime, _founders) = (seed, buckets, diskTime, count);
         count += spares;
         Network = new MemoryPeerNetwork(World, latency ?? TimeSpan.FromMilliseconds(2));
@@ -98,6 +102,7 @@ internal sealed class VirtualDatacenters : IDisposable
             DataDirectory = "/data",
             BucketCount = isBucketCountSaid ? _buckets : null,
             Join = _joins[number - 1],
+            Buckets = _settings,
         };
         var environment = new DatacenterEnvironment(process.Time, new RecordingLogger())
         {

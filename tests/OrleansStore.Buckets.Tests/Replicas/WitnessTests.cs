@@ -1,0 +1,35 @@
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Consensus.Membership;
+using static OrleansStore.Buckets.Tests.Replicas.ReplicaGroup;
+
+namespace OrleansStore.Buckets.Tests.Replicas;
+
+/// <summary>What a group with a witness asks of its other members.</summary>
+[Trait("Category", "Unit")]
+public sealed class WitnessTests
+{
+    // As a voter it could be left alone with the witness, and neither would have the entries that it lacks.
+    [Fact]
+    public void Learner_IsNotCaughtUp_WhileItLacksWhatTheWitnessMayHaveDropped()
+    {
+        var (learner, witness) = (new ReplicaId(2), new ReplicaId(3));
+        var group = new ReplicaGroup(featureLevel: FeatureLevels.Coordination);
+        group.Elect(1);
+        var leader = group[1].Replica;
+        leader.ProposeConfigChange(group.Time, new ConfigChange(ConfigTransition.Auto, [new MemberChange(ConfigChangeType.AddLearner, learner)]));
+        group.Tick(10);
+        Assert.Equal(learner, Assert.Single(leader.Config.Learners));
+        Assert.True(leader.IsCaughtUp(learner));
+
+        group[2].IsCut = true;
+        group.Write(1, Transaction.Of(Put("key", "1")));
+        Assert.True(leader.IsCaughtUp(learner), "One entry behind is near enough where everybody keeps it.");
+        leader.FollowWitness(group.Time, witness, hasItsMembers: true);
+        group.Tick(10);
+        Assert.False(leader.IsCaughtUp(learner));
+
+        group[2].IsCut = false;
+        group.Tick(20);
+        Assert.True(leader.IsCaughtUp(learner));
+    }
+}
