@@ -36,6 +36,24 @@ public abstract partial class StoreBehaviour
         Assert.Equal("14", (await Store.GetAsync(Key("spread4")))!.GetText());
     }
 
+    // The buckets of the common keys see the same steps as before.
+    [ContractTheory]
+    [InlineData(Spread, Spread, 2)]
+    [InlineData(2, Spread, 1)]
+    [InlineData(Spread, 1, 1)]
+    public async Task Transaction_IsRefused_WhenItsIdBelongsToOneThatDiffersInSomeBuckets(int firstKeys, int secondKeys, int lastStep)
+    {
+        var options = new WriteOptions { IdempotencyKey = $"{_id}-reused" };
+        (await Count(firstKeys, 1).CommitAsync(options)).ThrowIfNotApplied();
+
+        var e = await Assert.ThrowsAsync<StoreException>(async () => await Count(secondKeys, lastStep).CommitAsync(options));
+
+        Assert.Equal(ErrorCode.IdempotencyMismatch, e.Code);
+        Assert.Equal("1", (await Store.GetAsync(Key("reused0")))!.GetText());
+
+        TransactionBuilder Count(int keys, int last) => Enumerable.Range(0, keys).Aggregate(Store.Transact(), (builder, i) => builder.Increment(Key($"reused{i}"), i == keys - 1 ? last : 1));
+    }
+
     [ContractFact]
     public async Task Transaction_HappensOnce_WhenItsIdIsSentAgain_ToSeveralBuckets()
     {

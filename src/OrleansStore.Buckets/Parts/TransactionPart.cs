@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Commands;
 
@@ -61,8 +62,8 @@ public sealed class TransactionPart
     /// <summary>The guards and operations of this bucket.</summary>
     public Transaction Transaction { get; }
 
-    /// <summary>What two requests with one id must share.</summary>
-    internal Fingerprint Content => _content ??= Fingerprint.Of(TransactionCodec.Encode(Transaction));
+    /// <summary>What two requests with one id must share: the steps here, and which other buckets take part. Those compare their own steps.</summary>
+    internal Fingerprint Content => _content ??= Fingerprint.Of(EncodeContent());
 
     /// <summary>Whether a transaction could be one over several buckets. No bucket knows whether the guards of all hold, so there is no second branch; and locks, leases and ranges are taken, made and removed in one
     /// bucket alone.</summary>
@@ -71,5 +72,18 @@ public sealed class TransactionPart
         ArgumentNullException.ThrowIfNull(transaction);
         return !transaction.HasOtherwise && transaction.Operations.All(static operation =>
             operation.Kind is not (OperationKind.Lock or OperationKind.DeleteRange) && (operation.IsRead || operation.Key.Namespace != NamespaceId.System));
+    }
+
+    private byte[] EncodeContent()
+    {
+        var steps = TransactionCodec.Encode(Transaction);
+        var content = new byte[steps.Length + (Others.Length * sizeof(ulong))];
+        steps.CopyTo(content, 0);
+        for (var i = 0; i < Others.Length; i++)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(content.AsSpan(steps.Length + (i * sizeof(ulong))), Others[i].Bucket.Packed);
+        }
+
+        return content;
     }
 }

@@ -130,6 +130,12 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
     /// <summary>Why the transaction is not performed, or what an earlier attempt has given; null where another attempt may do better.</summary>
     private async ValueTask<WriteResult?> ExplainAsync(Vote[] votes)
     {
+        // Another request with this id may have had the same steps in some of the buckets.
+        if (Array.FindIndex(votes, static vote => vote is { Status: VoteStatus.No, Result.Status: WriteStatus.IdempotencyMismatch }) is >= 0 and var other)
+        {
+            return split.Explain(other, votes[other].Result);
+        }
+
         if (Array.Exists(votes, IsDone))
         {
             return Array.TrueForAll(votes, IsDone) ? split.Merge(Array.ConvertAll(votes, static vote => vote.Result)) : null;
