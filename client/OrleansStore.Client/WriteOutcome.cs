@@ -55,7 +55,7 @@ public abstract record WriteOutcome
             Operations = operations.IsDefault ? [] : operations;
         }
 
-        /// <summary>The revision of the changes; of the bucket's state where the write changed nothing.</summary>
+        /// <summary>The revision of the changes; of the bucket's state where the write changed nothing; <see cref="Revision.None"/> where its keys, or its lock, are in several buckets.</summary>
         public Revision Revision { get; }
 
         /// <summary>How many full copies held the write durably when it was answered; 0 where that is not known.</summary>

@@ -17,6 +17,19 @@ public sealed class ErrorTests : IAsyncLifetime
 
     public async Task DisposeAsync() => await _host.DisposeAsync();
 
+    // As under a lock of another bucket. In If-Match, "0" stands for no record.
+    [Theory]
+    [InlineData(0, null)]
+    [InlineData(7, "\"7\"")]
+    public async Task Put_HasNoTag_WhereItsRevisionIsNotKnown(ulong revision, string? expected)
+    {
+        _store.Write = (_, _, _, _) => Task.FromResult(new WriteResult(WriteStatus.Applied, new Revision(revision)) { Operations = [OperationOutcome.Created] });
+
+        var reply = await _host.PutAsync("a", "1");
+
+        Assert.Equal((201, expected), (reply.Status, reply.Header("ETag")));
+    }
+
     [Theory]
     [InlineData(WriteStatus.PreconditionFailed, 412, "precondition-failed")]
     [InlineData(WriteStatus.NotLeader, 503, "unavailable")]

@@ -38,7 +38,7 @@ internal sealed class CommitCall(IStoreRouter router, Transaction transaction, W
         WriteStatus.KeyspaceDeleting => Judgement<TResult>.Refused(ErrorCode.KeyspaceDeleting, "A keyspace of the transaction is being deleted; nothing changed."),
         WriteStatus.RequestExpired or WriteStatus.NeverApplied => Judgement<TResult>.Refused(ErrorCode.RequestExpired, "The request id can no longer be used."),
         WriteStatus.IdempotencyMismatch => Judgement<TResult>.Refused(ErrorCode.IdempotencyMismatch, "The request id was used for another request."),
-        WriteStatus.Throttled => Judgement<TResult>.NotServed(ErrorCode.Throttled, "A bound was reached; nothing was proposed.", retryAfter),
+        WriteStatus.Throttled => Judgement<TResult>.NotServed(ErrorCode.Throttled, "A bound was reached, or a transaction keeps a key locked; nothing was proposed.", retryAfter),
         WriteStatus.DiskFull => Judgement<TResult>.NotServed(ErrorCode.DiskFull, "The disk reserve is used up; nothing was proposed.", retryAfter),
         WriteStatus.MemoryFull => Judgement<TResult>.NotServed(ErrorCode.MemoryFull, "The memory for records is used up; nothing was proposed.", retryAfter),
         WriteStatus.NotUpgraded => Judgement<TResult>.Refused(ErrorCode.NotUpgraded, "Not all datacenters know this kind of request yet; nothing was proposed."),

@@ -18,7 +18,7 @@ internal sealed class PageCall(IStoreRouter router, ScanRequest request, TimeSpa
         ReadStatus.Compacted => Judgement<ScanAnswer>.Refused(
             ErrorCode.Compacted, request.Moment.Time is null ? $"The history reaches back to revision {answer.OldestRevision} only." : $"The history reaches back to {answer.OldestTime} only."),
         ReadStatus.NotReached => Judgement<ScanAnswer>.Refused(ErrorCode.BadRequest, "The revision is still to come."),
-        ReadStatus.Throttled => Judgement<ScanAnswer>.NotServed(ErrorCode.Throttled, "A bound was reached.", answer.RetryAfter),
+        ReadStatus.Throttled => Judgement<ScanAnswer>.NotServed(ErrorCode.Throttled, "A bound was reached, or a transaction keeps a key locked.", answer.RetryAfter),
         _ => Judgement<ScanAnswer>.NotServed(ErrorCode.Unavailable, "The store cannot serve this now.", answer.RetryAfter),
     };
 }

@@ -39,7 +39,7 @@ internal static class IncrementHandler
             return;
         }
 
-        exchange.Response.Headers.ETag = Texts.EntityTag(reply.Result.Revision);
+        KeyedWrites.Tag(exchange, reply.Result);
         await Reply.JsonAsync(exchange, StatusCodes.Status200OK, (increment.Key, sum, reply, exchange.RequestId), static (json, content) =>
         {
             json.Writer.WriteStartObject();

@@ -3,9 +3,19 @@ using OrleansStore.Http.Replies;
 
 namespace OrleansStore.Http.KeyValue;
 
-/// <summary>Answers to writes of one key that changed nothing.</summary>
+/// <summary>What answers to writes of one key share.</summary>
 internal static class KeyedWrites
 {
+    /// <summary>Names the revision of the record that was written.</summary>
+    /// <remarks>A write under a lock of another bucket is answered before it has one. Its tag must not be "0", which stands for no record.</remarks>
+    public static void Tag(Exchange exchange, WriteResult result)
+    {
+        if (result.Revision != Revision.None)
+        {
+            exchange.Response.Headers.ETag = Texts.EntityTag(result.Revision);
+        }
+    }
+
     /// <summary>Says why nothing changed, with the tag of the record that is there where a condition failed.</summary>
     public static async Task RefuseAsync(Exchange exchange, StoreKey key, WriteResult result)
     {

@@ -77,7 +77,7 @@ internal static class WriteHandler
         }
         else
         {
-            exchange.Response.Headers.ETag = Texts.EntityTag(reply.Result.Revision);
+            KeyedWrites.Tag(exchange, reply.Result);
             await Reply.JsonAsync(exchange, StatusOf(reply.Result), (key, reply, exchange.RequestId), static (json, content) =>
             {
                 json.Writer.WriteStartObject();

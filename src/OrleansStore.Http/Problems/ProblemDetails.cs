@@ -22,7 +22,7 @@ internal static class ProblemDetails
         new(ProblemTypes.Of(status)!, status switch
         {
             ReadStatus.NotFound => "The key has no record.",
-            ReadStatus.Throttled => "A bound was reached; retry after a delay.",
+            ReadStatus.Throttled => "A bound was reached, or a transaction keeps a key locked; retry after a delay. If it lasts, see /health/ready.",
             _ when consistency == ReadConsistency.Bounded => "No leader could be asked in time, and the replicas that can be reached may be older than max-stale allows. consistency=eventual shows what they have.",
             _ => "No replica that may answer could be reached in time.",
         })
@@ -92,7 +92,7 @@ internal static class ProblemDetails
         WriteStatus.RequestExpired => "The request id lies outside of what the store remembers. This copy changed nothing; whether an earlier one did can no longer be told.",
         WriteStatus.NeverApplied => "An outcome query settled that this request never happens. Nothing changed; use a new id.",
         WriteStatus.IdempotencyMismatch => "The Idempotency-Key was used before for a request with another content.",
-        WriteStatus.Throttled => "A bound was reached. The write was not proposed; retry with the same id after a delay.",
+        WriteStatus.Throttled => "A bound was reached, or a transaction keeps a key locked. The write was not proposed; retry with the same id after a delay.",
         WriteStatus.DiskFull => "The disk reserve is used up. The write was not proposed; deletes are still taken.",
         WriteStatus.OutOfRange => "An increment would leave its bounds, or those of 64 bits. Nothing changed.",
         WriteStatus.NotANumber => "An increment found a record whose value is no whole number in decimal digits. Nothing changed.",
