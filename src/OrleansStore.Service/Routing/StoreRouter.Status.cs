@@ -61,8 +61,20 @@ public sealed partial class StoreRouter
         return new KeyspaceHealth(
             KeyspaceStatus.Of(map.Topology, keyspace),
             buckets.Count(bucket => find(bucket)?.State == "leader"),
-            buckets.Select(bucket => map.DatacentersOf(bucket).ToArray()).Count(voters => voters.Count(_client.IsReachable) <= voters.Length / 2),
+            buckets.Count(bucket => !ReachesMajority(map, bucket)),
             [.. keyspace.Layout.All.Where(datacenter => !_client.IsReachable(datacenter)).Select(datacenter => NameOf(map, datacenter)).OfType<string>()]);
+    }
+
+    private bool ReachesMajority(PlacementMap map, BucketId bucket)
+    {
+        var voters = map.DatacentersOf(bucket);
+        var reached = 0;
+        foreach (var voter in voters)
+        {
+            reached += _client.IsReachable(voter) ? 1 : 0;
+        }
+
+        return reached > voters.Length / 2;
     }
 
     private BucketStatus StatusOf(PlacementMap map, BucketId bucket, Func<BucketId, LocalReplicaStatus?> find)

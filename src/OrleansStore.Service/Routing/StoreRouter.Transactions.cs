@@ -141,6 +141,8 @@ public sealed partial class StoreRouter
 
         public void LearnTime(BucketId bucket, WallTime time) => router._bucketLeads[bucket] = time - router._client.Wall;
 
+        public bool IsInReach(BucketId bucket) => router.RouterOf(bucket) is { } own && own._map is var map && map.Contains(bucket) && own.ReachesMajority(map, bucket);
+
         public ValueTask<Vote> AskAsync(BucketId bucket, BucketCommand command, bool waits) => router.AskAsync(bucket, command, waits, context, clock);
 
         public void Tell(SplitTransaction split, PartId[] ids, PartVerdict verdict) =>

@@ -181,6 +181,23 @@ public sealed class LayoutTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Transaction_LocksNoKey_WhileOneOfItsBucketsIsOutOfReach()
+    {
+        using var store = Create(new KeyspacePolicy { Synchronous = ["dc3"] }, primary: "dc3");
+        store.Kill(3, CrashLoss.All);
+        store.World.RunFor(TimeSpan.FromSeconds(3));
+        Write(store, 1, "default", "a", "0");
+
+        var both = new Transaction([], [PutOf("a", "1"), PutOf("a", "1").In(Orders)]);
+        var call = In(store, 1, "default", (own, context) => ValueTask.FromResult(own.WriteAsync(both, default, context, CancellationToken.None).AsTask()));
+        store.World.RunFor(TimeSpan.FromMilliseconds(200));
+
+        Assert.InRange(TimeOf(store, () => Write(store, 1, "default", "a", "2")), TimeSpan.Zero, 10 * Latency);
+        store.World.RunUntil(() => call.IsCompleted, TimeSpan.FromMinutes(1));
+        Assert.Equal(WriteStatus.Unavailable, store.Run(1, async (_, _) => await call).Result.Status);
+    }
+
+    [Fact]
     public void LostKeyspace_IsDeletedByForceOnly()
     {
         using var store = Create(Alone);

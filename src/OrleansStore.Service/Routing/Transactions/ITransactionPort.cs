@@ -18,6 +18,9 @@ internal interface ITransactionPort
     /// <summary>Notes the time of a bucket, which may be ahead of all clocks.</summary>
     void LearnTime(BucketId bucket, WallTime time);
 
+    /// <summary>Whether a majority of a bucket's voters can be reached from here. Only a guess at whether it answers.</summary>
+    bool IsInReach(BucketId bucket);
+
     /// <summary>Asks a bucket.</summary>
     ValueTask<Vote> AskAsync(BucketId bucket, BucketCommand command, bool waits);
 

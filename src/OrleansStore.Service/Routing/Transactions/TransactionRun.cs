@@ -77,12 +77,36 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
     private async ValueTask<Vote[]> VoteTogetherAsync(PartId[] ids)
     {
         var votes = new Task<Vote>[_count];
+
+        // A bucket that seems out of reach is asked first, or the others would keep their keys locked while this one does not answer.
+        if (FindOutOfReach() is { } doubtful)
+        {
+            votes[doubtful] = port.AskAsync(split.Shares[doubtful].Bucket, Prepare(ids, doubtful), waits: false).AsTask();
+            if (await votes[doubtful] is { Status: VoteStatus.None } missing)
+            {
+                return [.. Enumerable.Range(0, _count).Select(i => i == doubtful ? missing : Unsent)];
+            }
+        }
+
         for (var i = 0; i < votes.Length; i++)
         {
-            votes[i] = port.AskAsync(split.Shares[i].Bucket, Prepare(ids, i), waits: false).AsTask();
+            votes[i] ??= port.AskAsync(split.Shares[i].Bucket, Prepare(ids, i), waits: false).AsTask();
         }
 
         return await Task.WhenAll(votes);
+    }
+
+    private int? FindOutOfReach()
+    {
+        for (var i = 0; i < _count; i++)
+        {
+            if (!port.IsInReach(split.Shares[i].Bucket))
+            {
+                return i;
+            }
+        }
+
+        return null;
     }
 
     private async ValueTask<Vote[]> VoteInTurnAsync(PartId[] ids)
