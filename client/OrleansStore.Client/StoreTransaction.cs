@@ -9,7 +9,7 @@ namespace OrleansStore.Client;
 /// <para>Reads go to the store at once, writes when the round has ended. Reads show the round's own writes, with <see cref="Revision.None"/>. Others may change what it has read while it runs: then what it reads next may not
 /// fit, and the round is repeated. So it does nothing that cannot be repeated.</para>
 /// <para>A round writes at most <see cref="StoreLimits.MaxOperations"/> keys and reads at most <see cref="StoreLimits.MaxGuards"/>; a list counts as two. Safe for concurrent use, so reads can overlap. After the
-/// round every member throws <see cref="InvalidOperationException"/>.</para>
+/// round, reads, writes and demands throw <see cref="InvalidOperationException"/>.</para>
 /// </remarks>
 public sealed class StoreTransaction
 {

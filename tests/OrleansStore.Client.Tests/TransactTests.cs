@@ -44,6 +44,19 @@ public sealed class TransactTests(RealStore real) : IDisposable
         async Task<ErrorCode> RefusalOfAsync(string prefix) => (await Assert.ThrowsAsync<StoreException>(async () => await _store.TransactAsync(tx => tx.ListAsync(prefix)))).Code;
     }
 
+    // A session reads nearby, and no commit would notice that the only read of a round was old.
+    [Fact]
+    public async Task Read_IsLinearizable_InASession()
+    {
+        List<ReadConsistency?> asked = [];
+        var session = new FaultyStore(_store) { OnGet = options => asked.Add(options?.Consistency) }.StartSession();
+
+        await session.TransactAsync(tx => tx.GetAsync(_id));
+        await session.GetAsync(_id);
+
+        Assert.Equal([ReadConsistency.Linearizable, ReadConsistency.Eventual], asked);
+    }
+
     [Fact]
     public async Task Read_WithoutAnAnswer_IsNoUnknownOutcome()
     {

@@ -108,6 +108,18 @@ public sealed class PartTests
         Assert.Equal(OutcomeStatus.Applied, _state.Apply(question).Outcome!.Status);
     }
 
+    [Fact]
+    public void Request_IsAnotherOne_WithTheSameStepsHereAndOtherBuckets()
+    {
+        var put = Transaction.Of(Make.Put("a", "1"));
+        Apply(1, Part(1, put, "r"));
+        Resolve(1, PartVerdict.Commit);
+
+        var elsewhere = new TransactionPart(Id(2), [new Participant(new BucketId(999), Make.At(0))], TimeSpan.FromSeconds(1), Make.WithKey("r"), put);
+
+        Assert.Equal((VoteStatus.No, WriteStatus.IdempotencyMismatch), Answer(Apply(1, elsewhere)));
+    }
+
     // 412 for a committed write: the second attempt finds its guard false because of the first.
     [Fact]
     public void SecondAttempt_HearsOfTheFirst_WhenThatWasPerformed()

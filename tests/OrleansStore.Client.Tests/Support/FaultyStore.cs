@@ -9,8 +9,14 @@ internal sealed class FaultyStore(IStore store) : IStore
     /// <summary>Asked before each outcome query, likewise.</summary>
     public Func<RequestId, Task<OutcomeResult?>> OnOutcome { get; set; } = _ => Task.FromResult<OutcomeResult?>(null);
 
-    public ValueTask<StoreItem?> GetAsync(StoreKey key, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
-        store.GetAsync(key, options, cancellationToken);
+    /// <summary>Told of each read of a key.</summary>
+    public Action<ReadOptions?>? OnGet { get; set; }
+
+    public ValueTask<StoreItem?> GetAsync(StoreKey key, ReadOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        OnGet?.Invoke(options);
+        return store.GetAsync(key, options, cancellationToken);
+    }
 
     public async ValueTask<WriteOutcome> CommitAsync(Transaction transaction, WriteOptions? options = null, CancellationToken cancellationToken = default) =>
         await OnCommit(transaction, options) ?? await store.CommitAsync(transaction, options, cancellationToken);
