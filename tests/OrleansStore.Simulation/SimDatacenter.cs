@@ -400,10 +400,25 @@ internal sealed class SimDatacenter
                 Learn(_cluster.Placement);
             }
 
-            IsJoining = IsJoining && Silo?.VotesEverywhere() != true;
+            if (IsJoining && Silo?.VotesEverywhere() == true)
+            {
+                IsJoining = false;
+                FinishOrphanedChoice();
+            }
+
             Beat(scheduler);
         },
         scheduler);
+
+    /// <summary>A topology that only the lost folder knew was accepted by a majority: the register comes upon it when it takes the new folder in.</summary>
+    private void FinishOrphanedChoice()
+    {
+        if (_cluster.Datacenters.All(datacenter => datacenter.Placement != _cluster.Placement))
+        {
+            _cluster.Reached("topology that only a lost folder knew");
+            Learn(_cluster.Placement);
+        }
+    }
 
     /// <summary>A link is up where both directions work: the answer tells that the question arrived.</summary>
     private void AskPeers()

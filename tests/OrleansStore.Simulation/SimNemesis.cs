@@ -313,7 +313,13 @@ internal sealed class SimNemesis(SimCluster cluster)
     private bool IsIntact() => Datacenters.All(datacenter => datacenter is { IsBroken: false, MayBeDamaged: false } && (Datacenters.Count == 3 || !datacenter.IsJoining));
 
     private bool MayLoseData() => cluster.HasSettled && cluster.SurvivesLosses &&
-        Datacenters.All(datacenter => datacenter is { IsUp: true, IsBroken: false, MayBeDamaged: false }) && (_damaged is null || (cluster.Edition >= SimEdition.Replacing ? _damaged.IsReady : _damaged.Silo!.VotesEverywhere()));
+        Datacenters.All(datacenter => datacenter is { IsUp: true, IsBroken: false, MayBeDamaged: false }) && (_damaged is null || (cluster.Edition >= SimEdition.Replacing ? _damaged.IsReady : _damaged.Silo!.VotesEverywhere()))
+        && Datacenters.All(VotesInLateKeyspaces);
+
+    // "Ready" cannot speak for a keyspace that comes out only afterwards, with the lost folder among its founders. Whoever asks before a stop is told; a loss asks nobody.
+    private bool VotesInLateKeyspaces(SimDatacenter datacenter) =>
+        cluster.Placement.Topology.Keyspaces.All(keyspace => cluster.FirstPlacement.Topology.LastKeyspace == keyspace.Id || keyspace.FounderOf(datacenter.Id) == datacenter.Replica)
+        || (datacenter.Placement == cluster.Placement && datacenter.Silo!.VotesEverywhere());
 
     private void Wipe(SimDatacenter datacenter, TimeSpan duration)
     {

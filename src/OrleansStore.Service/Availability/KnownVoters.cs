@@ -24,6 +24,17 @@ internal static class KnownVoters
         return BitOperations.PopCount(bits) == count ? bits : 0;
     }
 
+    /// <summary>Whether packed voters include a datacenter that is not wanted.</summary>
+    public static bool HasOthers(ulong voters, ReadOnlySpan<DatacenterId> wanted)
+    {
+        foreach (var datacenter in wanted)
+        {
+            voters &= ~BitOf(datacenter);
+        }
+
+        return voters != 0;
+    }
+
     /// <summary>The datacenters that vote in a bucket's group; empty where too few have said so.</summary>
     /// <param name="placement">The topology.</param>
     /// <param name="bucket">The bucket.</param>

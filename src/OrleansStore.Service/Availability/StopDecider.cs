@@ -34,6 +34,16 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
     /// <param name="own">What the replicas here hold; needed where the topology has changed, for then who votes in a bucket is only known from all of them.</param>
     public StopAdvice Decide(IReadOnlyDictionary<BucketId, LogIndex> committed, IReadOnlyDictionary<DatacenterId, PositionAnswer> others, PositionReport? own = null)
     {
+        foreach (var (datacenter, answer) in others.OrderBy(static other => other.Key.Value))
+        {
+            if (answer.Report?.Epoch > placement.Topology.Epoch)
+            {
+                // It may have buckets that count on this datacenter, and of which nothing is known here.
+                var name = placement.Topology.Find(datacenter)?.Name;
+                return new StopAdvice(0, [], [new StopObstacle(StopObstacle.OtherTopology, name, 0, $"Datacenter {name} goes by a later topology, which is not known here yet.")]);
+            }
+        }
+
         var found = new SortedDictionary<(DatacenterId Datacenter, string Code), (int Buckets, ulong Entries)>(
             Comparer<(DatacenterId Datacenter, string Code)>.Create(static (a, b) =>
                 a.Datacenter != b.Datacenter ? a.Datacenter.Value.CompareTo(b.Datacenter.Value) : string.CompareOrdinal(a.Code, b.Code)));
@@ -96,7 +106,7 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
         return canDo;
     }
 
-    private static (string Code, ulong Entries)? FindObstacle(BucketId bucket, LogIndex committed, PositionAnswer? answer)
+    private (string Code, ulong Entries)? FindObstacle(BucketId bucket, LogIndex committed, PositionAnswer? answer)
     {
         if (answer is not { } given)
         {
@@ -106,6 +116,12 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
         if (given.Report is not { } report)
         {
             return (StopObstacle.Unknown, given.IsOlderRelease ? 1UL : 0);
+        }
+
+        // Of a keyspace that it has not heard of it says nothing, which would pass for "votes".
+        if (report.Epoch != Epoch.None && report.Epoch < placement.KeyspaceOf(bucket)?.Changed)
+        {
+            return (StopObstacle.OtherTopology, 0);
         }
 
         var position = report[bucket];
@@ -122,6 +138,7 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
             StopObstacle.Down => $"Datacenter {name} cannot be reached.",
             StopObstacle.Joining => $"Datacenter {name} has no vote yet in {buckets} buckets: it joins, or has stopped replicas.",
             StopObstacle.Behind => $"Datacenter {name} is behind in {buckets} buckets, by up to {entries} entries.",
+            StopObstacle.OtherTopology => $"Datacenter {name} has not heard yet of the topology that {buckets} buckets go by.",
             StopObstacle.TooFewReplicas => $"{buckets} buckets have {entries} replicas, and a majority is all of them.",
             _ when entries > 0 => $"Datacenter {name} runs an older release, which does not tell what its replicas hold.",
             _ => $"Datacenter {name} does not tell what its replicas hold: it starts, or is about to stop.",

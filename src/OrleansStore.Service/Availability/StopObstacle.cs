@@ -16,6 +16,9 @@ public sealed record StopObstacle(string Code, string? Datacenter, int Buckets, 
     /// <summary>The other datacenter lacks writes that are committed.</summary>
     public const string Behind = "behind";
 
+    /// <summary>The other datacenter goes by another topology: one of the two may not know all buckets.</summary>
+    public const string OtherTopology = "other-topology";
+
     /// <summary>It cannot be told, because the other datacenter does not answer or runs a release that does not tell.</summary>
     public const string Unknown = "unknown";
 

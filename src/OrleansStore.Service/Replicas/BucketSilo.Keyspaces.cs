@@ -31,6 +31,8 @@ public sealed partial class BucketSilo
     private bool WasReplaced(DatacenterId datacenter) =>
         Members.Current(datacenter) is var current && (current != Members.Founding(datacenter) || Placement.Topology.Keyspaces.Any(keyspace => keyspace.FounderOf(datacenter) != current));
 
+    private bool HasLostFounder(Keyspace keyspace) => keyspace.Founders.Any(founder => Members.Current(new DatacenterId(founder.Datacenter)) != founder);
+
     /// <summary>The buckets of which storage holds anything.</summary>
     internal IEnumerable<BucketId> ListStoredBuckets() => (_storage?.ListBuckets() ?? []).Select(static summary => summary.Bucket);
 

@@ -32,6 +32,7 @@ public sealed partial class BucketSilo
     public void ChangeTopology(PlacementMap next)
     {
         ArgumentNullException.ThrowIfNull(next);
+        PlacementMap before;
         lock (_gate)
         {
             if (next.Topology.Epoch <= Placement.Topology.Epoch)
@@ -39,7 +40,7 @@ public sealed partial class BucketSilo
                 return;
             }
 
-            var before = Placement;
+            before = Placement;
             foreach (var bucket in next.AllBuckets.Where(before.Contains))
             {
                 // Until more is known they are where they were.
@@ -60,6 +61,12 @@ public sealed partial class BucketSilo
 
         // The next tick looks around, and every group that is awake sees that it may have to change.
         _mustCompare = _mayLearnersLag = true;
+        if (next.Topology.Keyspaces.Any(keyspace => keyspace.Id.Value > before.Topology.LastKeyspace.Value && HasLostFounder(keyspace)))
+        {
+            // The waking for that datacenter's new folder is over, and has missed these buckets.
+            WakeForMembers();
+        }
+
         LogTopologyChanged(next.Topology.Epoch, string.Join(", ", next.Topology.Datacenters.Select(static datacenter => datacenter.Name)));
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Wire;
 using OrleansStore.Storage;
@@ -20,7 +21,7 @@ public sealed partial class BucketSilo
     private readonly Lock _positionGate = new();
     private readonly ConcurrentDictionary<ulong, PositionQuestion> _questions = new();
     private readonly ConcurrentDictionary<DatacenterId, PositionQuestion> _lastQuestions = new();
-    private (MonotonicTime At, Task<PositionReport> Report)? _ownPositions;
+    private (MonotonicTime At, Epoch Epoch, Task<PositionReport> Report)? _ownPositions;
 
     /// <summary>Asks all datacenters that can be reached what their replicas hold.</summary>
     /// <param name="notBefore">An answer to a question that was asked then or later will do.</param>
@@ -93,7 +94,7 @@ public sealed partial class BucketSilo
         for (var part = 0; part < Math.Max(1, positions.Length); part++)
         {
             // One that is lost is missed by the other side, which asks again.
-            Messenger.TrySendPositions(from, new PositionsPart(id, Math.Max(1, positions.Length), part, report.IsJoining, part < positions.Length ? [.. positions[part]] : []));
+            Messenger.TrySendPositions(from, new PositionsPart(id, Math.Max(1, positions.Length), part, report.IsJoining, part < positions.Length ? [.. positions[part]] : []) { Epoch = report.Epoch });
         }
     });
 
@@ -105,9 +106,9 @@ public sealed partial class BucketSilo
     {
         lock (_positionGate)
         {
-            if (_ownPositions is not { } last || Now - last.At > OwnPositionsAge || last.Report.IsFaulted)
+            if (_ownPositions is not { } last || Now - last.At > OwnPositionsAge || last.Epoch != Epoch || last.Report.IsFaulted)
             {
-                last = (Now, ReadPositionsAsync());
+                last = (Now, Epoch, ReadPositionsAsync());
                 _ownPositions = last;
             }
 
@@ -124,23 +125,52 @@ public sealed partial class BucketSilo
             await storage.RefreshAsync(Stopping);
         }
 
-        var isJoining = Members.IsJoining(Local);
-        var seen = (await _environment.ListReplicasAsync(this)).ToDictionary(static replica => replica.Bucket);
-        var placement = Placement;
-        if (!placement.HasChanged)
+        while (true)
         {
-            return new PositionReport(isJoining, storage.ListBuckets().Select(stored => PositionOf(stored, seen.GetValueOrDefault(stored.Bucket), isJoining))) { Epoch = placement.Topology.Epoch };
-        }
+            PlacementMap placement;
+            lock (_gate)
+            {
+                // Whoever hears of its epoch relies on all that going over to it does.
+                placement = Placement;
+            }
 
-        // Who votes in a bucket cannot be told from the ring while it moves: each replica says what it knows, and whoever is to hold one says, too, that it has nothing yet.
-        var logs = storage.ListBuckets().ToDictionary(static stored => stored.Bucket);
-        return new PositionReport(isJoining, ListOwnBuckets().Union(logs.Keys).Order().Select(bucket =>
+            var isJoining = Members.IsJoining(Local);
+            var seen = (await _environment.ListReplicasAsync(this)).ToDictionary(static replica => replica.Bucket);
+            var logs = storage.ListBuckets().ToDictionary(static stored => stored.Bucket);
+            var positions = placement.HasChanged ? ListMovingPositions(placement, seen, logs) : ListRingPositions(placement, seen, logs, isJoining);
+            var report = new PositionReport(isJoining, positions) { Epoch = placement.Topology.Epoch };
+
+            // "Settled" means something else in each topology.
+            if (placement == Placement)
+            {
+                return report;
+            }
+        }
+    }
+
+    /// <summary>The positions while every bucket is where it was founded. A replica that is not listed votes, unless the datacenter joins.</summary>
+    private IEnumerable<ReplicaPosition> ListRingPositions(PlacementMap placement, Dictionary<BucketId, SeenReplica> seen, Dictionary<BucketId, BucketSummary> logs, bool isJoining)
+    {
+        // A keyspace that was asked for while the folder before this one was lost may come out only after this one has joined.
+        var own = Members.Current(Local);
+        var inherited = placement.Topology.Keyspaces.Where(keyspace => keyspace.FounderOf(Local) != own).Select(static keyspace => keyspace.Id).ToHashSet();
+        var listed = inherited.Count == 0 ? logs.Keys : logs.Keys.Union(seen.Keys.Where(bucket => inherited.Contains(bucket.Keyspace)));
+        return listed.Select(bucket => PositionOf(SummaryOf(bucket, logs), seen.GetValueOrDefault(bucket), isJoining || inherited.Contains(bucket.Keyspace)));
+    }
+
+    /// <summary>Who votes in a bucket cannot be told from the ring while it moves: each replica says what it knows, and whoever is to hold one says, too, that it has nothing yet.</summary>
+    private IEnumerable<ReplicaPosition> ListMovingPositions(PlacementMap placement, Dictionary<BucketId, SeenReplica> seen, Dictionary<BucketId, BucketSummary> logs) =>
+        ListOwnBuckets().Union(logs.Keys).Select(bucket =>
         {
             var replica = seen.GetValueOrDefault(bucket);
-            var position = PositionOf(logs.TryGetValue(bucket, out var stored) ? stored : new BucketSummary { Bucket = bucket }, replica, isJoining: false);
-            return position with { Votes = position.Votes && replica.Voters != 0, Voters = position.Votes ? replica.Voters : 0, IsSettled = position.Votes && replica.IsSettled };
-        })) { Epoch = placement.Topology.Epoch };
-    }
+            var position = PositionOf(SummaryOf(bucket, logs), replica, isJoining: false);
+
+            // Another silo of this datacenter may still go by the topology before.
+            var isSettled = position.Votes && replica.IsSettled && !(placement.Contains(bucket) && KnownVoters.HasOthers(replica.Voters, placement.DatacentersOf(bucket)));
+            return position with { Votes = position.Votes && replica.Voters != 0, Voters = position.Votes ? replica.Voters : 0, IsSettled = isSettled };
+        });
+
+    private static BucketSummary SummaryOf(BucketId bucket, Dictionary<BucketId, BucketSummary> logs) => logs.TryGetValue(bucket, out var stored) ? stored : new BucketSummary { Bucket = bucket };
 
     private static ReplicaPosition PositionOf(in BucketSummary stored, in SeenReplica seen, bool isJoining)
     {

@@ -35,7 +35,7 @@ public sealed partial class BucketSilo
     {
         try
         {
-            return await CompareWithOthersAsync();
+            return await CompareWithOthersAsync(Now + LagPatience);
         }
         catch (Exception reason) when (IsPassing(reason))
         {
@@ -43,18 +43,23 @@ public sealed partial class BucketSilo
         }
     }
 
-    private async Task<StopAdvice> CompareWithOthersAsync()
+    private async Task<StopAdvice> CompareWithOthersAsync(MonotonicTime end)
     {
-        var decider = new StopDecider(Placement, Local);
+        var placement = Placement;
+        var decider = new StopDecider(placement, Local);
 
         // Callers in a tight loop are refused by what was found a moment ago. A yes is found out now: another datacenter may have begun to stop since.
         var isNew = false;
         var others = await AskPositionsAsync(new MonotonicTime(Now.Ticks - ComparisonInterval.Ticks));
         var own = await ListPositionsAsync();
         var committed = StopDecider.FindCommitted(own, others);
-        var end = Now + LagPatience;
         while (true)
         {
+            if (placement != Placement)
+            {
+                return Now < end ? await CompareWithOthersAsync(end) : StopAdvice.Unknown("The topology is changing.");
+            }
+
             var advice = decider.Decide(committed, others, own);
             if (advice.IsSafe && !isNew)
             {
@@ -62,7 +67,7 @@ public sealed partial class BucketSilo
                 continue;
             }
 
-            if (advice.IsSafe || Now >= end || !advice.Obstacles.Any(static obstacle => obstacle.Code is StopObstacle.Behind or StopObstacle.Unknown))
+            if (advice.IsSafe || Now >= end || !advice.Obstacles.Any(static obstacle => obstacle.Code is StopObstacle.Behind or StopObstacle.Unknown or StopObstacle.OtherTopology))
             {
                 return advice;
             }

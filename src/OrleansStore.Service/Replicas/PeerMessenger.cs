@@ -91,8 +91,9 @@ internal sealed class PeerMessenger(IPeerLinks links)
     public bool TrySendPositionsQuestion(DatacenterId to, ulong id) =>
         TrySend(to, LinkClass.Control, (Epoch, Id: id), static (question, buffer) => PositionsCodec.EncodeQuestion(question.Epoch, question.Id, buffer));
 
+    /// <remarks>Under the epoch in which they were seen, which may be over by now.</remarks>
     public bool TrySendPositions(DatacenterId to, PositionsPart part) =>
-        TrySend(to, LinkClass.Control, (Epoch, Part: part), static (answer, buffer) => PositionsCodec.Encode(answer.Epoch, answer.Part, buffer));
+        TrySend(to, LinkClass.Control, (Epoch: part.Epoch == Epoch.None ? Epoch : part.Epoch, Part: part), static (answer, buffer) => PositionsCodec.Encode(answer.Epoch, answer.Part, buffer));
 
     private bool TrySend<T>(DatacenterId to, LinkClass link, T content, Action<T, PayloadBuffer> encode)
     {

@@ -46,17 +46,39 @@ public sealed class StopDeciderTests
         AssertForbidden(StopObstacle.TooFewReplicas, null, BucketCount, advice);
     }
 
+    // Whoever has not heard of a keyspace lists none of its buckets, as does a founder that has never written to them.
+    [Theory]
+    [InlineData(1, 4, "Datacenter dc3 has not heard yet of the topology that 4 buckets go by.")]
+    [InlineData(3, 0, "Datacenter dc3 goes by a later topology, which is not known here yet.")]
+    public void Datacenter_MayNotBeStopped_WhileAnotherOneKnowsOtherKeyspaces(ulong third, int buckets, string text)
+    {
+        var placement = PlacementMap.Create(TopologyOf(3).AddKeyspace("new", new BucketCount(4), static datacenter => ReplicaId.Create(datacenter.Value, 1)));
+        var answers = new Dictionary<DatacenterId, PositionAnswer> { [new(2)] = AnswerIn(2), [new(3)] = AnswerIn(third) };
+        var decider = new StopDecider(placement, new DatacenterId(1));
+
+        var advice = decider.Decide(new Dictionary<BucketId, LogIndex>(), answers);
+
+        AssertForbidden(StopObstacle.OtherTopology, "dc3", buckets, advice);
+        Assert.Equal(text, advice.Obstacles[0].Text);
+        answers[new(3)] = AnswerIn(2);
+        Assert.True(decider.Decide(new Dictionary<BucketId, LogIndex>(), answers).IsSafe);
+
+        static PositionAnswer AnswerIn(ulong epoch) => new(new PositionReport(isJoining: false, []) { Epoch = new Epoch(epoch) });
+    }
+
+    private static Topology TopologyOf(int datacenters) => Topology.Create(new TopologyDraft
+    {
+        Datacenters = [.. Enumerable.Range(1, datacenters).Select(number => new Datacenter(new DatacenterId((ushort)number), $"dc{number}"))],
+        ReplicationFactor = datacenters,
+        BucketCount = BucketCount,
+    });
+
     private static PositionReport Report(ulong index) => new(isJoining: false, [new ReplicaPosition(Bucket, Votes: true, new LogIndex(index), new LogIndex(index))]);
 
     // Datacenter 1 is to be stopped; whoever is not named cannot be reached.
     private static StopAdvice Decide(int datacenters, PositionReport own, params (int Number, PositionReport? Report)[] others)
     {
-        var placement = PlacementMap.Create(Topology.Create(new TopologyDraft
-        {
-            Datacenters = [.. Enumerable.Range(1, datacenters).Select(number => new Datacenter(new DatacenterId((ushort)number), $"dc{number}"))],
-            ReplicationFactor = datacenters,
-            BucketCount = BucketCount,
-        }));
+        var placement = PlacementMap.Create(TopologyOf(datacenters));
         var answers = others.ToDictionary(other => new DatacenterId((ushort)other.Number), other => new PositionAnswer(other.Report));
         return new StopDecider(placement, new DatacenterId(1)).Decide(StopDecider.FindCommitted(own, answers), answers);
     }
