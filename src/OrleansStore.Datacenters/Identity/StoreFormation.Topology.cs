@@ -101,6 +101,7 @@ public sealed partial class StoreFormation
         }
 
         _unheard.Clear();
+        register.SeeAll(register.State.Epoch == _record.Topology.Epoch ? ListAllMembers() : []);
         register.Tick(_now);
         Propose(register);
         if (ReferenceEquals(register.State, register.Durable))
@@ -187,14 +188,11 @@ public sealed partial class StoreFormation
     /// fewer others could be lost.</remarks>
     private ReplicaId[] FindAcceptors(Topology next)
     {
-        var (present, epoch) = (_register!.State.Value, _record.Topology.Epoch);
+        var present = _register!.State.Value;
         List<ReplicaId> found = [];
         foreach (var member in _book.Members.Where(member => next.Find(member.Datacenter) is not null))
         {
-            var holds = member.Datacenter == _own.Datacenter
-                ? _own.Phase == FormationPhase.Member
-                : _heard.TryGetValue(member.Datacenter, out var peer) && peer.Incarnation == member.Current && peer.Phase == FormationPhase.Member && peer.Epoch == epoch;
-            if (present.IsAcceptor(member.Replica) || holds)
+            if (present.IsAcceptor(member.Replica) || HoldsTopology(member))
             {
                 found.Add(member.Replica);
             }
@@ -204,11 +202,24 @@ public sealed partial class StoreFormation
         return [.. (CanLose(staying.Count) >= CanLose(found.Count) ? staying : found).Order()];
     }
 
+    /// <summary>The folders of all datacenters, if each is a member and holds the present topology; else none. One that joins may not have heard of the latest topology yet.</summary>
+    private ReplicaId[] ListAllMembers()
+    {
+        var topology = _record.Topology;
+        ReplicaId[] members = [.. _book.Members.Where(member => topology.Find(member.Datacenter) is not null && HoldsTopology(member)).Select(static member => member.Replica)];
+        return members.Length == topology.Datacenters.Length ? members : [];
+    }
+
+    private bool HoldsTopology(MemberIncarnation member) => member.Datacenter == _own.Datacenter
+        ? _own.Phase == FormationPhase.Member
+        : _heard.TryGetValue(member.Datacenter, out var peer) && peer.Incarnation == member.Current && peer.Phase == FormationPhase.Member && peer.Epoch == _record.Topology.Epoch;
+
     private static int CanLose(int acceptors) => (acceptors - 1) / 2;
 
     // One proposes, so that they do not disturb each other. Whoever is wrong about who is the first disturbs for a moment.
-    private bool IsFirstAcceptor(EpochRegister register) =>
-        register.State.Value.Acceptors.FirstOrDefault(acceptor => acceptor == register.Id || (_heard.TryGetValue(new DatacenterId(acceptor.Datacenter), out var peer) && peer.Incarnation == acceptor.Incarnation)) == register.Id;
+    private bool IsFirstAcceptor(EpochRegister register) => register.IsOrphaned
+        ? ListAllMembers()[0] == register.Id
+        : register.State.Value.Acceptors.FirstOrDefault(acceptor => acceptor == register.Id || (_heard.TryGetValue(new DatacenterId(acceptor.Datacenter), out var peer) && peer.Incarnation == acceptor.Incarnation)) == register.Id;
 
     private async ValueTask SaveAsync(RegisterState register)
     {

@@ -9,8 +9,10 @@ internal sealed class RegisterChecker
     private readonly Dictionary<Epoch, RegisterValue> _values = [];
     private readonly Dictionary<(Epoch Epoch, Ballot Ballot), HashSet<ReplicaId>> _accepted = [];
     private readonly Dictionary<ReplicaId, RegisterState> _told = [];
+    private readonly HashSet<ReplicaId> _lost = [];
+    private readonly int _datacenters;
 
-    public RegisterChecker(RegisterState founding) => (Latest, _values[founding.Epoch]) = (founding.Epoch, founding.Value);
+    public RegisterChecker(RegisterState founding, int datacenters) => (Latest, _values[founding.Epoch], _datacenters) = (founding.Epoch, founding.Value, datacenters);
 
     /// <summary>The latest epoch that any datacenter has gone over to.</summary>
     public Epoch Latest { get; private set; }
@@ -31,6 +33,9 @@ internal sealed class RegisterChecker
             throw Violation("Topology", $"epoch {state.Epoch} has two values; {id} holds the second");
         }
     }
+
+    /// <summary>The disk of an incarnation is gone.</summary>
+    public void OnLost(ReplicaId id) => _lost.Add(id);
 
     /// <summary>The disk of a datacenter holds this.</summary>
     public void OnDurable(ReplicaId id, RegisterState state)
@@ -71,9 +76,11 @@ internal sealed class RegisterChecker
         }
 
         // Said of whole incarnations: one that was wiped has accepted nothing.
-        if (!_accepted.Any(pair => pair.Key.Epoch == before && pair.Value.Count(chooser.Acceptors.Contains) > chooser.Acceptors.Length / 2))
+        var isOrphaned = chooser.Acceptors.Count(acceptor => !_lost.Contains(acceptor)) <= chooser.Acceptors.Length / 2;
+        if (!_accepted.Any(pair => pair.Key.Epoch == before
+            && (pair.Value.Count(chooser.Acceptors.Contains) > chooser.Acceptors.Length / 2 || (isOrphaned && pair.Value.DistinctBy(static each => each.Datacenter).Count() == _datacenters))))
         {
-            throw Violation("QuorumDurability", $"{id} is in epoch {epoch}, which no majority of the acceptors of {before} has accepted");
+            throw Violation("QuorumDurability", $"{id} is in epoch {epoch}, which no majority of the acceptors of {before} has accepted, nor all datacenters in their place");
         }
     }
 }

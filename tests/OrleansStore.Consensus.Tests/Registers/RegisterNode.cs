@@ -6,6 +6,9 @@ namespace OrleansStore.Consensus.Tests.Registers;
 internal sealed class RegisterNode
 {
     private readonly RegisterWorld _world;
+
+    // The latest incarnation that was heard of each datacenter; as durable as the disk.
+    private readonly Dictionary<ushort, ReplicaId> _known = [];
     private EpochRegister? _register;
 
     // What is on its way to the disk.
@@ -53,6 +56,7 @@ internal sealed class RegisterNode
     public void Wipe(RegisterState founding)
     {
         Crash();
+        _known.Clear();
         (Id, Disk) = (ReplicaId.Create(Id.Datacenter, Id.Incarnation + 1), founding);
         Start();
     }
@@ -64,7 +68,20 @@ internal sealed class RegisterNode
         return isTaken;
     }
 
-    public void Hear(ReplicaId from, byte[] told) => Act(register => register.Hear(from, RegisterState.Decode(told)));
+    /// <summary>As links do, it refuses an incarnation once it has heard a later one.</summary>
+    public void Hear(ReplicaId from, byte[] told) => Act(register =>
+    {
+        if (from.Incarnation < _known.GetValueOrDefault(from.Datacenter).Incarnation)
+        {
+            return;
+        }
+
+        _known[from.Datacenter] = from;
+        register.Hear(from, RegisterState.Decode(told));
+
+        // At times a link is down, and not all are seen.
+        register.SeeAll(_known.Count == _world.Datacenters - 1 && _world.Draw(8) != 0 ? [Id, .. _known.Values] : []);
+    });
 
     private void Act(Action<EpochRegister> input)
     {

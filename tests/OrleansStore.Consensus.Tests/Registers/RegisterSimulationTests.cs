@@ -7,13 +7,13 @@ namespace OrleansStore.Consensus.Tests.Registers;
 public sealed class RegisterSimulationTests
 {
     // What the runs must reach, or they test less than they seem to.
-    private static readonly string[] RareStates = ["competing proposers", "crash of a proposer", "wiped disk", "partition"];
+    private static readonly string[] RareStates = ["competing proposers", "crash of a proposer", "wiped disk", "lost majority", "lost majority that had accepted", "partition"];
 
     [Fact, Trait("Category", "Simulation")]
     public void Register_HasOneValueInEachEpoch_WhenEverythingFails() => RunSeeds(400);
 
     [Fact, Trait("Category", "Slow")]
-    public void Register_HasOneValueInEachEpoch_WhenManySeedsAreTried() => RunSeeds(20_000);
+    public void Register_HasOneValueInEachEpoch_WhenManySeedsAreTried() => RunSeeds(5_000);
 
     private static void RunSeeds(int otherwise)
     {

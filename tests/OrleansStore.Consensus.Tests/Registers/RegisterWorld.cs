@@ -3,7 +3,7 @@ using OrleansStore.Consensus.Registers;
 
 namespace OrleansStore.Consensus.Tests.Registers;
 
-/// <summary>Up to seven datacenters with a register, on one thread in virtual time, from one seed. Messages are lost, late, doubled and overtake each other; processes crash; disks are wiped; several datacenters
+/// <summary>Up to seven datacenters with a register, on one thread in virtual time, from one seed. Messages are lost, late, doubled and overtake each other; processes crash; disks are wiped, in every other run those of most acceptors; several datacenters
 /// propose at once, and who the acceptors are changes with most values.</summary>
 internal sealed class RegisterWorld
 {
@@ -19,6 +19,7 @@ internal sealed class RegisterWorld
     private readonly int _lossPerMille;
     private readonly int _copiesPerMille;
     private readonly int _maxDelayMs;
+    private readonly bool _losesMajorities;
     private ulong _lastValue;
     private long _order;
     private RegisterNode? _isolated;
@@ -28,14 +29,17 @@ internal sealed class RegisterWorld
     {
         _random = new SplitMix64(seed);
         (_lossPerMille, _copiesPerMille, _maxDelayMs) = (Draw(4) * 80, Draw(3) * 100, 2 + (Draw(4) * 60));
+        _losesMajorities = seed % 2 == 0;
         var count = 3 + Draw(5);
         var founders = Enumerable.Range(1, Math.Min(count, 3 + Draw(3))).Select(number => ReplicaId.Create((ushort)number, 1));
         _founding = new RegisterState(new Epoch(1), new RegisterValue(founders, new byte[8]));
-        Checker = new RegisterChecker(_founding);
+        Checker = new RegisterChecker(_founding, count);
         _nodes = [.. Enumerable.Range(1, count).Select(number => new RegisterNode(this, (ushort)number, 1, _founding))];
     }
 
     public RegisterChecker Checker { get; }
+
+    public int Datacenters => _nodes.Length;
 
     public TimeSpan Time { get; private set; }
 
@@ -92,7 +96,7 @@ internal sealed class RegisterWorld
         RunUntil(Time + Healing, () => _nodes.All(node => node.Disk.Epoch >= goal) && _nodes.Any(node => node.IsSettled));
         if (!_nodes.All(node => node.Disk.Epoch >= goal))
         {
-            throw RegisterChecker.Violation("Liveness", $"all is well for {Healing.TotalSeconds} s, and epoch {goal} has not come: {string.Join(", ", _nodes.Select(node => $"{node.Id.Datacenter} is in {node.Disk.Epoch}"))}");
+            throw RegisterChecker.Violation("Liveness", $"all is well for {Healing.TotalSeconds} s, and epoch {goal} has not come: {string.Join(", ", _nodes.Select(node => $"{node.Id.Datacenter} is in {node.Disk.Epoch} with {node.Disk.Promised} promised, {node.Disk.AcceptedAt} accepted"))}");
         }
     }
 
@@ -145,9 +149,11 @@ internal sealed class RegisterWorld
                 _isolated = _isolated is null ? node : null;
                 Count("partition");
                 break;
+            case 1 when _losesMajorities && _nodes.All(each => each.Disk.Epoch == Checker.Latest):
+                LoseMajority(node);
+                break;
             case 1 when CanLose(node):
-                node.Wipe(_founding);
-                Count("wiped disk");
+                Wipe(node);
                 break;
             case 2 or 3 when node.IsUp:
                 Count(node.IsProposing ? "crash of a proposer" : "crash");
@@ -163,6 +169,24 @@ internal sealed class RegisterWorld
             default:
                 break;
         }
+    }
+
+    /// <summary>Wipes most of the acceptors, whatever they have accepted. One datacenter keeps the value in force.</summary>
+    private void LoseMajority(RegisterNode spared)
+    {
+        var value = Checker.ValueOf(Checker.Latest);
+        foreach (var node in _nodes.Where(node => node != spared && value.IsAcceptor(node.Id)).Take(value.Majority + Draw(2)))
+        {
+            Count(node.Disk.Accepted is null ? "lost majority" : "lost majority that had accepted");
+            Wipe(node);
+        }
+    }
+
+    private void Wipe(RegisterNode node)
+    {
+        Checker.OnLost(node.Id);
+        node.Wipe(_founding);
+        Count("wiped disk");
     }
 
     /// <summary>Whether a majority of whoever chooses next keeps its disks, whatever is under way.</summary>
