@@ -183,6 +183,9 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         _stop.Dispose();
     }
 
+    /// <summary>Whether buckets have moved, or were founded with a former home: then only who has had one in memory knows that this datacenter votes in it.</summary>
+    private bool HasInheritedBuckets => _topology.HasChanged || _topology.Keyspaces.Any(keyspace => keyspace.FounderOf(Local.Id).Incarnation != _record?.Incarnation);
+
     private async Task RunAsync()
     {
         var (nextRead, nextDue) = (_time.GetTimestamp(), _time.GetTimestamp());
@@ -205,6 +208,11 @@ internal sealed partial class SharedUplink : IDatacenterUplink
                 {
                     nextDue = In(DueInterval);
                     await TryAsync(RefreshAsync);
+                    if (IsJoining || ((isNew || isMissing) && HasInheritedBuckets))
+                    {
+                        // What a silo that is gone had seen of its buckets is seen anew where they wake.
+                        _buckets!.OnMembersChanged();
+                    }
                 }
 
                 // The floor of the data rises only when no silo is left that could not open them.
@@ -363,12 +371,6 @@ internal sealed partial class SharedUplink : IDatacenterUplink
     private async Task<bool> RefreshAsync()
     {
         await _buckets!.RefreshDueTimesAsync();
-        if (IsJoining)
-        {
-            // What a silo that is gone had seen of its buckets is seen anew where they wake.
-            _buckets.OnMembersChanged();
-        }
-
         return true;
     }
 

@@ -5,6 +5,7 @@ using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Grains.Tests.Harness;
 using OrleansStore.Service;
+using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage.Testing.Postgres;
 
@@ -36,6 +37,28 @@ public sealed class PairTopologyTests
         }
 
         await asked.DeleteKeyspaceAsync("orders", CancellationToken.None);
+    }
+
+    // Once buckets have moved, who votes in one is known only to a silo that has had it in memory. Nobody uses them here.
+    [PostgresFact]
+    public async Task Datacenter_IsCountedOnAgain_AfterItHasLostOneOfItsSilos()
+    {
+        await using var pairs = await SiloPairs.StartAsync(new SiloOptions { HibernateAfter = TimeSpan.FromSeconds(1) });
+        var asked = pairs.Engine(0, pairs.HolderOf(0)).Store;
+        var changed = await asked.PutKeyspaceAsync(new KeyspaceWish("orders") { Buckets = 2, Policy = new() { Synchronous = ["dc1", "dc2", "dc3"] } }, CancellationToken.None);
+        await Until.TrueAsync("the buckets have followed", async () => await asked.GetTopologyAsync() is var now && now.Epoch >= changed.Changed && now.SettledBuckets == now.Buckets);
+        var buckets = Enumerable.Range(0, SiloPairs.Buckets).Select(static number => new BucketId((uint)number)).ToList();
+        var silos = SiloPairs.All().Select(each => pairs.Engine(each.Datacenter, each.Silo).Datacenter.Buckets).ToList();
+        await Until.TrueAsync(
+            "all know that, and all buckets sleep",
+            () => Task.FromResult(silos.TrueForAll(silo => silo.Moves is { IsComplete: true } && !buckets.Exists(silo.IsAwake))),
+            seconds: 60);
+        var staying = pairs.HolderOf(1);
+
+        await pairs.AbortSiloAsync(1, 1 - staying);
+
+        await Until.TrueAsync("the other silo has seen every bucket", () => Task.FromResult(pairs.Engine(1, staying).Datacenter.Buckets.VotesEverywhere()), seconds: 40);
+        await Until.TrueAsync("dc1 may stop", async () => (await asked.AdviseStopAsync()).IsSafe, seconds: 60);
     }
 
     [PostgresFact]
