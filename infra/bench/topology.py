@@ -74,7 +74,7 @@ class Store:
              "--rate", str(self.options.rate), "--duration", f"{self.options.seconds}s", "--output", "json"], capture_output=True, text=True)
 
     def phase(self, name, change=lambda: None, keyspace="default", through=(1, 2, 3)):
-        """Verifies, round after round, until the change is done, and prints the worst round."""
+        """Verifies, round after round, until the change is done, and prints the worst round, and the p99 of each."""
         def timed():
             time.sleep(3)  # The clients of the first round are at work by then.
             began = time.monotonic()
@@ -91,7 +91,8 @@ class Store:
         p50, p99 = (max(each["latencyMs"]["put"][figure] for each in rounds) for figure in ("p50", "p99"))
         longest = max(kind["max"] for each in rounds for kind in each["latencyMs"].values())
         moved = f", {copies * self.options.megabytes / BUCKETS:.0f} MB moved" if copies else ""
-        print(f"{name:<28} {seconds:4.0f} s: put p50 {p50:.1f} ms, p99 {p99:.1f} ms, longest request {longest:.0f} ms{moved}", flush=True)
+        each_p99 = " ".join(f"{each['latencyMs']['put']['p99']:.0f}" for each in rounds)
+        print(f"{name:<28} {seconds:4.0f} s: put p50 {p50:.1f} ms, p99 {p99:.1f} ms ({each_p99}), longest request {longest:.0f} ms{moved}", flush=True)
 
 
 def policies(store):
@@ -119,15 +120,19 @@ def moves(store):
         store.settle()
         return answer["copies"]
 
+    def rest():
+        # The worst of many rounds is worse than a single one, also where nothing moves.
+        time.sleep(store.options.rest)
+
     value = os.urandom(VALUE_BYTES)
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
         list(pool.map(lambda i: until("a put", lambda: call("PUT", f"/v1/kv/ballast-{i}", value)), range(store.options.megabytes * 10**6 // VALUE_BYTES)))
     store.phase("warming up")
-    store.phase("nothing moves")
+    store.phase("nothing moves", rest)
     store.phase("dc4 is added", lambda: change(f"add?address={peer(4)}"))
     store.phase("dc4 gets weight 3", lambda: change("set?weight=3"))
     store.phase("dc4 is drained", lambda: change("drain"))
-    store.phase("nothing moves")
+    store.phase("nothing moves", rest)
     kept = sum(file.stat().st_size for file in pathlib.Path(store.folder, "dc4").rglob("*") if file.is_file())
     print(f"dc4 keeps {kept / 1e6:.0f} MB on its disk")
 
@@ -137,6 +142,7 @@ def main():
     parser.add_argument("what", choices=["policies", "moves"])
     parser.add_argument("--megabytes", type=int, default=1000, help="moves: the size of the records; each datacenter needs about three times as much memory")
     parser.add_argument("--seconds", type=int, default=10, help="the length of a round of verification")
+    parser.add_argument("--rest", type=int, default=30, help="moves: for how many seconds latency is measured while nothing moves, before and after")
     parser.add_argument("--rate", type=int, default=300, help="operations a second")
     parser.add_argument("--setting", action="append", default=[], help="passed on to every silo, as --setting=--copy-rate=5M")
     parser.add_argument("--silo", default=ROOT / "silo/bin/Debug/net10.0/OrleansStore.Silo")
