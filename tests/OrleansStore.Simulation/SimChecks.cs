@@ -349,15 +349,19 @@ internal sealed partial class SimChecks
         }
     }
 
-    /// <summary>The configuration of the leader with the highest term; null while none is seen.</summary>
+    /// <summary>The configuration of the leader with the highest term, unless another replica has applied a later one; null while no leader is seen.</summary>
     private VoterSet? VotersOf(BucketId bucket)
     {
-        var leader = _cluster.Datacenters
-            .Where(datacenter => datacenter.Silo?.IsActive(bucket) == true)
-            .Select(datacenter => datacenter.Silo!.StatusOf(bucket))
-            .Where(status => status?.Role == RaftRole.Leader)
-            .MaxBy(status => status!.Value.Term);
-        return leader is { } status ? ToVoterSet(status.Config) : null;
+        var replicas = _cluster.Datacenters.Where(datacenter => datacenter.Silo?.IsActive(bucket) == true).Select(datacenter => datacenter.Silo!.StatusOf(bucket)).OfType<ReplicaStatus>().ToList();
+        if (!replicas.Exists(static status => status.Role == RaftRole.Leader))
+        {
+            return null;
+        }
+
+        // While the others hand over, the only one that calls itself leader may be one that was cut off before the members changed.
+        var leader = replicas.Where(static status => status.Role == RaftRole.Leader).MaxBy(static status => status.Term);
+        var newest = replicas.MaxBy(static status => status.ConfigIndex);
+        return ToVoterSet((newest.ConfigIndex > leader.Commit ? newest : leader).Config);
     }
 
     private static VoterSet ToVoterSet(GroupConfig config) => new(config.Voters, config.VotersOutgoing);
