@@ -65,7 +65,7 @@ public sealed class EpochRegister
     /// <summary>Whether the acceptors have lost their majority for good, and all datacenters choose the next value together.</summary>
     public bool IsOrphaned => _heirs.Count > 0;
 
-    /// <summary>Whether a majority of the acceptors hold the value in force: from then on it survives the loss of all others, those that chose it included.</summary>
+    /// <summary>Whether a quorum holds the value in force: from then on it survives the loss of all others, those that chose it included.</summary>
     public bool IsSettled => IsQuorum(static _ => true);
 
     /// <summary>Tries to have a value chosen for the next epoch. When that begins, the attempt has ended: <see cref="State"/> tells whose value was chosen.</summary>

@@ -3,7 +3,8 @@ using OrleansStore.Consensus.Registers;
 
 namespace OrleansStore.Consensus.Tests.Registers;
 
-/// <summary>Up to seven datacenters with a register, on one thread in virtual time, from one seed. Messages are lost, late, doubled and overtake each other; processes crash; disks are wiped, in every other run those of most acceptors; several datacenters
+/// <summary>Up to seven datacenters with a register, on one thread in virtual time, from one seed. Messages are lost, late, doubled and overtake each other; processes crash;
+/// disks are wiped, in every other run those of most acceptors; several datacenters
 /// propose at once, and who the acceptors are changes with most values.</summary>
 internal sealed class RegisterWorld
 {

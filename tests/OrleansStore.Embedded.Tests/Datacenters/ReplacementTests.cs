@@ -36,7 +36,7 @@ public sealed class ReplacementTests
         ReplaceUnderLoad(store, 2, () =>
         {
             var refused = 0;
-            while (!Ask(store, 1).IsSafe)
+            while (!store.AdviseStop(1).IsSafe)
             {
                 Assert.InRange(++refused, 1, 1000);
                 store.World.RunFor(TimeSpan.FromMilliseconds(20));
@@ -48,7 +48,7 @@ public sealed class ReplacementTests
         store.AwaitReady();
         store.Kill(3, CrashLoss.Nothing);
         store.World.RunFor(TimeSpan.FromSeconds(2));
-        Assert.Equal([(StopObstacle.Down, "dc3", 8)], Ask(store, 1).Obstacles.Select(obstacle => (obstacle.Code, obstacle.Datacenter!, obstacle.Buckets)));
+        Assert.Equal([(StopObstacle.Down, "dc3", 8)], store.AdviseStop(1).Obstacles.Select(obstacle => (obstacle.Code, obstacle.Datacenter!, obstacle.Buckets)));
         store.Start(3);
         store.AwaitReady();
         AssertNothingIsLost(store);
@@ -60,9 +60,9 @@ public sealed class ReplacementTests
     {
         var store = new VirtualDatacenters(3, seed: 8, buckets: 8);
         Write(store, 1, 10);
-        Assert.True(Ask(store, 1).IsSafe);
+        Assert.True(store.AdviseStop(1).IsSafe);
         store[2]!.Store.PrepareToStop();
-        Assert.Equal([(StopObstacle.Unknown, "dc2")], Ask(store, 1).Obstacles.Select(obstacle => (obstacle.Code, obstacle.Datacenter!)));
+        Assert.Equal([(StopObstacle.Unknown, "dc2")], store.AdviseStop(1).Obstacles.Select(obstacle => (obstacle.Code, obstacle.Datacenter!)));
         Assert.True(store[2]!.Store.Readiness.IsReady);
     }
 
@@ -115,8 +115,6 @@ public sealed class ReplacementTests
         store.Start(2);
         store.World.RunUntil(() => store[1]!.Store.Readiness.IsReady && store[2] is { Store.Readiness.IsReady: true }, TimeSpan.FromSeconds(20));
     }
-
-    private static StopAdvice Ask(VirtualDatacenters store, int number) => store.Run(number, static (datacenter, _) => datacenter.AdviseStopAsync());
 
     /// <summary>Finds a bucket whose leader has begun to make the third datacenter a voter, of which that one does not know yet.</summary>
     private static BucketId? FindDecided(VirtualDatacenters store) => store[3] is not { } joining

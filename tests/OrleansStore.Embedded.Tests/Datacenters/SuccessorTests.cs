@@ -2,7 +2,6 @@ using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Placement;
-using OrleansStore.Service.Availability;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Status;
 using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
@@ -45,6 +44,42 @@ public sealed class SuccessorTests
         Put(store, 2, new KeyspaceWish("second") { Buckets = 1 });
         Write(store, 2, "first", "new", "taken");
         Assert.Equal("kept", Read(store, 3, Keyspace.DefaultName, "old"));
+    }
+
+    // The one that is away may know of a topology that the lost ones chose. The four that are replaced hold no bucket, and so join at once.
+    [Fact]
+    public void Topology_WaitsForEveryDatacenter_WhenMostAcceptorsAreLost()
+    {
+        using var store = new VirtualDatacenters(7, seed: 1, buckets: 1);
+        Put(store, 1, new KeyspaceWish("before") { Buckets = 1 });
+        var ring = store[1]!.Buckets.Placement.DatacentersOf(new BucketId(0)).ToArray().Select(static datacenter => (int)datacenter.Value).ToList();
+        var (replaced, asked) = (Enumerable.Range(1, 7).Except(ring).ToList(), store[ring[0]]!);
+        var epoch = asked.Uplink.Topology.Epoch;
+        store.Retire(ring[2]);
+        replaced.ForEach(store.Replace);
+        store.AwaitReady();
+
+        Assert.Equal(ErrorCode.OutcomeUnknown, Refuse(() => Put(store, ring[0], new KeyspaceWish("after") { Buckets = 1 })));
+        Assert.Equal(epoch, asked.Uplink.Topology.Epoch);
+
+        store.Start(ring[2]);
+        store.World.RunUntil(() => asked.Uplink.Topology.Epoch > epoch, Patience);
+        Put(store, ring[0], new KeyspaceWish("after") { Buckets = 1 });
+    }
+
+    // The survivor may have missed a topology, and empty folders know no better. Without a majority for their buckets these never finish joining.
+    [Fact]
+    public void Topology_IsNotChosen_ByFoldersThatStillJoin()
+    {
+        using var store = new VirtualDatacenters(3, seed: 1, buckets: 1);
+        Put(store, 1, new KeyspaceWish("before") { Buckets = 1 });
+        var epoch = store[1]!.Uplink.Topology.Epoch;
+        store.Replace(2);
+        store.Replace(3);
+        store.World.RunUntil(() => store[1]!.Uplink.Members.Count(static member => member.IsJoining) == 2, Patience);
+
+        Assert.Equal(ErrorCode.OutcomeUnknown, Refuse(() => Put(store, 1, new KeyspaceWish("after") { Buckets = 1 })));
+        Assert.Equal(epoch, store[1]!.Uplink.Topology.Epoch);
     }
 
     // The datacenter that creates the keyspace has never met the new folder, which says "ready" already. No client touches a bucket of it.
@@ -106,12 +141,10 @@ public sealed class SuccessorTests
 
     private static void AwaitLeave(VirtualDatacenters store, int number)
     {
-        for (var asked = 0; Ask(store, number) is { IsSafe: false } advice; asked++)
+        for (var asked = 0; store.AdviseStop(number) is { IsSafe: false } advice; asked++)
         {
             Assert.True(asked < 1000, advice.Obstacles[0].Text);
             store.World.RunFor(TimeSpan.FromMilliseconds(20));
         }
     }
-
-    private static StopAdvice Ask(VirtualDatacenters store, int number) => store.Run(number, static (datacenter, _) => datacenter.AdviseStopAsync());
 }

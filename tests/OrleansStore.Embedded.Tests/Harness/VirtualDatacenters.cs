@@ -5,6 +5,7 @@ using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Http;
 using OrleansStore.Service;
+using OrleansStore.Service.Availability;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Routing;
@@ -198,6 +199,9 @@ internal sealed class VirtualDatacenters : IDisposable
         Run(number, async datacenter => result = await call(datacenter.Store, Context(TimeSpan.FromSeconds(5))));
         return result!;
     }
+
+    /// <summary>Asks a datacenter whether it may be stopped.</summary>
+    public StopAdvice AdviseStop(int number) => Run(number, static (datacenter, _) => datacenter.AdviseStopAsync());
 
     public static RequestContext Context(TimeSpan timeout) => new(timeout, new ClaimsPrincipal());
 

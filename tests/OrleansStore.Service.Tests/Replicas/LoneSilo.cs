@@ -50,6 +50,9 @@ internal sealed class LoneSilo
     /// <summary>How much memory its process has left.</summary>
     public MemoryReading Memory { get; set; } = MemoryReading.Unlimited;
 
+    /// <summary>What the processes of its datacenter know of their replicas; what it knows itself by default.</summary>
+    public Func<BucketSilo, IEnumerable<SeenReplica>> ListReplicas { get; set; } = static silo => silo.ListReplicas();
+
     /// <summary>What it sent to the others.</summary>
     public List<byte[]> Sent => _links.Payloads;
 
@@ -85,6 +88,7 @@ internal sealed class LoneSilo
             Random = new SplitMix64(1),
             IsMemoryShort = () => lone.IsMemoryShort,
             ReadMemory = () => lone.Memory,
+            ListReplicasAsync = silo => new(lone.ListReplicas(silo)),
             Logger = NullLogger.Instance,
         };
         lone.Silo = new BucketSilo(lone.Environment, new SiloOptions { Raft = new RaftOptions { Id = IdOf(Here) } });

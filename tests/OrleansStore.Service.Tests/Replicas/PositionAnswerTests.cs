@@ -29,6 +29,58 @@ public sealed class PositionAnswerTests
         });
     }
 
+    [Fact]
+    public void Answer_IsMadeAnew_WhenTheTopologyChangesWhileItIsMade()
+    {
+        var time = new VirtualTime();
+        time.Run(async () =>
+        {
+            var lone = await LoneSilo.StartAsync(time);
+            var next = PlacementMap.Create(LoneSilo.Placement.Topology.Renew());
+            lone.ListReplicas = silo =>
+            {
+                silo.ChangeTopology(next);
+                return silo.ListReplicas();
+            };
+
+            Assert.Equal(next.Topology.Epoch, (await AskAsync(lone, 1)).Epoch);
+        });
+    }
+
+    [Fact]
+    public void Answer_KeepsItsEpoch_WhenTheTopologyChangesBeforeItIsSent()
+    {
+        var time = new VirtualTime();
+        time.Run(async () =>
+        {
+            var lone = await LoneSilo.StartAsync(time);
+            var made = await AskAsync(lone, 1);
+            lone.Silo.ChangeTopology(PlacementMap.Create(LoneSilo.Placement.Topology.Renew()));
+
+            lone.Silo.Messenger.TrySendPositions(LoneSilo.There, made);
+
+            Assert.Equal(LoneSilo.Placement.Topology.Epoch, PositionsCodec.Decode(lone.Sent[^1]).Epoch);
+        });
+    }
+
+    // Another silo of the datacenter still goes by the topology in which the third datacenter is wanted, too.
+    [Theory]
+    [InlineData(0b111, false)]
+    [InlineData(0b011, true)]
+    public void Bucket_IsSettled_OnlyWithoutVotersThatAreToLeave(ulong voters, bool isSettled)
+    {
+        var time = new VirtualTime();
+        time.Run(async () =>
+        {
+            var lone = await LoneSilo.StartAsync(time);
+            var next = LoneSilo.Placement.Topology.AddKeyspace("new", new BucketCount(1), LoneSilo.IdOf, layout: new KeyspaceLayout([LoneSilo.Here, LoneSilo.There], [], DatacenterId.None));
+            lone.ListReplicas = silo => silo.ListReplicas().Select(replica => replica with { IsSettled = true, Voters = voters });
+            lone.Silo.ChangeTopology(PlacementMap.Create(next));
+
+            Assert.Equal(isSettled, (await AskAsync(lone, 1)).Positions.Single(position => position.Bucket.Keyspace == next.LastKeyspace).IsSettled);
+        });
+    }
+
     private static async Task<PositionsPart> AskAsync(LoneSilo lone, ulong id)
     {
         var question = new ArrayBufferWriter<byte>();
