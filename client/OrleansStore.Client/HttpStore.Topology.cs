@@ -60,7 +60,7 @@ public sealed partial class HttpStore
             using var response = await _environment.Invoker.SendAsync(request, either.Token).ConfigureAwait(false);
             return response.StatusCode != HttpStatusCode.ServiceUnavailable && response.EnsureSuccessStatusCode().StatusCode == HttpStatusCode.OK;
         }
-        catch (Exception reason) when (reason is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception reason) when ((TransportFailure.Is(reason) || reason is OperationCanceledException) && !cancellationToken.IsCancellationRequested)
         {
             throw new StoreException(ErrorCode.Unavailable, $"{datacenter.Authority} does not say whether it may be stopped: {reason.Message}", isTransient: true, reason);
         }

@@ -220,7 +220,7 @@ public sealed partial class HttpStore : IStore, IDisposable
             using var answer = await invoker.SendAsync(question, cancellationToken).ConfigureAwait(false);
             return answer.IsSuccessStatusCode;
         }
-        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException or ObjectDisposedException)
         {
             // Away, or this object was disposed of: requests find out themselves.
             return false;
@@ -247,7 +247,7 @@ public sealed partial class HttpStore : IStore, IDisposable
             using var body = await AnswerBody.ReadPooledAsync(answer.Content, maxBytes, cancellationToken).ConfigureAwait(false);
             return KnownEndpoints.TryRead(body.Span.ToArray());
         }
-        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException or ObjectDisposedException or AnswerTooLongException)
+        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException or ObjectDisposedException or AnswerTooLongException)
         {
             return null;
         }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using OrleansStore.Cli.Sessions;
+using OrleansStore.Client.Http;
 
 namespace OrleansStore.Cli.Endpoints;
 
@@ -45,6 +46,7 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
             SocketError.ConnectionRefused => "refuses connections",
             SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain => "has a name that cannot be resolved",
             SocketError.TimedOut => "does not answer in time",
+            SocketError.ConnectionReset or SocketError.NotConnected => "broke the connection",
             var other => $"cannot be reached ({other})",
         },
         HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } => "cannot be reached securely: " + (exception.InnerException ?? exception).Message,
@@ -68,7 +70,7 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
                 ? new EndpointProbe(endpoint, EndpointState.Foreign, $"answers {(int)response.StatusCode}, as no store does")
                 : new EndpointProbe(endpoint, EndpointState.NotReady, $"is not ready: {detail.TrimEnd('.')}");
         }
-        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException)
         {
             return new EndpointProbe(endpoint, EndpointState.Unreachable, ReasonOf(e));
         }

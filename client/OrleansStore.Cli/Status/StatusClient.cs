@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using OrleansStore.Cli.Endpoints;
 using OrleansStore.Cli.Sessions;
+using OrleansStore.Client.Http;
 
 namespace OrleansStore.Cli.Status;
 
@@ -40,7 +41,7 @@ internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeou
         {
             return new EndpointStatus(endpoint, null, "answers something that is no status of a store");
         }
-        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException)
         {
             return new EndpointStatus(endpoint, null, EndpointProbe.ReasonOf(e));
         }

@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using OrleansStore.Cli.Endpoints;
 using OrleansStore.Cli.Sessions;
+using OrleansStore.Client.Http;
 
 namespace OrleansStore.Cli.Stopping;
 
@@ -41,7 +42,7 @@ internal static class StopClient
         {
             return (endpoint, null, "answers something that is no word of a store");
         }
-        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException)
         {
             return (endpoint, null, EndpointProbe.ReasonOf(e));
         }

@@ -132,7 +132,7 @@ internal sealed class CallRun<TResult>(CallEnvironment environment, StoreCall<TR
             blame = attempt.Blame;
             return attempt;
         }
-        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception e) when ((TransportFailure.Is(e) || e is OperationCanceledException) && !cancellationToken.IsCancellationRequested)
         {
             var attempt = FailedExchange<TResult>.Judge(e, copy.Content as RequestBody, endpoint);
             _wasAbandoned |= attempt.Verdict == AttemptVerdict.Lost;
@@ -144,7 +144,7 @@ internal sealed class CallRun<TResult>(CallEnvironment environment, StoreCall<TR
             // No more copies leave, but what became of those before is still to be told.
             return Attempt<TResult>.Refused(new StoreException(ErrorCode.Closed, "The store object was disposed of during the call.", innerException: e));
         }
-        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException)
         {
             _wasAbandoned = true;
             throw new OperationCanceledException("The caller gave up waiting. A write that is under way may still take effect.", e, cancellationToken);

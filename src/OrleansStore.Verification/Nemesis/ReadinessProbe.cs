@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using OrleansStore.Client.Http;
 
 namespace OrleansStore.Verification.Nemesis;
 
@@ -85,7 +86,7 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
         {
             return await ask(either.Token).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is HttpRequestException or IOException)
+        catch (Exception e) when (TransportFailure.Is(e))
         {
             return e.Message;
         }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 
 namespace OrleansStore.Integration.Harness;
@@ -46,7 +47,7 @@ internal sealed class StoreClient(Uri address) : IDisposable
         {
             return await SendAsync(method, path, body, headers);
         }
-        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
+        catch (Exception exception) when (exception is HttpRequestException or SocketException or OperationCanceledException)
         {
             return null;
         }

@@ -95,5 +95,5 @@ internal sealed class WatchRun(CallEnvironment environment, WatchRequest request
     }
 
     private static bool IsBroken(Exception exception, CancellationToken cancellationToken) =>
-        exception is HttpRequestException or IOException || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested);
+        TransportFailure.Is(exception) || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 }

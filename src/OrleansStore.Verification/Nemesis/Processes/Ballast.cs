@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using OrleansStore.Client.Http;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
@@ -118,7 +119,7 @@ internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time) :
             return response.IsSuccessStatusCode || (method == HttpMethod.Delete && response.StatusCode == HttpStatusCode.NotFound) ? null
                 : await response.Content.ReadAsStringAsync(either.Token).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is HttpRequestException or IOException)
+        catch (Exception e) when (TransportFailure.Is(e))
         {
             return e.Message;
         }

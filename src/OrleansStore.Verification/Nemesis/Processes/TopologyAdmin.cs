@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
+using OrleansStore.Client.Http;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
@@ -35,7 +36,7 @@ internal sealed class TopologyAdmin(TimeProvider time) : IDisposable
             var answer = await response.Content.ReadFromJsonAsync<TopologyAnswer>(JsonSerializerOptions.Web, either.Token).ConfigureAwait(false);
             return answer is null || (!response.IsSuccessStatusCode && answer.Detail is null) ? new TopologyAnswer { Detail = $"the answer was {response.StatusCode}" } : answer;
         }
-        catch (Exception reason) when (!cancellationToken.IsCancellationRequested && reason is HttpRequestException or IOException or JsonException or OperationCanceledException)
+        catch (Exception reason) when (!cancellationToken.IsCancellationRequested && (TransportFailure.Is(reason) || reason is JsonException or OperationCanceledException))
         {
             return new TopologyAnswer { Detail = reason.Message };
         }

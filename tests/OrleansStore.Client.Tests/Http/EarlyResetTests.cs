@@ -1,0 +1,85 @@
+using System.Net;
+using System.Net.Sockets;
+using OrleansStore.Client.Tests.Support;
+
+namespace OrleansStore.Client.Tests.Http;
+
+/// <summary>An endpoint accepts connections and resets them before the client has used them, as a balancer without a backend does.</summary>
+[Trait("Category", "Integration")]
+public sealed class EarlyResetTests : IDisposable
+{
+    private readonly TcpListener _balancer = new(IPAddress.Loopback, 0);
+    private int _resets;
+
+    public EarlyResetTests() => _balancer.Start();
+
+    private Uri Balancer => new($"http://{_balancer.LocalEndpoint}");
+
+    [Fact]
+    public async Task Write_GoesToTheNextEndpoint()
+    {
+        await using var server = ScriptedServer.Answering(ScriptedReply.Put(7));
+        using var store = Connect(TimeSpan.FromSeconds(60), Balancer, server.Address);
+
+        Assert.Equal(new Revision(7), (await store.PutAsync()).ThrowIfNotApplied().Revision);
+        Assert.True(_resets > 0);
+    }
+
+    [Fact]
+    public async Task Write_Fails_BecauseItWasNeverSent()
+    {
+        using var store = Connect(TimeSpan.FromMilliseconds(200), Balancer);
+
+        await AssertUnavailableAsync(async () => await store.PutAsync());
+    }
+
+    [Fact]
+    public async Task Watch_Fails_AsWhenNobodyListens()
+    {
+        using var store = Connect(TimeSpan.FromMilliseconds(200), Balancer);
+
+        await AssertUnavailableAsync(async () => await store.WatchAsync(WatchRequest.ForRange(NamespaceId.Default, "a"u8.ToArray())).FirstAsync());
+    }
+
+    [Fact]
+    public async Task OkToStop_Fails_AsWhenNobodyListens()
+    {
+        using var store = Connect(TimeSpan.FromSeconds(60), Balancer);
+
+        await AssertUnavailableAsync(async () => await store.IsOkToStopAsync(Balancer));
+    }
+
+    public void Dispose() => _balancer.Dispose();
+
+    private static async Task AssertUnavailableAsync(Func<Task> call)
+    {
+        var failure = await Assert.ThrowsAsync<StoreException>(call);
+        Assert.Equal((ErrorCode.Unavailable, true), (failure.Code, failure.IsTransient));
+    }
+
+    private HttpStore Connect(TimeSpan timeout, params Uri[] endpoints) => Scripted.Connect(endpoints, options =>
+    {
+        options.Timeout = timeout;
+        options.ConfigureHandler = handler => handler.ConnectCallback = DialAsync;
+    });
+
+    // Left alone, the reset wins the race against the handler about once in a thousand connections. Here it always does.
+    private async ValueTask<Stream> DialAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(IPAddress.Loopback, context.DnsEndPoint.Port, cancellationToken);
+        var stream = new NetworkStream(socket, ownsSocket: true);
+        if (context.DnsEndPoint.Port == Balancer.Port)
+        {
+            using (var accepted = await _balancer.AcceptSocketAsync(cancellationToken))
+            {
+                accepted.LingerState = new LingerOption(enable: true, seconds: 0);
+            }
+
+            await Until.TrueAsync("the reset has arrived", () => socket.Poll(0, SelectMode.SelectRead));
+            Interlocked.Increment(ref _resets);
+        }
+
+        return stream;
+    }
+}
