@@ -226,8 +226,9 @@ internal sealed class SimClient(SimCluster cluster, int number) : ISimUser
         {
             cluster.Checks.Past.ObserveRead(cluster.BucketOf(key), key, revision, content);
         }
-        else if (!cluster.Faults.DriftIsBeyondBound)
+        else if (cluster.Faults.ClocksAgree)
         {
+            // A leader whose clock is further behind than the store allows for may give a write a time that was read already.
             cluster.Checks.Past.ObserveRead(key, time, content);
         }
     }

@@ -88,6 +88,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(42_001_097, 19)]
     [InlineData(52_002_332, 19)]
     [InlineData(53_005_141, 19)]
+    [InlineData(53_009_269, 19)]
     public void Store_KeepsItsPromises_WhenASeedOnceFailedInItsEdition(ulong seed, int edition) => Run(seed, (SimEdition)edition, nameof(Store_KeepsItsPromises_WhenASeedOnceFailedInItsEdition));
 
     [Fact, Trait("Category", "Simulation")]
