@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using OrleansStore.Client.Http.Endpoints;
 using OrleansStore.Client.Http.Requests;
 
@@ -32,9 +31,6 @@ internal static class FailedExchange<TResult>
     private static bool IsUnconnected(Exception exception) => exception switch
     {
         HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError } => true,
-
-        // The handler wraps every error of a socket but one that comes right after it has connected.
-        SocketException => true,
 
         // The handler reports a connection that took longer than its ConnectTimeout like this; an attempt that took too long has no such cause.
         OperationCanceledException { InnerException: TimeoutException } => true,

@@ -49,6 +49,40 @@ public sealed class EarlyResetTests : IDisposable
         await AssertUnavailableAsync(async () => await store.IsOkToStopAsync(Balancer));
     }
 
+    [Fact]
+    public async Task Discovery_GoesOnWithoutIt()
+    {
+        using var store = Scripted.Connect([Balancer], options =>
+        {
+            (options.Timeout, options.LearnsEndpoints) = (TimeSpan.FromMilliseconds(200), true);
+            options.ConfigureHandler = handler => handler.ConnectCallback = DialAsync;
+        });
+
+        await AssertUnavailableAsync(async () => await store.PutAsync());
+
+        Assert.Null(await Record.ExceptionAsync(store.LearnAsync));
+    }
+
+    // The same exception proves nothing once the request has left.
+    [Fact]
+    public async Task Write_EndsAsUnknown_WhenAStreamOfTheCallerThrowsItLater()
+    {
+        await using var server = ScriptedServer.Answering(ScriptedReply.Put(7));
+        using var store = Scripted.Connect([server.Address], options =>
+        {
+            options.Timeout = TimeSpan.FromMilliseconds(200);
+            options.ConfigureHandler = handler => handler.ConnectCallback = async (context, cancellationToken) =>
+            {
+                var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+                await socket.ConnectAsync(IPAddress.Loopback, context.DnsEndPoint.Port, cancellationToken);
+                return new AnswerLosingStream(socket);
+            };
+        });
+
+        Assert.IsType<WriteOutcome.Unknown>(await store.PutAsync());
+        Assert.NotEmpty(server.Requests);
+    }
+
     public void Dispose() => _balancer.Dispose();
 
     private static async Task AssertUnavailableAsync(Func<Task> call)
@@ -81,5 +115,11 @@ public sealed class EarlyResetTests : IDisposable
         }
 
         return stream;
+    }
+
+    private sealed class AnswerLosingStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
+    {
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            await base.ReadAsync(buffer, cancellationToken) > 0 ? throw new SocketException((int)SocketError.ConnectionReset) : 0;
     }
 }
