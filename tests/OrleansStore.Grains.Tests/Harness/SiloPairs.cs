@@ -94,10 +94,15 @@ public sealed class SiloPairs : IAsyncDisposable
     /// <summary>Formation records can be written again.</summary>
     public Task TakeRecordsAsync(int datacenter) => ExecuteAsync(datacenter, "DROP TRIGGER refuse ON orleansstore.home");
 
-    /// <summary>The database lacks the last flush of each bucket that is in the silo without the links, as a standby that lagged.</summary>
+    /// <summary>Acts as a standby that lagged and takes over: it lacks the flushes of the silo without the links, and all connections end.</summary>
+    /// <remarks>One transaction under a lock: a flush on an old connection would cover the gap, and no real change of servers leaves such a connection.</remarks>
     public Task ForgetFlushesAsync(int datacenter) => ExecuteAsync(datacenter, """
-        UPDATE orleansstore.replica r SET last_flush = last_flush - 1 FROM orleansstore.holder h
-        WHERE h.bucket = r.bucket AND h.claim_id NOT IN (SELECT claim_id FROM orleansstore.link_holder)
+        BEGIN;
+        LOCK TABLE orleansstore.replica IN EXCLUSIVE MODE;
+        UPDATE orleansstore.replica SET last_flush = 0
+        WHERE bucket NOT IN (SELECT bucket FROM orleansstore.holder JOIN orleansstore.link_holder USING (claim_id));
+        SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid() AND backend_type = 'client backend';
+        COMMIT
         """);
 
     /// <summary>Starts each silo of a datacenter anew whose data are outdated, as a supervisor does.</summary>

@@ -166,6 +166,13 @@ public sealed class PairFailureTests(ITestOutputHelper output)
         }
 
         await pairs.ForgetFlushesAsync(0);
+
+        // Further flushes must not hide the loss.
+        for (var i = 0; i < 32; i++)
+        {
+            (await pairs.Store(1, 0).PutTextAsync($"later-{i}", $"{i}")).ThrowIfNotApplied();
+        }
+
         await Until.TrueAsync("the silo with the links says so", () => pairs.Log.Count("dc1 was put back to an earlier time") > 0, seconds: 60);
         await Until.TrueAsync(
             "dc1 has joined anew",
