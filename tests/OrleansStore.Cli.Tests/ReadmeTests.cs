@@ -75,7 +75,7 @@ public sealed partial class ReadmeTests(RealStore real)
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task TestingPage_VerifiesAsItSays()
     {
         const string tool = "dotnet run --project client/OrleansStore.Cli -c Release -- ";

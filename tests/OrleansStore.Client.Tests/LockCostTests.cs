@@ -28,7 +28,7 @@ public sealed class LockCostTests(RealStore real, ITestOutputHelper output)
     }
 
     /// <remarks>Each caller puts and locks in turn, and medians are compared: so whatever else the machine does slows down both.</remarks>
-    [Theory, Trait("Category", "Slow")]
+    [Theory, Trait("Category", "Slow"), Trait("Category", "Long")]
     [InlineData(1, 3000)]
     [InlineData(64, 300)]
     public async Task Lock_TakesAsLongAsTwoPuts_WhenNobodyElseWantsIt(int callers, int rounds)

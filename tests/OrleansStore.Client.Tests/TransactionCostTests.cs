@@ -12,7 +12,7 @@ public sealed class TransactionCostTests(RealStore real, ITestOutputHelper outpu
     private const int Keys = 100_000;
 
     /// <remarks>Blocks of puts and of transactions take turns, so that whatever else the machine does slows down both. The first ones warm up.</remarks>
-    [Theory, Trait("Category", "Slow")]
+    [Theory, Trait("Category", "Slow"), Trait("Category", "Long")]
     [InlineData(1, 300, 3)]
     [InlineData(64, 40, 6)]
     public async Task Transaction_TakesOneRoundOfVotes_WhenNobodyIsInItsWay(int callers, int rounds, double most)

@@ -35,7 +35,7 @@ public sealed partial class FuzzTests
     [Fact, Trait("Category", "Property")]
     public Task Facade_StandsNonsense() => RunAsync(seed: 0xF00D, connections: 2000);
 
-    [Theory, Trait("Category", "Slow")]
+    [Theory, Trait("Category", "Slow"), Trait("Category", "Long")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

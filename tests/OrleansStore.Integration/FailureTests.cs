@@ -18,7 +18,7 @@ public sealed class FailureTests(ITestOutputHelper output)
         await KillAndReturnAsync(cluster, victim: 0);
     }
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public async Task EveryDatacenter_MayDie_OneAfterTheOther()
     {
         await using var cluster = await Cluster.StartAsync();

@@ -23,7 +23,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
         Assert.All(report.Operations, row => Assert.True(row.Answered > 0, $"No {row.Name} was answered."));
     }
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public async Task History_IsLinearizable_WhereDatacentersAreFarApart()
     {
         var links = new LinkConditions { Delay = TimeSpan.FromMilliseconds(40), Jitter = TimeSpan.FromMilliseconds(10), BytesPerSecond = 20_000_000 };

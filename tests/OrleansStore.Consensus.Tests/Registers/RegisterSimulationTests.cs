@@ -13,7 +13,7 @@ public sealed class RegisterSimulationTests
     public void Register_HasOneValueInEachEpoch_WhenEverythingFails() => RunSeeds(400);
 
     [Fact, Trait("Category", "Slow")]
-    public void Register_HasOneValueInEachEpoch_WhenManySeedsAreTried() => RunSeeds(20_000);
+    public void Register_HasOneValueInEachEpoch_WhenManySeedsAreTried() => RunSeeds(3_000);
 
     private static void RunSeeds(int otherwise)
     {

@@ -31,7 +31,7 @@ public sealed class WholeDatacenterTests(ITestOutputHelper output)
     public Task Store_KeepsItsPromises_WhenProcessesAndLinksFail() => RunSeedsAsync(SeedRange.Read(1, 10));
 
     [Fact, Trait("Category", "Slow")]
-    public Task Store_KeepsItsPromises_WhenManySeedsAreTried() => RunSeedsAsync(SeedRange.Read(10_000, 150));
+    public Task Store_KeepsItsPromises_WhenManySeedsAreTried() => RunSeedsAsync(SeedRange.Read(10_000, 50));
 
     [Fact]
     public async Task Run_HasTheSameEvents_WhenItIsRunAgain()

@@ -11,7 +11,7 @@ public sealed class FormationModelTests
     public void Formation_KeepsItsInvariants_InAllInterleavingsUpToABound(int maxCrashes, int maxWipes, bool isRunning, int maxStates) =>
         Explore(maxCrashes, maxWipes, isRunning, maxStates);
 
-    [Theory, Trait("Category", "Slow")]
+    [Theory, Trait("Category", "Slow"), Trait("Category", "Long")]
     [InlineData(1, 1, false, 150_000)]
     [InlineData(1, 1, true, 150_000)]
     [InlineData(2, 2, true, 150_000)]

@@ -46,7 +46,7 @@ public sealed class PairFailureTests(ITestOutputHelper output)
     [PostgresFact]
     public Task Store_StaysAvailable_WhenADatabaseStops_AndTheDatacenterCatchesUp() => StopDatabaseAsync(TimeSpan.FromSeconds(4));
 
-    [PostgresFact, Trait("Category", "Slow")]
+    [PostgresFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public Task Store_StaysAvailable_WhenADatabaseStopsForHalfAMinute_AndTheDatacenterCatchesUp() => StopDatabaseAsync(TimeSpan.FromSeconds(30));
 
     private async Task StopDatabaseAsync(TimeSpan downtime)

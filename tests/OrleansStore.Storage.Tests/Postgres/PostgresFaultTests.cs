@@ -211,10 +211,10 @@ public sealed class PostgresFaultTests(PostgresFixture fixture)
     [PostgresFact, Trait("Category", "Slow")]
     public Task Storage_AgreesWithTheModel_WhenTheServerIsKilledUnderLoad() => RunWithRestartsAsync(seed: 21, server => server.KillAsync());
 
-    [PostgresFact, Trait("Category", "Slow")]
+    [PostgresFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public Task Storage_AgreesWithTheModel_WhenTheServerStopsImmediatelyUnderLoad() => RunWithRestartsAsync(seed: 22, server => server.StopImmediatelyAsync());
 
-    [PostgresFact, Trait("Category", "Slow")]
+    [PostgresFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public Task Storage_AgreesWithTheModel_WhenTheServerIsRestartedUnderLoad() => RunWithRestartsAsync(seed: 23, server => server.StopAsync());
 
     private static async Task RunWithRestartsAsync(ulong seed, Func<PostgresServer, Task> end)

@@ -15,7 +15,7 @@ public sealed class PostgresGroupCommitTests(PostgresFixture fixture, ITestOutpu
     [PostgresFact, Trait("Category", "Integration")]
     public Task Flush_HoldsTheAppendsOfAllBuckets_WhenTheyArriveMeanwhile() => RunAsync(rounds: 20);
 
-    [PostgresFact, Trait("Category", "Slow")]
+    [PostgresFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public Task Flush_HoldsTheAppendsOfAllBuckets_ForManySeconds() => RunAsync(rounds: 1500);
 
     private async Task RunAsync(ulong rounds)
