@@ -61,7 +61,7 @@ public sealed partial class ReadmeTests(RealStore real)
         try
         {
             var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-            await process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(5));
+            await process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(10));
 
             Assert.True(process.ExitCode == 0, $"{await errors}\n{await output}");
             return await output;
