@@ -74,41 +74,27 @@ public static class LockExtensions
         }
     }
 
-    /// <summary>Runs work in one process at a time: takes a lock and works while it holds it. If the lock is lost, it waits for the lock and starts the work again.</summary>
+    /// <summary>Runs work in one process at a time. It takes a lock and runs the work while it holds the lock. If the lock is lost, it campaigns again.</summary>
     /// <param name="store">The store.</param>
     /// <param name="name">The lock's name.</param>
-    /// <param name="work">The work. Its token is cancelled when the lock is lost or <paramref name="cancellationToken"/> is. From then on the store refuses what it writes through the lock's store.</param>
-    /// <param name="options">How to take the lock; <see cref="LockOptions.Value"/> tells the others who leads.</param>
-    /// <param name="cancellationToken">Ends everything.</param>
-    /// <returns>Completes when the work has ended by itself, not because of a lost lock.</returns>
-    /// <exception cref="OperationCanceledException">The caller gave up.</exception>
-    /// <exception cref="StoreException">As for <see cref="AcquireLockAsync(IStore, string, LockOptions?, CancellationToken)"/>; where the store cannot be reached for now it is asked again.</exception>
-    /// <remarks>Other exceptions of the work are passed on to the caller.</remarks>
-    public static async Task RunAsLeaderAsync(
-        this IStore store, string name, Func<StoreLock, CancellationToken, Task> work, LockOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(work);
-        while (true)
-        {
-            var held = await ElectAsync(store, name, options, cancellationToken).ConfigureAwait(false);
-            await using var release = held.ConfigureAwait(false);
-            using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, held.HandleLostToken);
-            try
-            {
-                await work(held, end.Token).ConfigureAwait(false);
-                if (!held.IsLost || cancellationToken.IsCancellationRequested)
-                {
-                    return;
-                }
-
-                // Work may also end in good order when it is told to stop.
-            }
-            catch (Exception e) when (e is OperationCanceledException or StoreException { Code: ErrorCode.LockLost } && held.HandleLostToken.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
-            {
-                // Another one leads, or will: wait for the next turn.
-            }
-        }
-    }
+    /// <param name="work">
+    /// The work. In every term it starts on the caller's synchronization context or task scheduler, so a grain may use its own state in it.
+    /// Its token is cancelled when the lock is lost or <paramref name="cancellationToken"/> is cancelled.
+    /// After the lock is lost, the store refuses every write through <see cref="StoreLock.Store"/>.
+    /// </param>
+    /// <param name="options">How to take the lock. <see cref="LockOptions.Value"/> tells other processes which one is the leader.</param>
+    /// <param name="cancellationToken">Ends the campaign and cancels the token of the work.</param>
+    /// <returns>A task that completes when the work has returned by itself, and not because the lock was lost.</returns>
+    /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
+    /// <exception cref="StoreException">The store refused the request for good, or others held the lock for longer than <see cref="LockOptions.Wait"/>.</exception>
+    /// <remarks>
+    /// The campaign continues through outages of the store. If the work throws a <see cref="StoreException"/> that is
+    /// <see cref="StoreException.IsTransient">transient</see>, the lock is released and the campaign starts again after a pause, so the work
+    /// must be safe to repeat. Any other exception of the work releases the lock and is passed on to the caller.
+    /// </remarks>
+    public static Task RunAsLeaderAsync(
+        this IStore store, string name, Func<StoreLock, CancellationToken, Task> work, LockOptions? options = null, CancellationToken cancellationToken = default) =>
+        LeaderCampaign.RunAsync(store, name, work, options, cancellationToken);
 
     /// <summary>Returns who holds a lock.</summary>
     /// <param name="store">The store.</param>
@@ -129,21 +115,6 @@ public static class LockExtensions
     public static IStore ProtectedBy(this IStore store, LockToken token) => new FencedStore(store, token, onLost: null);
 
     internal static ILockSource SourceOf(IStore store) => store as ILockSource ?? throw new NotSupportedException($"{store.GetType().Name} has no locks: it does not implement {nameof(ILockSource)}.");
-
-    private static async ValueTask<StoreLock> ElectAsync(IStore store, string name, LockOptions? options, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            try
-            {
-                return await store.AcquireLockAsync(name, options, cancellationToken).ConfigureAwait(false);
-            }
-            catch (StoreException e) when (e.IsTransient)
-            {
-                await Task.Delay(RetryPause, SourceOf(store).LockClock, cancellationToken).ConfigureAwait(false);
-            }
-        }
-    }
 
     /// <summary>Asks how a place stands. Where there is no answer it stands as before: it outlives several questions.</summary>
     private static async ValueTask<LockStanding> AskAsync(ILockSource source, LockToken place, LockStanding before, CancellationToken cancellationToken)
