@@ -22,6 +22,7 @@ internal sealed class KeepAliveLoop
     private readonly CancellationTokenSource _lost;
     private readonly CancellationTokenSource _stopping = new();
     private Task _keeping = Task.CompletedTask;
+    private long _confirmedAt;
 
     /// <param name="clock">The clock by which time is counted.</param>
     /// <param name="timeToLive">How long what is kept outlives a keep-alive.</param>
@@ -31,11 +32,15 @@ internal sealed class KeepAliveLoop
     public KeepAliveLoop(TimeProvider clock, TimeSpan timeToLive, long sentAt, Func<TimeSpan, CancellationToken, ValueTask<bool>> keep, Func<Task>? afterLoss = null)
     {
         (_clock, _timeToLive, _keep, _afterLoss) = (clock, timeToLive, keep, afterLoss);
+        _confirmedAt = sentAt;
         _lost = new CancellationTokenSource(Left(sentAt), clock);
     }
 
     /// <summary>Cancelled once what is kept may no longer live.</summary>
     public CancellationToken Lost => _lost.Token;
+
+    /// <summary>The time until the last confirmed keep-alive runs out. An earlier loss is reported only by <see cref="Lost"/>.</summary>
+    public TimeSpan TimeLeft => Left(Volatile.Read(ref _confirmedAt));
 
     /// <summary>Begins, when the owner is complete.</summary>
     public void Start(long sentAt) => _keeping = KeepAsync(sentAt);
@@ -101,6 +106,7 @@ internal sealed class KeepAliveLoop
             }
             else if (Left(sentAt) is { Ticks: > 0 } left)
             {
+                Volatile.Write(ref _confirmedAt, sentAt);
                 _lost.CancelAfter(left);
             }
 

@@ -43,6 +43,9 @@ public sealed class StoreLock : IAsyncDisposable
     /// <summary>Whether the lock was lost, rather than released.</summary>
     internal bool IsLost => _keepAlive.Lost.IsCancellationRequested && Volatile.Read(ref _isReleased) == 0;
 
+    /// <summary>The time for which the lock is certain to last if no further keep-alive succeeds.</summary>
+    internal TimeSpan TimeLeft => _keepAlive.TimeLeft;
+
     /// <summary>The store, with every write protected by this lock. Cheapest are keys that share the bucket of the lock's name, as <c>{order-17}/total</c> does with <c>{order-17}</c>.
     /// A write after the lock was lost changes nothing and throws <see cref="StoreException"/> with <see cref="ErrorCode.LockLost"/>.</summary>
     public IStore Store { get; }
