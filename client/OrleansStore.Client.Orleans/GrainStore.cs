@@ -19,6 +19,7 @@ public sealed partial class GrainStore : IStore
     private readonly CallSettings _settings;
     private readonly WriteTickets _tickets;
     private readonly LeaseKeeper _leaseKeeper;
+    private readonly KeyspaceViews<GrainStore> _keyspaces = new();
 
     /// <summary>Creates the store over the routers of a cluster.</summary>
     /// <param name="grains">A cluster client, or the grain factory of a silo.</param>
@@ -51,13 +52,19 @@ public sealed partial class GrainStore : IStore
         _leaseKeeper = new LeaseKeeper(this);
     }
 
-    /// <summary>The same store with the keys, locks and leases of a keyspace. Make one and keep it, like this one.</summary>
+    private GrainStore(GrainStore whole, string keyspace)
+        : this(whole._router.InKeyspace(keyspace), whole._settings.Options, whole._settings.Time) => _keyspaces = whole._keyspaces;
+
+    /// <summary>Returns the same store with the keys, locks and leases of a keyspace.</summary>
     /// <param name="name">The keyspace. Until it is there, calls fail with <see cref="ErrorCode.KeyspaceNotFound"/>.</param>
     public GrainStore InKeyspace(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return new GrainStore(_router.InKeyspace(name), _settings.Options, _settings.Time);
+        return _keyspaces.GetOrCreate(name, keyspace => new GrainStore(this, keyspace));
     }
+
+    /// <inheritdoc/>
+    IStore IStore.InKeyspace(string name) => InKeyspace(name);
 
     /// <inheritdoc/>
     public ValueTask<StoreItem?> GetAsync(StoreKey key, ReadOptions? options = null, CancellationToken cancellationToken = default)

@@ -8,9 +8,11 @@ namespace OrleansStore.Client;
 /// <content>Keyspaces.</content>
 public sealed partial class HttpStore
 {
+    private readonly KeyspaceViews<HttpStore> _keyspaces = new();
+
     private HttpStore(HttpStore whole, string keyspace)
     {
-        (_options, _isPart) = (whole._options, true);
+        (_options, _isPart, _keyspaces) = (whole._options, true, whole._keyspaces);
         _environment = whole._environment with { Keyspace = keyspace == StoreKeyspace.DefaultName ? null : keyspace };
         _tickets = new WriteTickets(_environment.Time, _environment.Random);
         _leaseKeeper = new LeaseKeeper(this);
@@ -19,10 +21,13 @@ public sealed partial class HttpStore
     // What is about the store as a whole is asked for outside of every keyspace.
     private CallEnvironment Whole => _environment.Keyspace is null ? _environment : _environment with { Keyspace = null };
 
-    /// <summary>The same store with the keys, locks and leases of a keyspace. It shares the connections of this object and ends with it; make one and keep it, like this one.</summary>
+    /// <summary>Returns the same store with the keys, locks and leases of a keyspace. It shares the connections of this object and ends with it.</summary>
     /// <param name="name">The keyspace: 1 to 63 letters, digits, <c>-</c> and <c>_</c>, first a letter or digit. It need not be there yet: until it is, calls fail with <see cref="ErrorCode.KeyspaceNotFound"/>.</param>
     /// <exception cref="ArgumentException"><paramref name="name"/> can name no keyspace.</exception>
-    public HttpStore InKeyspace(string name) => new(this, CheckName(name));
+    public HttpStore InKeyspace(string name) => _keyspaces.GetOrCreate(CheckName(name), keyspace => new HttpStore(this, keyspace));
+
+    /// <inheritdoc/>
+    IStore IStore.InKeyspace(string name) => InKeyspace(name);
 
     /// <summary>Lists all keyspaces, <c>default</c> first.</summary>
     /// <param name="options">The deadline; null for the default one.</param>

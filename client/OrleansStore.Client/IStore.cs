@@ -114,4 +114,10 @@ public interface IStore
     /// <remarks>The name is a prefix of every key (see <see cref="StoreNamespace"/>), so keys in a namespace must be shorter by its length. Partition keys work as usual.</remarks>
     /// <exception cref="ArgumentException"><paramref name="name"/> is out of range.</exception>
     IStore Namespace(string name) => new NamespacedStore(this, new StoreNamespace(name));
+
+    /// <summary>Returns the same store with the keys, locks and leases of another keyspace.</summary>
+    /// <param name="name">The keyspace. Until it exists, calls fail with <see cref="ErrorCode.KeyspaceNotFound"/>.</param>
+    /// <returns>A view that shares connections and settings with this store. A namespace or session continues to apply in the other keyspace.</returns>
+    /// <exception cref="ArgumentException"><paramref name="name"/> is not a valid keyspace name.</exception>
+    IStore InKeyspace(string name) => throw new NotSupportedException($"{GetType().Name} does not support keyspaces.");
 }

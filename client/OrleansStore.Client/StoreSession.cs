@@ -54,6 +54,13 @@ public sealed class StoreSession(IStore store, StorePosition position) : IStore,
     /// <inheritdoc/>
     public IStore Namespace(string name) => new NamespacedStore(this, new StoreNamespace(name));
 
+    /// <summary>Returns this session in another keyspace. Both share one <see cref="Position"/>.</summary>
+    /// <inheritdoc cref="IStore.InKeyspace"/>
+    public StoreSession InKeyspace(string name) => new(store.InKeyspace(name), position);
+
+    /// <inheritdoc/>
+    IStore IStore.InKeyspace(string name) => InKeyspace(name);
+
     /// <inheritdoc/>
     public IAsyncEnumerable<StoreItem> ScanAsync(ScanOptions? options = null, CancellationToken cancellationToken = default)
     {

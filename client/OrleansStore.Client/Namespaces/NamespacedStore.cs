@@ -19,6 +19,8 @@ internal sealed partial class NamespacedStore(IStore store, StoreNamespace space
 
     public ValueTask<LockInfo?> FindLockAsync(StoreKey name, TimeSpan? timeout, CancellationToken cancellationToken) => Locks.FindLockAsync(space.Qualify(name), timeout, cancellationToken);
 
+    public IStore InKeyspace(string name) => new NamespacedStore(store.InKeyspace(name), space);
+
     public async ValueTask<StoreItem?> GetAsync(StoreKey key, ReadOptions? options = null, CancellationToken cancellationToken = default)
     {
         var item = await store.GetAsync(space.Qualify(key), options, cancellationToken).ConfigureAwait(false);
