@@ -23,7 +23,8 @@ public sealed class UpgradeTests(ITestOutputHelper output)
         }
 
         var pending = await cluster.Clients[0].SendAsync("GET", "/v1/version");
-        Assert.Equal(("1", "True"), (pending["formatLevel"], pending["canGoBack"]));
+        Assert.Equal("True", pending["canGoBack"]);
+        Assert.NotEqual(pending["newestLevel"], pending["formatLevel"]);
         var finished = await cluster.Clients[1].SendAsync("POST", "/v1/version/finalize");
         Assert.Equal((HttpStatusCode.OK, "False"), (finished.Status, finished["canGoBack"]));
         await load.MoreAsync(300);
@@ -34,7 +35,7 @@ public sealed class UpgradeTests(ITestOutputHelper output)
         cluster.Start(2);
         Assert.NotEqual(0, await cluster[2].ExitAsync());
         output.WriteLine(cluster[2].Errors);
-        Assert.Contains("formation.bin has format version 2", cluster[2].Errors, StringComparison.Ordinal);
+        Assert.Matches("formation.bin (has format version 2|says that these data need feature level)", cluster[2].Errors);
         cluster.Program = SiloBinary.Path;
         cluster.Start(2);
         await Until.TrueAsync("dc3 is ready", cluster.Clients[2].IsReadyAsync, seconds: 120);

@@ -9,6 +9,9 @@ public static class FeatureLevels
     /// <summary>The level from which on a bucket knows leases, locks, and transactions with two branches.</summary>
     public const ushort Coordination = 2;
 
+    /// <summary>The level of release 0.3. It adds the commands and fields that restore a backup faithfully.</summary>
+    public const ushort Restore = 3;
+
     /// <summary>The highest level that this version knows; what a member announces.</summary>
-    public const ushort Supported = Coordination;
+    public const ushort Supported = Restore;
 }

@@ -15,9 +15,13 @@ public sealed record PeerIdentity
     /// tell each other their histories (<see cref="PeerHistory"/>).</description></item>
     /// <item><term>3</term><description>Datacenters tell each other what their programs know and their data need (<see cref="PeerRelease"/>).</description></item>
     /// <item><term>3</term><description>Silos that share a datacenter tell the one with the links what they have noticed (<see cref="Silos.SiloNotice"/>).</description></item>
+    /// <item><term>4</term><description>Release 0.3, which knows feature level 3 of the data.</description></item>
     /// </list>
     /// </remarks>
-    public const uint CurrentFeatureLevel = 3;
+    public const uint CurrentFeatureLevel = 4;
+
+    /// <summary>The link feature level of release 0.3. Programs below it know at most feature level 2 of the data.</summary>
+    internal const uint RestoreLevel = 4;
 
     /// <summary>The feature level from which on datacenters tell each other their histories.</summary>
     internal const uint HistoryLevel = 2;

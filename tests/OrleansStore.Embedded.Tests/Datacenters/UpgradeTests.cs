@@ -54,6 +54,29 @@ public sealed class UpgradeTests
     }
 
     [Fact]
+    public void StoreOfTheSecondRelease_StaysAtItsLevel_UntilTheUpgradeIsFinalized()
+    {
+        var second = new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0");
+        using var store = new VirtualDatacenters(3, seed: 6, buckets: Buckets, program: second);
+        WriteToAll(store);
+        AwaitLevel(store, FeatureLevels.Coordination);
+        Upgrade(store, 1, ProgramRelease.Current);
+        Upgrade(store, 2, ProgramRelease.Current);
+        Assert.Equal(ErrorCode.NotUpgraded, TryFinalize(store, 1));
+        Upgrade(store, 3, ProgramRelease.Current);
+        Upgrade(store, 2, second);
+        Upgrade(store, 2, ProgramRelease.Current);
+        Assert.Equal([FeatureLevels.Coordination], LevelsOf(store).Distinct());
+
+        store.World.RunFor(TimeSpan.FromSeconds(2));
+        Assert.False(Finalize(store, 3).IsPending);
+        store.World.RunUntil(() => Enumerable.Range(1, 3).All(number => store[number]!.Uplink.FeatureFloor == FeatureLevels.Restore), Patience);
+        WriteToAll(store);
+        AwaitLevel(store, FeatureLevels.Restore);
+        AssertNothingIsLost(store);
+    }
+
+    [Fact]
     public void Upgrade_IsNotFinished_WhileADatacenterRunsAnOlderRelease_OrIsAway()
     {
         using var store = new VirtualDatacenters(3, seed: 5, buckets: 1, program: Old);

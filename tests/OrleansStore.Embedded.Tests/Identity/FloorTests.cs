@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Peers;
@@ -10,6 +11,7 @@ namespace OrleansStore.Embedded.Tests.Identity;
 public sealed class FloorTests
 {
     private const string Record = "data/dc3/formation.bin";
+    private const ushort Newest = FeatureLevels.Supported;
 
     private static readonly ProgramRelease Old = new(2, 1, "0.1.0");
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -41,7 +43,7 @@ public sealed class FloorTests
         Assert.True(AreAt(store, 1));
 
         PassTime(store, TimeSpan.FromHours(2));
-        store.World.RunUntil(() => AreAt(store, 2), Patience);
+        store.World.RunUntil(() => AreAt(store, Newest), Patience);
     }
 
     // All at once, down and up again: no program that counts the hours has seen the one that does not.
@@ -66,7 +68,7 @@ public sealed class FloorTests
         PassTime(store, TimeSpan.FromHours(23));
         Assert.True(AreAt(store, 1));
         PassTime(store, TimeSpan.FromHours(2));
-        store.World.RunUntil(() => AreAt(store, 2), Patience);
+        store.World.RunUntil(() => AreAt(store, Newest), Patience);
     }
 
     [Fact]
@@ -81,7 +83,7 @@ public sealed class FloorTests
 
         Restart(store, store[3], ProgramRelease.Current);
         Ask(store[1]);
-        store.World.RunUntil(() => AreAt(store, 2), Patience);
+        store.World.RunUntil(() => AreAt(store, Newest), Patience);
         Assert.All(store.Nodes, node => Assert.Contains(node.Logger.Lines, line => line.Id == 6111));
     }
 
@@ -89,7 +91,7 @@ public sealed class FloorTests
     public void OlderProgram_IsRefused_AndChangesNothing_WhereTheDataHaveRisen()
     {
         using var store = Formed(ProgramRelease.Current);
-        store.World.RunUntil(() => AreAt(store, 2), Patience);
+        store.World.RunUntil(() => AreAt(store, Newest), Patience);
         store.Kill(store[3]);
         var before = store[3].Disk.Content(Record);
         store[3].Program = Old;
@@ -111,7 +113,7 @@ public sealed class FloorTests
     public void EmptyDatacenter_JoinsAtTheFloorOfTheStore_AndNotWithAnOlderProgram()
     {
         using var store = Formed(ProgramRelease.Current);
-        store.World.RunUntil(() => AreAt(store, 2), Patience);
+        store.World.RunUntil(() => AreAt(store, Newest), Patience);
         store.Kill(store[3]);
         store[3].Disk = VirtualStore.EmptyDisk(99);
         store[3].Program = Old;
@@ -124,25 +126,25 @@ public sealed class FloorTests
         store[3].Program = ProgramRelease.Current;
         store.Start(store[3]);
         store.World.RunUntil(() => store[3].Formation?.Own.Phase == FormationPhase.Joining && AreUp(store), Patience);
-        Assert.True(AreAt(store, 2));
+        Assert.True(AreAt(store, Newest));
     }
 
     [Fact]
     public void Floor_IsKnown_WhileTheOthersAreAway()
     {
         using var store = Formed(ProgramRelease.Current);
-        store.World.RunUntil(() => AreAt(store, 2), Patience);
+        store.World.RunUntil(() => AreAt(store, Newest), Patience);
         store.Nodes.ToList().ForEach(store.Kill);
         store.Start(store[2]);
         store.World.RunUntil(() => store[2].Formation?.Own.HoldsStore == true, Patience);
-        Assert.Equal(2, store[2].Formation!.FeatureFloor);
+        Assert.Equal(Newest, store[2].Formation!.FeatureFloor);
     }
 
     [Fact]
     public void Record_OfALaterFormat_IsRefused_ByTheNameOfItsRelease()
     {
         using var store = Formed(ProgramRelease.Current);
-        store.World.RunUntil(() => AreAt(store, 2), Patience);
+        store.World.RunUntil(() => AreAt(store, Newest), Patience);
         var bytes = store[3].Disk.Content(Record);
         Assert.Equal(bytes, FormationRecord.Decode(Record, bytes).Encode());
         Assert.Equal(2, bytes[4]);
