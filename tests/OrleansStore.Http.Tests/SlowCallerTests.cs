@@ -7,7 +7,9 @@ using OrleansStore.Http.Tests.Support;
 namespace OrleansStore.Http.Tests;
 
 /// <summary>Callers on slow lines, however many and greedy, take neither the memory of the process nor the places of others.</summary>
+/// <remarks>These tests run alone, because all facades of a process that serve "dc1" share their metrics.</remarks>
 [Trait("Category", "Integration")]
+[Collection(nameof(SlowCallerTests)), CollectionDefinition(nameof(SlowCallerTests), DisableParallelization = true)]
 public sealed class SlowCallerTests
 {
     private const int Mebibyte = 1024 * 1024;
@@ -70,7 +72,7 @@ public sealed class SlowCallerTests
     [Fact]
     public async Task PageThatIsTakenSlowly_EndsEarly_WhereOthersNeedTheRoom_AndItsCursorGoesOn()
     {
-        var options = new HttpFacadeOptions { MaxBufferedAnswerBytes = 25 * Mebibyte };
+        var options = new HttpFacadeOptions { MaxBufferedAnswerBytes = 32 * Mebibyte };
         await using var host = await TestHost.StartAsync(options: options);
         var value = new string('v', Mebibyte - 1000);
         for (var i = 0; i < 9; i++)
@@ -78,20 +80,23 @@ public sealed class SlowCallerTests
             Assert.Equal(201, (await host.PutAsync($"big{i}", value)).Status);
         }
 
-        using var slow = await host.ConnectAsync();
+        var (slowOutput, otherOutput) = (new PausedOutput(), new PausedOutput());
+        using var slow = await host.ConnectAsync(slowOutput);
         await slow.SendAsync("GET /v1/kv?prefix=big&values=true HTTP/1.1\r\nHost: x\r\n\r\n");
         await slow.AwaitAnswerAsync();
 
-        // One page leaves enough for the next one, two do not.
-        using var other = await host.ConnectAsync();
-        await other.SendAsync("GET /v1/kv?prefix=big&values=true HTTP/1.1\r\nHost: x\r\n\r\n");
+        // Building a page takes 24 MiB. The first page holds 8 MiB and the second 6 MiB, so the third fits only after the first has ended early.
+        using var other = await host.ConnectAsync(otherOutput);
+        await other.SendAsync("GET /v1/kv?prefix=big&values=true&limit=6 HTTP/1.1\r\nHost: x\r\n\r\n");
         await other.AwaitAnswerAsync();
         await Task.Delay(AnswerBudget.Grace + TimeSpan.FromMilliseconds(300));
-        Assert.Equal(6, (await host.GetAsync("/v1/kv?prefix=big&values=true")).Json["items"]!.AsArray().Count);
+        Assert.Equal(8, (await host.GetAsync("/v1/kv?prefix=big&values=true")).Json["items"]!.AsArray().Count);
         await host.AwaitMetricAsync("orleansstore_http_answer_shortened_total{datacenter=\"dc1\"} 1");
 
+        slowOutput.Resume();
+        otherOutput.Resume();
         var page = (await slow.ReadAsync()).Json;
-        Assert.InRange(page["items"]!.AsArray().Count, 1, 5);
+        Assert.Single(page["items"]!.AsArray());
         Assert.Equal(6, (await other.ReadAsync()).Json["items"]!.AsArray().Count);
         var keys = KeysOf(page, value);
         while (page["next"] is { } cursor)
@@ -109,7 +114,7 @@ public sealed class SlowCallerTests
     {
         var options = new HttpFacadeOptions { MaxBufferedAnswerBytes = 12 * Mebibyte };
         await using var host = await TestHost.StartAsync(StoreOf(8 * Mebibyte), options);
-        using (var slow = await host.ConnectAsync())
+        using (var slow = await host.ConnectAsync(new PausedOutput()))
         {
             await slow.SendAsync("GET /v1/kv/a HTTP/1.1\r\nHost: x\r\n\r\n");
             await host.AwaitMetricAsync("orleansstore_http_answer_bytes{datacenter=\"dc1\"} 8388608");
@@ -126,7 +131,7 @@ public sealed class SlowCallerTests
     public async Task CallerThatTakesNothing_IsCutOff()
     {
         await using var host = await TestHost.StartAsync(StoreOf(8 * Mebibyte), new HttpFacadeOptions { StalledAnswerTimeout = TimeSpan.FromSeconds(1) });
-        using var stalled = await host.ConnectAsync();
+        using var stalled = await host.ConnectAsync(new PausedOutput());
         await stalled.SendAsync("GET /v1/kv/a HTTP/1.1\r\nHost: x\r\n\r\n");
         await host.AwaitMetricAsync("orleansstore_http_answer_stalled_total{datacenter=\"dc1\"} 1");
         Assert.True(await stalled.EndsAsync());

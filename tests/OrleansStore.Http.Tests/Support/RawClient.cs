@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
@@ -9,18 +10,19 @@ internal sealed class RawClient : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
-    private readonly TcpClient _tcp = new();
+    private readonly TcpClient _tcp = new(new IPEndPoint(IPAddress.Loopback, 0));
     private readonly List<byte> _received = [];
     private NetworkStream _stream = null!;
 
-    public static async Task<RawClient> ConnectAsync(int port)
+    /// <summary>Connects to a server on loopback.</summary>
+    /// <param name="port">The port of the server.</param>
+    /// <param name="onBound">Receives the client's own port before the server can see the connection.</param>
+    public static async Task<RawClient> ConnectAsync(int port, Action<int>? onBound = null)
     {
         var client = new RawClient();
         client._tcp.NoDelay = true;
-
-        // A size that is set stays: else the kernel may take in whole answers that nobody reads, and no caller is slow.
-        client._tcp.ReceiveBufferSize = 65_536;
-        await client._tcp.ConnectAsync("127.0.0.1", port);
+        onBound?.Invoke(((IPEndPoint)client._tcp.Client.LocalEndPoint!).Port);
+        await client._tcp.ConnectAsync(IPAddress.Loopback, port);
         client._stream = client._tcp.GetStream();
         return client;
     }

@@ -19,8 +19,12 @@ internal sealed class TestHost : IAsyncDisposable
 
     private readonly int[] _connections;
 
-    private TestHost(WebApplication app, RecordingLogs logs, int[] connections)
+    // The connections that are to be slow, by the port of their client.
+    private readonly ConcurrentDictionary<int, PausedOutput> _paused;
+
+    private TestHost(WebApplication app, RecordingLogs logs, int[] connections, ConcurrentDictionary<int, PausedOutput> paused)
     {
+        _paused = paused;
         App = app;
         _logs = logs;
         _connections = connections;
@@ -43,6 +47,7 @@ internal sealed class TestHost : IAsyncDisposable
     {
         var logs = new RecordingLogs();
         var connections = new int[1];
+        var paused = new ConcurrentDictionary<int, PausedOutput>();
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders().AddProvider(logs).SetMinimumLevel(LogLevel.Warning);
         builder.WebHost.ConfigureKestrel(server =>
@@ -58,6 +63,11 @@ internal sealed class TestHost : IAsyncDisposable
 
             server.Listen(IPAddress.Loopback, 0, endpoint => endpoint.Use(next => async connection =>
             {
+                if (paused.TryRemove(((IPEndPoint)connection.RemoteEndPoint!).Port, out var output))
+                {
+                    connection.Transport = output.Wrap(connection.Transport);
+                }
+
                 Interlocked.Increment(ref connections[0]);
                 try
                 {
@@ -75,12 +85,15 @@ internal sealed class TestHost : IAsyncDisposable
         use?.Invoke(app);
         app.MapOrleansStore(store ?? new MemoryStore(), options ?? new HttpFacadeOptions(), time ?? TimeProvider.System);
         await app.StartAsync();
-        var host = new TestHost(app, logs, connections);
+        var host = new TestHost(app, logs, connections, paused);
         host.Client = new HttpClient(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false }) { BaseAddress = host.Address, Timeout = TimeSpan.FromMinutes(1) };
         return host;
     }
 
     public Task<RawClient> ConnectAsync() => RawClient.ConnectAsync(Address.Port);
+
+    /// <summary>Opens a connection on which the server can send only the beginning of a large response until <paramref name="output"/> is resumed.</summary>
+    public Task<RawClient> ConnectAsync(PausedOutput output) => RawClient.ConnectAsync(Address.Port, port => _paused[port] = output);
 
     /// <summary>Sends a request. The path must be one that the client does not change.</summary>
     public async Task<TestReply> SendAsync(string method, string path, string? body = null, params (string Name, string Value)[] headers)
