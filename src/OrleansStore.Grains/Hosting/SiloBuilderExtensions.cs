@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Orleans.Configuration;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Buckets;
@@ -13,9 +14,12 @@ namespace OrleansStore.Grains.Hosting;
 /// <summary>Adds the store to silos.</summary>
 public static class SiloBuilderExtensions
 {
-    /// <summary>Has this silo run its part of the store: its cluster is one datacenter. Grains of the same silo reach the store without a network hop.</summary>
-    /// <remarks>The store starts with the silo, once that is active, and stops with it before the grains do: it hands leadership over and finishes what is under way. Where it cannot start, the silo
-    /// does not. The options are checked then; mistakes are thrown as one <see cref="ArgumentException"/>.</remarks>
+    /// <summary>Runs the store in this silo. The silo's cluster is one datacenter, and its grains reach the store without a network hop.</summary>
+    /// <remarks>
+    /// <para>The store starts once the silo is active. It stops before the grains do, after it has transferred leadership and finished its requests.
+    /// If the store cannot start, the silo does not start. All mistakes in the options are then reported in one <see cref="ArgumentException"/>.</para>
+    /// <para>Other silos of the cluster need not call this method. The grains of the store are placed only on silos that do.</para>
+    /// </remarks>
     /// <param name="silo">The silo.</param>
     /// <param name="configure">Sets the options.</param>
     /// <returns>The same builder.</returns>
@@ -25,7 +29,10 @@ public static class SiloBuilderExtensions
         ArgumentNullException.ThrowIfNull(configure);
         var services = silo.Services;
         services.AddOptions<OrleansStoreOptions>().Configure(configure);
+        services.Configure<GrainTypeOptions>(static types => types.Classes.UnionWith(StoreGrainClasses.All));
         services.TryAddSingleton<StoreEngine>();
+        services.TryAddSingleton(static provider => provider.GetRequiredService<StoreEngine>().Store);
+        services.TryAddSingleton<StoreSilos>();
         services.TryAddSingleton<GatewayStreams>();
         services.TryAddSingleton<StoreTopologyHint>();
         services.TryAddSingleton<BucketActivations>();

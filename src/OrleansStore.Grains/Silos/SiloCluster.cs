@@ -7,30 +7,13 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Grains.Silos;
 
-/// <summary>The silos of an Orleans cluster, as the datacenter knows them. A silo's name is its address, which no later run of it has.</summary>
+/// <summary>Connects the datacenter to the silos of its Orleans cluster that run the store.</summary>
 internal sealed partial class SiloCluster(
-    ILocalSiloDetails self, IClusterMembershipService membership, IGrainFactory grains, SiloPosts posts, BucketActivations activations, ILogger<SiloCluster> logger) : ISiloCluster
+    ILocalSiloDetails self, StoreSilos silos, IGrainFactory grains, SiloPosts posts, BucketActivations activations, ILogger<SiloCluster> logger) : ISiloCluster
 {
-    // Replaced as a whole when the cluster changes.
-    private volatile Snapshot? _snapshot;
+    public SiloName Self { get; } = StoreSilos.NameOf(self.SiloAddress);
 
-    public SiloName Self { get; } = NameOf(self.SiloAddress);
-
-    public ImmutableArray<SiloName> Members
-    {
-        get
-        {
-            var current = membership.CurrentSnapshot;
-            if (_snapshot is not { } known || known.Version != current.Version)
-            {
-                _snapshot = known = new Snapshot(
-                    current.Version,
-                    [.. current.Members.Values.Where(member => member.Status is SiloStatus.Active or SiloStatus.ShuttingDown or SiloStatus.Stopping).Select(member => NameOf(member.SiloAddress))]);
-            }
-
-            return known.Members;
-        }
-    }
+    public ImmutableArray<SiloName> Members => silos.Current;
 
     public bool IsHere(BucketId bucket) => activations.IsHere(bucket);
 
@@ -94,10 +77,6 @@ internal sealed partial class SiloCluster(
     /// <summary>Whether an exception is a call's that did not get through, rather than a bug.</summary>
     public static bool IsFailure(Exception reason) => reason is OrleansException or TimeoutException or ObjectDisposedException or InvalidOperationException or OperationCanceledException or StoreException;
 
-    private static SiloName NameOf(SiloAddress address) => new(address.ToParsableString());
-
     [LoggerMessage(1, LogLevel.Debug, "Bucket {Bucket} was not located")]
     private partial void LogNotLocated(Exception reason, BucketId bucket);
-
-    private sealed record Snapshot(MembershipVersion Version, ImmutableArray<SiloName> Members);
 }

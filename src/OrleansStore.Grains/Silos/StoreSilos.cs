@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+using Orleans.Metadata;
+using OrleansStore.Datacenters.Silos;
+using OrleansStore.Grains.Buckets;
+
+namespace OrleansStore.Grains.Silos;
+
+/// <summary>Lists the live silos of the cluster that run the store. Safe for concurrent use.</summary>
+internal sealed class StoreSilos(IClusterMembershipService membership, IClusterManifestProvider manifests, GrainTypeResolver grainTypes)
+{
+    private readonly GrainType _bucketGrain = grainTypes.GetGrainType(typeof(BucketGrain));
+
+    // Replaced as a whole when the cluster changes.
+    private volatile Snapshot? _snapshot;
+
+    /// <summary>The silos. A silo whose manifest has not arrived yet is included, because an upgrade must not overlook one that runs the store.</summary>
+    public ImmutableArray<SiloName> Current
+    {
+        get
+        {
+            var (members, manifest) = (membership.CurrentSnapshot, manifests.Current);
+            if (_snapshot is not { } known || known.Members != members.Version || known.Manifest != manifest.Version)
+            {
+                var silos = members.Members.Values
+                    .Where(member => member.Status is SiloStatus.Active or SiloStatus.ShuttingDown or SiloStatus.Stopping)
+                    .Where(member => !manifest.Silos.TryGetValue(member.SiloAddress, out var hosted) || hosted.Grains.ContainsKey(_bucketGrain));
+                _snapshot = known = new Snapshot(members.Version, manifest.Version, [.. silos.Select(member => NameOf(member.SiloAddress))]);
+            }
+
+            return known.Silos;
+        }
+    }
+
+    /// <summary>The name of a silo is its address, which no later run of it has.</summary>
+    public static SiloName NameOf(SiloAddress address) => new(address.ToParsableString());
+
+    private sealed record Snapshot(MembershipVersion Members, MajorMinorVersion Manifest, ImmutableArray<SiloName> Silos);
+}
