@@ -9,8 +9,12 @@ internal sealed class PageCall(IStoreRouter router, ScanRequest request, TimeSpa
     public static ScanRequest Request(ScanOptions options, ReadOnlyMemory<byte> start) =>
         new(NamespaceId.Default, options.Prefix, start, options.End, options.PageSize, includeValues: options.IncludeValues, consistency: options.Consistency) { Moment = options.Moment };
 
-    protected override ValueTask<RouterAnswer<ScanAnswer>> SendAsync(TimeSpan timeout) =>
-        TermsOf(request.Consistency, maxStaleness) is { } terms ? router.ScanAsync(request, terms, timeout) : router.ScanAsync(request, timeout);
+    protected override ValueTask<RouterAnswer<ScanAnswer>> SendAsync(TimeSpan timeout)
+    {
+        // A silo of the first release would skip the unknown fields of a read of the past and return the present. It lacks the method with terms, so it fails.
+        var terms = TermsOf(request.Consistency, maxStaleness) ?? (request.Moment.IsNow ? null : new ReadTerms { Consistency = request.Consistency });
+        return terms is null ? router.ScanAsync(request, timeout) : router.ScanAsync(request, terms, timeout);
+    }
 
     protected override Judgement<ScanAnswer> Judge(ScanAnswer answer, RouterAnswer<ScanAnswer> whole) => answer.Status switch
     {
