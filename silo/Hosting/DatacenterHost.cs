@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Http;
+using OrleansStore.Http.Hosting;
 using OrleansStore.Service;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Silo.Engines;
@@ -19,9 +20,6 @@ namespace OrleansStore.Silo.Hosting;
 internal sealed class DatacenterHost : IAsyncDisposable
 {
     private readonly IDatacenterEngine _engine;
-    // Between two tries to tell the store where clients reach this datacenter.
-    private static readonly TimeSpan AnnouncePause = TimeSpan.FromSeconds(5);
-
     private readonly WebApplication _application;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _announcing;
@@ -30,9 +28,8 @@ internal sealed class DatacenterHost : IAsyncDisposable
     {
         _engine = engine;
         _application = application;
-        _announcing = (settings.PublicHttp ?? (settings.Http.Address.Equals(IPAddress.Any) || settings.Http.Address.Equals(IPAddress.IPv6Any) ? null : new Uri(Address))) is { } address
-            ? AnnounceAsync(address, time)
-            : Task.CompletedTask;
+        var address = AddressAnnouncement.Choose(settings.PublicHttp, settings.Http.Address, Address);
+        _announcing = AddressAnnouncement.RunAsync(Store, address, time, _stopping.Token);
     }
 
     /// <summary>The name of the datacenter.</summary>
@@ -102,32 +99,10 @@ internal sealed class DatacenterHost : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    /// <summary>Tells the store where clients reach this datacenter, until it has taken that.</summary>
-    private async Task AnnounceAsync(Uri address, TimeProvider time)
-    {
-        try
-        {
-            while (Store.NotReadyReason is not null || !await Store.AnnounceAsync(address, _stopping.Token))
-            {
-                await Task.Delay(AnnouncePause, time, _stopping.Token);
-            }
-        }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-        {
-            // The next start goes on.
-        }
-    }
-
-    // An empty builder: no configuration, environment or logging but ours can reach the server.
     private static WebApplication Build(IPEndPoint http, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers)
     {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions
-        {
-            ApplicationName = "OrleansStore.Silo",
-            ContentRootPath = AppContext.BaseDirectory,
-            EnvironmentName = Environments.Production,
-        });
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(server =>
+        var builder = StoreHttpServer.CreateBuilder(loggers);
+        builder.WebHost.ConfigureKestrel(server =>
         {
             server.ConfigureOrleansStore(callers.Http);
             server.Listen(http);
@@ -137,9 +112,6 @@ internal sealed class DatacenterHost : IAsyncDisposable
         builder.Services.AddSingleton<IConnectionListenerFactory>(services =>
             new BoundedListenerFactory(ActivatorUtilities.CreateInstance<SocketTransportFactory>(services), callers.Accepted));
 
-        // An instance that is passed in is not disposed of with the application.
-        builder.Services.AddSingleton(loggers);
-        builder.Services.AddSingleton<IHostLifetime, NoSignals>();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = shutdown);
         return builder.Build();
     }

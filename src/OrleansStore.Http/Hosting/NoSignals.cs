@@ -1,13 +1,11 @@
 using Microsoft.Extensions.Hosting;
 
-namespace OrleansStore.Silo.Hosting;
+namespace OrleansStore.Http.Hosting;
 
-/// <summary>The lifetime of a web application that listens to no signals: the process has several applications and stops them in its own order.</summary>
+/// <summary>The lifetime of a web application inside another host. It leaves Ctrl-C and SIGTERM to that host, which decides the order of the shutdown.</summary>
 internal sealed class NoSignals : IHostLifetime
 {
-    /// <inheritdoc/>
     public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <inheritdoc/>
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

@@ -1,0 +1,17 @@
+using System.Net;
+
+namespace OrleansStore.Http.Hosting;
+
+/// <summary>How a store that runs inside your application serves its HTTP API.</summary>
+public sealed class StoreHttpOptions
+{
+    /// <summary>The address and port to listen on. The default is 127.0.0.1:5101, where <c>ostore</c> looks first.</summary>
+    /// <remarks>The API has no authentication. Use an address other than loopback only in a trusted network.</remarks>
+    public IPEndPoint Listen { get; set; } = new(IPAddress.Loopback, 5101);
+
+    /// <summary>The address that clients discover for this datacenter. Null means <see cref="Listen"/>, unless that is a wildcard address.</summary>
+    public Uri? PublicAddress { get; set; }
+
+    /// <summary>The limits of requests and responses.</summary>
+    public HttpFacadeOptions Facade { get; set; } = new() { Engine = "orleans" };
+}

@@ -1,0 +1,74 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using OrleansStore.Service;
+
+namespace OrleansStore.Http.Hosting;
+
+/// <summary>The web server of a store that runs inside the user's application.</summary>
+/// <remarks>It starts after all hosted services and stops before them, so the store is running whichever of the two was registered first.</remarks>
+internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServiceProvider services, ILoggerFactory loggers) : IHostedLifecycleService, IAsyncDisposable, IDisposable
+{
+    private WebApplication? _application;
+    private IStoreService? _store;
+    private Task _announcing = Task.CompletedTask;
+
+    /// <summary>Returns a builder that no configuration file, environment variable or signal can reach.</summary>
+    /// <param name="loggers">Where the server logs. The application does not dispose of it.</param>
+    public static WebApplicationBuilder CreateBuilder(ILoggerFactory loggers)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions
+        {
+            ApplicationName = typeof(StoreHttpServer).Assembly.GetName().Name,
+            ContentRootPath = AppContext.BaseDirectory,
+            EnvironmentName = Environments.Production,
+        });
+        builder.WebHost.UseKestrelCore();
+        builder.Services.AddSingleton(loggers);
+        builder.Services.AddSingleton<IHostLifetime, NoSignals>();
+        return builder;
+    }
+
+    public async Task StartedAsync(CancellationToken cancellationToken)
+    {
+        var settings = options.Value;
+        _store = services.GetService<IStoreService>()
+            ?? throw new InvalidOperationException("AddOrleansStoreHttp needs a store in this process. Call AddOrleansStore on the silo builder.");
+        var builder = CreateBuilder(loggers);
+        builder.WebHost.ConfigureKestrel(server =>
+        {
+            server.ConfigureOrleansStore();
+            server.Listen(settings.Listen);
+        });
+        _application = builder.Build();
+        _application.MapOrleansStore(_store, settings.Facade, TimeProvider.System);
+        await _application.StartAsync(cancellationToken);
+        var address = AddressAnnouncement.Choose(settings.PublicAddress, settings.Listen.Address, _application.Urls.First());
+        _announcing = AddressAnnouncement.RunAsync(_store, address, TimeProvider.System, _application.Lifetime.ApplicationStopping);
+    }
+
+    public async Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        if (_application is not null)
+        {
+            _store!.PrepareToStop();
+            await _application.StopAsync(cancellationToken);
+            await _announcing;
+        }
+    }
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public ValueTask DisposeAsync() => _application?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    public void Dispose() => ((IDisposable?)_application)?.Dispose();
+}

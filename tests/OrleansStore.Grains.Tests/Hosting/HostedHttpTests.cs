@@ -1,0 +1,53 @@
+using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using OrleansStore.Client;
+using OrleansStore.Client.Orleans;
+using OrleansStore.Client.Tests.Support;
+using OrleansStore.Grains.Hosting;
+using OrleansStore.Http.Hosting;
+
+namespace OrleansStore.Grains.Tests.Hosting;
+
+/// <summary>The HTTP API of a store that runs in the user's own silo.</summary>
+[Trait("Category", "Integration")]
+public sealed class HostedHttpTests
+{
+    [Fact]
+    public async Task Api_ServesTheRecordsOfTheSilo_UntilTheHostStops()
+    {
+        using var folder = new TestFolder();
+        var port = FreePorts.Take(3);
+        var address = new Uri($"http://127.0.0.1:{port + 2}");
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+
+        // Registered before the silo on purpose: the order must not matter.
+        builder.Services.AddOrleansStoreHttp(http => http.Listen = new IPEndPoint(IPAddress.Loopback, address.Port));
+        builder.UseOrleans(silo => silo.UseLocalhostClustering(port, port + 1).AddOrleansStore(store => (store.DataDirectory, store.BucketCount) = (folder.Path, 2)));
+        builder.Services.AddOrleansStoreClient(client => client.Timeout = TimeSpan.FromMinutes(1));
+        using var host = builder.Build();
+        await host.StartAsync();
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = address };
+
+        await host.Services.GetRequiredService<IStore>().PutTextAsync("a", "from a grain").ThrowIfNotApplied();
+
+        Assert.Equal("from a grain", await http.GetStringAsync("/v1/kv/a"));
+        Assert.Contains("dc1", await http.GetStringAsync("/v1/topology"), StringComparison.Ordinal);
+        await Until.TrueAsync(
+            "clients can discover the address", async () => (await http.GetStringAsync("/v1/endpoints")).Contains(address.Authority, StringComparison.Ordinal));
+        await host.StopAsync();
+        await Assert.ThrowsAsync<HttpRequestException>(() => http.GetStringAsync("/health/live"));
+    }
+
+    [Fact]
+    public async Task Start_NamesTheMissingCall_WhenNoStoreWasAdded()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddOrleansStoreHttp();
+        using var host = builder.Build();
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync());
+
+        Assert.Contains("Call AddOrleansStore ", failure.Message, StringComparison.Ordinal);
+    }
+}
