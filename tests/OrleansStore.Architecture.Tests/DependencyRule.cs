@@ -29,6 +29,7 @@ internal static class DependencyRule
 
         // An application with a silo of its own: the engine comes with it.
         ["Samples.OrleansApp"] = ["Abstractions", "Client", "Client.Orleans", "Grains", "Grains.Abstractions"],
+        ["Samples.ClusterClient"] = ["Abstractions", "Client", "Client.Orleans", "Grains.Abstractions"],
         ["Samples.QuickStart"] = ["Abstractions", "Client"],
         ["Samples.Counter"] = ["Abstractions", "Client"],
         ["Samples.Outbox"] = ["Abstractions", "Client"],
