@@ -8,10 +8,13 @@ using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Integration;
 
-/// <summary>What a release has stored later ones open, with every byte of it.</summary>
+/// <summary>This release opens the data folders of all earlier ones and finds every byte.</summary>
 [Trait("Category", "Integration")]
 public sealed class StoredDataTests : IDisposable
 {
+    // Of the 1,000 records that the default keyspace has in the data of every release.
+    private const string ReleasedDigest = "858aca6fdcbabc0f8b50360b067f052b0d5451bcae8448c33ef1418f03961f86";
+
     private readonly TestFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
@@ -24,22 +27,28 @@ public sealed class StoredDataTests : IDisposable
         CompareAsync(Path.Combine(AppContext.BaseDirectory, "Golden", archive), 12, "d56aafa876e86cce2e3fbd130f54800313e2862bdc4c54ed13cc5fdc0b7c00f0");
 
     [ReleasedDataFact]
-    public Task Data_OfTheFirstRelease_AreOpened() =>
-        CompareAsync(Path.Combine(ReleasedData.Folder, "d2e03e6", "data-d2e03e6-three.tgz"), 1000, "858aca6fdcbabc0f8b50360b067f052b0d5451bcae8448c33ef1418f03961f86");
+    public Task Data_OfTheFirstRelease_AreOpened() => CompareAsync(Path.Combine(ReleasedData.Folder, "d2e03e6", "data-d2e03e6-three.tgz"), 1000, ReleasedDigest);
 
-    private async Task CompareAsync(string archive, int count, string digest)
+    [ReleasedDataFact]
+    public Task Data_OfTheSecondRelease_AreOpened() =>
+        CompareAsync(Path.Combine(ReleasedData.Folder, "aa8c726", "data-aa8c726-three.tgz"), 1000, ReleasedDigest, SecondReleaseContents.AssertPresentAsync);
+
+    private async Task CompareAsync(string archive, int count, string digest, Func<StoreClient, Task>? assertMore = null)
     {
         ReleasedData.Unpack(archive, _folder.Child("data"));
 
-        // Twice: what this release has made of them it opens as well.
+        // The second start opens what the first one wrote, on the other engine and through another datacenter.
         for (var start = 0; start < 2; start++)
         {
-            await using var run = new SiloRun(_folder.Path, $"--http-port 0 --peer-port {FreePorts.Take(Cluster.Size)} --data data");
+            var port = FreePorts.Take(2 * Cluster.Size);
+            var engine = start == 0 ? $"--gateway-port {port} --silo-port {port + Cluster.Size}" : $"--peer-port {port}";
+            await using var run = new SiloRun(_folder.Path, $"--http-port 0 {engine} --data data");
             using var client = new StoreClient((await run.ReadyAsync(Cluster.Size))[start]);
             var records = await ReadAllAsync(client);
 
             Assert.Equal(count, records.Count);
             Assert.Equal(digest, Digest(records));
+            await (assertMore?.Invoke(client) ?? Task.CompletedTask);
             Assert.Equal(0, await run.TerminateAsync());
         }
     }
