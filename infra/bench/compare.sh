@@ -1,27 +1,35 @@
 #!/usr/bin/env bash
-# Measures OrleansStore and etcd, or its two engines, in turn, in the same minutes on the same machine, and prints both and their ratio.
+# Measures OrleansStore and etcd in turn on this machine, and prints the medians of the rounds and their ratios.
 #
-#   infra/bench/compare.sh [--against etcd|orleans|orleans-postgres] [--connections N] [--seconds S] [--rounds R] [--primary DC|ring] [--value-bytes B] [--keys K] [--buckets N]
+#   infra/bench/compare.sh [--against etcd|orleans|orleans-postgres] [--primary DC|ring] [--connections N] [--seconds S] [--rounds R]
+#                          [--value-bytes B] [--keys K] [--buckets N]
 #
-# Three processes each, on loopback; every write is on the disks of a majority (fsync) before it is acknowledged, every read is linearizable. The load is wrk's, the caller of
-# OrleansStore talks to dc1, the caller of etcd to its leader, through its JSON gateway (a gRPC client gets more out of etcd). Figures are the medians of the rounds. Any answer but
-# 2xx, or a socket error, ends the comparison with exit code 1. The processor time per request hardly depends on what else the machine does. Needs wrk and the .NET SDK; for etcd (the default) etcd and etcdctl (Debian: wrk, etcd-server, etcd-client); for orleans-postgres,
-# which gives each datacenter a PostgreSQL of its own, initdb, postgres and psql.
+# Each side runs three processes on loopback. Every write is synced on a majority, and every read is linearizable. Any error ends the run with exit code 1.
+#
+# etcd (default)    The Orleans engine with default settings, the same with --primary dc1, and etcd. wrk calls dc1 over HTTP with random keys.
+#                   h2load calls etcd's leader over gRPC with one key. --primary measures only that placement.
+# orleans           The embedded engine and the Orleans engine, both with --primary dc1 unless --primary says otherwise.
+# orleans-postgres  The same, with a PostgreSQL server for each datacenter of the Orleans engine.
+#
+# Needs the .NET SDK, wrk and curl; for etcd also the Debian packages etcd-server, etcd-client and nghttp2-client; for PostgreSQL initdb, postgres and psql.
 set -euo pipefail
 
-against=etcd connections=64 seconds=15 rounds=3 primary=dc1 bytes=256 keys=100000 buckets=64
+against=etcd connections=64 seconds=15 rounds=3 primary='' bytes=256 keys=100000 buckets=64
 while [ $# -gt 0 ]; do
   case $1 in
     --against) against=$2 ;;
     --connections) connections=$2 ;; --seconds) seconds=$2 ;; --rounds) rounds=$2 ;; --primary) primary=$2 ;;
     --value-bytes) bytes=$2 ;; --keys) keys=$2 ;; --buckets) buckets=$2 ;;
-    --help | -h) sed -n '2,10s/^# \{0,1\}//p' "$0"; exit 0 ;;
+    --help | -h) sed -n '2,14s/^# \{0,1\}//p' "$0"; exit 0 ;;
     *) echo "compare.sh: unknown option $1; see --help" >&2; exit 2 ;;
   esac
   shift 2
 done
+# A side is a program and the placement of its leaders. The last side is the reference of the ratios.
 case $against in
-  etcd) tools=(etcd etcdctl) ;; orleans) tools=() ;; orleans-postgres) tools=(initdb postgres psql setpriv) ;;
+  etcd) tools=(etcd etcdctl h2load) sides=("orleans:${primary:-ring}"); [ -n "$primary" ] || sides+=(orleans:dc1); sides+=(etcd:leader) ;;
+  orleans) tools=() sides=("embedded:${primary:-dc1}" "orleans:${primary:-dc1}") ;;
+  orleans-postgres) tools=(initdb postgres psql setpriv) sides=("embedded:${primary:-dc1}" "orleans-postgres:${primary:-dc1}") ;;
   *) echo "compare.sh: --against is '$against'; see --help" >&2; exit 2 ;;
 esac
 for tool in wrk curl dotnet "${tools[@]}"; do
@@ -46,7 +54,7 @@ publish silo silo
 [ "$against" != orleans-postgres ] || publish client/OrleansStore.Cli tool
 
 # wrk's arguments after --: value bytes, keys, first key of a preload.
-cat >"$work/common.lua" <<'LUA'
+cat >"$work/store.lua" <<'LUA'
 local threads = 0
 function setup(thread) thread:set("id", threads); threads = threads + 1 end
 function init(args)
@@ -57,40 +65,23 @@ end
 function key(n) return string.format("key-%08d", n) end
 function any() return math.random(0, keys - 1) end
 function following() local n = next; next = (next + 2) % keys; return n end
-LUA
-cat >"$work/store.lua" <<'LUA'
 function prepare() value = string.rep("v", bytes) end
 function put(n) return wrk.format("PUT", "/v1/kv/" .. key(n), nil, value) end
 function get(n) return wrk.format("GET", "/v1/kv/" .. key(n)) end
 LUA
-cat >"$work/etcd.lua" <<'LUA'
-local digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
-local function base64(text)
-  local out = {}
-  for i = 1, #text, 3 do
-    local a, b, c = text:byte(i, i + 2)
-    local bits = a * 65536 + (b or 0) * 256 + (c or 0)
-    for place, shift in ipairs({262144, 4096, 64, 1}) do
-      local digit = math.floor(bits / shift) % 64 + 1
-      out[#out + 1] = (place == 3 and not b or place == 4 and not c) and "=" or digits:sub(digit, digit)
-    end
-  end
-  return table.concat(out)
-end
-local headers = {["Content-Type"] = "application/json"}
-function prepare() value = base64(string.rep("v", bytes)) end
-function put(n) return wrk.format("POST", "/v3/kv/put", headers, '{"key":"' .. base64(key(n)) .. '","value":"' .. value .. '"}') end
-function get(n) return wrk.format("POST", "/v3/kv/range", headers, '{"key":"' .. base64(key(n)) .. '"}') end
-LUA
-cp "$work/store.lua" "$work/orleans.lua"
-cp "$work/store.lua" "$work/orleans-postgres.lua"
-for side in store "$against"; do
-  for load in 'preload:put(following())' 'put:put(any())' 'get:get(any())'; do
-    { cat "$work/common.lua" "$work/$side.lua"; echo "function request() return ${load#*:} end"; } >"$work/$side-${load%%:*}.lua"
-  done
+for load in 'preload:put(following())' 'put:put(any())' 'get:get(any())'; do
+  { cat "$work/store.lua"; echo "function request() return ${load#*:} end"; } >"$work/${load%%:*}.lua"
 done
 
-start_store() {
+# The bodies of etcd's gRPC calls. In PutRequest and RangeRequest the key is field 1, and the value is field 2.
+byte() { printf "\\$(printf %03o "$1")"; }
+varint() { local n=$1; while [ "$n" -ge 128 ]; do byte $((n % 128 + 128)); n=$((n / 128)); done; byte "$n"; }
+frame() { local size shift; size=$(wc -c <"$1"); byte 0; for shift in 24 16 8 0; do byte $((size >> shift & 255)); done; cat "$1"; }
+{ byte 10; varint 12; printf key-00000000; } >"$work/get.message"
+{ cat "$work/get.message"; byte 18; varint "$bytes"; head -c "$bytes" /dev/zero | tr '\0' v; } >"$work/put.message"
+for operation in put get; do frame "$work/$operation.message" >"$work/$operation.grpc"; done
+
+start_embedded() {
   local peers=dc1=127.0.0.1:15201,dc2=127.0.0.1:15202,dc3=127.0.0.1:15203 i
   local where=(); [ "$primary" = ring ] || where=(--primary "$primary")
   for i in 1 2 3; do
@@ -156,29 +147,56 @@ await() {
   echo "compare.sh: $1 did not answer" >&2; cat "$work"/*.log >&2; exit 2
 }
 
-load() { # side, load, connections, seconds, first key; prints wrk's report
-  wrk -t$(($3 < 2 ? 1 : 2)) -c"$3" -d"$4s" --latency -s "$work/$1-$2.lua" "$target" -- "$bytes" "$keys" "${5:-0}" >"$work/report"
-  if grep -qE 'Non-2xx|Socket errors' "$work/report"; then
-    echo "compare.sh: errors in the $2 load of $1:" >&2; cat "$work/report" >&2; exit 1
-  fi
+fail() { echo "compare.sh: $1" >&2; cat "$work/report" >&2; exit 1; }
+
+# The next two functions take an operation, a number of callers and seconds. They print: requests, requests/s, p50 ms, p99 ms.
+load_store() { # and the first key of a preload
+  wrk -t$(($2 < 2 ? 1 : 2)) -c"$2" -d"$3s" --latency -s "$work/$1.lua" "$target" -- "$bytes" "$keys" "${4:-0}" >"$work/report"
+  ! grep -qE 'Non-2xx|Socket errors' "$work/report" || fail "the $1 load of $side had errors:"
+  awk 'function ms(text) { return text ~ /us$/ ? text / 1000 : text ~ /ms$/ ? text + 0 : text * 1000 }
+    $1 == "50%" {p50 = ms($2)} $1 == "99%" {p99 = ms($2)} $1 == "Requests/sec:" {rate = $2} /requests in/ {count = $1}
+    END {print count, rate, p50, p99}' "$work/report"
+}
+
+load_etcd() {
+  local method=Put count before streams=1
+  [ "$1" = put ] || method=Range
+  # The callers share connections, as those of a gRPC client do. That is faster for etcd than a connection each.
+  [ $(($2 % 16)) != 0 ] || streams=16
+  before=$(succeeded $method)
+  : >"$work/requests"
+  h2load -c $(($2 / streams)) -m $streams -D "$3" -d "$work/$1.grpc" -H 'content-type: application/grpc' -H 'te: trailers' --log-file "$work/requests" \
+    "$target/etcdserverpb.KV/$method" >"$work/report"
+  count=$(awk '$1 == "requests:" {print $8}' "$work/report")
+  # A failed gRPC call has the HTTP status 200 too, so etcd's own counter must confirm the successes.
+  [ "$count" -gt 0 ] && [ $(($(succeeded $method) - before)) -ge "$count" ] || fail "the $1 load of etcd had errors:"
+  cut -f3 "$work/requests" | sort -n |
+    awk -v count="$count" -v seconds="$3" '{us[NR] = $1} END {print count, count / seconds, us[int((NR + 1) / 2)] / 1000, us[int(NR * 0.99 + 0.5)] / 1000}'
+}
+
+succeeded() { # gRPC method
+  curl -sf "$target/metrics" | awk -v name="grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"$1\"," 'index($0, name) == 1 {n = $2} END {printf "%d", n}'
+}
+
+preload() {
+  local first=0 result
+  while [ $first -lt $((keys + keys / 5)) ]; do
+    result=$(load_store preload 64 5 $((first % keys)))
+    # The next run starts a little before the key that the slower thread can have reached.
+    first=$((first + ${result%% *} * 4 / 5))
+  done
 }
 
 ticks() { cat $(printf '/proc/%s/stat ' "${pids[@]}") | awk '{sum += $14 + $15} END {print sum}'; }
 
-measure() { # side: preloads, then loads; appends "operation requests/s p50 p99 us" lines, the last for the processor time of all processes per request
-  local first=0 operation before
-  while [ $first -lt $((keys + keys / 5)) ]; do
-    load "$1" preload 64 5 $((first % keys))
-    # The next one goes on a little before where the slower thread can have come to.
-    first=$((first + $(awk '/requests in/ {print int($1 * 0.8)}' "$work/report")))
-  done
+measure() { # appends lines "operation requests/s p50 p99 us"; the last is the processor time of all three processes per request
+  local load=load_store operation before result
+  if [ "$program" = etcd ]; then load=load_etcd; load_etcd put 64 5 >/dev/null; else preload; fi
   for operation in put get; do
     before=$(ticks)
-    load "$1" $operation "$connections" "$seconds"
-    awk -v operation=$operation -v ticks=$(($(ticks) - before)) -v hertz="$(getconf CLK_TCK)" '
-      function ms(text) { return text ~ /us$/ ? text / 1000 : text ~ /ms$/ ? text + 0 : text * 1000 }
-      $1 == "50%" {p50 = ms($2)} $1 == "99%" {p99 = ms($2)} $1 == "Requests/sec:" {rate = $2} /requests in/ {count = $1}
-      END {printf "%s %.0f %.3f %.3f %.0f\n", operation, rate, p50, p99, ticks / hertz * 1000000 / count}' "$work/report" | tee -a "$work/$1.results" | sed "s/^/  $1 /"
+    result=$($load $operation "$connections" "$seconds")
+    awk -v operation=$operation -v ticks=$(($(ticks) - before)) -v hertz="$(getconf CLK_TCK)" \
+      '{printf "%s %.0f %.3f %.3f %.0f\n", operation, $2, $3, $4, ticks / hertz * 1000000 / $1}' <<<"$result" | tee -a "$work/$side.results" | sed "s/^/  $side /"
   done
 }
 
@@ -186,24 +204,35 @@ median() { # side, operation, column
   awk -v operation="$2" -v column="$3" '$1 == operation {print $column}' "$work/$1.results" | sort -n | awk '{v[NR] = $1} END {print v[int((NR + 1) / 2)]}'
 }
 
+title() { # side
+  local settings="--primary ${1#*:}"
+  [ "${1#*:}" != ring ] || settings='default settings'
+  case ${1%:*} in
+    etcd) echo "etcd $(etcd --version | awk 'NR == 1 {print $3}'), gRPC" ;;
+    embedded) echo "embedded engine, $settings" ;;
+    orleans) echo "Orleans engine, $settings" ;;
+    orleans-postgres) echo "Orleans engine on PostgreSQL, $settings" ;;
+  esac
+}
+
 for round in $(seq "$rounds"); do
-  echo "round $round of $rounds: operation, requests/s, p50 ms, p99 ms, us of processor"
-  for side in store "$against"; do
+  echo "round $round of $rounds: operation, requests/s, p50 ms, p99 ms, us of processor time"
+  for side in "${sides[@]}"; do
+    program=${side%:*} primary=${side#*:}
     rm -rf "$work/data" "$work"/m[123]
-    start_$side
-    measure $side
+    "start_$program"
+    measure
     stop
   done
 done
 
 echo
-other=$against
-[ "$against" != etcd ] || other="etcd $(etcd --version | awk 'NR == 1 {print $3}') (JSON gateway)"
-echo "OrleansStore (embedded engine, $buckets buckets, primaries: $primary) and $other; $connections connections, $bytes-byte values, $keys keys, medians of $rounds"
-printf '%-5s %36s %36s %8s %8s %8s %8s\n' '' 'OrleansStore req/s p50 p99 us' "$against req/s p50 p99 us" ratio p50 p99 us
+echo "$connections callers, $bytes-byte values, $keys keys in $buckets buckets, medians of $rounds rounds of $seconds s"
+printf '%-4s %-46s %10s %6s %7s %7s %5s\n' '' '' requests/s ratio 'p50 ms' 'p99 ms' us
 for operation in put get; do
-  ours=($(for column in 2 3 4 5; do median store $operation $column; done))
-  theirs=($(for column in 2 3 4 5; do median "$against" $operation $column; done))
-  echo "$operation ${ours[*]} ${theirs[*]}" |
-    awk '{printf "%-5s %14d %7.2f %7.2f %5d %14d %7.2f %7.2f %5d %8.2f %8.2f %8.2f %8.2f\n", $1, $2, $3, $4, $5, $6, $7, $8, $9, $2 / $6, $3 / $7, $4 / $8, $5 / $9}'
+  for side in "${sides[@]}"; do
+    figures=$(for column in 2 3 4 5; do median "$side" $operation $column; done | xargs)
+    awk -v operation=$operation -v title="$(title "$side")" -v reference="$(median "${sides[-1]}" $operation 2)" \
+      '{printf "%-4s %-46s %10d %6.2f %7.2f %7.2f %5d\n", operation, title, $1, $1 / reference, $2, $3, $4}' <<<"$figures"
+  done
 done
