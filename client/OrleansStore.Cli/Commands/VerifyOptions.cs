@@ -21,7 +21,7 @@ internal sealed class VerifyOptions
     private readonly DefaultedOption<int> _keys = CountOption.Create("--keys", "How many keys are in use at a time; they are replaced by others as they are used up.", 256, 1, 1_000_000);
     private readonly Option<double?> _rate = new("--rate") { Description = "How many operations a second all clients begin together.", HelpName = "NUMBER" };
     private readonly DefaultedOption<LoadKind> _load = ChoiceOf<LoadKind>.Option("--load", "Without --rate: half of what the clients can, which is measured first, or all of it.", LoadKind.Half);
-    private readonly Option<string?> _silo = new("--silo") { Description = "The store's program, for a cluster of this tool's own. Default: beside this tool, or built in the source tree around it.", HelpName = "PATH" };
+    private readonly Option<string?> _silo = new("--silo") { Description = "The server program to start. Default: the installed ostore-server, or the one built in this clone.", HelpName = "PATH" };
     private readonly DefaultedOption<int> _buckets = CountOption.Create("--buckets", "How many buckets its own cluster has; a power of two.", 64, 1, 65_536);
     private readonly DefaultedOption<TimeSpan> _delay = DurationOption.Create("--delay", "How long its own datacenters are apart, one way: a round trip takes twice that.", TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromSeconds(10));
     private readonly DefaultedOption<TimeSpan> _jitter = DurationOption.Create("--jitter", "How much longer, at most, drawn for each piece.", TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromSeconds(10));
@@ -78,7 +78,7 @@ internal sealed class VerifyOptions
         return new VerifyPlan(
             run,
             isAttached ? session.Endpoints : null,
-            isAttached ? null : SiloLocation.Find(arguments.GetValue(_silo), AppContext.BaseDirectory),
+            isAttached ? null : SiloLocation.Find(arguments.GetValue(_silo), AppContext.BaseDirectory, Environment.GetEnvironmentVariable("PATH")),
             _buckets.Read(arguments),
             new LinkConditions { Delay = _delay.Read(arguments), Jitter = _jitter.Read(arguments), BytesPerSecond = arguments.GetValue(_bandwidth) * 1000 },
             arguments.GetValue(_report),

@@ -1,16 +1,21 @@
 namespace OrleansStore.Cli.Verify;
 
-/// <summary>Finds the store's program, for a cluster of this tool's own.</summary>
+/// <summary>Finds the server program that <c>ostore verify</c> starts.</summary>
 internal static class SiloLocation
 {
     private const string FileName = "OrleansStore.Silo.dll";
     private const string SolutionName = "OrleansStore.sln";
+    private const string CliPackage = "orleansstore.cli";
+    private const string ServerPackage = "orleansstore.server";
 
-    /// <summary>The program to start: the one given, one beside this tool, or the newest that was built in the source tree that this tool lies in.</summary>
-    /// <param name="given">A path; null to look for it.</param>
-    /// <param name="toolFolder">Where this tool lies.</param>
-    /// <exception cref="UsageException">There is none.</exception>
-    public static string Find(string? given, string toolFolder)
+    private static string Command => OperatingSystem.IsWindows() ? "ostore-server.exe" : "ostore-server";
+
+    /// <summary>Returns the given program. Without one, looks beside this tool, among the tools installed with it, in the source tree and on the PATH.</summary>
+    /// <param name="given">The value of <c>--silo</c>, or null.</param>
+    /// <param name="toolFolder">The folder of this tool's assemblies.</param>
+    /// <param name="searchPath">The value of PATH, or null.</param>
+    /// <exception cref="UsageException">No server was found.</exception>
+    public static string Find(string? given, string toolFolder, string? searchPath)
     {
         if (given is not null)
         {
@@ -18,22 +23,35 @@ internal static class SiloLocation
         }
 
         var beside = Path.Combine(toolFolder, FileName);
-        return File.Exists(beside) ? beside : FindBuilt(toolFolder) ?? throw new UsageException(
-            $"The store's program is neither beside this tool nor built in a source tree around it: name it with --silo PATH ({FileName} or the executable), build it with `dotnet build silo`, "
-            + "or name a running cluster with --endpoints.");
+        return File.Exists(beside) ? beside : FindInstalled(toolFolder) ?? FindBuilt(toolFolder) ?? FindCommand(searchPath) ?? throw new UsageException(
+            "No server was found. Install the tool OrleansStore.Server, build it with `dotnet build silo`, "
+            + $"name it with --silo PATH ({FileName} or the executable), or name a running store with --endpoints.");
     }
 
-    private static string? FindBuilt(string toolFolder)
-    {
-        for (var folder = new DirectoryInfo(toolFolder); folder is not null; folder = folder.Parent)
-        {
-            var built = new DirectoryInfo(Path.Combine(folder.FullName, "silo", "bin"));
-            if (File.Exists(Path.Combine(folder.FullName, SolutionName)) && built.Exists)
-            {
-                return built.EnumerateFiles(FileName, SearchOption.AllDirectories).MaxBy(file => file.LastWriteTimeUtc)?.FullName;
-            }
-        }
+    // Global tools, tools in a --tool-path and local tools all keep their packages side by side, in folders named after the package ids.
+    private static string? FindInstalled(string toolFolder) => Newest(Ancestors(toolFolder)
+        .Where(folder => folder.Name == CliPackage)
+        .SelectMany(folder => folder.Parent?.EnumerateDirectories($"{ServerPackage}*") ?? []));
 
-        return null;
+    private static string? FindBuilt(string toolFolder) => Newest(Ancestors(toolFolder)
+        .Where(folder => File.Exists(Path.Combine(folder.FullName, SolutionName)))
+        .Select(folder => new DirectoryInfo(Path.Combine(folder.FullName, "silo", "bin")))
+        .Where(built => built.Exists)
+        .Take(1));
+
+    private static string? FindCommand(string? searchPath) => searchPath?
+        .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+        .Select(folder => Path.GetFullPath(Path.Combine(folder, Command)))
+        .FirstOrDefault(File.Exists);
+
+    private static string? Newest(IEnumerable<DirectoryInfo> folders) =>
+        folders.SelectMany(folder => folder.EnumerateFiles(FileName, SearchOption.AllDirectories)).MaxBy(file => file.LastWriteTimeUtc)?.FullName;
+
+    private static IEnumerable<DirectoryInfo> Ancestors(string path)
+    {
+        for (var folder = new DirectoryInfo(path); folder is not null; folder = folder.Parent)
+        {
+            yield return folder;
+        }
     }
 }
