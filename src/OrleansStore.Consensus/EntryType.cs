@@ -1,9 +1,12 @@
 namespace OrleansStore.Consensus;
 
-/// <summary>How the data of an <see cref="Entry"/> is to be read. The values stand in logs and on the wire: append only, 0 is never valid.</summary>
+/// <summary>
+/// Specifies how to interpret the data of an <see cref="Entry"/>. The values are stored in logs and sent on the wire, so they are append-only; 0 is never
+/// valid.
+/// </summary>
 public enum EntryType : byte
 {
-    /// <summary>A command of the state machine; empty data means nothing is to be done.</summary>
+    /// <summary>A command for the state machine. An entry with empty data is a no-op.</summary>
     Normal = 1,
 
     /// <summary>An encoded <see cref="Membership.ConfigChange"/>.</summary>

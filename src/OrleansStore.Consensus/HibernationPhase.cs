@@ -1,14 +1,14 @@
 namespace OrleansStore.Consensus;
 
-/// <summary>Where a replica stands between work and sleep.</summary>
+/// <summary>The hibernation state of a replica.</summary>
 public enum HibernationPhase
 {
-    /// <summary>It takes part: heartbeats are sent or awaited.</summary>
+    /// <summary>The replica is active: it sends or expects heartbeats.</summary>
     Awake = 1,
 
-    /// <summary>A leader has ended its lease and waits until the others agree to sleep.</summary>
+    /// <summary>The leader has released its lease and is waiting for the other members to agree to sleep.</summary>
     Draining = 2,
 
-    /// <summary>Nothing is sent and nothing is awaited: ticks have no effect, and the driver may drop the replica from memory.</summary>
+    /// <summary>The replica sends and expects no messages. Ticks have no effect, and the driver may unload the replica from memory.</summary>
     Asleep = 3,
 }

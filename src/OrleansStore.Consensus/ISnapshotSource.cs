@@ -1,9 +1,11 @@
 namespace OrleansStore.Consensus;
 
-/// <summary>Tells the core which snapshot it can send to a follower that needs entries the log no longer has.</summary>
+/// <summary>Provides the snapshot that the core sends to a follower that needs compacted entries.</summary>
 public interface ISnapshotSource
 {
-    /// <summary>The newest durable snapshot; it is never older than what the log was compacted to. Null while there is none that can be sent: the core
-    /// asks again when the follower is next heard of, and the source sees to it that there is one by then or later.</summary>
+    /// <summary>
+    /// The newest durable snapshot. It is never older than the compaction point of the log. Null while no snapshot can be sent: the source must then produce
+    /// one eventually, and the core asks again when the follower next responds.
+    /// </summary>
     RaftSnapshot? Latest { get; }
 }

@@ -1,14 +1,16 @@
 namespace OrleansStore.Consensus;
 
-/// <summary>What a leader may trust when it answers a read without asking a majority. Everything but <see cref="Promise"/> exists for tests.</summary>
+/// <summary>
+/// The condition under which a leader may serve a read without contacting a majority. All values except <see cref="Promise"/> exist for tests.
+/// </summary>
 internal enum LeasePolicy
 {
-    /// <summary>Nothing: every linearizable read takes a ReadIndex round, and voters promise nothing.</summary>
+    /// <summary>No lease: every linearizable read takes a ReadIndex round, and voters make no promises.</summary>
     None = 1,
 
-    /// <summary>That it has not stepped down by the quorum check. Counts ticks, so it is wrong when the process was paused.</summary>
+    /// <summary>The leader holds a lease until a quorum check makes it step down. This policy counts ticks, so it is unsafe if the process is paused.</summary>
     QuorumCheck = 2,
 
-    /// <summary>The vote promises of a majority, measured in time (invariant "lease safety").</summary>
+    /// <summary>The lease is backed by the vote promises of a majority, measured in time (invariant "lease safety").</summary>
     Promise = 3,
 }

@@ -1,26 +1,26 @@
 namespace OrleansStore.Consensus;
 
-/// <summary>What became of a proposal.</summary>
+/// <summary>The immediate outcome of a proposal.</summary>
 public enum ProposeStatus
 {
-    /// <summary>It is in the leader's log. It will be applied, unless another leader overwrites it.</summary>
+    /// <summary>The proposal is in the leader's log. It will be applied unless another leader overwrites it.</summary>
     Appended = 1,
 
-    /// <summary>It was sent to the leader; its fate is not known here.</summary>
+    /// <summary>The proposal was sent to the leader. This replica does not know its outcome.</summary>
     Forwarded = 2,
 
-    /// <summary>It went nowhere: no leader is known, or forwarding is switched off.</summary>
+    /// <summary>The proposal was dropped because no leader is known or forwarding is disabled.</summary>
     NotLeader = 3,
 
-    /// <summary>It went nowhere: leadership is being transferred.</summary>
+    /// <summary>The proposal was dropped because a leadership transfer is in progress.</summary>
     TransferInProgress = 4,
 
-    /// <summary>It went nowhere: too many bytes of proposals wait to be applied.</summary>
+    /// <summary>The proposal was dropped because too many bytes of proposals are waiting to be applied.</summary>
     Throttled = 5,
 
-    /// <summary>It went nowhere: this leader is no member any more.</summary>
+    /// <summary>The proposal was dropped because this leader is no longer a member of the group.</summary>
     NotMember = 6,
 
-    /// <summary>The configuration change does not fit: an empty entry stands in its place.</summary>
+    /// <summary>The configuration change is invalid or another one is pending. An empty entry was appended instead.</summary>
     ConfigChangeRefused = 7,
 }

@@ -9,8 +9,8 @@ public sealed partial class RaftCore
 {
     private bool _mayLead = true;
 
-    // Ticks, not counting those in which a promise forbids it, for which a campaign that somebody asked for is repeated while it is not decided: other voters may be bound
-    // for a moment longer than this one, and say nothing until then.
+    // The remaining ticks during which a requested campaign is retried while it is undecided. Ticks during which a vote promise blocks the campaign do not
+    // count. Retries are needed because the promises of other voters may expire slightly later, and those voters do not respond until then.
     private int _insistsForTicks;
 
     /// <summary>Whether this replica may campaign. A datacenter whose clock is too far off, or that is being drained, does not lead; it still votes.</summary>
@@ -20,27 +20,34 @@ public sealed partial class RaftCore
         set => _mayLead = value;
     }
 
-    /// <summary>Members that shall lead only where no other can, for example because their disks are full; none where all members are alike. A spared replica waits longer before it campaigns, so that the
-    /// others come first, but it does campaign: it may be the only one whose log holds everything.</summary>
+    /// <summary>
+    /// Members with low election priority, for example because their disks are full; empty if all members are equal. Such a "spared" replica should lead only
+    /// if no other can, so it waits longer before it campaigns. It still campaigns, because it may be the only replica with a complete log.
+    /// </summary>
     public IReadOnlyCollection<ReplicaId> Spared { get; set; } = [];
 
-    /// <summary>Members that may hold the log without the state. No leader hands over to one. It campaigns last, and wins only to pass on entries that the others lack.</summary>
+    /// <summary>
+    /// Members that may be log-only replicas, which hold the log but not the state. A leader never chooses one as its successor. Such a replica campaigns last,
+    /// and leads only to replicate entries that the others lack.
+    /// </summary>
     public IReadOnlyCollection<ReplicaId> Stateless { get; set; } = [];
 
-    /// <summary>Whether this replica is among the <see cref="Spared"/>.</summary>
+    /// <summary>Whether this replica has low election priority (see <see cref="Spared"/>).</summary>
     public bool IsSpared => Spared.Contains(Id);
 
-    // Longer than the others take, the last in the order of campaigning included.
+    // This delay exceeds the election timeout of the other replicas, including the last one in the campaign order.
     private int SparedTicks => IsSpared || Stateless.Contains(Id) ? 2 * _options.ElectionTimeoutTicks : 0;
 
     /// <summary>Whether this replica could become leader now: it votes, it may lead, and no snapshot is being installed.</summary>
     public bool IsPromotable =>
         _mayLead && _log.InstallingSnapshot is null && _tracker.Find(Id) is { IsLearner: false };
 
-    /// <summary>Campaigns now, unless this replica leads already or is not promotable. One that has promised a leader not to vote campaigns when the promise has run out,
-    /// unless a leader is heard by then. Where leases rest on promises it asks again with every heartbeat interval, for an election timeout: voters whose promises end later
-    /// than its own do not answer before.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>
+    /// Starts a campaign, unless this replica is already the leader or is not promotable. If a vote promise is active, the campaign starts when the promise
+    /// expires, unless a message from a leader arrives first. With promise-based leases, the request is repeated every heartbeat interval for one election
+    /// timeout, because voters do not respond until their own promises expire.
+    /// </summary>
+    /// <param name="now">The current time.</param>
     public void Campaign(MonotonicTime now)
     {
         Observe(now);
@@ -49,9 +56,11 @@ public sealed partial class RaftCore
         StartCampaign(isTransfer: false);
     }
 
-    /// <summary>Tells a follower that its link to the leader broke: it need not wait for a full election timeout. It still waits for its own vote
-    /// promise to run out, and for its place in the order of campaigning.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>
+    /// Reports to a follower that its link to the leader is broken, so that it need not wait for a full election timeout. The follower still waits for its vote
+    /// promise to expire and for its turn in the campaign order.
+    /// </summary>
+    /// <param name="now">The current time.</param>
     public void SuspectLeader(MonotonicTime now)
     {
         Observe(now);
@@ -61,19 +70,21 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Forgets who leads: this follower may vote for somebody else before its election timeout. Promises are kept.</summary>
+    /// <summary>
+    /// Forgets the current leader, so that this follower may vote for another candidate before its election timeout. Vote promises still apply.
+    /// </summary>
     internal void ForgetLeader(MonotonicTime now)
     {
         Observe(now);
 
-        // A lease by quorum check rests on followers that know a leader.
+        // A quorum-check lease is valid only while the followers remember their leader.
         if (_role == RaftRole.Follower && _options.Lease != LeasePolicy.QuorumCheck)
         {
             _leader = ReplicaId.None;
         }
     }
 
-    /// <summary>Sets the election timeout that is running.</summary>
+    /// <summary>Overrides the current election timeout.</summary>
     internal void SetElectionTimeout(int ticks) => _electionTimeoutTicks = ticks;
 
     private void DrawElectionTimeout() => _electionTimeoutTicks =
@@ -84,7 +95,8 @@ public sealed partial class RaftCore
         _electionElapsedTicks++;
         if (IsVoteBlockedByPromise)
         {
-            // Place in the order and jitter count from the end of the promise: else they are used up by then, and all campaign at once and split the election.
+            // The priority delay and the jitter start when the promise expires. Otherwise they would have elapsed by then, and all replicas would campaign at
+            // once and split the vote.
             _electionElapsedTicks = Math.Min(_electionElapsedTicks, _options.ElectionTimeoutTicks);
             return;
         }
@@ -101,8 +113,11 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Whether it is time to begin, or to repeat, a campaign that somebody asked for. It is repeated with pre-votes, which bind nobody. An election that two campaigns have split is left
-    /// sooner than its timeout, after time enough for two rounds of messages: only one replica is asked to campaign, so no two go on splitting.</summary>
+    /// <summary>
+    /// Returns whether it is time to start or retry a requested campaign. Retries use pre-votes, which do not bind the voters. After a split vote, the replica
+    /// retries before the election timeout, once two rounds of messages have had time to complete. Only one replica is asked to campaign, so the split does not
+    /// repeat.
+    /// </summary>
     private bool Insists() => _insistsForTicks > 0 && _insistsForTicks-- > 0 && _role switch
     {
         RaftRole.Follower => true,
@@ -119,7 +134,7 @@ public sealed partial class RaftCore
             return;
         }
 
-        // The own vote is a vote: a promise to a leader binds it like any other, unless that leader asked for this election.
+        // A promise to a leader also covers the replica's vote for itself, unless that leader requested this election.
         if (IsVoteBlockedByPromise && !isTransfer)
         {
             return;
@@ -152,14 +167,15 @@ public sealed partial class RaftCore
                 continue;
             }
 
-            // The own vote counts like the others: once it is durable.
+            // Like any other vote, the replica's own vote counts only once it is durable.
             Send(member.Id == Id
                 ? new RaftMessage { Type = response, To = Id, Term = term }
-                : TellingCommit(new RaftMessage { Type = request, To = member.Id, Term = term, Index = last.Index, LogTerm = last.Term, IsTransfer = isTransfer }));
+                : TellingCommit(
+                    new RaftMessage { Type = request, To = member.Id, Term = term, Index = last.Index, LogTerm = last.Term, IsTransfer = isTransfer }));
         }
     }
 
-    /// <summary>Whether a committed configuration change waits to be applied: an election now would be held among the wrong members.</summary>
+    /// <summary>Whether a committed configuration change has not been applied yet. An election would then be held among the wrong members.</summary>
     private bool HasUnappliedConfigChange()
     {
         foreach (ref readonly var entry in _log.Slice(_log.Applied.Next, _log.Commit).Span)
@@ -173,25 +189,27 @@ public sealed partial class RaftCore
         return false;
     }
 
-    /// <summary>Whether this replica must not even consider a vote: somebody leads, or may lead.</summary>
+    /// <summary>Whether this replica must ignore vote requests because a leader is, or may still be, active.</summary>
     private bool IsVoteBlocked => _options.Lease == LeasePolicy.Promise
         ? _promise.IsActiveAt(_now) || (_role == RaftRole.Leader && HasLeaseAtNow)
         : _options.CheckQuorum && _leader != ReplicaId.None && _electionElapsedTicks < _options.ElectionTimeoutTicks;
 
-    /// <summary>Adds to a vote, or to the answer to one, what is known to be committed.</summary>
+    /// <summary>Adds this replica's commit index, and the term of that entry, to a vote request or response.</summary>
     private RaftMessage TellingCommit(RaftMessage message) => _options.VotesTellCommit && _log.TermAt(_log.Commit) is { } term
         ? message with { Commit = _log.Commit, Context = term.Value }
         : message;
 
-    /// <summary>Learns from a vote, or from the answer to one, how far the log is committed.</summary>
+    /// <summary>Advances the commit index from a vote request or response.</summary>
     /// <remarks>
-    /// A configuration takes effect when it is applied. So a replica that does not know of its commit campaigns among members that are gone, and yet votes for nobody whose log is shorter: the group would stay
-    /// without a leader although a majority of its members lives. What the sender knows to be committed is committed here as well if the log holds an entry of that index and term: the logs are then equal up
-    /// to it (Raft figure 3, log matching).
+    /// A configuration takes effect when it is applied. A replica that does not know that a change is committed campaigns among removed members, yet refuses to
+    /// vote for a candidate with a shorter log. The group would then have no leader even though a majority of its members is running. It is safe to adopt the
+    /// sender's commit index if this log holds an entry with the same index and term, because the logs are then identical up to that entry (Raft figure 3, log
+    /// matching).
     /// </remarks>
     private void LearnCommit(in RaftMessage message)
     {
-        if (!_options.VotesTellCommit || _role == RaftRole.Leader || message.Commit <= _log.Commit || !_log.Contains(new EntryId(new Term(message.Context), message.Commit)))
+        if (!_options.VotesTellCommit || _role == RaftRole.Leader || message.Commit <= _log.Commit
+            || !_log.Contains(new EntryId(new Term(message.Context), message.Commit)))
         {
             return;
         }
@@ -199,13 +217,15 @@ public sealed partial class RaftCore
         _log.CommitTo(message.Commit);
         if (_role != RaftRole.Follower && HasUnappliedConfigChange())
         {
-            // The votes that were asked for are those of the members before. The term stays, so the vote stays.
+            // The votes were requested from the previous configuration. The term does not change, so the vote is kept.
             BecomeFollower(_term, ReplicaId.None);
         }
     }
 
-    /// <summary>Whether this replica is none of the first members and no leader has brought it up yet. Every log is as long as its own, so its vote would help a candidate that lacks committed entries: one that
-    /// still counts a replica which was here before, under the same id, among the members.</summary>
+    /// <summary>
+    /// Whether this replica is not an initial member and has not yet received any entries from a leader. Such a replica must not vote. Every log is at least as
+    /// long as its own, so it could elect a candidate that lacks committed entries and still lists an earlier replica with the same id as a member.
+    /// </summary>
     private bool IsBlank => _log.LastIndex == LogIndex.None && !_tracker.Config.IsMember(Id) && !_tracker.Config.Members.IsEmpty;
 
     private void HandleVoteRequest(in RaftMessage request)
@@ -222,13 +242,15 @@ public sealed partial class RaftCore
             Type = isPreVote ? RaftMessageType.PreVoteResponse : RaftMessageType.VoteResponse,
             To = request.From,
 
-            // A granted pre-vote names the term it was asked for; everything else names the voter's own.
+            // A granted pre-vote carries the requested term. All other responses carry the voter's own term.
             Term = grants ? request.Term : _term,
             Reject = !grants,
         }));
-        if (isPreVote && !isUpToDate && _options.Lease == LeasePolicy.Promise && _role == RaftRole.Follower && _electionElapsedTicks >= _options.ElectionTimeoutTicks)
+        if (isPreVote && !isUpToDate && _options.Lease == LeasePolicy.Promise && _role == RaftRole.Follower
+            && _electionElapsedTicks >= _options.ElectionTimeoutTicks)
         {
-            // A leader is wanted, and the candidate lacks entries that this replica has: it cannot win, so this replica need not wait for its place in the order.
+            // The group needs a leader, and the candidate lacks entries that this replica has. The candidate cannot win, so this replica need not wait for its
+            // turn in the campaign order.
             _insistsForTicks = _options.ElectionTimeoutTicks;
         }
 
@@ -244,8 +266,8 @@ public sealed partial class RaftCore
     {
         LearnCommit(response);
 
-        // An answer to another question is no vote. A granted pre-vote must name the term that is asked for now: one that was granted
-        // for an earlier campaign says nothing about this one. Answers to votes of earlier terms were dropped with their term.
+        // Only responses to the current request count. A granted pre-vote must carry the term that is being requested now, because a grant for an earlier
+        // campaign says nothing about this one. Vote responses from earlier terms were already dropped by the term check.
         var isAwaited = (_role, response.Type) switch
         {
             (RaftRole.Candidate, RaftMessageType.VoteResponse) => true,
@@ -264,15 +286,15 @@ public sealed partial class RaftCore
                 RunForElection(isTransfer: false);
                 break;
             case VoteResult.Won when _tracker.Find(Id)?.Vote != true:
-                // Invariant "durable before acknowledged", Raft figure 2: its own term and vote are not durable yet. If it led now and then lost its memory, it could be elected again in this term, by voters that
-                // have voted for it, and write other entries under the same index and term.
+                // Invariant "durable before acknowledged", Raft figure 2: this replica's own term and vote are not durable yet. If it became leader now and
+                // then crashed, the same voters could elect it again in this term, and it could write different entries with the same index and term.
                 break;
             case VoteResult.Won:
                 BecomeLeader();
                 BroadcastAppend();
                 break;
             case VoteResult.Lost:
-                // Raft section 5.2: wait for a new random timeout. The term stays, so the vote stays.
+                // Raft section 5.2: wait for a new random timeout. The term does not change, so the vote is kept.
                 _insistsForTicks = 0;
                 BecomeFollower(_term, ReplicaId.None);
                 break;

@@ -4,10 +4,10 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Consensus;
 
-/// <summary>What a replica does with the messages of its leader (Raft sections 5.3 and 7).</summary>
+/// <summary>Handles messages from the leader (Raft sections 5.3 and 7).</summary>
 public sealed partial class RaftCore
 {
-    // The latest time, by the leader's clock, at which the leader of this term sent something that was taken in here; null if nothing was.
+    // The latest send time, on the leader's clock, of any message accepted from the leader of this term; null if there was none.
     private MonotonicTime? _lastLeaderSend;
 
     private void HandleFromLeader(in RaftMessage message)
@@ -20,7 +20,9 @@ public sealed partial class RaftCore
 
         if (_role == RaftRole.Leader)
         {
-            Invariant.Check(message.From == Id || message.Term != _term || message.Term == Term.None, $"two leaders in term {_term}: {Id} and {message.From} (Raft section 5.2)");
+            Invariant.Check(
+                message.From == Id || message.Term != _term || message.Term == Term.None,
+                $"two leaders in term {_term}: {Id} and {message.From} (Raft section 5.2)");
             return;
         }
 
@@ -46,7 +48,8 @@ public sealed partial class RaftCore
             case RaftMessageType.Heartbeat:
                 if (message.Commit > _log.LastIndex)
                 {
-                    // A leader names no more than was acknowledged to it in this term. The next line stops this replica; its driver can tell why.
+                    // A leader never sends a commit index beyond the entries acknowledged to it in this term, so this replica has lost entries. CommitTo stops
+                    // the replica below. Record the cause for the driver.
                     ForgetfulMember = Id;
                 }
 
@@ -64,7 +67,7 @@ public sealed partial class RaftCore
         var response = new RaftMessage { Type = RaftMessageType.AppendResponse, To = append.From, Context = AwaitsCommits ? 1UL : 0, SentAt = append.SentAt };
         if (append.Index < _log.Commit)
         {
-            // Old: all of it up to the commit index is here. Say so, and it will be followed by what is not.
+            // The append is stale. Report that this log is complete up to the commit index, so that the leader continues from there.
             Send(response with { Index = _log.Commit });
         }
         else if (_log.TryAppend(new EntryId(append.LogTerm, append.Index), append.Commit, append.Entries.Span, out var lastNew))
@@ -73,7 +76,7 @@ public sealed partial class RaftCore
         }
         else
         {
-            // Raft section 5.3, the optimisation at its end: name the last place where the logs may agree, so that the leader skips whole terms.
+            // Report the last index at which the logs may match, so that the leader skips whole terms (the optimization at the end of Raft section 5.3).
             var from = append.Index < _log.LastIndex ? append.Index : _log.LastIndex;
             var (hint, hintTerm) = _log.FindConflictByTerm(from, append.LogTerm);
             Send(response with { Index = append.Index, Reject = true, RejectHint = hint, LogTerm = hintTerm ?? Term.None });
@@ -94,13 +97,13 @@ public sealed partial class RaftCore
         });
     }
 
-    /// <returns>Whether the snapshot replaces the log; false if it brings nothing that is not here.</returns>
+    /// <returns>Whether the snapshot replaced the log; false if this replica already has everything that the snapshot covers.</returns>
     private bool TryRestore(RaftSnapshot snapshot)
     {
         var metadata = snapshot.Metadata;
 
-        // Whether the snapshot's configuration names this replica does not matter (Raft thesis, section 4.1: a server takes entries from a leader
-        // whatever its own configuration says). A new member may be sent a snapshot from before it was added; the entry that adds it follows.
+        // It does not matter whether the snapshot's configuration includes this replica (Raft thesis, section 4.1: a server accepts entries from a leader
+        // regardless of its own configuration). A new member may receive a snapshot taken before it was added. The entry that adds it follows.
         if (metadata.Index <= _log.Commit)
         {
             return false;
@@ -108,7 +111,7 @@ public sealed partial class RaftCore
 
         if (_log.Contains(metadata.LastEntry))
         {
-            // Raft section 7: the log already holds what the snapshot covers, so it keeps what follows. The snapshot tells that it is committed.
+            // Raft section 7: the log already holds the entries that the snapshot covers, so keep the log. The snapshot proves that they are committed.
             _log.CommitTo(metadata.Index);
             return false;
         }

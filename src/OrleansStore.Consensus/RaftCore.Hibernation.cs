@@ -3,16 +3,17 @@ using OrleansStore.Consensus.Replication;
 
 namespace OrleansStore.Consensus;
 
-/// <summary>Hibernation: an idle group stops its timers by a handshake, so that no replica is left waiting for a leader that sleeps.</summary>
+/// <summary>Hibernation: an idle group stops its timers with a handshake, so that no replica keeps waiting for a sleeping leader.</summary>
 /// <remarks>
-/// <para>The leader ends its lease, tells each reachable member term, index and commit, and sleeps when all of them have agreed. A member agrees if its durable
-/// log ends at that index; it then knows that everything is committed, and its vote promise ends: that leader holds no lease any more.</para>
-/// <para>A handshake may be abandoned and its messages may be late. So that a late one cannot end a promise which a newer heartbeat has
-/// renewed, and the leader has counted:</para>
+/// <para>The leader releases its lease and sends its term, last index and commit index to each reachable member. It sleeps once all of them have agreed. A
+/// member agrees if its durable log ends at that index. The member then knows that all entries are committed, and it releases its vote promise because the
+/// leader no longer holds a lease.</para>
+/// <para>A handshake may be abandoned, and its messages may be delayed. A delayed message must not release a promise that a newer heartbeat has renewed and
+/// that the leader relies on. The following rules prevent this:</para>
 /// <list type="number">
 /// <item>The handshake carries the time h at which it began, in the leader's clock. The leader's lease counts only messages sent after h.</item>
-/// <item>A member that has taken in anything sent after h ignores the handshake.</item>
-/// <item>So a promise that ends by the handshake was renewed at h or before, and no lease counts it.</item>
+/// <item>A member that has accepted any message sent after h ignores the handshake.</item>
+/// <item>A promise that the handshake releases was therefore last renewed by a message sent at or before h, and no lease depends on it.</item>
 /// </list>
 /// </remarks>
 public sealed partial class RaftCore
@@ -21,14 +22,16 @@ public sealed partial class RaftCore
     private MonotonicTime _drainingSince;
     private int _drainingTicks;
 
-    /// <summary>Where this replica stands between work and sleep. Any message or request but a tick wakes it.</summary>
+    /// <summary>The hibernation state of this replica. A new message or request wakes the replica; a tick does not.</summary>
     public HibernationPhase Hibernation => _hibernation;
 
-    /// <summary>Starts to put an idle group to sleep. The handshake ends in <see cref="HibernationPhase.Asleep"/>, or is abandoned by the next request, by a member that
-    /// does not agree, or after an election timeout.</summary>
-    /// <param name="now">The time.</param>
-    /// <param name="unreachable">Members that are known to be down: they are not waited for.</param>
-    /// <returns>False, and nothing happens, if this replica does not lead, is not idle, or a reachable member does not hold the whole log.</returns>
+    /// <summary>
+    /// Starts the hibernation handshake of an idle group. It ends in <see cref="HibernationPhase.Asleep"/>, or is abandoned if a request arrives, a member
+    /// rejects it, or an election timeout passes.
+    /// </summary>
+    /// <param name="now">The current time.</param>
+    /// <param name="unreachable">Members that are known to be down. The leader does not wait for them.</param>
+    /// <returns>False, with no effect, if this replica is not the leader, is not idle, or a reachable member does not hold the whole log.</returns>
     public bool TryHibernate(MonotonicTime now, IReadOnlyCollection<ReplicaId> unreachable)
     {
         Observe(now);
@@ -51,7 +54,7 @@ public sealed partial class RaftCore
         _drainingTicks = 0;
         _heartbeatElapsedTicks = 0;
 
-        // The handshake tells the members what is committed. A heartbeat that came after it would wake them again.
+        // The handshake carries the commit index. A later heartbeat would wake the members again.
         _owesCommitNotice = false;
         _lease.Release(_now);
         foreach (var member in _tracker.Members)
@@ -64,10 +67,12 @@ public sealed partial class RaftCore
         return true;
     }
 
-    /// <summary>Puts a replica to sleep that has no vote and that no leader has talked to for an election timeout: nobody counts on it, and it has nobody to make a handshake with.
-    /// What it has promised stays promised.</summary>
-    /// <param name="now">The time.</param>
-    /// <returns>False, and nothing happens, if this replica votes, hears a leader, or has work that is not finished.</returns>
+    /// <summary>
+    /// Puts a non-voting replica to sleep if it has not heard from a leader for an election timeout. No other replica depends on it, and it has no leader to
+    /// perform the handshake with. Its vote promise remains in effect.
+    /// </summary>
+    /// <param name="now">The current time.</param>
+    /// <returns>False, with no effect, if this replica is a voter, has recently heard from a leader, or has unfinished work.</returns>
     public bool TryDoze(MonotonicTime now)
     {
         Observe(now);
@@ -81,8 +86,8 @@ public sealed partial class RaftCore
         return true;
     }
 
-    /// <summary>Wakes a replica that sleeps: a leader sends heartbeats again, a follower expects them within an election timeout.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>Wakes a sleeping replica. A leader resumes sending heartbeats, and a follower expects one within an election timeout.</summary>
+    /// <param name="now">The current time.</param>
     public void Wake(MonotonicTime now)
     {
         Observe(now);
@@ -135,7 +140,7 @@ public sealed partial class RaftCore
         {
             _log.CommitTo(message.Commit);
 
-            // That a leader of this term exists proves that the leases of earlier terms are over, so whatever was promised ends here.
+            // A leader of this term exists, which proves that the leases of earlier terms have expired. All earlier promises can end here.
             _promise.Release();
             _hibernation = HibernationPhase.Asleep;
         }
@@ -188,7 +193,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Ends the sleep, or abandons the handshake that leads to it.</summary>
+    /// <summary>Wakes the replica, or abandons a hibernation handshake that is in progress.</summary>
     private void WakeUp()
     {
         if (_hibernation == HibernationPhase.Awake)
@@ -201,7 +206,7 @@ public sealed partial class RaftCore
         _heartbeatElapsedTicks = 0;
         if (_role == RaftRole.Leader)
         {
-            // Members that agreed already sleep: wake them before anything is asked of them.
+            // Members that have agreed are already asleep. Wake them before sending them any request.
             BroadcastHeartbeat();
         }
     }

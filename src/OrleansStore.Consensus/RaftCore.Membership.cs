@@ -6,18 +6,20 @@ namespace OrleansStore.Consensus;
 /// <summary>Membership changes (Raft thesis, sections 4.1 to 4.3). A configuration takes effect when its entry is applied.</summary>
 public sealed partial class RaftCore
 {
-    // The last entry that may hold a configuration change which is not applied.
-    // Invariant: at a leader no configuration change stands in the log behind it.
+    // The last index that may hold an unapplied configuration change.
+    // Invariant: on a leader, the log holds no configuration change after this index.
     private LogIndex _pendingConfigIndex;
 
     private bool IsConfigChangeBeingApplied => _pendingConfigIndex > _log.Applied;
 
-    /// <summary>Puts a committed configuration change in force. The driver calls it for each entry of type <see cref="EntryType.ConfigChange"/> among
-    /// <see cref="Ready.CommittedEntries"/>, in order, before it acknowledges them.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>
+    /// Applies a committed configuration change. The driver calls this method for each entry of type <see cref="EntryType.ConfigChange"/> in
+    /// <see cref="Ready.CommittedEntries"/>, in order, before it acknowledges them.
+    /// </summary>
+    /// <param name="now">The current time.</param>
     /// <param name="change">The decoded entry.</param>
-    /// <returns>The configuration in force.</returns>
-    /// <exception cref="InvariantViolationException">The change does not fit. Leaders refuse such changes, so a committed one is a bug.</exception>
+    /// <returns>The new configuration.</returns>
+    /// <exception cref="InvariantViolationException">The change is invalid. Leaders reject invalid changes, so a committed one indicates a bug.</exception>
     public GroupConfig ApplyConfigChange(MonotonicTime now, ConfigChange change)
     {
         Observe(now);
@@ -46,7 +48,7 @@ public sealed partial class RaftCore
             return;
         }
 
-        // A smaller quorum may commit what waited for a larger one; new members want to be sent something at once.
+        // A smaller quorum may commit entries that were waiting for a larger one. Either way, start replicating to new members immediately.
         if (TryCommit())
         {
             ReleaseEarlyReads();
@@ -71,12 +73,14 @@ public sealed partial class RaftCore
 
     private bool IsAcceptable(ConfigChange change, LogIndex pendingConfigIndex)
     {
-        // One at a time: quorums of two configurations that are two changes apart need not overlap (Raft thesis, section 4.1).
+        // Allow one change at a time: the quorums of configurations that are two changes apart need not overlap (Raft thesis, section 4.1).
         return pendingConfigIndex <= _log.Applied && ConfigChanger.TryApply(_tracker.Config, change, out _) == ConfigChangeError.None;
     }
 
-    /// <summary>Leaves a joint configuration that asks for it, once it is applied. Called when entries were applied, and with each tick: while leadership is being handed over the entry is
-    /// refused, and on a quiet group no other entry would bring another try.</summary>
+    /// <summary>
+    /// Leaves an auto-leave joint configuration once it is applied. Called after entries are applied, and also on every tick: the proposal is rejected during a
+    /// leadership transfer, and in an idle group no later entry would trigger a retry.
+    /// </summary>
     private void LeaveJointIfDue()
     {
         if (_role == RaftRole.Leader && _tracker.Config.AutoLeave && _log.Applied >= _pendingConfigIndex)

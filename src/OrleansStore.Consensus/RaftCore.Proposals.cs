@@ -3,16 +3,16 @@ using OrleansStore.Consensus.Messages;
 
 namespace OrleansStore.Consensus;
 
-/// <summary>Proposals: taken in by the leader, handed on by followers.</summary>
+/// <summary>Proposals: the leader appends them, and followers forward them.</summary>
 public sealed partial class RaftCore
 {
-    // Data bytes of the own entries that are not applied yet.
+    // The data bytes of this leader's entries that are not applied yet.
     private long _uncommittedBytes;
 
     /// <summary>Proposes one command.</summary>
-    /// <param name="now">The time.</param>
-    /// <param name="data">The command; not empty. Nobody may change the bytes afterwards.</param>
-    /// <exception cref="ArgumentException"><paramref name="data"/> is empty: empty entries are the core's own.</exception>
+    /// <param name="now">The current time.</param>
+    /// <param name="data">The command; not empty. The caller must not modify the bytes afterwards.</param>
+    /// <exception cref="ArgumentException"><paramref name="data"/> is empty. Empty entries are reserved for the core.</exception>
     public ProposeResult Propose(MonotonicTime now, ReadOnlyMemory<byte> data)
     {
         if (data.IsEmpty)
@@ -23,9 +23,9 @@ public sealed partial class RaftCore
         return ProposeEntries(now, new[] { new Entry(Term.None, LogIndex.None, EntryType.Normal, data) });
     }
 
-    /// <summary>Proposes several commands at once: they stand in the log one after the other, and each follower is sent them in one append.</summary>
-    /// <param name="now">The time.</param>
-    /// <param name="commands">The commands, none of them empty; at least one. Nobody may change the bytes afterwards.</param>
+    /// <summary>Proposes a batch of commands. They get consecutive log indexes and are replicated to each follower together.</summary>
+    /// <param name="now">The current time.</param>
+    /// <param name="commands">One or more non-empty commands. The caller must not modify the bytes afterwards.</param>
     /// <returns>One result for all of them.</returns>
     /// <exception cref="ArgumentException">There is no command, or an empty one.</exception>
     public ProposeResult Propose(MonotonicTime now, ReadOnlySpan<ReadOnlyMemory<byte>> commands)
@@ -49,13 +49,13 @@ public sealed partial class RaftCore
         return ProposeEntries(now, entries);
     }
 
-    /// <summary>Proposes a change of the members. One may be under way at a time.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>Proposes a membership change. Only one change may be in progress at a time.</summary>
+    /// <param name="now">The current time.</param>
     /// <param name="change">The change.</param>
     public ProposeResult ProposeConfigChange(MonotonicTime now, ConfigChange change) =>
         ProposeEntries(now, new[] { new Entry(Term.None, LogIndex.None, EntryType.ConfigChange, change.Encode()) });
 
-    /// <summary>Proposes entries without term and index as they are; an empty one too.</summary>
+    /// <summary>Proposes entries that have no term and index yet. Empty entries are allowed.</summary>
     internal ProposeResult ProposeEntries(MonotonicTime now, ReadOnlyMemory<Entry> entries)
     {
         Observe(now);
@@ -135,9 +135,8 @@ public sealed partial class RaftCore
         return new ProposeResult(isRefused ? ProposeStatus.ConfigChangeRefused : ProposeStatus.Appended, entries[0].Id);
     }
 
-    /// <summary>Appends entries of the own term.</summary>
-    /// <returns>False, and nothing is appended, if too much waits already. The empty entry that opens a term
-    /// always fits.</returns>
+    /// <summary>Appends entries of this leader's term.</summary>
+    /// <returns>False, with nothing appended, if too many bytes are waiting to be applied. The empty entry that starts a term is always accepted.</returns>
     private bool TryAppendOwn(ReadOnlySpan<Entry> entries)
     {
         var bytes = DataBytes(entries);
@@ -149,7 +148,7 @@ public sealed partial class RaftCore
         _uncommittedBytes += bytes;
         _log.Append(entries);
 
-        // The leader counts itself like any follower: when its own log is durable (Raft section 5.3; invariant "durable before acknowledged").
+        // Like a follower, the leader counts toward the majority only once its log is durable (Raft section 5.3; invariant "durable before acknowledged").
         Send(new RaftMessage { Type = RaftMessageType.AppendResponse, To = Id, Index = _log.LastIndex });
         return true;
     }

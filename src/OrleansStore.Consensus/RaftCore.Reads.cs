@@ -12,26 +12,30 @@ public sealed partial class RaftCore
 
     /// <summary>Whether this replica may answer a read from its state machine at once: it leads, its lease is valid at <paramref name="now"/>, and
     /// its state machine has applied an entry of its own term and everything committed (invariant "lease safety").</summary>
-    /// <param name="now">The time; read after the request arrived, so that a lease that was valid then covers the read.</param>
+    /// <param name="now">The current time; read after the request arrived, so that a lease that was valid then covers the read.</param>
     public bool HasLeaseForReads(MonotonicTime now)
     {
         Observe(now);
         return HasLeaseAtNow && HasCommittedInTerm && _log.Applied == _log.Commit;
     }
 
-    /// <summary>When the lease of this replica ends, unless something renews or ends it before. Changes nothing: for checkers that look from outside.</summary>
-    /// <param name="now">The time; not before that of the last input.</param>
-    /// <returns>Null where no lease is held at <paramref name="now"/>, or leases do not rest on promises.</returns>
+    /// <summary>
+    /// Returns the time at which this replica's lease expires unless it is renewed or released first. Has no side effects; intended for external checkers.
+    /// </summary>
+    /// <param name="now">The current time; not earlier than the time of the last input.</param>
+    /// <returns>Null if no lease is held at <paramref name="now"/>, or if leases are not based on promises.</returns>
     public MonotonicTime? LeaseEndAt(MonotonicTime now) =>
         _options.Lease == LeasePolicy.Promise && _role == RaftRole.Leader && _hibernation == HibernationPhase.Awake && _lease.IsValidAt(now, _tracker, Id)
             ? _lease.EndAt(now, _tracker, Id)
             : null;
 
-    /// <summary>Asks for the index that a state machine must have applied to answer a linearizable read. The answer comes as a <see cref="ReadState"/>, or
-    /// never: if leadership is lost or a message is, the caller asks again.</summary>
-    /// <param name="now">The time; read after the request arrived.</param>
-    /// <param name="requestId">Identifies the answer; unique among the requests of this replica that wait.</param>
-    /// <returns>False if no leader is known: nothing will come.</returns>
+    /// <summary>
+    /// Requests the index that the state machine must have applied to serve a linearizable read. The result arrives as a <see cref="ReadState"/>. If leadership
+    /// changes or a message is lost, no result arrives and the caller must retry.
+    /// </summary>
+    /// <param name="now">The current time; read after the request arrived.</param>
+    /// <param name="requestId">Identifies the result. Must be unique among the pending requests of this replica.</param>
+    /// <returns>False if no leader is known; no result will arrive.</returns>
     public bool ReadIndex(MonotonicTime now, ulong requestId)
     {
         Observe(now);
@@ -46,7 +50,7 @@ public sealed partial class RaftCore
         return true;
     }
 
-    // Raft thesis, section 6.4, step 1: until an entry of its own term is committed a leader does not know what is committed.
+    // Raft thesis, section 6.4, step 1: a leader does not know the latest commit index until it has committed an entry of its own term.
     private bool HasCommittedInTerm => _log.TermAt(_log.Commit) == _term;
 
     private bool HasLeaseAtNow => _options.Lease switch
@@ -104,7 +108,7 @@ public sealed partial class RaftCore
         _reads.Add(request, _log.Commit);
         if (_tracker.Find(Id) is { } self)
         {
-            // Alone in the group this answers the request already.
+            // In a group with a single voter, this confirmation completes the request.
             ConfirmReads(self, _reads.CurrentRound);
         }
 
@@ -140,7 +144,7 @@ public sealed partial class RaftCore
             Send(new RaftMessage { Type = RaftMessageType.ReadIndexResponse, To = request.From, Index = index, Context = request.Context });
             if (_options.DelayCommitNotices && _tracker.Find(request.From) is { } member && member.CanAdvanceCommitTo(index))
             {
-                // It waits until it has applied what it reads.
+                // The follower cannot serve the read until it has applied this index, so send it the commit index now.
                 SendHeartbeat(member);
             }
         }

@@ -5,7 +5,7 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Consensus;
 
-/// <summary>Effects out, acknowledgements in.</summary>
+/// <summary>Hands effects to the driver and receives its acknowledgements.</summary>
 public sealed partial class RaftCore
 {
     private List<RaftMessage> _messages = [];
@@ -14,21 +14,21 @@ public sealed partial class RaftCore
     private SoftState _lastSoftState;
     private HardState _lastHardState;
 
-    // The latest term that is known to be durable here.
+    // The latest term that is known to be locally durable.
     private Term _durableTerm;
 
-    // Synchronous storage: the Ready that was taken and not advanced; null where there is none.
+    // With synchronous storage, the Ready that was taken and not yet advanced; null if there is none.
     private Ready? _taken;
 
-    /// <summary>Whether <see cref="TakeReady"/> would give something to do.</summary>
+    /// <summary>Whether <see cref="TakeReady"/> would return any work.</summary>
     public bool HasReady =>
         _messages.Count > 0 || _messagesAfterAppend.Count > 0 || _readStates.Count > 0
         || _log.HasEntriesToPersist || _log.SnapshotToPersist is not null
         || _log.HasEntriesToApply(!_options.AsyncStorageWrites)
         || SoftState != _lastSoftState || HardState != _lastHardState;
 
-    /// <summary>Takes what is to be done. What was taken is not given again.</summary>
-    /// <param name="ready">Filled anew; its earlier contents must have been dealt with.</param>
+    /// <summary>Takes the pending effects. Each effect is returned only once.</summary>
+    /// <param name="ready">Receives the effects. The driver must have finished processing its previous contents.</param>
     /// <exception cref="InvalidOperationException">Storage is synchronous and the Ready taken before was not advanced.</exception>
     public void TakeReady(Ready ready)
     {
@@ -64,10 +64,10 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Synchronous storage: notes that everything a Ready asked for was done.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>With synchronous storage, reports that the driver has performed all effects of a Ready.</summary>
+    /// <param name="now">The current time.</param>
     /// <param name="ready">The Ready that was taken last.</param>
-    /// <exception cref="InvalidOperationException">It is not, or storage is asynchronous.</exception>
+    /// <exception cref="InvalidOperationException">The Ready is not the one that was taken last, or storage is asynchronous.</exception>
     public void Advance(MonotonicTime now, Ready ready)
     {
         if (_options.AsyncStorageWrites || !ReferenceEquals(_taken, ready))
@@ -83,9 +83,9 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Notes that the writes of a Ready, and those of all earlier ones, are durable. Delivers what the replica sent to itself.</summary>
-    /// <param name="now">The time.</param>
-    /// <param name="ready">The Ready; its <see cref="Ready.MessagesAfterAppend"/> to other replicas may leave now.</param>
+    /// <summary>Reports that the writes of a Ready and of all earlier ones are durable. Delivers the messages that the replica addressed to itself.</summary>
+    /// <param name="now">The current time.</param>
+    /// <param name="ready">The Ready. Its <see cref="Ready.MessagesAfterAppend"/> to other replicas may now be sent.</param>
     public void AcknowledgeAppend(MonotonicTime now, Ready ready)
     {
         Observe(now);
@@ -100,29 +100,29 @@ public sealed partial class RaftCore
         AcknowledgeAppend(now, ready.Acknowledgement);
     }
 
-    /// <summary>Notes that writes are durable, without delivering anything.</summary>
+    /// <summary>Reports that writes are durable, without delivering any messages.</summary>
     internal void AcknowledgeAppend(MonotonicTime now, AppendAcknowledgement acknowledgement)
     {
         Observe(now);
         Invariant.Check(acknowledgement.Term <= _term, $"a write of term {acknowledgement.Term} is acknowledged in term {_term}");
         _durableTerm = acknowledgement.Term > _durableTerm ? acknowledgement.Term : _durableTerm;
 
-        // The ABA race: entries written in an earlier term may have been overwritten and appended again since, at the same index and with the
-        // same term, while the write of the last copy is still under way.
+        // Guard against an ABA race. Entries written in an earlier term may since have been overwritten and appended again with the same index and term, and
+        // the write of the latest copy may still be in progress.
         if (acknowledgement.Term == _term && acknowledgement.LastEntry.Index != LogIndex.None)
         {
             _log.MarkDurable(acknowledgement.LastEntry);
         }
 
-        // A snapshot holds committed state, so it counts whatever became of the term.
+        // A snapshot holds only committed state, so its acknowledgement is valid even if the term has changed.
         if (acknowledgement.SnapshotIndex != LogIndex.None && _log.MarkSnapshotDurable(acknowledgement.SnapshotIndex))
         {
             MarkApplied(acknowledgement.SnapshotIndex, 0);
         }
     }
 
-    /// <summary>Notes that the state machine has applied entries.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>Reports that the state machine has applied entries.</summary>
+    /// <param name="now">The current time.</param>
     /// <param name="entries">The <see cref="Ready.CommittedEntries"/> of a Ready, after those of all earlier ones.</param>
     public void AcknowledgeApply(MonotonicTime now, ReadOnlyMemory<Entry> entries)
     {

@@ -4,11 +4,11 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Consensus;
 
-/// <summary>What a leader does: appends (Raft section 5.3), commitment (5.4.2), heartbeats, and the answers to all of them.</summary>
+/// <summary>The leader's side of replication: appends (Raft section 5.3), commitment (5.4.2), heartbeats, and the responses to them.</summary>
 public sealed partial class RaftCore
 {
-    /// <summary>Tells a leader that messages to a member may have been lost: it probes before it sends more.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>Reports that messages to a member may have been lost. The leader probes the member before it sends more entries.</summary>
+    /// <param name="now">The current time.</param>
     /// <param name="peer">The member.</param>
     public void ReportUnreachable(MonotonicTime now, ReplicaId peer)
     {
@@ -30,10 +30,10 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Tells a leader how sending a snapshot ended.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>Reports the result of a snapshot transfer to the leader.</summary>
+    /// <param name="now">The current time.</param>
     /// <param name="peer">The member it was sent to.</param>
-    /// <param name="isDelivered">Whether the member has all of it.</param>
+    /// <param name="isDelivered">Whether the member received the whole snapshot.</param>
     public void ReportSnapshot(MonotonicTime now, ReplicaId peer, bool isDelivered)
     {
         Observe(now);
@@ -49,7 +49,7 @@ public sealed partial class RaftCore
 
         member.BecomeProbe();
 
-        // If it was delivered the member's own answer is about to come; if not, the next heartbeat answer is soon enough to try again.
+        // If the snapshot was delivered, the member's response will arrive shortly. Otherwise, retry after the next heartbeat response.
         member.FlowPaused = true;
     }
 
@@ -65,7 +65,7 @@ public sealed partial class RaftCore
                 CheckQuorum();
             }
 
-            // Raft thesis, section 3.10: a transfer that has not happened within an election timeout will not happen.
+            // Raft thesis, section 3.10: abort a transfer that has not completed within an election timeout.
             _transferTarget = ReplicaId.None;
         }
 
@@ -76,11 +76,12 @@ public sealed partial class RaftCore
 
         LeaveJointIfDue();
 
-        // While a proposal is under way another append is likely to follow it soon, and takes the commit index along.
+        // While a proposal is in flight, another append is likely to follow soon and will carry the commit index.
         var isNoticeDue = _owesCommitNotice && _log.Commit == _log.LastIndex;
         if (_hibernation == HibernationPhase.Awake && (isNoticeDue || _heartbeatElapsedTicks >= HeartbeatTicks))
         {
-            // A heartbeat takes the commit index along and shares its payload with those of other groups; the one that tells of a commit is the next one that was due.
+            // A heartbeat carries the commit index and is batched with the heartbeats of other groups. A heartbeat sent as a commit notice replaces the next
+            // regular one.
             _owesCommitNotice = false;
             BroadcastHeartbeat();
             OfferLeadershipToPreferred(_heartbeatElapsedTicks);
@@ -97,7 +98,7 @@ public sealed partial class RaftCore
 
     private void CheckQuorum()
     {
-        // Raft thesis, section 6.2: a leader that no majority answers steps down, so that clients go elsewhere.
+        // Raft thesis, section 6.2: a leader that does not hear from a majority steps down, so that clients try another replica.
         if (!_tracker.IsQuorumActive(Id))
         {
             BecomeFollower(_term, ReplicaId.None);
@@ -130,7 +131,7 @@ public sealed partial class RaftCore
 
     private void SendHeartbeat(Progress member)
     {
-        // The commit index must not run ahead of what the follower is known to hold: its log may differ behind that.
+        // The commit index must not exceed the follower's match index, because the follower's log may diverge after it.
         var commit = member.Match < _log.Commit ? member.Match : _log.Commit;
         Send(new RaftMessage { Type = RaftMessageType.Heartbeat, To = member.Id, Commit = commit, Context = _reads.CurrentRound, SentAt = _now });
         member.SentCommit(commit);
@@ -138,8 +139,8 @@ public sealed partial class RaftCore
 
     private void SendAppend(Progress member) => TrySendAppend(member, evenIfEmpty: true);
 
-    /// <summary>Sends the next entries to a member, or a snapshot where the log no longer has them.</summary>
-    /// <param name="member">Not this replica.</param>
+    /// <summary>Sends the next entries to a member, or a snapshot if they have been compacted.</summary>
+    /// <param name="member">A member other than this replica.</param>
     /// <param name="evenIfEmpty">Whether to send an append without entries: it carries the commit index and probes.</param>
     /// <returns>Whether something was sent.</returns>
     private bool TrySendAppend(Progress member, bool evenIfEmpty)
@@ -179,14 +180,15 @@ public sealed partial class RaftCore
 
     private bool TrySendSnapshot(Progress member)
     {
-        // A member that does not answer would only fill the link with snapshots; one that is being installed here can still be lost here.
+        // Snapshots sent to an unresponsive member would only fill the link. A snapshot that this replica is still installing is not durable here yet.
         if (!member.RecentActive || (_log.InstallingSnapshot ?? _snapshots.Latest) is not { } snapshot)
         {
             return false;
         }
 
         Invariant.Check(
-            snapshot.Metadata.Index >= _log.Prev.Index, $"the log was compacted to {_log.Prev} but the newest snapshot is at {snapshot.Metadata.LastEntry} (invariant: snapshot before truncation)");
+            snapshot.Metadata.Index >= _log.Prev.Index,
+            $"the log was compacted to {_log.Prev} but the newest snapshot is at {snapshot.Metadata.LastEntry} (invariant: snapshot before truncation)");
         member.BecomeSnapshot(snapshot.Metadata.Index);
         Send(new RaftMessage { Type = RaftMessageType.InstallSnapshot, To = member.Id, Snapshot = snapshot, SentAt = _now });
         return true;
@@ -199,9 +201,12 @@ public sealed partial class RaftCore
             return;
         }
 
-        if (response is { Type: RaftMessageType.AppendResponse, Reject: true } && member.Match > LogIndex.None && response.Index <= member.Match && response.SentAt > member.MatchedAt)
+        if (response is { Type: RaftMessageType.AppendResponse, Reject: true }
+            && member.Match > LogIndex.None && response.Index <= member.Match
+            && response.SentAt > member.MatchedAt)
         {
-            // It was asked after it had acknowledged this very entry, and within a term nobody takes that back. Its vote may be forgotten as well, so it is not just sent the rest.
+            // The member rejected an entry that it had acknowledged before this append was sent. No leader removes such an entry within a term, so the member
+            // has lost data. It may also have lost its vote, so resending the entries is not safe.
             member.HasForgotten = true;
             ForgetfulMember = member.Id;
             return;
@@ -230,10 +235,10 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Notes until when, by our clock, the member is known to have promised: at or after the time we sent what it answers.</summary>
+    /// <summary>Records the send time, on the leader's clock, of the message that the member responded to. The member's promise started no earlier.</summary>
     private static void ConfirmSend(Progress member, in RaftMessage response)
     {
-        // Raft thesis, section 6.4.1. Answers of another term never come here, and a Hibernate answer confirms the end of a promise, not one.
+        // Raft thesis, section 6.4.1. Responses from other terms never reach this point. A Hibernate response ends a promise instead of renewing it.
         if (response.Type is RaftMessageType.AppendResponse or RaftMessageType.HeartbeatResponse
             && response.SentAt > (member.ConfirmedSend ?? MonotonicTime.Zero))
         {
@@ -246,7 +251,7 @@ public sealed partial class RaftCore
         var hint = response.RejectHint;
         if (response.LogTerm > Term.None)
         {
-            // Our log may end that term earlier still.
+            // The leader's log may end that term at an even earlier index.
             (hint, _) = _log.FindConflictByTerm(hint, response.LogTerm);
         }
 
@@ -261,13 +266,13 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Has followers told of a commit soon, and those at once where somebody waits for it.</summary>
+    /// <summary>Schedules a commit notice for the followers, and sends it immediately to those that are waiting for commits.</summary>
     private void OweCommitNotice()
     {
         _owesCommitNotice = true;
         if (_hibernation != HibernationPhase.Awake || _log.Commit != _log.LastIndex)
         {
-            // The append that is under way, or the one after it, tells them.
+            // The append in flight, or the next one, carries the commit index.
             return;
         }
 
@@ -299,7 +304,7 @@ public sealed partial class RaftCore
                 member.BecomeReplicate();
                 break;
             case ProgressState.Snapshot when member.Match >= _log.Prev.Index:
-                // Whatever became of the snapshot: the log reaches back to what the member has.
+                // The outcome of the snapshot no longer matters, because the leader's log reaches back to the member's match index.
                 member.BecomeProbe();
                 member.BecomeReplicate();
                 break;

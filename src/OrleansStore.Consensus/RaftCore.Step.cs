@@ -2,11 +2,11 @@ using OrleansStore.Consensus.Messages;
 
 namespace OrleansStore.Consensus;
 
-/// <summary>Messages from other replicas: terms first (Raft section 5.1), then by type.</summary>
+/// <summary>Handles messages from other replicas: checks the term (Raft section 5.1), then dispatches by type.</summary>
 public sealed partial class RaftCore
 {
-    /// <summary>Takes a message in.</summary>
-    /// <param name="now">The time; read after the message arrived.</param>
+    /// <summary>Processes a message.</summary>
+    /// <param name="now">The current time; read after the message arrived.</param>
     /// <param name="message">A message that was checked for damage and comes from a replica of this group, or from this replica itself.</param>
     public StepStatus Step(MonotonicTime now, in RaftMessage message)
     {
@@ -21,7 +21,7 @@ public sealed partial class RaftCore
 
     private StepStatus StepChecked(in RaftMessage message)
     {
-        // Term 0 marks what members hand to their leader: it belongs to whatever term the leader is in.
+        // Term 0 marks a request that a member forwards to its leader. It is valid in any term.
         if (message.Term > _term)
         {
             if (!TryEnterTermOf(message))
@@ -48,11 +48,11 @@ public sealed partial class RaftCore
         var asksForVote = message.Type is RaftMessageType.Vote or RaftMessageType.PreVote;
         if (asksForVote && !message.IsTransfer && IsVoteBlocked)
         {
-            // Raft thesis, sections 4.2.3 and 6.4.1: who hears from a leader, or promised it, neither votes nor changes its term.
+            // Raft thesis, sections 4.2.3 and 6.4.1: a replica with an active leader or an active promise neither votes nor changes its term.
             return false;
         }
 
-        // A pre-vote changes nobody's term, and neither does the promise to vote in a later one.
+        // Neither a pre-vote request nor a granted pre-vote changes the recipient's term.
         if (message.Type == RaftMessageType.PreVote || (message.Type == RaftMessageType.PreVoteResponse && !message.Reject))
         {
             return true;
@@ -66,13 +66,13 @@ public sealed partial class RaftCore
     {
         if (message.Type is RaftMessageType.Heartbeat or RaftMessageType.Append && (_options.CheckQuorum || _options.PreVote))
         {
-            // A replica with a higher term must free itself: with pre-vote it does not raise the others' term by campaigning, and they
-            // ignore it while they hear from a leader. The answer tells that leader of the higher term.
+            // A replica with a higher term could otherwise never rejoin. With pre-vote, its campaigns do not raise the term of the others, and they ignore it
+            // while they hear from a leader. This response informs that leader of the higher term.
             Send(new RaftMessage { Type = RaftMessageType.AppendResponse, To = message.From });
         }
         else if (message.Type == RaftMessageType.PreVote)
         {
-            // Without an answer, candidates of old terms and higher priority could ask for ever.
+            // Without a response, a candidate with an old term and a higher priority could keep asking forever.
             LearnCommit(message);
             Send(TellingCommit(new RaftMessage { Type = RaftMessageType.PreVoteResponse, To = message.From, Term = _term, Reject = true }));
         }
@@ -118,7 +118,9 @@ public sealed partial class RaftCore
         return StepStatus.Accepted;
     }
 
-    /// <summary>Whether a message asks for something, so that a group that sleeps, or is about to, must get up. An answer to what was asked before does not.</summary>
+    /// <summary>
+    /// Whether a message requests work, so that a sleeping or draining group must wake up. Responses to earlier heartbeats and successful appends do not.
+    /// </summary>
     private static bool Wakes(in RaftMessage message) => message.Type switch
     {
         RaftMessageType.Hibernate or RaftMessageType.HibernateResponse or RaftMessageType.HeartbeatResponse => false,
@@ -126,7 +128,7 @@ public sealed partial class RaftCore
         _ => true,
     };
 
-    /// <summary>Sends a message, in the name and at the term of this replica unless it says otherwise.</summary>
+    /// <summary>Sends a message. The sender and the term default to those of this replica.</summary>
     private void Send(RaftMessage message)
     {
         message = message with { From = message.From == ReplicaId.None ? Id : message.From };
@@ -135,8 +137,8 @@ public sealed partial class RaftCore
             message = message with { Term = _term };
         }
 
-        // Invariant "durable before acknowledged": what a message promises must be durable before it leaves. Votes and acknowledgements promise by their nature.
-        // A heartbeat answer names a term, so it waits while that term is not durable.
+        // Invariant "durable before acknowledged": the state that a message vouches for must be durable before the message is sent. This applies to all votes
+        // and acknowledgements. A heartbeat response confirms a term, so it waits only while that term is not durable.
         var promises = message.Type is RaftMessageType.VoteResponse or RaftMessageType.PreVoteResponse or RaftMessageType.AppendResponse
             or RaftMessageType.HibernateResponse
             || (message.Type == RaftMessageType.HeartbeatResponse && _durableTerm != _term);

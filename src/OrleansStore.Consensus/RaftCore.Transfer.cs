@@ -3,28 +3,33 @@ using OrleansStore.Consensus.Replication;
 
 namespace OrleansStore.Consensus;
 
-/// <summary>Leadership transfer (Raft thesis, section 3.10), asked for or on the leader's own account.</summary>
+/// <summary>Leadership transfer (Raft thesis, section 3.10), either on request or initiated by the leader.</summary>
 public sealed partial class RaftCore
 {
     private const int MaxOfferBackoff = 64;
 
     private ReplicaId _transferTarget;
 
-    // Election timeouts between two offers to the preferred leader; doubled each time, so that a replica that cannot take over costs little.
+    // The number of election timeouts between transfer attempts to the preferred leader. It doubles after each attempt, so that a replica that cannot take over
+    // causes little disruption.
     private int _offerBackoff = 1;
     private int _ticksToNextOffer;
 
-    /// <summary>The replica that leadership is being handed to; <see cref="ReplicaId.None"/> while no transfer is under way.</summary>
+    /// <summary>The target of the current leadership transfer; <see cref="ReplicaId.None"/> if no transfer is in progress.</summary>
     public ReplicaId TransferTarget => _transferTarget;
 
-    /// <summary>The replica that shall lead whenever it can: that of the primary datacenter. A leader hands over to it once it holds the whole log.
-    /// <see cref="ReplicaId.None"/> for no preference.</summary>
+    /// <summary>
+    /// The replica that should lead whenever it can, which is the one in the primary datacenter; <see cref="ReplicaId.None"/> for no preference. A leader
+    /// transfers leadership to it once it has caught up.
+    /// </summary>
     public ReplicaId PreferredLeader { get; set; }
 
-    /// <summary>Asks that <paramref name="target"/> shall lead. A follower hands the wish to its leader. Without effect where no leader is known, and where
-    /// the target is no voter. While a transfer is under way proposals are refused; it is given up after an election timeout.</summary>
-    /// <param name="now">The time.</param>
-    /// <param name="target">The replica that shall lead.</param>
+    /// <summary>
+    /// Requests a leadership transfer to <paramref name="target"/>. A follower forwards the request to its leader. The call has no effect if no leader is known
+    /// or the target is not a voter. Proposals are rejected during a transfer, and the transfer is aborted after an election timeout.
+    /// </summary>
+    /// <param name="now">The current time.</param>
+    /// <param name="target">The replica that should become leader.</param>
     public void TransferLeadership(MonotonicTime now, ReplicaId target)
     {
         Observe(now);
@@ -32,8 +37,10 @@ public sealed partial class RaftCore
         HandleTransferLeadership(target);
     }
 
-    /// <summary>The voter that could lead at once: it was heard of lately and its durable log is as long as the leader's; the preferred leader first, those that are spared last.
-    /// <see cref="ReplicaId.None"/> where there is none, or this replica does not lead.</summary>
+    /// <summary>
+    /// Finds a voter that could lead immediately: it has responded recently, and its durable log is as long as the leader's. The preferred leader ranks first,
+    /// and members with low election priority rank last. Returns <see cref="ReplicaId.None"/> if there is no such voter or this replica is not the leader.
+    /// </summary>
     public ReplicaId FindSuccessor()
     {
         var found = ReplicaId.None;
@@ -41,7 +48,9 @@ public sealed partial class RaftCore
         {
             foreach (var member in _tracker.Members)
             {
-                var canLead = member.Id != Id && !Stateless.Contains(member.Id) && member is { IsLearner: false, RecentActive: true, State: ProgressState.Replicate } && member.Match == _log.LastIndex;
+                var canLead = member.Id != Id && !Stateless.Contains(member.Id)
+                    && member is { IsLearner: false, RecentActive: true, State: ProgressState.Replicate }
+                    && member.Match == _log.LastIndex;
                 found = canLead && (found == ReplicaId.None || RankOf(member.Id) > RankOf(found)) ? member.Id : found;
             }
         }
@@ -49,8 +58,11 @@ public sealed partial class RaftCore
         return found;
     }
 
-    /// <summary>The voter that can take over from a leader that is spared, after it has got what is under way to it: it is not spared itself, was heard of lately and holds everything that is committed;
-    /// the preferred leader first. <see cref="ReplicaId.None"/> where there is none, or this replica does not lead.</summary>
+    /// <summary>
+    /// Finds a voter that can take over from a leader with low election priority once its in-flight entries arrive. The voter must have normal priority, have
+    /// responded recently, and hold all committed entries. The preferred leader ranks first. Returns <see cref="ReplicaId.None"/> if there is no such voter or
+    /// this replica is not the leader.
+    /// </summary>
     public ReplicaId FindRelief()
     {
         var found = ReplicaId.None;
@@ -85,7 +97,7 @@ public sealed partial class RaftCore
             return;
         }
 
-        // A new wish replaces the old one, also where it is that nothing shall change.
+        // A new request replaces the previous one, even if its target is the current leader.
         _transferTarget = ReplicaId.None;
         if (target == Id)
         {
@@ -107,7 +119,8 @@ public sealed partial class RaftCore
 
     private void SendTimeoutNow(ReplicaId target)
     {
-        // Invariant "lease safety": from here on votes may be granted in spite of promises, for as long as this message or its offspring may be under way.
+        // Invariant "lease safety": from now on, voters may grant votes despite their promises, for as long as this message or the vote requests that it
+        // triggers may be in flight.
         _lease.Forfeit();
         Send(new RaftMessage { Type = RaftMessageType.TimeoutNow, To = target });
     }
@@ -116,7 +129,7 @@ public sealed partial class RaftCore
     {
         if (_role == RaftRole.Follower && !_mayLead)
         {
-            // The leader refuses proposals until the transfer has happened or its time is up: it had better stay.
+            // The leader rejects proposals until the transfer completes or times out. Cancel the transfer by asking the leader to keep leading.
             HandleTransferLeadership(_leader);
         }
         else if (_role == RaftRole.Follower)
@@ -125,8 +138,8 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Hands leadership to the preferred replica where it could take over at once. Called at each heartbeat.</summary>
-    /// <param name="elapsedTicks">Since the last one.</param>
+    /// <summary>Transfers leadership to the preferred replica if it is ready to take over. Called on every heartbeat.</summary>
+    /// <param name="elapsedTicks">The ticks since the previous heartbeat.</param>
     private void OfferLeadershipToPreferred(int elapsedTicks)
     {
         _ticksToNextOffer -= elapsedTicks;

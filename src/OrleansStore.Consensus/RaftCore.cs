@@ -9,10 +9,10 @@ namespace OrleansStore.Consensus;
 
 /// <summary>One replica of a Raft group, without IO: inputs go in, effects come out as a <see cref="Ready"/>.</summary>
 /// <remarks>
-/// <para>Every input carries <c>now</c>, a reading of the driver's monotonic clock that never goes back. Leases and vote promises compare these readings;
-/// ticks only pace elections and heartbeats. Nothing here reads a clock, draws randomness of its own, waits, or allocates per heartbeat.</para>
-/// <para>Not thread-safe: the driver calls it in one turn at a time. An <see cref="InvariantViolationException"/> from any member means that this replica
-/// must stop for good.</para>
+/// <para>Every input carries <c>now</c>, a reading of the driver's monotonic clock that never decreases. Leases and vote promises compare these readings; ticks
+/// only pace elections and heartbeats. The core never reads a clock, creates its own randomness, blocks, or allocates per heartbeat.</para>
+/// <para>The class is not thread-safe, so the driver must serialize its calls. If any member throws <see cref="InvariantViolationException"/>, the replica must
+/// stop permanently.</para>
 /// </remarks>
 public sealed partial class RaftCore
 {
@@ -24,7 +24,7 @@ public sealed partial class RaftCore
     private readonly LeaderLease _lease;
     private readonly ReadIndexQueue _reads = new();
 
-    // Invariant: these never go back.
+    // Invariant: these never decrease.
     private MonotonicTime _now;
     private Term _term;
 
@@ -37,18 +37,18 @@ public sealed partial class RaftCore
     private int _electionElapsedTicks;
     private int _heartbeatElapsedTicks;
 
-    // Whether a follower may be told of a commit that it does not know of, and no message is under way that tells it.
+    // Whether a follower may be unaware of the latest commit index, with no message in flight that carries it.
     private bool _owesCommitNotice;
     private int _electionTimeoutTicks;
 
     /// <summary>Starts a replica as a follower.</summary>
-    /// <param name="options">Its options; they must not change afterwards.</param>
-    /// <param name="state">What it finds in its storage.</param>
-    /// <param name="snapshots">Where it finds snapshots to send.</param>
-    /// <param name="random">Spreads election timeouts.</param>
+    /// <param name="options">The options of the replica. They must not change afterwards.</param>
+    /// <param name="state">The state recovered from storage.</param>
+    /// <param name="snapshots">Provides the snapshots to send to followers.</param>
+    /// <param name="random">Randomizes election timeouts.</param>
     /// <param name="now">The time of the start.</param>
-    /// <exception cref="ArgumentException">The options contradict themselves; the message holds all mistakes.</exception>
-    /// <exception cref="InvariantViolationException">The stored state contradicts itself.</exception>
+    /// <exception cref="ArgumentException">The options are invalid. The message lists all errors.</exception>
+    /// <exception cref="InvariantViolationException">The stored state is inconsistent.</exception>
     public RaftCore(RaftOptions options, RaftStartState state, ISnapshotSource snapshots, IRandomSource random, MonotonicTime now)
     {
         var mistakes = options.Validate();
@@ -88,7 +88,7 @@ public sealed partial class RaftCore
     /// <summary>The candidate this replica voted for in the current term; <see cref="ReplicaId.None"/> if it has not voted.</summary>
     public ReplicaId Vote => _vote;
 
-    /// <summary>The part this replica plays.</summary>
+    /// <summary>The role of this replica.</summary>
     public RaftRole Role => _role;
 
     /// <summary>The leader of the current term; <see cref="ReplicaId.None"/> while it is not known.</summary>
@@ -100,33 +100,41 @@ public sealed partial class RaftCore
     /// <summary>The last entry the state machine is known to have applied.</summary>
     public LogIndex AppliedIndex => _log.Applied;
 
-    /// <summary>How many more bytes of committed entries are handed out for applying, in whole entries; <see cref="long.MaxValue"/>, which stays, for no such bound.
-    /// A driver sets it that lets the state machine of a follower lag behind: votes and acknowledgements rest on the log alone.</summary>
+    /// <summary>
+    /// The remaining bytes of committed entries that may be handed out for applying, in whole entries. <see cref="long.MaxValue"/> means no limit and is never
+    /// decremented. A driver sets this to let a follower's state machine lag, which is safe because votes and acknowledgements depend only on the log.
+    /// </summary>
     public long ApplyAllowanceBytes
     {
         get => _log.ApplyAllowanceBytes;
         set => _log.ApplyAllowanceBytes = value;
     }
 
-    /// <summary>Whether nobody has used the group for a while, as its driver knows: its leader then sends fewer heartbeats.</summary>
+    /// <summary>Set by the driver when the group has had no requests for a while. The leader of an idle group sends fewer heartbeats.</summary>
     public bool IsIdle { get; set; }
 
-    /// <summary>Whether somebody waits for each commit at this replica: its leader then tells it at once (see <see cref="RaftOptions.DelayCommitNotices"/>).</summary>
+    /// <summary>
+    /// Whether a caller on this replica is waiting for commits. The leader then notifies this replica of each commit immediately (see
+    /// <see cref="RaftOptions.DelayCommitNotices"/>).
+    /// </summary>
     public bool AwaitsCommits { get; set; }
 
-    /// <summary>The first entry the log still holds; one after the last where it holds none.</summary>
+    /// <summary>The index of the first entry in the log; the last index plus one if the log is empty.</summary>
     public LogIndex FirstIndex => _log.FirstIndex;
 
     /// <summary>The last entry of the log.</summary>
     public EntryId LastEntry => _log.LastEntry;
 
-    /// <summary>The last entry that is durable here.</summary>
+    /// <summary>The last entry that is locally durable.</summary>
     public LogIndex DurableIndex => _log.Durable;
 
     /// <summary>The configuration in force: as of <see cref="AppliedIndex"/>, or of a snapshot that is being installed.</summary>
     public GroupConfig Config => _tracker.Config;
 
-    /// <summary>Whether the log holds a change of the members that is not in force here yet, committed or not: another configuration than <see cref="Config"/> may decide already.</summary>
+    /// <summary>
+    /// Whether the log holds a configuration change, committed or not, that this replica has not applied. If so, the group may already be using a newer
+    /// configuration than <see cref="Config"/>.
+    /// </summary>
     public bool HasNewerConfig => _log.LastConfigChange > _log.Applied;
 
     /// <summary>Role and leader.</summary>
@@ -135,15 +143,17 @@ public sealed partial class RaftCore
     /// <summary>Term, vote and commit index.</summary>
     public HardState HardState => new(_term, _vote, _log.Commit);
 
-    /// <summary>Until when this replica grants no vote; what <see cref="RaftStartState.PromisedUntil"/> takes when the same process starts it again.</summary>
+    /// <summary>
+    /// The time until which this replica grants no vote. Pass it as <see cref="RaftStartState.PromisedUntil"/> when the same process restarts the replica.
+    /// </summary>
     public MonotonicTime PromisedUntil => _promise.Until;
 
     private int HeartbeatTicks => IsIdle ? _options.IdleHeartbeatTicks : _options.HeartbeatTicks;
 
-    /// <summary>What this replica, if it leads, knows of a member; null for others than members.</summary>
+    /// <summary>Returns the leader's replication progress for a member; null if the replica is not a member.</summary>
     internal Progress? FindProgress(ReplicaId id) => _tracker.Find(id);
 
-    /// <summary>Takes the passage of one tick. After a pause the driver delivers one tick, never the missed ones.</summary>
+    /// <summary>Processes one tick. After a pause, the driver delivers a single tick and never replays the missed ones.</summary>
     public void Tick(MonotonicTime now)
     {
         Observe(now);
@@ -162,19 +172,24 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>How many ticks may pass before one must be delivered, if nothing else comes in; at least 1. A driver of many groups passes over those that have time, and
-    /// tells them with <see cref="PassTicks"/>.</summary>
+    /// <summary>
+    /// The number of ticks that may pass, without other input, before a tick must be delivered; at least 1. A driver of many groups can skip groups that are
+    /// not due and report the skipped ticks with <see cref="PassTicks"/>.
+    /// </summary>
     public int TicksUntilDue => (_hibernation, _role) switch
     {
         (HibernationPhase.Asleep, _) => int.MaxValue,
         (HibernationPhase.Awake, RaftRole.Leader) when !_owesCommitNotice =>
             Math.Max(1, Math.Min(HeartbeatTicks - _heartbeatElapsedTicks, _options.ElectionTimeoutTicks - _electionElapsedTicks)),
-        (HibernationPhase.Awake, RaftRole.Follower) when _insistsForTicks == 0 => Math.Max(1, Math.Min(_electionTimeoutTicks, _options.ElectionTimeoutTicks) - _electionElapsedTicks),
+        (HibernationPhase.Awake, RaftRole.Follower) when _insistsForTicks == 0 =>
+            Math.Max(1, Math.Min(_electionTimeoutTicks, _options.ElectionTimeoutTicks) - _electionElapsedTicks),
         _ => 1,
     };
 
-    /// <summary>Counts ticks that went by without being delivered. Nothing is done on them: what was due is done with the next <see cref="Tick"/>.</summary>
-    /// <param name="count">How many; not negative. Call it before any other input that came after them.</param>
+    /// <summary>
+    /// Accounts for skipped ticks. Call it before any input that arrived after them. Work that became due is done on the next <see cref="Tick"/>.
+    /// </summary>
+    /// <param name="count">The number of skipped ticks; not negative.</param>
     public void PassTicks(int count)
     {
         Invariant.Check(count >= 0, $"{count} ticks cannot have passed");
@@ -185,7 +200,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Returns the term of an entry; null where the log does not hold it. The entry before <see cref="FirstIndex"/> is known, too.</summary>
+    /// <summary>Returns the term of an entry, including the entry before <see cref="FirstIndex"/>; null if the log does not hold the entry.</summary>
     public Term? TermAt(LogIndex index) => _log.TermAt(index);
 
     /// <summary>Returns entries of the log.</summary>
@@ -193,7 +208,9 @@ public sealed partial class RaftCore
     /// <param name="last">At or before the last entry; below <paramref name="first"/> for none.</param>
     public ReadOnlyMemory<Entry> Entries(LogIndex first, LogIndex last) => _log.Slice(first, last);
 
-    /// <summary>Returns how many members hold the log durably up to an entry, learners included, as far as this leader knows; 0 where it does not lead.</summary>
+    /// <summary>
+    /// Returns the number of members, including learners, that the leader knows to hold an entry durably; 0 if this replica is not the leader.
+    /// </summary>
     public int CountDurableCopies(LogIndex index)
     {
         var copies = 0;
@@ -208,7 +225,10 @@ public sealed partial class RaftCore
         return copies;
     }
 
-    /// <summary>Up to where every member that can be reached has the log, or will have it with the snapshot that is on its way to it. The last index where none lags, and where this replica does not lead.</summary>
+    /// <summary>
+    /// The index up to which every reachable member has the log, or will have it once its in-flight snapshot arrives. This is the last index if no member lags
+    /// or this replica is not the leader.
+    /// </summary>
     public LogIndex ServedIndex
     {
         get
@@ -218,11 +238,11 @@ public sealed partial class RaftCore
             {
                 if (Spared.Contains(member.Id))
                 {
-                    // It may take nothing in for long.
+                    // A member with low election priority may be unable to accept entries for a long time.
                     continue;
                 }
 
-                // Not waited for: members that are gone, which are probed and do not answer, and those behind the log's beginning, which need another snapshot anyway.
+                // Ignore members that are probed and do not respond. Also ignore members behind the start of the log, which need another snapshot anyway.
                 var has = member.State switch
                 {
                     ProgressState.Replicate => member.Match,
@@ -237,12 +257,16 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>The member that was found last to lack entries which it had acknowledged: another one, by this leader, or this replica itself, which then has stopped. <see cref="ReplicaId.None"/> for
-    /// none. The driver sees to it that it comes back under another id, and takes the name away.</summary>
+    /// <summary>
+    /// The member most recently found to have lost entries that it had acknowledged; <see cref="ReplicaId.None"/> if there is none. It is either a follower of
+    /// this leader or this replica itself, which has then stopped. The driver resets this property and arranges for the member to rejoin under a new id.
+    /// </summary>
     public ReplicaId ForgetfulMember { get; set; }
 
-    /// <summary>Up to where every member is known to hold the log durably; <see cref="LogIndex.None"/> where this replica does not lead.</summary>
-    /// <param name="countSilent">Whether members that have not answered lately count, too: they may need what they lack when they are back.</param>
+    /// <summary>
+    /// Returns the index up to which every member is known to hold the log durably; <see cref="LogIndex.None"/> if this replica is not the leader.
+    /// </summary>
+    /// <param name="countSilent">Whether to include members that have not responded recently. They may need the missing entries when they return.</param>
     public LogIndex HeldByAll(bool countSilent)
     {
         if (_role != RaftRole.Leader)
@@ -260,12 +284,14 @@ public sealed partial class RaftCore
         return held;
     }
 
-    /// <summary>Returns the last entry that a member is known to hold durably; null where this replica does not lead, or for others than members.</summary>
+    /// <summary>Returns the last entry that a member is known to hold durably; null if this replica is not the leader or the id is not a member.</summary>
     public LogIndex? MatchIndexOf(ReplicaId member) => _role == RaftRole.Leader ? _tracker.Find(member)?.Match : null;
 
-    /// <summary>Drops the log's prefix from memory. Storage drops it only under a durable snapshot (invariant "snapshot before truncation"); a member that turns out to need it is sent one, which the caller's
-    /// <see cref="ISnapshotSource"/> must be able to get.</summary>
-    /// <param name="last">The last entry to drop; applied.</param>
+    /// <summary>
+    /// Drops a prefix of the log from memory. Storage drops it only once a durable snapshot covers it (invariant "snapshot before truncation"). A member that
+    /// later needs these entries is sent a snapshot, which the caller's <see cref="ISnapshotSource"/> must be able to provide.
+    /// </summary>
+    /// <param name="last">The last entry to drop. It must have been applied.</param>
     /// <exception cref="ArgumentOutOfRangeException">The entry was dropped already, or is not applied.</exception>
     public void Compact(LogIndex last) => _log.Compact(last);
 
@@ -291,7 +317,7 @@ public sealed partial class RaftCore
         _log.CommitTo(state.Commit);
     }
 
-    /// <summary>Starts a new part: forgets all that belonged to the old one.</summary>
+    /// <summary>Clears all state of the previous role in preparation for a new one.</summary>
     private void Reset(Term term)
     {
         Invariant.Check(term >= _term, $"the term would fall from {_term} to {term}");
@@ -335,7 +361,7 @@ public sealed partial class RaftCore
     {
         Invariant.Check(_role != RaftRole.Leader, "a leader does not campaign");
 
-        // Neither term nor vote changes: that is the point of asking first.
+        // Neither the term nor the vote changes, which is the purpose of a pre-vote.
         _tracker.ForgetVotes();
         _leader = ReplicaId.None;
         _role = RaftRole.PreCandidate;
@@ -357,7 +383,8 @@ public sealed partial class RaftCore
         _leader = Id;
         _insistsForTicks = 0;
 
-        // A replica that has just handed over, because it stops or must not lead, still answers for a moment; an offer would end the lease of this term.
+        // A replica that has just transferred leadership, because it is stopping or must not lead, still responds for a short time. Delay any transfer back to
+        // it, because the attempt would forfeit the lease for this term.
         _ticksToNextOffer = Math.Max(_ticksToNextOffer, _options.ElectionTimeoutTicks);
         _lease.BeginTerm(_now);
         if (_tracker.Find(Id) is { } self)
@@ -369,7 +396,7 @@ public sealed partial class RaftCore
         // There may be a configuration change among the entries that are not applied yet; wait for all of them before proposing one.
         _pendingConfigIndex = _log.LastIndex;
 
-        // Raft section 8: an entry of the own term must commit before the leader knows what is committed.
+        // Raft section 8: the leader must commit an entry of its own term to learn which entries are committed.
         var opened = TryAppendOwn([new Entry(_term, _log.LastIndex.Next, EntryType.Normal, default)]);
         Invariant.Check(opened, "the empty entry that opens a term counts for no bytes");
     }

@@ -1,6 +1,6 @@
 namespace OrleansStore.Consensus;
 
-/// <summary>The part a replica plays in its term (Raft section 5.1).</summary>
+/// <summary>The role of a replica in its current term (Raft section 5.1).</summary>
 public enum RaftRole
 {
     /// <summary>Follows a leader, or waits for one.</summary>

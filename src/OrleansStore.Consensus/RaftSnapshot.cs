@@ -1,7 +1,7 @@
 namespace OrleansStore.Consensus;
 
-/// <summary>A snapshot of the state machine as consensus sees it: where it stands in the log, and a handle to its bytes, which consensus never sees.</summary>
-/// <param name="Metadata">The place in the log; not empty.</param>
-/// <param name="Handle">Names the bytes for the driver of this replica. It means nothing on another replica: a driver that receives
-/// <see cref="Messages.RaftMessageType.InstallSnapshot"/> streams the bytes first and steps the message with a handle of its own.</param>
+/// <summary>A snapshot of the state machine, represented by its log position and a handle to its data. The core never reads the data.</summary>
+/// <param name="Metadata">The log position; not empty.</param>
+/// <param name="Handle">Identifies the data to the driver of this replica, and has no meaning on another replica. A driver that receives
+/// <see cref="Messages.RaftMessageType.InstallSnapshot"/> streams the data first, then steps the message with its own handle.</param>
 public sealed record RaftSnapshot(SnapshotMetadata Metadata, ulong Handle = 0);

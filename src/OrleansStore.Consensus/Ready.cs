@@ -3,18 +3,22 @@ using OrleansStore.Consensus.Reads;
 
 namespace OrleansStore.Consensus;
 
-/// <summary>The effects a <see cref="RaftCore"/> asks its driver to perform. The driver owns the object and may use it again once its writes were acknowledged.</summary>
+/// <summary>
+/// The effects that a <see cref="RaftCore"/> asks its driver to perform. The driver owns the object and may reuse it once its writes are acknowledged.
+/// </summary>
 /// <remarks>
-/// <para>With <see cref="RaftOptions.AsyncStorageWrites"/>, in any order and in parallel:</para>
+/// <para>With <see cref="RaftOptions.AsyncStorageWrites"/>, the driver performs these steps in any order or in parallel:</para>
 /// <list type="bullet">
-/// <item>Send <see cref="Messages"/>. They promise nothing that is not durable.</item>
-/// <item>If <see cref="HasWrites"/>: write <see cref="Snapshot"/>, <see cref="HardState"/> and <see cref="Entries"/>, after the writes of all earlier Readys, and make them
-/// durable (a snapshot too, file and directory). Only then send those of <see cref="MessagesAfterAppend"/> that go to other replicas, and call <see cref="RaftCore.AcknowledgeAppend(MonotonicTime, Ready)"/>.</item>
-/// <item>Apply <see cref="CommittedEntries"/>, after those of all earlier Readys, and call <see cref="RaftCore.AcknowledgeApply"/>. Configuration changes among them go to
-/// <see cref="RaftCore.ApplyConfigChange"/> first.</item>
+/// <item>Send <see cref="Messages"/>. They do not depend on any state that is not yet durable.</item>
+/// <item>If <see cref="HasWrites"/> is true, write <see cref="Snapshot"/>, <see cref="HardState"/> and <see cref="Entries"/> after the writes of all earlier
+/// Readys, and make them durable (for a snapshot, both file and directory). Only then send the <see cref="MessagesAfterAppend"/> addressed to other replicas,
+/// and call <see cref="RaftCore.AcknowledgeAppend(MonotonicTime, Ready)"/>.</item>
+/// <item>Apply <see cref="CommittedEntries"/> after those of all earlier Readys, and call <see cref="RaftCore.AcknowledgeApply"/>. Pass any configuration
+/// changes to <see cref="RaftCore.ApplyConfigChange"/> first.</item>
 /// </list>
-/// <para>Without it, strictly in this order: write and make durable; send <see cref="Messages"/>; apply; call <see cref="RaftCore.Advance"/>. Here
-/// <see cref="MessagesAfterAppend"/> holds only what the replica sends to itself, which <see cref="RaftCore.Advance"/> delivers.</para>
+/// <para>With synchronous storage, the order is strict: write and make durable, send <see cref="Messages"/>, apply, and call <see cref="RaftCore.Advance"/>. In
+/// this mode, <see cref="MessagesAfterAppend"/> holds only the messages that the replica addresses to itself, which <see cref="RaftCore.Advance"/>
+/// delivers.</para>
 /// </remarks>
 public sealed class Ready
 {
@@ -30,10 +34,10 @@ public sealed class Ready
     /// <summary>Term, vote and commit index, if they changed; otherwise null.</summary>
     public HardState? HardState { get; internal set; }
 
-    /// <summary>Entries to write. They replace what stands in the log at their indexes and behind.</summary>
+    /// <summary>The entries to write. They replace any existing entries at and after the first new index.</summary>
     public ReadOnlyMemory<Entry> Entries { get; internal set; }
 
-    /// <summary>A snapshot that replaces log and state machine; null where there is none. Written together with <see cref="HardState"/>.</summary>
+    /// <summary>A snapshot that replaces the log and the state machine; null if there is none. It is written together with <see cref="HardState"/>.</summary>
     public RaftSnapshot? Snapshot { get; internal set; }
 
     /// <summary>Entries that are committed and go to the state machine.</summary>
@@ -42,23 +46,25 @@ public sealed class Ready
     /// <summary>Messages to other replicas.</summary>
     public IReadOnlyList<RaftMessage> Messages => MessageList;
 
-    /// <summary>Messages that may leave only when this Ready's writes are durable; some go to this replica itself.</summary>
+    /// <summary>Messages that may be sent only after this Ready's writes are durable. Some are addressed to this replica itself.</summary>
     public IReadOnlyList<RaftMessage> MessagesAfterAppend => MessageAfterAppendList;
 
     /// <summary>Read requests that may be answered.</summary>
     public IReadOnlyList<ReadState> ReadStates => ReadStateList;
 
-    /// <summary>Whether entries, term or vote are to be written, so that a loss of the write would break a promise. A snapshot and the
-    /// commit index that comes with it must be durable all the same before <see cref="MessagesAfterAppend"/> leave.</summary>
+    /// <summary>
+    /// Whether the write includes entries, a term or a vote, so that losing it would violate Raft's guarantees. Even if this is false, a snapshot and its
+    /// commit index must be durable before <see cref="MessagesAfterAppend"/> are sent.
+    /// </summary>
     public bool MustSync { get; internal set; }
 
-    /// <summary>Whether there is something to write, or something waits for the writes of earlier Readys.</summary>
+    /// <summary>Whether there is data to write, or messages are waiting for the writes of earlier Readys.</summary>
     public bool HasWrites => HardState is not null || Snapshot is not null || !Entries.IsEmpty || MessageAfterAppendList.Count > 0;
 
-    /// <summary>What to acknowledge once the writes are durable.</summary>
+    /// <summary>The acknowledgement to pass to the core once the writes are durable.</summary>
     public AppendAcknowledgement Acknowledgement { get; internal set; }
 
-    /// <summary>Lets go of all contents, once everything has been dealt with. One that waits for its next use would keep a whole log alive.</summary>
+    /// <summary>Releases all contents after they have been processed. Otherwise, a Ready waiting for reuse would keep a whole log in memory.</summary>
     public void Clear()
     {
         (SoftState, HardState, Snapshot, MustSync, Acknowledgement) = (null, null, null, false, default);

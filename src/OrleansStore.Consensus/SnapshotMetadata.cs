@@ -2,8 +2,8 @@ using OrleansStore.Consensus.Membership;
 
 namespace OrleansStore.Consensus;
 
-/// <summary>The place in the log that a snapshot stands for (Raft section 7).</summary>
-/// <param name="Index">The last entry the snapshot covers; 0 where there is no snapshot.</param>
+/// <summary>The log position and configuration of a snapshot (Raft section 7).</summary>
+/// <param name="Index">The last entry that the snapshot covers; 0 if there is no snapshot.</param>
 /// <param name="Term">The term of that entry.</param>
 /// <param name="Config">The group's configuration as of that entry.</param>
 public sealed record SnapshotMetadata(LogIndex Index, Term Term, GroupConfig Config)

@@ -1,14 +1,14 @@
 namespace OrleansStore.Consensus;
 
-/// <summary>What became of a message.</summary>
+/// <summary>The result of processing a message.</summary>
 public enum StepStatus
 {
-    /// <summary>It was taken in. That includes messages that are old and therefore without effect.</summary>
+    /// <summary>The message was processed. This includes stale messages, which have no effect.</summary>
     Accepted = 1,
 
-    /// <summary>It is an answer of a replica that is no member, and was dropped.</summary>
+    /// <summary>The message was dropped because it is a response from a replica that is not a member.</summary>
     UnknownPeer = 2,
 
-    /// <summary>It carries proposals that went nowhere.</summary>
+    /// <summary>The message carried proposals that were dropped.</summary>
     ProposalDropped = 3,
 }

@@ -2,20 +2,20 @@ using OrleansStore.Consensus.Replication;
 
 namespace OrleansStore.Consensus.Leases;
 
-/// <summary>The leader's end of its lease: the right to serve reads without asking a majority (Raft thesis, section 6.4.1).</summary>
-/// <remarks>All times are readings of the leader's own monotonic clock. The safety argument stands at <see cref="VoterPromise"/>.</remarks>
+/// <summary>The leader's side of the lease, which lets it serve reads without contacting a majority (Raft thesis, section 6.4.1).</summary>
+/// <remarks>All times are readings of the leader's own monotonic clock. See <see cref="VoterPromise"/> for the safety argument.</remarks>
 internal sealed class LeaderLease(TimeSpan trustedDuration)
 {
-    // Only what was sent after this time counts. Invariant: MonotonicTime.Never once TimeoutNow was sent in this term.
+    // Only messages sent after this time count toward the lease. Invariant: MonotonicTime.Never once TimeoutNow was sent in this term.
     private MonotonicTime _floor = MonotonicTime.Never;
 
-    /// <summary>Starts over with a new term, of which nothing was sent before <paramref name="now"/>.</summary>
+    /// <summary>Resets the lease for a new term, in which no message was sent before <paramref name="now"/>.</summary>
     public void BeginTerm(MonotonicTime now) => _floor = new MonotonicTime(now.Ticks - 1);
 
-    /// <summary>Ends the lease for the rest of the term: voters are about to be told that their promises do not count.</summary>
+    /// <summary>Ends the lease for the rest of the term, because a leadership transfer is about to override the voters' promises.</summary>
     public void Forfeit() => _floor = MonotonicTime.Never;
 
-    /// <summary>Ends the lease until a majority confirms something sent after <paramref name="now"/>.</summary>
+    /// <summary>Ends the lease until a majority confirms a message sent after <paramref name="now"/>.</summary>
     public void Release(MonotonicTime now)
     {
         if (now > _floor)
@@ -26,10 +26,13 @@ internal sealed class LeaderLease(TimeSpan trustedDuration)
 
     public bool IsValidAt(MonotonicTime now, ProgressTracker tracker, ReplicaId self) => EndAt(now, tracker, self) is { } end && now < end;
 
-    /// <summary>When the lease ends, or ended, as of what is confirmed at <paramref name="now"/>; null where nothing is.</summary>
+    /// <summary>
+    /// Returns the expiry time of the lease, given the confirmations received by <paramref name="now"/>. It may be in the past. Null if a majority has
+    /// confirmed nothing.
+    /// </summary>
     public MonotonicTime? EndAt(MonotonicTime now, ProgressTracker tracker, ReplicaId self)
     {
-        // Counted from the send, not the answer: voters promised in between.
+        // The lease starts when the message was sent, not when the response arrived, because the voters made their promises in between.
         return now > _floor && tracker.ConfirmedSend(self, now, _floor) is { } sent ? sent + trustedDuration : null;
     }
 }

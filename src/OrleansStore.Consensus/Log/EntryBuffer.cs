@@ -2,10 +2,10 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Consensus.Log;
 
-/// <summary>A run of entries with consecutive indexes in one array: appended at the end, dropped at the front.</summary>
+/// <summary>An array of entries with consecutive indexes. Entries are appended at the end and dropped from the front.</summary>
 /// <remarks>
-/// Slices that were handed out stay as they are: a slot is written once. Appending fills slots behind all slices; dropping entries or running out
-/// of room copies what is left into a new array. So a slice may be kept in a message or in a write that is under way, without a copy.
+/// Each slot is written only once, so a returned slice never changes. Appending fills slots after all existing slices. Dropping entries or growing the buffer
+/// copies the remaining entries to a new array. A message or a pending write can therefore keep a slice without copying it.
 /// </remarks>
 internal sealed class EntryBuffer
 {
@@ -13,7 +13,7 @@ internal sealed class EntryBuffer
 
     private Entry[] _items = [];
 
-    // Invariant: slots at and behind Count were never part of a slice.
+    // Invariant: slots at and after Count have never been part of a slice.
     public int Count { get; private set; }
 
     public ref readonly Entry this[int position] => ref _items[position];
@@ -46,7 +46,10 @@ internal sealed class EntryBuffer
     }
 
     /// <summary>Drops the first <paramref name="count"/> entries.</summary>
-    /// <remarks>At once: the old array keeps their data alive, and each may have a megabyte. A log is compacted after many entries, so that copying what is left costs little for each.</remarks>
+    /// <remarks>
+    /// Copies immediately, because the old array would keep the data of the dropped entries alive, and each entry can hold a megabyte. The log is compacted
+    /// only after many entries, so the amortized cost of the copy is low.
+    /// </remarks>
     public void DropFirst(int count)
     {
         Invariant.Check(count >= 0 && count <= Count, $"drop {count} of {Count} entries");
@@ -56,7 +59,7 @@ internal sealed class EntryBuffer
         }
     }
 
-    /// <summary>Copies some entries into a new array with room for at least <paramref name="room"/>; the others are gone.</summary>
+    /// <summary>Copies a range of entries to a new array with a capacity of at least <paramref name="room"/>, and discards the other entries.</summary>
     private void Keep(int first, int count, int room)
     {
         var capacity = room == 0 ? 0 : Math.Max(MinCapacity, (int)Math.Min(Array.MaxLength, room + ((long)room / 2)));

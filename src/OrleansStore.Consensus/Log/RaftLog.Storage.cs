@@ -2,31 +2,31 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Consensus.Log;
 
-/// <summary>What leaves the log, for storage, followers and the state machine, and what comes back from there.</summary>
+/// <summary>Hands out entries to storage, followers and the state machine, and records their acknowledgements.</summary>
 internal sealed partial class RaftLog
 {
-    /// <summary>Whether storage has something left to write or is still writing.</summary>
+    /// <summary>Whether the log has entries that are not durable yet.</summary>
     public bool HasUndurable => Durable < LastIndex;
 
     public bool HasEntriesToPersist => HandedOut < LastIndex;
 
-    /// <summary>The entries that storage was not given yet.</summary>
+    /// <summary>The entries that have not been handed to storage yet.</summary>
     public ReadOnlyMemory<Entry> EntriesToPersist => Slice(HandedOut.Next, LastIndex);
 
-    /// <summary>The snapshot that storage was not given yet; null where there is none.</summary>
+    /// <summary>The snapshot that has not been handed to storage yet; null if there is none.</summary>
     public RaftSnapshot? SnapshotToPersist => _isSnapshotHandedOut ? null : InstallingSnapshot;
 
-    /// <summary>Notes that storage was given everything.</summary>
+    /// <summary>Records that all entries and any pending snapshot have been handed to storage.</summary>
     public void MarkHandedOut()
     {
         HandedOut = LastIndex;
         _isSnapshotHandedOut = InstallingSnapshot is not null;
     }
 
-    /// <summary>Notes that the log is durable up to an entry, if the log still holds that entry.</summary>
+    /// <summary>Records that the log is durable up to an entry, if the log still holds that entry.</summary>
     public void MarkDurable(EntryId id)
     {
-        // An overwritten entry was made durable in vain: what replaced it was not.
+        // If the entry was overwritten, its replacement is not durable yet, so ignore the acknowledgement.
         if (id.Index > Durable && id.Index <= LastIndex && Contains(id))
         {
             Durable = id.Index;
@@ -34,7 +34,7 @@ internal sealed partial class RaftLog
         }
     }
 
-    /// <summary>Notes that a snapshot is durable.</summary>
+    /// <summary>Records that a snapshot is durable.</summary>
     /// <returns>Whether it is the one being installed.</returns>
     public bool MarkSnapshotDurable(LogIndex index)
     {
@@ -49,16 +49,17 @@ internal sealed partial class RaftLog
     }
 
     /// <summary>Whether there are committed entries for the state machine.</summary>
-    /// <param name="allowUndurable">Whether entries may be given to it that are not durable here: they are on a majority, and the caller writes before it applies.</param>
+    /// <param name="allowUndurable">Whether entries that are not locally durable may be applied. They are durable on a majority, and the caller writes them
+    /// before it applies them.</param>
     public bool HasEntriesToApply(bool allowUndurable) =>
         !_isApplyingPaused && ApplyAllowanceBytes > 0 && InstallingSnapshot is null && Applying < MaxAppliable(allowUndurable);
 
-    /// <summary>The next committed entries for the state machine, within the bound on bytes.</summary>
+    /// <summary>Returns the next committed entries for the state machine, up to the byte limit.</summary>
     public ReadOnlyMemory<Entry> EntriesToApply(bool allowUndurable) => HasEntriesToApply(allowUndurable)
         ? Limit(Slice(Applying.Next, MaxAppliable(allowUndurable)), Math.Min(_maxApplyingBytes - _applyingBytes, ApplyAllowanceBytes))
         : default;
 
-    /// <summary>Notes that the state machine was given entries up to <paramref name="last"/>.</summary>
+    /// <summary>Records that the entries up to <paramref name="last"/> have been handed to the state machine.</summary>
     public void MarkApplying(LogIndex last, long bytes, bool allowUndurable)
     {
         Invariant.Check(last <= Commit, $"applying {last} beyond commit {Commit}");
@@ -69,11 +70,11 @@ internal sealed partial class RaftLog
             ApplyAllowanceBytes = Math.Max(0, ApplyAllowanceBytes - bytes);
         }
 
-        // Entries that were left out did not fit; they wait until something was applied.
+        // Any remaining entries exceeded the byte limit. Pause until the state machine acknowledges some entries.
         _isApplyingPaused = _applyingBytes >= _maxApplyingBytes || last < MaxAppliable(allowUndurable);
     }
 
-    /// <summary>Notes that the state machine has applied entries up to <paramref name="index"/>.</summary>
+    /// <summary>Records that the state machine has applied the entries up to <paramref name="index"/>.</summary>
     public void MarkApplied(LogIndex index, long bytes)
     {
         Invariant.Check(index <= Commit, $"applied {index} beyond commit {Commit}");
@@ -84,9 +85,11 @@ internal sealed partial class RaftLog
         _isApplyingPaused = _applyingBytes >= _maxApplyingBytes;
     }
 
-    /// <summary>Returns entries from <paramref name="first"/> on, at least one where there is one, otherwise at most <paramref name="maxBytes"/>.</summary>
+    /// <summary>
+    /// Returns entries starting at <paramref name="first"/>, up to <paramref name="maxBytes"/>. The first entry, if it exists, is always included.
+    /// </summary>
     /// <param name="first">At or after <see cref="FirstIndex"/>.</param>
-    /// <param name="maxBytes">The bound.</param>
+    /// <param name="maxBytes">The limit on the total size of the entries.</param>
     public ReadOnlyMemory<Entry> EntriesFrom(LogIndex first, long maxBytes) =>
         first > LastIndex ? default : Limit(Slice(first, LastIndex), maxBytes);
 

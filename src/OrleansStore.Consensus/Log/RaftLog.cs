@@ -2,7 +2,7 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Consensus.Log;
 
-/// <summary>The log of one replica: entries in memory, how far they are durable, committed and applied, and a snapshot that is being installed.</summary>
+/// <summary>The in-memory log of one replica. Tracks which entries are durable, committed and applied, and any snapshot that is being installed.</summary>
 /// <remarks>
 /// <code>
 ///  compacted | durable        | being written | not handed out |
@@ -22,9 +22,9 @@ internal sealed partial class RaftLog
     private bool _isApplyingPaused;
     private bool _isSnapshotHandedOut;
 
-    /// <param name="prev">The entry before the first one: what the log was compacted to.</param>
+    /// <param name="prev">The entry before the first one, which is the compaction point of the log.</param>
     /// <param name="entries">The durable entries after it.</param>
-    /// <param name="maxApplyingBytes">Bound on the bytes handed out and not yet applied; one entry is always handed out.</param>
+    /// <param name="maxApplyingBytes">The limit on bytes that are handed out and not yet applied. At least one entry is always handed out.</param>
     public RaftLog(EntryId prev, ReadOnlySpan<Entry> entries, long maxApplyingBytes)
     {
         _maxApplyingBytes = maxApplyingBytes;
@@ -45,7 +45,7 @@ internal sealed partial class RaftLog
 
     public EntryId LastEntry => _entries.Count == 0 ? Prev : _entries[_entries.Count - 1].Id;
 
-    /// <summary>The last entry that is known to be durable here.</summary>
+    /// <summary>The last entry that is known to be locally durable.</summary>
     public LogIndex Durable { get; private set; }
 
     /// <summary>The last entry that was given to storage.</summary>
@@ -60,16 +60,22 @@ internal sealed partial class RaftLog
     /// <summary>The last entry that the state machine has applied.</summary>
     public LogIndex Applied { get; private set; }
 
-    /// <summary>The last entry that changes the members, committed or not; <see cref="LogIndex.None"/> where the log holds none. It may have been dropped since it was applied.</summary>
+    /// <summary>
+    /// The index of the last configuration change, committed or not; <see cref="LogIndex.None"/> if the log holds none. The entry may have been compacted after
+    /// it was applied.
+    /// </summary>
     public LogIndex LastConfigChange { get; private set; }
 
-    /// <summary>How many more bytes of committed entries may be given to the state machine, where one entry may go beyond; <see cref="long.MaxValue"/> for no such bound.</summary>
+    /// <summary>
+    /// The remaining bytes of committed entries that may be handed to the state machine; <see cref="long.MaxValue"/> for no limit. One entry may exceed the
+    /// allowance.
+    /// </summary>
     public long ApplyAllowanceBytes { get; set; } = long.MaxValue;
 
-    /// <summary>A snapshot that replaces the log and is not durable yet; null where there is none.</summary>
+    /// <summary>A snapshot that replaces the log and is not durable yet; null if there is none.</summary>
     public RaftSnapshot? InstallingSnapshot { get; private set; }
 
-    /// <summary>Returns the term of an entry, or of the entry before the first one; null where the log does not know it.</summary>
+    /// <summary>Returns the term of an entry in the log, or of the entry before the first one; null for any other index.</summary>
     public Term? TermAt(LogIndex index)
     {
         if (index == Prev.Index)
@@ -89,7 +95,10 @@ internal sealed partial class RaftLog
         return candidate.Term > last.Term || (candidate.Term == last.Term && candidate.Index >= last.Index);
     }
 
-    /// <summary>Returns the first of <paramref name="entries"/> that this log lacks or holds with another term; <see cref="LogIndex.None"/> if there is none.</summary>
+    /// <summary>
+    /// Returns the index of the first of <paramref name="entries"/> that is missing from this log or has a different term in it; <see cref="LogIndex.None"/> if
+    /// all match.
+    /// </summary>
     public LogIndex FindConflict(ReadOnlySpan<Entry> entries)
     {
         foreach (ref readonly var entry in entries)
@@ -103,8 +112,10 @@ internal sealed partial class RaftLog
         return LogIndex.None;
     }
 
-    /// <summary>Returns the last entry at or before <paramref name="index"/> whose term is not above <paramref name="term"/>: where two logs may agree
-    /// again, skipping whole terms (Raft section 5.3, the optimisation at its end). Its term is null where the log does not know it.</summary>
+    /// <summary>
+    /// Returns the last entry at or before <paramref name="index"/> whose term is at most <paramref name="term"/>. This is the last position at which two logs
+    /// can match, so whole terms are skipped (the optimization at the end of Raft section 5.3). The returned term is null if it is unknown.
+    /// </summary>
     public (LogIndex Index, Term? Term) FindConflictByTerm(LogIndex index, Term term)
     {
         if (TermAt(index) is not { } termAtIndex)
@@ -119,12 +130,12 @@ internal sealed partial class RaftLog
 
         if (Prev.Term > term)
         {
-            // Even the compacted prefix ends in a later term; what lies before it is unknown.
+            // Even the compacted prefix ends in a later term, and the terms of earlier entries are unknown.
             var before = new LogIndex(Math.Max(Prev.Index.Value, 1) - 1);
             return (before, before == LogIndex.None ? OrleansStore.Term.None : null);
         }
 
-        // Terms never fall along a log, so the boundary can be found by halving. Invariant: term at low ≤ term < term at high.
+        // Terms never decrease along a log, so a binary search finds the boundary. Invariant: term at low ≤ term < term at high.
         var (low, high) = (Prev.Index, index);
         while (high - low > 1)
         {
@@ -142,11 +153,11 @@ internal sealed partial class RaftLog
         return (low, TermAt(low));
     }
 
-    /// <summary>Appends what a leader sent, if the log holds the entry before it (Log Matching, Raft section 5.3).</summary>
+    /// <summary>Appends entries from the leader if the log holds the preceding entry (Log Matching, Raft section 5.3).</summary>
     /// <param name="prev">The entry before <paramref name="entries"/> in the leader's log.</param>
     /// <param name="leaderCommit">The leader's commit index.</param>
     /// <param name="entries">Consecutive entries after <paramref name="prev"/>.</param>
-    /// <param name="lastNew">The last entry that now equals the leader's.</param>
+    /// <param name="lastNew">The last index at which this log is now known to match the leader's.</param>
     public bool TryAppend(EntryId prev, LogIndex leaderCommit, ReadOnlySpan<Entry> entries, out LogIndex lastNew)
     {
         lastNew = LogIndex.None;
@@ -166,7 +177,7 @@ internal sealed partial class RaftLog
         return true;
     }
 
-    /// <summary>Appends entries, overwriting what stands at their indexes and behind.</summary>
+    /// <summary>Appends entries, replacing any existing entries at and after the first new index.</summary>
     public void Append(ReadOnlySpan<Entry> entries)
     {
         if (entries.IsEmpty)
@@ -180,7 +191,7 @@ internal sealed partial class RaftLog
         Invariant.Check(InstallingSnapshot is null || before >= InstallingSnapshot.Metadata.Index, "an entry below the snapshot that is being installed");
         if (before < LastIndex)
         {
-            // What storage already has of the old tail must be written again.
+            // Storage may already hold part of the old tail, so those indexes must be written again.
             _entries.Truncate((int)(before - Prev.Index));
             HandedOut = Min(HandedOut, before);
             Durable = Min(Durable, before);
@@ -209,8 +220,8 @@ internal sealed partial class RaftLog
     /// <summary>Commits up to an entry if that raises the commit index and the entry is of <paramref name="term"/>.</summary>
     public bool TryCommit(LogIndex index, Term term)
     {
-        // Raft section 5.4.2, figure 8: an entry of an earlier term may be on a majority and still be overwritten. Only an entry of
-        // the leader's own term commits by counting; earlier ones ride along.
+        // Raft section 5.4.2, figure 8: an entry of an earlier term can be stored on a majority and still be overwritten. Only an entry of the leader's own
+        // term is committed by counting replicas. Earlier entries are committed with it.
         if (index <= Commit || term == Term.None || TermAt(index) != term)
         {
             return false;
@@ -220,8 +231,10 @@ internal sealed partial class RaftLog
         return true;
     }
 
-    /// <summary>Drops the entries up to <paramref name="index"/>. Storage keeps them until a durable snapshot covers them (invariant "snapshot before truncation").</summary>
-    /// <exception cref="ArgumentOutOfRangeException">Entries up to there were dropped already, or are not applied yet.</exception>
+    /// <summary>
+    /// Drops the entries up to <paramref name="index"/>. Storage keeps them until a durable snapshot covers them (invariant "snapshot before truncation").
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The entry is already compacted or not yet applied.</exception>
     public void Compact(LogIndex index)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(index, Prev.Index);
@@ -231,7 +244,7 @@ internal sealed partial class RaftLog
         Prev = prev;
     }
 
-    /// <summary>Replaces the whole log by a snapshot; it is to be made durable.</summary>
+    /// <summary>Replaces the whole log with a snapshot, which storage must then make durable.</summary>
     public void Restore(RaftSnapshot snapshot)
     {
         var id = snapshot.Metadata.LastEntry;

@@ -12,10 +12,10 @@ namespace OrleansStore.Consensus.Membership;
 ///        2   2 bytes  number of changes
 ///        4   9 bytes each: 1 byte ConfigChangeType, 8 bytes replica id
 /// </code>
-/// No checksum: log entries have one where they are stored and sent.
+/// The encoding has no checksum, because log entries are checksummed on disk and on the wire.
 /// </remarks>
 /// <param name="Transition">How the change takes effect.</param>
-/// <param name="Changes">The steps, applied in order. None, with <see cref="ConfigTransition.Auto"/>: leave the joint configuration.</param>
+/// <param name="Changes">The steps, applied in order. An empty list with <see cref="ConfigTransition.Auto"/> leaves the joint configuration.</param>
 public sealed record ConfigChange(ConfigTransition Transition, ImmutableArray<MemberChange> Changes)
 {
     private const byte FormatVersion = 1;
@@ -31,12 +31,12 @@ public sealed record ConfigChange(ConfigTransition Transition, ImmutableArray<Me
     /// <summary>Whether this change goes through a joint configuration.</summary>
     public bool EntersJoint => Transition != ConfigTransition.Auto || Changes.Length > 1;
 
-    /// <summary>Whether the joint configuration that this change enters is left by the leader itself.</summary>
+    /// <summary>Whether the leader automatically leaves the joint configuration that this change enters.</summary>
     public bool AutoLeave => Transition != ConfigTransition.JointExplicit;
 
     /// <summary>Reads an encoded change.</summary>
-    /// <param name="data">What <see cref="Encode"/> gave.</param>
-    /// <exception cref="CorruptionException">The bytes are no change of a known format.</exception>
+    /// <param name="data">The bytes returned by <see cref="Encode"/>.</param>
+    /// <exception cref="CorruptionException">The bytes are not a configuration change in a known format.</exception>
     public static ConfigChange Decode(ReadOnlySpan<byte> data)
     {
         if (data.Length < HeaderBytes || data[0] != FormatVersion)
@@ -66,7 +66,7 @@ public sealed record ConfigChange(ConfigTransition Transition, ImmutableArray<Me
         return new ConfigChange(transition, changes.MoveToImmutable());
     }
 
-    /// <summary>Gives the data of an entry of type <see cref="EntryType.ConfigChange"/>.</summary>
+    /// <summary>Encodes this change as the data of an entry of type <see cref="EntryType.ConfigChange"/>.</summary>
     public byte[] Encode()
     {
         var data = new byte[HeaderBytes + (Changes.Length * ChangeBytes)];

@@ -1,9 +1,9 @@
 namespace OrleansStore.Consensus.Membership;
 
-/// <summary>Why a configuration change does not fit the configuration it is applied to.</summary>
+/// <summary>The reason why a change cannot be applied to a configuration.</summary>
 public enum ConfigChangeError
 {
-    /// <summary>It fits.</summary>
+    /// <summary>The change is valid.</summary>
     None = 0,
 
     /// <summary>A joint configuration cannot be entered from a joint one.</summary>

@@ -1,6 +1,6 @@
 namespace OrleansStore.Consensus.Membership;
 
-/// <summary>What happens to one member. The values stand in log entries: append only, 0 is never valid.</summary>
+/// <summary>The kind of change to one member. The values are stored in log entries, so they are append-only; 0 is never valid.</summary>
 public enum ConfigChangeType : byte
 {
     /// <summary>The replica becomes a voter; a learner is promoted.</summary>
@@ -12,6 +12,6 @@ public enum ConfigChangeType : byte
     /// <summary>The replica leaves the group.</summary>
     Remove = 3,
 
-    /// <summary>Nothing changes; the entry itself is the message.</summary>
+    /// <summary>The membership does not change; the entry serves only as a notification.</summary>
     Update = 4,
 }

@@ -3,13 +3,13 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Consensus.Membership;
 
-/// <summary>Computes the configuration that follows from a change. Pure: a refused change leaves nothing behind.</summary>
+/// <summary>Computes the configuration that results from a change. The methods are pure, so a rejected change has no side effects.</summary>
 internal static class ConfigChanger
 {
-    /// <summary>Applies <paramref name="change"/> in the way its <see cref="ConfigChange.Transition"/> asks for.</summary>
-    /// <param name="current">The configuration in force.</param>
+    /// <summary>Applies <paramref name="change"/> as specified by its <see cref="ConfigChange.Transition"/>.</summary>
+    /// <param name="current">The current configuration.</param>
     /// <param name="change">The change.</param>
-    /// <param name="next">The configuration after it; <paramref name="current"/> where it is refused.</param>
+    /// <param name="next">The resulting configuration; <paramref name="current"/> if the change is rejected.</param>
     public static ConfigChangeError TryApply(GroupConfig current, ConfigChange change, out GroupConfig next)
     {
         if (change.IsLeaveJoint)
@@ -38,7 +38,7 @@ internal static class ConfigChanger
             return ConfigChangeError.RemovedAllVoters;
         }
 
-        // Majorities of two configurations that differ in one voter overlap; with two, they may not.
+        // The majorities of two configurations overlap if they differ in one voter. If they differ in two, the majorities may be disjoint.
         var changed = new HashSet<ReplicaId>(draft.Voters);
         changed.SymmetricExceptWith(current.Voters);
         if (changed.Count > 1)
@@ -90,7 +90,7 @@ internal static class ConfigChanger
         return ConfigChangeError.None;
     }
 
-    /// <summary>A configuration in the making. The steps are applied in order, so a later one may undo an earlier one.</summary>
+    /// <summary>A mutable configuration under construction. The steps are applied in order, so a later step may undo an earlier one.</summary>
     private sealed class Draft(GroupConfig current)
     {
         public HashSet<ReplicaId> Voters { get; } = [.. current.Voters];
@@ -151,7 +151,7 @@ internal static class ConfigChanger
 
             Remove(id);
 
-            // A replica that still votes in the outgoing half must not be a learner yet: it would be asked for votes and counted out of them.
+            // A replica that still votes in the outgoing half cannot be a learner yet, because its vote would be both required and excluded.
             (Outgoing.Contains(id) ? LearnersNext : Learners).Add(id);
         }
 

@@ -1,14 +1,17 @@
 namespace OrleansStore.Consensus.Membership;
 
-/// <summary>How a configuration change takes effect. The values stand in log entries: append only, 0 is never valid.</summary>
+/// <summary>Specifies how a configuration change takes effect. The values are stored in log entries, so they are append-only; 0 is never valid.</summary>
 public enum ConfigTransition : byte
 {
-    /// <summary>One change: in one step. Several: through a joint configuration that the leader leaves by itself. None: leave the joint configuration.</summary>
+    /// <summary>
+    /// A single change is applied directly. Several changes use a joint configuration that the leader leaves automatically. An empty list of changes leaves the
+    /// joint configuration.
+    /// </summary>
     Auto = 1,
 
-    /// <summary>Through a joint configuration that the leader leaves by itself.</summary>
+    /// <summary>Uses a joint configuration that the leader leaves automatically.</summary>
     JointImplicit = 2,
 
-    /// <summary>Through a joint configuration that a later change without members leaves.</summary>
+    /// <summary>Uses a joint configuration that lasts until a later, empty change leaves it.</summary>
     JointExplicit = 3,
 }

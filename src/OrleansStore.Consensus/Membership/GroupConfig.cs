@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Consensus.Membership;
 
-/// <summary>The members of a Raft group and their parts in it. Immutable; every list is sorted and free of duplicates.</summary>
+/// <summary>The members of a Raft group and their roles. Immutable; every list is sorted and free of duplicates.</summary>
 /// <remarks>While <see cref="VotersOutgoing"/> is not empty the configuration is joint: elections and commitment need a majority of both halves
 /// (Raft section 6, Raft thesis section 4.3).</remarks>
 public sealed class GroupConfig : IEquatable<GroupConfig>
@@ -37,7 +37,7 @@ public sealed class GroupConfig : IEquatable<GroupConfig>
     /// <summary>Voters of the outgoing half that become learners when the joint configuration is left.</summary>
     public ImmutableArray<ReplicaId> LearnersNext { get; }
 
-    /// <summary>Whether the leader itself leaves the joint configuration as soon as it has applied it.</summary>
+    /// <summary>Whether the leader automatically leaves the joint configuration as soon as it has applied it.</summary>
     public bool AutoLeave { get; }
 
     /// <summary>All members, each once, sorted.</summary>
@@ -51,8 +51,8 @@ public sealed class GroupConfig : IEquatable<GroupConfig>
     /// <param name="learners">The learners.</param>
     /// <param name="votersOutgoing">The outgoing half of a joint configuration.</param>
     /// <param name="learnersNext">Voters of the outgoing half that become learners afterwards.</param>
-    /// <param name="autoLeave">Whether the leader leaves the joint configuration by itself.</param>
-    /// <exception cref="ArgumentException">An id is <see cref="ReplicaId.None"/>, or stands twice in one list.</exception>
+    /// <param name="autoLeave">Whether the leader automatically leaves the joint configuration.</param>
+    /// <exception cref="ArgumentException">An id is <see cref="ReplicaId.None"/>, or appears twice in one list.</exception>
     public static GroupConfig Create(
         IEnumerable<ReplicaId> voters,
         IEnumerable<ReplicaId>? learners = null,
@@ -67,7 +67,7 @@ public sealed class GroupConfig : IEquatable<GroupConfig>
     /// <summary>Whether <paramref name="id"/> is a learner now; a voter that becomes one later is not.</summary>
     public bool IsLearner(ReplicaId id) => Learners.BinarySearch(id) >= 0;
 
-    /// <summary>Whether <paramref name="id"/> has any part in the group.</summary>
+    /// <summary>Whether <paramref name="id"/> is a voter or a learner.</summary>
     public bool IsMember(ReplicaId id) => IsVoter(id) || IsLearner(id);
 
     /// <inheritdoc/>
@@ -95,7 +95,7 @@ public sealed class GroupConfig : IEquatable<GroupConfig>
         return unchecked((int)(hash ^ (hash >> 32)));
     }
 
-    /// <summary>The configuration as <c>(incoming)&amp;&amp;(outgoing) learners=(…) learnersNext=(…) autoLeave</c>; empty parts are left out.</summary>
+    /// <summary>Formats the configuration as <c>(incoming)&amp;&amp;(outgoing) learners=(…) learnersNext=(…) autoLeave</c>, omitting empty parts.</summary>
     public override string ToString()
     {
         var text = $"({string.Join(' ', Voters)})";

@@ -1,6 +1,6 @@
 namespace OrleansStore.Consensus.Membership;
 
 /// <summary>One step of a <see cref="ConfigChange"/>.</summary>
-/// <param name="Type">What happens.</param>
-/// <param name="Id">To whom; <see cref="ReplicaId.None"/> makes the step do nothing.</param>
+/// <param name="Type">The kind of change.</param>
+/// <param name="Id">The affected replica. <see cref="ReplicaId.None"/> makes the step a no-op.</param>
 public readonly record struct MemberChange(ConfigChangeType Type, ReplicaId Id);

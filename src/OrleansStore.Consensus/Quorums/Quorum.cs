@@ -2,14 +2,14 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Consensus.Quorums;
 
-/// <summary>The arithmetic of majorities; it knows no roles and no terms.</summary>
-/// <remarks>An empty majority agrees to everything. Only the outgoing half of a configuration that is not joint is ever empty in a running group.</remarks>
+/// <summary>Majority calculations, independent of roles and terms.</summary>
+/// <remarks>An empty set of voters agrees to everything. In a running group, the only empty set is the outgoing half of a non-joint configuration.</remarks>
 internal static class Quorum
 {
-    /// <summary>More voters than this in one half of a configuration are refused: larger groups cost latency and gain nothing.</summary>
+    /// <summary>The maximum number of voters in one half of a configuration. Larger groups add latency and bring no benefit.</summary>
     public const int MaxVoters = 31;
 
-    /// <summary>What an empty majority agrees to.</summary>
+    /// <summary>The majority value of an empty set of voters.</summary>
     public const ulong Everything = ulong.MaxValue;
 
     /// <summary>Returns the largest value that a majority has reached.</summary>
@@ -28,10 +28,10 @@ internal static class Quorum
         return values[(values.Length - 1) / 2];
     }
 
-    /// <summary>Returns how an election stands in one half of a configuration.</summary>
-    /// <param name="voters">How many voters there are.</param>
-    /// <param name="granted">How many of them granted.</param>
-    /// <param name="rejected">How many of them rejected.</param>
+    /// <summary>Returns the state of an election in one half of a configuration.</summary>
+    /// <param name="voters">The number of voters.</param>
+    /// <param name="granted">The number of voters that granted their vote.</param>
+    /// <param name="rejected">The number of voters that rejected the request.</param>
     public static VoteResult MajorityVote(int voters, int granted, int rejected)
     {
         Invariant.Check(granted + rejected <= voters, $"granted={granted} rejected={rejected} voters={voters}");
@@ -49,7 +49,7 @@ internal static class Quorum
         return voters - rejected >= majority ? VoteResult.Pending : VoteResult.Lost;
     }
 
-    /// <summary>Joins the two halves of a joint configuration: both must agree (Raft section 6).</summary>
+    /// <summary>Combines the results of the two halves of a joint configuration. Both must agree (Raft section 6).</summary>
     public static VoteResult Both(VoteResult incoming, VoteResult outgoing)
     {
         if (incoming == VoteResult.Lost || outgoing == VoteResult.Lost)

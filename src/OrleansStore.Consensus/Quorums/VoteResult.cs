@@ -1,14 +1,14 @@
 namespace OrleansStore.Consensus.Quorums;
 
-/// <summary>Where an election stands.</summary>
+/// <summary>The state of an election.</summary>
 internal enum VoteResult
 {
-    /// <summary>Votes that could decide it are still out.</summary>
+    /// <summary>The result depends on outstanding votes.</summary>
     Pending = 1,
 
-    /// <summary>A majority rejected, or can no longer be reached.</summary>
+    /// <summary>So many voters rejected the request that a majority is no longer possible.</summary>
     Lost = 2,
 
-    /// <summary>A majority granted; in a joint configuration a majority of each half.</summary>
+    /// <summary>A majority granted their votes. A joint configuration requires a majority of each half.</summary>
     Won = 3,
 }

@@ -34,7 +34,7 @@ internal sealed class ReadIndexQueue
         return true;
     }
 
-    /// <summary>Forgets everything: the term is over.</summary>
+    /// <summary>Discards all requests at the end of the leader's term.</summary>
     public void Clear()
     {
         _waiting.Clear();

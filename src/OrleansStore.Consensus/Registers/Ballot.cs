@@ -1,8 +1,8 @@
 namespace OrleansStore.Consensus.Registers;
 
 /// <summary>The number of an attempt to choose a value. No two attempts of one epoch share a ballot.</summary>
-/// <param name="Round">Above every round that the proposer had promised when it began; 0 only for <see cref="None"/>.</param>
-/// <param name="Proposer">Who makes the attempt.</param>
+/// <param name="Round">Higher than every round that the proposer had promised when the attempt began; 0 only for <see cref="None"/>.</param>
+/// <param name="Proposer">The datacenter that makes the attempt.</param>
 public readonly record struct Ballot(ulong Round, ReplicaId Proposer) : IComparable<Ballot>
 {
     /// <summary>No attempt.</summary>

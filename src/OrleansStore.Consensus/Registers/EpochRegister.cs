@@ -2,43 +2,51 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Consensus.Registers;
 
-/// <summary>One datacenter's part in a register whose value is replaced epoch by epoch, each time by Paxos among the acceptors that the value before names. It performs no IO.</summary>
+/// <summary>
+/// One datacenter's replica of a register that holds one value per epoch. Each value is chosen by Paxos among the acceptors listed in the previous value. The
+/// class performs no IO.
+/// </summary>
 /// <remarks>
-/// <para>It needs neither leader nor log, so it works before any Raft group does. There is one kind of message: what a datacenter holds, <see cref="Durable"/>. All of Paxos is in that
-/// ("Paxos Made Simple", section 2.2), because a proposer is an acceptor that promises and accepts first:</para>
+/// <para>The register needs no leader or log, so it works before any Raft group does. The only message is a datacenter's durable state, <see cref="Durable"/>.
+/// This message covers all phases of Paxos ("Paxos Made Simple", section 2.2), because a proposer is also an acceptor, and is the first to promise and
+/// accept:</para>
 /// <code>
-///   a proposer promises its ballot      = "prepare"     whoever hears of a higher ballot promises it, too
-///   a proposer accepts at its ballot    = "accept"      whoever hears of it accepts it, too, unless it has promised more
-///   a majority accepted at one ballot   = "chosen"      whoever sees that goes over to the next epoch, and so does whoever hears of that epoch
+///   a proposer promises its ballot      = "prepare"     an acceptor that sees a higher ballot promises it too
+///   a proposer accepts at its ballot    = "accept"      an acceptor that sees this accepts too, unless it has promised a higher ballot
+///   a majority accepted at one ballot   = "chosen"      a datacenter that sees this, or hears of the next epoch, enters that epoch
 /// </code>
-/// <para>Messages may be lost, late, doubled and out of order. Tell <see cref="Durable"/> to all others when it changes, and again when they may have missed it.</para>
-/// <para>Where the acceptors that are left are no majority, all datacenters together stand in for one: see <see cref="SeeAll"/>.</para>
+/// <para>Messages may be lost, delayed, duplicated or reordered. Send <see cref="Durable"/> to all other datacenters when it changes, and again whenever they
+/// may have missed it.</para>
+/// <para>If the surviving acceptors are not a majority, all datacenters together form the quorum: see <see cref="SeeAll"/>.</para>
 /// </remarks>
 public sealed class EpochRegister
 {
-    // Proposers that give up sooner than a choice takes outbid each other for ever. So each attempt has twice the time of the last, up to this factor.
+    // Proposers that time out before a round can finish would outbid each other forever. So each attempt gets twice the timeout of the previous one, up to this
+    // factor.
     private const int MaxStretch = 8;
 
     private readonly TimeSpan _patience;
     private readonly IRandomSource _random;
 
-    // What the others told last, of the present epoch only.
+    // The latest state received from each other datacenter in the current epoch.
     private readonly Dictionary<ReplicaId, RegisterState> _heard = [];
 
-    // All datacenters, where too few acceptors are among them; else empty. Of the present epoch only.
+    // All datacenters, if they include no majority of the acceptors; otherwise empty. Valid for the current epoch only.
     private HashSet<ReplicaId> _heirs = [];
 
-    // The attempt of this process; a restart forgets it, and never uses its ballot again. Invariant: the wish is null exactly where there is no attempt.
+    // The current attempt of this process. A restart discards it and never reuses its ballot.
+    // Invariant: the proposed value is null if and only if there is no attempt.
     private RegisterValue? _wish;
     private Ballot _ballot;
     private MonotonicTime _attemptEnds;
     private int _stretch;
 
-    /// <summary>Starts from what was stored.</summary>
-    /// <param name="id">This datacenter, in its present incarnation.</param>
-    /// <param name="stored">The last state that was made durable; for a new datacenter, the value that it was told.</param>
-    /// <param name="patience">How long the first attempt may take before the next one, at least; at most twice that. Later ones get up to eight times as long.</param>
-    /// <param name="random">Keeps two proposers from disturbing each other for ever.</param>
+    /// <summary>Creates the register from its stored state.</summary>
+    /// <param name="id">This datacenter, in its current incarnation.</param>
+    /// <param name="stored">The last durable state or, for a new datacenter, the value that it was given.</param>
+    /// <param name="patience">The base timeout. The first attempt is retried after one to two times this duration, and later attempts wait up to eight times as
+    /// long.</param>
+    /// <param name="random">Randomizes timeouts, so that two proposers do not preempt each other forever.</param>
     public EpochRegister(ReplicaId id, RegisterState stored, TimeSpan patience, IRandomSource random)
     {
         ArgumentNullException.ThrowIfNull(stored);
@@ -47,31 +55,33 @@ public sealed class EpochRegister
         (Id, State, Durable, _patience, _random) = (id, stored, stored, patience, random);
     }
 
-    /// <summary>This datacenter, in its present incarnation.</summary>
+    /// <summary>This datacenter, in its current incarnation.</summary>
     public ReplicaId Id { get; }
 
-    /// <summary>What is to be made durable.</summary>
+    /// <summary>The latest state, which the driver must make durable.</summary>
     public RegisterState State { get; private set; }
 
-    /// <summary>What is durable: this, and nothing else, may be told.</summary>
+    /// <summary>The durable state. Only this state may be sent to other datacenters.</summary>
     public RegisterState Durable { get; private set; }
 
-    /// <summary>Whether this datacenter tries to have a value chosen.</summary>
+    /// <summary>Whether this datacenter has a proposal in progress.</summary>
     public bool IsProposing => _wish is not null;
 
     /// <summary>Whether this datacenter takes part in the choice of the next value.</summary>
     public bool IsAcceptor => TakesPart(Id);
 
-    /// <summary>Whether the acceptors have lost their majority for good, and all datacenters choose the next value together.</summary>
+    /// <summary>Whether a majority of the acceptors is permanently lost, so that all datacenters choose the next value together.</summary>
     public bool IsOrphaned => _heirs.Count > 0;
 
-    /// <summary>Whether a quorum holds the value in force: from then on it survives the loss of all others, those that chose it included.</summary>
+    /// <summary>Whether a quorum holds the current value. The value then survives the loss of all other datacenters, including those that chose it.</summary>
     public bool IsSettled => IsQuorum(static _ => true);
 
-    /// <summary>Tries to have a value chosen for the next epoch. When that begins, the attempt has ended: <see cref="State"/> tells whose value was chosen.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>
+    /// Proposes a value for the next epoch. The attempt ends when that epoch begins, and <see cref="State"/> then shows which value was chosen.
+    /// </summary>
+    /// <param name="now">The current time.</param>
     /// <param name="next">The value.</param>
-    /// <returns>False where this datacenter is no acceptor, or has an attempt under way.</returns>
+    /// <returns>False if this datacenter is not an acceptor or already has a proposal in progress.</returns>
     public bool TryPropose(MonotonicTime now, RegisterValue next)
     {
         ArgumentNullException.ThrowIfNull(next);
@@ -85,12 +95,12 @@ public sealed class EpochRegister
         return true;
     }
 
-    /// <summary>Gives the attempt up. What others have accepted of it may be chosen all the same.</summary>
+    /// <summary>Abandons the proposal. Its value may still be chosen if other acceptors have accepted it.</summary>
     public void Withdraw() => _wish = null;
 
-    /// <summary>Takes in what another datacenter holds.</summary>
-    /// <param name="from">The datacenter, in its present incarnation.</param>
-    /// <param name="told">What it has made durable.</param>
+    /// <summary>Processes the state received from another datacenter.</summary>
+    /// <param name="from">The sender, in its current incarnation.</param>
+    /// <param name="told">The sender's durable state.</param>
     public void Hear(ReplicaId from, RegisterState told)
     {
         ArgumentNullException.ThrowIfNull(told);
@@ -114,9 +124,15 @@ public sealed class EpochRegister
         Decide();
     }
 
-    /// <summary>Tells who the datacenters of the present epoch are. Where no majority of the acceptors is among them, the next value is chosen by all of them, without exception.</summary>
-    /// <remarks>That is a quorum like any other: it shares a datacenter with every majority of which anybody is left. A value that only lost acceptors knew is lost with them. Say it again in each epoch.</remarks>
-    /// <param name="all">Every datacenter in its present incarnation, this one included; no earlier one of them may be heard any more. Empty where not all are known.</param>
+    /// <summary>
+    /// Sets the datacenters of the current epoch. If they include no majority of the acceptors, the next value must be chosen by all of them unanimously.
+    /// </summary>
+    /// <remarks>
+    /// This set is a valid quorum, because it intersects every majority that still has a surviving member. A value known only to lost acceptors is lost with
+    /// them. Call this method again in each epoch.
+    /// </remarks>
+    /// <param name="all">Every datacenter in its current incarnation, including this one; empty if some are unknown. Messages from earlier incarnations must no
+    /// longer be delivered.</param>
     public void SeeAll(IReadOnlyCollection<ReplicaId> all)
     {
         ArgumentNullException.ThrowIfNull(all);
@@ -130,12 +146,12 @@ public sealed class EpochRegister
         {
             if (_heirs.Contains(from))
             {
-                // Nobody says it again.
+                // The sender will not repeat this state, so process it now.
                 Follow(told);
             }
             else
             {
-                // With a late message it could make a majority of the lost, whose value the others have never heard of.
+                // Together with a delayed message, this state could form a majority of lost acceptors for a value that the others have never seen.
                 _heard.Remove(from);
             }
         }
@@ -143,8 +159,8 @@ public sealed class EpochRegister
         Decide();
     }
 
-    /// <summary>Tells that a state is durable.</summary>
-    /// <param name="written">What <see cref="State"/> was when the write began.</param>
+    /// <summary>Reports that a state is durable.</summary>
+    /// <param name="written">The value of <see cref="State"/> when the write began.</param>
     public void CompleteWrite(RegisterState written)
     {
         ArgumentNullException.ThrowIfNull(written);
@@ -152,8 +168,8 @@ public sealed class EpochRegister
         Decide();
     }
 
-    /// <summary>Makes another attempt where the last one has come to nothing. Call it now and then.</summary>
-    /// <param name="now">The time.</param>
+    /// <summary>Starts a new attempt if the current one has timed out. Call it periodically.</summary>
+    /// <param name="now">The current time.</param>
     public void Tick(MonotonicTime now)
     {
         if (IsProposing && now >= _attemptEnds)
@@ -165,7 +181,8 @@ public sealed class EpochRegister
 
     private void BeginAttempt(MonotonicTime now)
     {
-        // Counted from what is durable here, not in memory: a process that starts again would use a ballot twice, for two values.
+        // The new ballot exceeds every ballot promised here, and it is sent only once it is durable. Otherwise, a restarted process could use one ballot for
+        // two values.
         _ballot = new Ballot(State.Promised.Round + 1, Id);
         _attemptEnds = now + (_patience * _stretch * (1 + (_random.Next(1024) / 1024.0)));
         State = State with { Promised = _ballot };
@@ -173,7 +190,7 @@ public sealed class EpochRegister
 
     private void Follow(RegisterState told)
     {
-        // First what was accepted at the lower ballot: after the promise it would come too late.
+        // Accept the value at the lower ballot first, because the higher promise would forbid accepting it afterwards.
         if (told.AcceptedAt > State.AcceptedAt && told.AcceptedAt >= State.Promised)
         {
             State = State with { Promised = told.AcceptedAt, AcceptedAt = told.AcceptedAt, Accepted = told.Accepted };
@@ -193,7 +210,8 @@ public sealed class EpochRegister
         }
         else if (IsProposing && State.Promised == _ballot && State.AcceptedAt != _ballot && IsQuorum(told => told.Promised == _ballot))
         {
-            // What a majority has accepted may be chosen already, and whoever promised this ballot tells of it: the highest one binds this attempt.
+            // A value that a majority has accepted may already be chosen. The acceptors that promised this ballot report what they accepted, and this attempt
+            // must adopt the value with the highest ballot.
             var highest = Told().Where(told => told.Promised == _ballot).MaxBy(told => told.AcceptedAt)!;
             State = State with { AcceptedAt = _ballot, Accepted = highest.Accepted ?? _wish };
         }
@@ -224,7 +242,7 @@ public sealed class EpochRegister
 
     private bool IsQuorum(Func<RegisterState, bool> condition) => Told().Count(condition) >= (IsOrphaned ? _heirs.Count : State.Value.Majority);
 
-    /// <summary>What those who choose in the present epoch are known to have made durable in it, this one included.</summary>
+    /// <summary>Returns the known durable states of the current epoch's acceptors, including this datacenter.</summary>
     private IEnumerable<RegisterState> Told()
     {
         if (IsAcceptor && Durable.Epoch == State.Epoch)

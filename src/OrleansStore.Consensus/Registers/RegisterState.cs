@@ -2,9 +2,11 @@ using System.Buffers.Binary;
 
 namespace OrleansStore.Consensus.Registers;
 
-/// <summary>What one datacenter holds of the register: the value in force, and its part in the choice of the next one. It is all that datacenters tell each other.</summary>
+/// <summary>
+/// One datacenter's state of the register: the current value, and its Paxos state for the next value. This is the only message that datacenters exchange.
+/// </summary>
 /// <remarks>
-/// Little-endian. Bytes on disk have a checksum from whoever stores them, and those on the wire from the frame.
+/// The encoding is little-endian. The storage layer adds a checksum on disk, and the frame has one on the wire.
 /// <code>
 /// offset size
 ///      0    1  format version, 1
@@ -20,38 +22,39 @@ namespace OrleansStore.Consensus.Registers;
 ///              content
 /// </code>
 /// </remarks>
-/// <param name="Epoch">The epoch whose value is in force. Instance <c>e</c> of Paxos, among the acceptors of this value, chooses the value of epoch <c>e + 1</c>.</param>
-/// <param name="Value">The value in force.</param>
-/// <param name="Promised">The highest ballot of this instance that was heard of: nothing below it is accepted any more.</param>
+/// <param name="Epoch">The current epoch. Paxos instance <c>e</c> runs among the acceptors of the current value and chooses the value of epoch
+/// <c>e + 1</c>.</param>
+/// <param name="Value">The current value.</param>
+/// <param name="Promised">The highest ballot seen in this instance. Lower ballots are no longer accepted.</param>
 /// <param name="AcceptedAt">The ballot of <paramref name="Accepted"/>; not above <paramref name="Promised"/>.</param>
-/// <param name="Accepted">What was accepted last for the next epoch; null if nothing was.</param>
+/// <param name="Accepted">The value last accepted for the next epoch; null if there is none.</param>
 public sealed record RegisterState(Epoch Epoch, RegisterValue Value, Ballot Promised, Ballot AcceptedAt, RegisterValue? Accepted)
 {
-    /// <summary>The least bytes of an encoded state.</summary>
+    /// <summary>The minimum size of an encoded state, in bytes.</summary>
     public const int MinBytes = HeaderBytes + 6 + 8;
 
-    /// <summary>The most bytes of an encoded state.</summary>
+    /// <summary>The maximum size of an encoded state, in bytes.</summary>
     public const int MaxBytes = HeaderBytes + BallotBytes + (2 * (6 + (8 * RegisterValue.MaxAcceptors) + RegisterValue.MaxContentBytes));
 
     private const byte FormatVersion = 1;
     private const int HeaderBytes = 26;
     private const int BallotBytes = 16;
 
-    /// <summary>Creates the state of a datacenter that has learnt a value and has no part in the choice of the next one yet.</summary>
+    /// <summary>Creates the state of a datacenter that has learned a value and has not yet promised or accepted anything for the next epoch.</summary>
     public RegisterState(Epoch epoch, RegisterValue value)
         : this(epoch, value, Ballot.None, Ballot.None, null)
     {
     }
 
-    /// <summary>Whether this state comes after another one of the same datacenter: epochs, promises and what is accepted only rise.</summary>
+    /// <summary>Whether this state is newer than another state of the same datacenter. Epochs, promised ballots and accepted ballots only increase.</summary>
     public bool IsAfter(RegisterState other)
     {
         ArgumentNullException.ThrowIfNull(other);
         return Epoch != other.Epoch ? Epoch > other.Epoch : Promised != other.Promised ? Promised > other.Promised : AcceptedAt > other.AcceptedAt;
     }
 
-    /// <summary>Reads what <see cref="Encode"/> gave.</summary>
-    /// <exception cref="CorruptionException">The bytes are no state of a known format.</exception>
+    /// <summary>Decodes the bytes returned by <see cref="Encode"/>.</summary>
+    /// <exception cref="CorruptionException">The bytes are not a register state in a known format.</exception>
     public static RegisterState Decode(ReadOnlySpan<byte> source)
     {
         if (source.Length < HeaderBytes || source[0] != FormatVersion || source[1] > 1)
@@ -65,10 +68,11 @@ public sealed record RegisterState(Epoch Epoch, RegisterValue Value, Ballot Prom
         var (acceptedAt, accepted) = source[1] == 0 ? (Ballot.None, null) : (ReadBallot(ref rest), ReadValue(ref rest));
         return rest.IsEmpty && epoch != Epoch.None && acceptedAt <= promised && (accepted is null || acceptedAt.Round > 0)
             ? new RegisterState(epoch, value, promised, acceptedAt, accepted)
-            : throw new CorruptionException($"A state of a register has epoch {epoch}, promised {promised}, accepted {acceptedAt}, and {rest.Length} bytes too many.");
+            : throw new CorruptionException(
+                $"A state of a register has epoch {epoch}, promised {promised}, accepted {acceptedAt}, and {rest.Length} bytes too many.");
     }
 
-    /// <summary>Returns the one form of this state. The caller owns the array.</summary>
+    /// <summary>Returns the canonical encoding of this state. The caller owns the array.</summary>
     public byte[] Encode()
     {
         var bytes = new byte[HeaderBytes + BytesOf(Value) + (Accepted is null ? 0 : BallotBytes + BytesOf(Accepted))];

@@ -2,19 +2,19 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Consensus.Registers;
 
-/// <summary>What an epoch has: some bytes, and who chooses those of the next epoch. Immutable.</summary>
+/// <summary>The value of an epoch: its content, and the acceptors that choose the next value. Immutable.</summary>
 public sealed class RegisterValue : IEquatable<RegisterValue>
 {
-    /// <summary>The most acceptors.</summary>
+    /// <summary>The maximum number of acceptors.</summary>
     public const int MaxAcceptors = 64;
 
-    /// <summary>The most bytes of content.</summary>
+    /// <summary>The maximum size of the content, in bytes.</summary>
     public const int MaxContentBytes = 1 << 17;
 
     /// <summary>Creates a value.</summary>
-    /// <param name="acceptors">Who chooses the value of the next epoch, in any order: 1 to <see cref="MaxAcceptors"/>, one of each datacenter.</param>
-    /// <param name="content">What is agreed on; at most <see cref="MaxContentBytes"/>. The memory is kept, and must not change.</param>
-    /// <exception cref="ArgumentException">There are too few acceptors or too many, two are of one datacenter, or the content is too long.</exception>
+    /// <param name="acceptors">The acceptors for the next epoch, in any order: 1 to <see cref="MaxAcceptors"/>, at most one per datacenter.</param>
+    /// <param name="content">The data to agree on; at most <see cref="MaxContentBytes"/>. The memory is not copied and must not be modified.</param>
+    /// <exception cref="ArgumentException">The number of acceptors is out of range, two are in the same datacenter, or the content is too long.</exception>
     public RegisterValue(IEnumerable<ReplicaId> acceptors, ReadOnlyMemory<byte> content)
     {
         ArgumentNullException.ThrowIfNull(acceptors);
@@ -22,7 +22,9 @@ public sealed class RegisterValue : IEquatable<RegisterValue>
         Content = content;
         if (Acceptors.Length is < 1 or > MaxAcceptors || Acceptors.Select(acceptor => acceptor.Datacenter).Distinct().Count() != Acceptors.Length)
         {
-            throw new ArgumentException($"The acceptors {string.Join(", ", Acceptors)} must be 1 to {MaxAcceptors}, one of each datacenter.", nameof(acceptors));
+            throw new ArgumentException(
+                $"The acceptors {string.Join(", ", Acceptors)} must be 1 to {MaxAcceptors}, one of each datacenter.",
+                nameof(acceptors));
         }
 
         if (content.Length > MaxContentBytes)
@@ -31,13 +33,16 @@ public sealed class RegisterValue : IEquatable<RegisterValue>
         }
     }
 
-    /// <summary>Who chooses the value of the next epoch, sorted. An id names the incarnation: a datacenter that was wiped has forgotten what it promised, and is not among them any more.</summary>
+    /// <summary>
+    /// The acceptors that choose the value of the next epoch, sorted. An id includes the incarnation, so a datacenter that was wiped, and has lost its
+    /// promises, is no longer an acceptor.
+    /// </summary>
     public ImmutableArray<ReplicaId> Acceptors { get; }
 
-    /// <summary>What is agreed on.</summary>
+    /// <summary>The agreed data.</summary>
     public ReadOnlyMemory<byte> Content { get; }
 
-    /// <summary>How many acceptors are a majority.</summary>
+    /// <summary>The number of acceptors that form a majority.</summary>
     public int Majority => (Acceptors.Length / 2) + 1;
 
     /// <summary>Whether a datacenter, in this incarnation, takes part in the choice of the next value.</summary>

@@ -4,11 +4,11 @@ namespace OrleansStore.Consensus.Replication;
 
 /// <summary>The appends that were sent to one follower and not yet acknowledged: a queue with a bound in messages and in bytes.</summary>
 /// <remarks>The byte bound may be exceeded by the last message, so that one message larger than the bound can still be sent.</remarks>
-/// <param name="maxMessages">At most this many messages; above 0.</param>
-/// <param name="maxBytes">No message is added once this many bytes are under way; 0 means no bound.</param>
+/// <param name="maxMessages">The maximum number of messages; above 0.</param>
+/// <param name="maxBytes">No message is added once this many bytes are in flight; 0 means no limit.</param>
 internal sealed class InflightWindow(int maxMessages, long maxBytes)
 {
-    // A ring that grows to maxMessages on demand: most followers need a few slots of the many they may use.
+    // A ring buffer that grows to maxMessages on demand, because most followers need only a few slots.
     private (LogIndex Last, long Bytes)[] _ring = [];
     private int _start;
     private long _bytes;
@@ -17,7 +17,7 @@ internal sealed class InflightWindow(int maxMessages, long maxBytes)
 
     public bool IsFull => Count == maxMessages || (maxBytes != 0 && _bytes >= maxBytes);
 
-    /// <summary>Notes a message whose last entry is at <paramref name="last"/>.</summary>
+    /// <summary>Records a message whose last entry is at <paramref name="last"/>.</summary>
     public void Add(LogIndex last, long bytes)
     {
         Invariant.Check(!IsFull, $"the window is full: {Count} messages, {_bytes} bytes");

@@ -2,7 +2,7 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Consensus.Replication;
 
-/// <summary>What a leader knows of one member's log, and how it sends to it.</summary>
+/// <summary>The leader's view of one member's log, and the flow control state for replicating to it.</summary>
 internal sealed class Progress(ReplicaId id, int maxInflightMessages, long maxInflightBytes)
 {
     private readonly InflightWindow _inflight = new(maxInflightMessages, maxInflightBytes);
@@ -14,14 +14,16 @@ internal sealed class Progress(ReplicaId id, int maxInflightMessages, long maxIn
 
     public ProgressState State { get; private set; } = ProgressState.Probe;
 
-    /// <summary>The last entry known to be durable there and equal to ours.</summary>
+    /// <summary>The last entry known to be durable on the member and to match the leader's log.</summary>
     // Invariant: Match < Next.
     public LogIndex Match { get; private set; }
 
     /// <summary>When <see cref="Match"/> was learned, by this leader's clock.</summary>
     public MonotonicTime MatchedAt { get; set; }
 
-    /// <summary>Whether the member lacks entries that it had acknowledged: its data were put back to an earlier time. It counts for nothing any more.</summary>
+    /// <summary>
+    /// Whether the member has lost entries that it had acknowledged, because its data was restored to an earlier state. It no longer counts toward any quorum.
+    /// </summary>
     public bool HasForgotten { get; set; }
 
     /// <summary>The next entry to send.</summary>
@@ -33,26 +35,28 @@ internal sealed class Progress(ReplicaId id, int maxInflightMessages, long maxIn
     /// <summary>Whether the member answered since the last quorum check.</summary>
     public bool RecentActive { get; set; }
 
-    /// <summary>Whether the member is a learner: it is sent entries, and counts for nothing.</summary>
+    /// <summary>Whether the member is a learner, which receives entries but does not count toward any quorum.</summary>
     public bool IsLearner { get; set; }
 
-    /// <summary>Whether it wants to be told of each commit at once.</summary>
+    /// <summary>Whether the member wants immediate notice of each commit.</summary>
     public bool AwaitsCommits { get; set; }
 
-    /// <summary>Whether it granted, or rejected, the vote that is under way; null while it has not answered.</summary>
+    /// <summary>Whether the member granted or rejected the current vote request; null if it has not responded.</summary>
     public bool? Vote { get; set; }
 
-    /// <summary>The latest time at which this leader sent something that the member has confirmed in this term (the start of its vote promise
-    /// is later than that); null if nothing was confirmed.</summary>
+    /// <summary>
+    /// The send time of the latest message that the member has confirmed in this term; null if there is none. The member's vote promise started after this
+    /// time.
+    /// </summary>
     public MonotonicTime? ConfirmedSend { get; set; }
 
     /// <summary>The latest read round that the member has confirmed in this term.</summary>
     public ulong ConfirmedReadRound { get; set; }
 
-    /// <summary>Whether the member answered the hibernation handshake that is under way.</summary>
+    /// <summary>Whether the member has agreed to the current hibernation handshake.</summary>
     public bool HibernationConfirmed { get; set; }
 
-    /// <summary>Whether appends wait for an answer.</summary>
+    /// <summary>Whether appends are paused until the member responds.</summary>
     public bool FlowPaused { get; set; }
 
     public int InflightCount => _inflight.Count;
@@ -61,7 +65,7 @@ internal sealed class Progress(ReplicaId id, int maxInflightMessages, long maxIn
 
     public bool IsPaused => State == ProgressState.Snapshot || FlowPaused;
 
-    /// <summary>Starts over for a new term of the leader.</summary>
+    /// <summary>Resets the progress for a new term.</summary>
     public void Reset(LogIndex match, LogIndex next)
     {
         EnterState(ProgressState.Probe);
@@ -77,7 +81,7 @@ internal sealed class Progress(ReplicaId id, int maxInflightMessages, long maxIn
 
     public void BecomeProbe()
     {
-        // A follower that got a snapshot is probed behind it: it may have installed it although its answer was lost.
+        // After a snapshot, probe from the snapshot's index. The follower may have installed it even if its response was lost.
         var installed = State == ProgressState.Snapshot ? PendingSnapshot : LogIndex.None;
         EnterState(ProgressState.Probe);
         Next = Max(Match, installed).Next;
@@ -98,10 +102,10 @@ internal sealed class Progress(ReplicaId id, int maxInflightMessages, long maxIn
         _sentCommit = index;
     }
 
-    /// <summary>Notes that the snapshot under way did not arrive.</summary>
+    /// <summary>Records that the snapshot in flight was not delivered.</summary>
     public void AbortSnapshot() => PendingSnapshot = LogIndex.None;
 
-    /// <summary>Notes an append of <paramref name="count"/> entries, which carried the commit index <paramref name="commit"/>.</summary>
+    /// <summary>Records an append of <paramref name="count"/> entries that carried the commit index <paramref name="commit"/>.</summary>
     public void SentAppend(int count, long bytes, LogIndex commit)
     {
         Invariant.Check(State != ProgressState.Snapshot, $"append to {Id} while a snapshot is under way");
@@ -117,21 +121,21 @@ internal sealed class Progress(ReplicaId id, int maxInflightMessages, long maxIn
         }
         else if (count > 0)
         {
-            // A probe is one message per answer or heartbeat.
+            // While probing, send only one message per response or heartbeat.
             FlowPaused = true;
         }
 
         _sentCommit = commit;
     }
 
-    /// <summary>Notes that <paramref name="commit"/> was sent with a heartbeat.</summary>
+    /// <summary>Records that <paramref name="commit"/> was sent with a heartbeat.</summary>
     public void SentCommit(LogIndex commit) => _sentCommit = commit;
 
-    /// <summary>Whether sending the commit index would tell the follower something it can use.</summary>
+    /// <summary>Whether sending the commit index could advance the follower's commit index.</summary>
     public bool CanAdvanceCommitTo(LogIndex commit) => commit > _sentCommit && _sentCommit < Next.Previous;
 
-    /// <summary>Notes that the follower holds all entries up to <paramref name="index"/>.</summary>
-    /// <returns>Whether that was news.</returns>
+    /// <summary>Records that the follower holds all entries up to <paramref name="index"/>.</summary>
+    /// <returns>Whether the match index advanced.</returns>
     public bool TryAdvanceMatch(LogIndex index)
     {
         if (index <= Match)
@@ -148,10 +152,10 @@ internal sealed class Progress(ReplicaId id, int maxInflightMessages, long maxIn
     /// <summary>Frees the window up to an acknowledged entry.</summary>
     public void FreeInflightTo(LogIndex index) => _inflight.FreeTo(index);
 
-    /// <summary>Notes that the follower rejected an append after <paramref name="rejected"/>.</summary>
+    /// <summary>Records that the follower rejected an append after <paramref name="rejected"/>.</summary>
     /// <param name="rejected">The index of the entry that it did not have.</param>
     /// <param name="hint">The largest index at which the logs may agree.</param>
-    /// <returns>False if the answer belongs to an append that something later has overtaken.</returns>
+    /// <returns>False if the rejection is stale.</returns>
     public bool TryBackUp(LogIndex rejected, LogIndex hint)
     {
         if (State == ProgressState.Replicate)
@@ -166,7 +170,7 @@ internal sealed class Progress(ReplicaId id, int maxInflightMessages, long maxIn
             return true;
         }
 
-        // A probe asks about one index at a time; any other answer is old.
+        // A probe checks one index at a time, so a rejection of any other index is stale.
         if (Next.Value != rejected.Value + 1)
         {
             return false;

@@ -3,12 +3,12 @@ namespace OrleansStore.Consensus.Replication;
 /// <summary>How a leader sends to one follower.</summary>
 public enum ProgressState
 {
-    /// <summary>Where the follower's log ends is not known: one append at a time until it answers.</summary>
+    /// <summary>The follower's last matching index is unknown. The leader sends one append at a time and waits for the response.</summary>
     Probe = 1,
 
     /// <summary>The follower's log is known to match: appends are pipelined within the window.</summary>
     Replicate = 2,
 
-    /// <summary>The follower needs entries that the leader no longer has: a snapshot is on its way and nothing is appended meanwhile.</summary>
+    /// <summary>The follower needs compacted entries. A snapshot is in flight, and appends are paused.</summary>
     Snapshot = 3,
 }

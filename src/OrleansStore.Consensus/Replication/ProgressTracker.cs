@@ -3,7 +3,7 @@ using OrleansStore.Consensus.Quorums;
 
 namespace OrleansStore.Consensus.Replication;
 
-/// <summary>The members of a group, what is known of each, and what their majorities agree to.</summary>
+/// <summary>Tracks the progress of each member of a group and computes quorum results.</summary>
 internal sealed class ProgressTracker(int maxInflightMessages, long maxInflightBytes)
 {
     // Sorted by id, so that nothing depends on the order of a hash table.
@@ -26,7 +26,7 @@ internal sealed class ProgressTracker(int maxInflightMessages, long maxInflightB
         return null;
     }
 
-    /// <summary>Puts a configuration in force. Members that stay keep their progress; new ones are probed from <paramref name="lastIndex"/>.</summary>
+    /// <summary>Switches to a configuration. Remaining members keep their progress; new ones are probed from <paramref name="lastIndex"/>.</summary>
     public void SwitchTo(GroupConfig config, LogIndex lastIndex)
     {
         var ids = config.Members;
@@ -39,7 +39,7 @@ internal sealed class ProgressTracker(int maxInflightMessages, long maxInflightB
                 member = new Progress(ids[i], maxInflightMessages, maxInflightBytes);
                 member.Reset(LogIndex.None, lastIndex > LogIndex.None ? lastIndex : new LogIndex(1));
 
-                // A new member is given the benefit of the doubt until the next quorum check, and may be sent a snapshot at once.
+                // Treat a new member as active until the next quorum check, so that it can be sent a snapshot immediately.
                 member.RecentActive = true;
             }
 
@@ -51,19 +51,21 @@ internal sealed class ProgressTracker(int maxInflightMessages, long maxInflightB
         Config = config;
     }
 
-    /// <summary>The largest index that is durable on a majority (Raft section 5.3); on a majority of each half where the configuration is joint.</summary>
+    /// <summary>Returns the largest index that is durable on a majority (Raft section 5.3). A joint configuration requires a majority of each half.</summary>
     public LogIndex CommittedIndex() => new(MajorityOf(static (member, _) => member.Match.Value, 0));
 
     /// <summary>The largest read round that a majority confirmed.</summary>
     public ulong ConfirmedReadRound() => MajorityOf(static (member, _) => member.ConfirmedReadRound, 0);
 
-    /// <summary>The latest time such that a majority confirmed something sent then or later; null where no majority confirmed anything.</summary>
-    /// <param name="self">This leader: it confirms itself at <paramref name="now"/>.</param>
-    /// <param name="now">The time of the question.</param>
-    /// <param name="floor">Only what was sent after this time counts.</param>
+    /// <summary>
+    /// Returns the latest time such that a majority has confirmed a message sent at or after it; null if no majority has confirmed a message.
+    /// </summary>
+    /// <param name="self">The leader, which counts as confirmed at <paramref name="now"/>.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="floor">Only messages sent after this time count.</param>
     public MonotonicTime? ConfirmedSend(ReplicaId self, MonotonicTime now, MonotonicTime floor)
     {
-        // Times may be negative and 0 means "nothing", so they are counted from the floor.
+        // Times may be negative and 0 means "unconfirmed", so measure them relative to the floor.
         var sinceFloor = MajorityOf(
             static (member, state) =>
             {
@@ -94,7 +96,7 @@ internal sealed class ProgressTracker(int maxInflightMessages, long maxInflightB
         }
     }
 
-    /// <summary>Notes an answer to the vote that is under way. The first answer of a voter counts, in whatever order copies of it arrive.</summary>
+    /// <summary>Records a response to the current vote request. Only the first response from each voter counts.</summary>
     public void RecordVote(ReplicaId from, bool granted)
     {
         if (Find(from) is { } member)
