@@ -9,8 +9,9 @@ public static class Crc32C
     /// <summary>The checksum of <paramref name="data"/>.</summary>
     public static uint Compute(ReadOnlySpan<byte> data) => Append(0, data);
 
-    /// <summary>The checksum of what gave <paramref name="checksum"/> followed by <paramref name="data"/>.</summary>
-    /// <param name="checksum">0, or a checksum of what precedes. A checksum of something else serves as a seed that ties the data to it.</param>
+    /// <summary>Extends <paramref name="checksum"/> with <paramref name="data"/>, giving the checksum of the concatenated bytes.</summary>
+    /// <param name="checksum">0, or the checksum of the preceding bytes. The checksum of unrelated bytes can serve as a seed that binds the data to
+    /// them.</param>
     /// <param name="data">The bytes to add.</param>
     public static uint Append(uint checksum, ReadOnlySpan<byte> data)
     {

@@ -1,28 +1,32 @@
 namespace OrleansStore.Storage.Files;
 
-/// <summary>A write, or the creation, renaming, cutting or deletion of a file, found no room on the volume, or within a quota. Part of it may be there. It may be repeated once there is room, unlike a sync that failed (invariant "a failed fsync is final").</summary>
+/// <summary>
+/// The volume or quota had no space to write, create, rename, truncate or delete a file. The operation may have completed partially. It can be retried once
+/// space is available, unlike a failed sync (invariant "a failed fsync is final").
+/// </summary>
 public sealed class DiskFullException : IOException
 {
-    // What the operating systems say, as .NET passes it on: ENOSPC everywhere but on Windows, EDQUOT of Linux and of the BSDs, ERROR_DISK_FULL and ERROR_HANDLE_DISK_FULL.
+    // The operating system's error codes, as .NET reports them: ENOSPC on Unix, EDQUOT on Linux and on the BSDs, and ERROR_DISK_FULL and ERROR_HANDLE_DISK_FULL
+    // on Windows.
     private const int NoSpace = 28;
     private const int LinuxQuota = 122;
     private const int BsdQuota = 69;
     private const int WindowsDiskFull = unchecked((int)0x80070070);
     private const int WindowsHandleDiskFull = unchecked((int)0x80070027);
 
-    /// <param name="message">What there is no room for.</param>
-    /// <param name="innerException">What the operating system said; null where there is none.</param>
+    /// <param name="message">Describes the operation that ran out of space.</param>
+    /// <param name="innerException">The operating system's error; null if there is none.</param>
     public DiskFullException(string message, Exception? innerException = null)
         : base(message, innerException)
     {
     }
 
-    /// <summary>Says what there was no room for.</summary>
-    /// <param name="path">A file or directory that was to be written, renamed, cut or deleted.</param>
-    /// <param name="reason">What the operating system said.</param>
+    /// <summary>Creates an exception that names the affected path.</summary>
+    /// <param name="path">The file or directory that was being written, renamed, truncated or deleted.</param>
+    /// <param name="reason">The operating system's error.</param>
     internal static DiskFullException For(string path, IOException reason) => new($"There is no room left for {path}.", reason);
 
-    /// <summary>Whether the operating system's reason is that there is no room.</summary>
+    /// <summary>Whether an operating system error means that the volume or quota is full.</summary>
     internal static bool IsReasonOf(IOException failure) => OperatingSystem.IsWindows()
         ? failure.HResult is WindowsDiskFull or WindowsHandleDiskFull
         : failure.HResult == NoSpace || failure.HResult == (OperatingSystem.IsLinux() ? LinuxQuota : BsdQuota);

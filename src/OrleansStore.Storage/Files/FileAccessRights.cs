@@ -3,15 +3,21 @@ using Microsoft.Win32.SafeHandles;
 
 namespace OrleansStore.Storage.Files;
 
-/// <summary>Keeps other users of the machine from reading what is stored: folders get mode 0700, files 0600, those that an earlier release created included.</summary>
-/// <remarks>Does nothing on Windows, where a folder takes its rights from the one above it. Where the mode cannot be changed (another user owns the file, or the file system has no modes) it stays:
-/// whoever set the system up so decides who reads.</remarks>
+/// <summary>
+/// Prevents other users of the machine from reading stored data. Folders get mode 0700 and files get mode 0600, including those that an earlier release
+/// created.
+/// </summary>
+/// <remarks>
+/// Does nothing on Windows, on which a folder inherits the permissions of its parent. If the mode cannot be changed, because another user owns the file or the
+/// file system has no modes, it is left as the administrator set it.
+/// </remarks>
 internal static class FileAccessRights
 {
     private const UnixFileMode Others =
-        UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
+        UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
+            | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
-    /// <summary>Creates a folder and the missing ones above it, all for the own user; one that is there is restricted to it.</summary>
+    /// <summary>Creates a folder and any missing parents, accessible only to the current user. An existing folder is restricted to that user.</summary>
     public static void CreateFolder(string path)
     {
         if (OperatingSystem.IsWindows())
@@ -22,7 +28,7 @@ internal static class FileAccessRights
 
         if (Path.GetDirectoryName(Path.GetFullPath(path)) is { } parent && !Directory.Exists(parent))
         {
-            // The system gives the mode to the last folder only.
+            // The operating system applies the mode only to the last folder of the path.
             CreateFolder(parent);
         }
 
@@ -30,7 +36,7 @@ internal static class FileAccessRights
         TryRestrictFolder(path);
     }
 
-    /// <summary>Restricts an open file to the own user.</summary>
+    /// <summary>Restricts an open file to the current user.</summary>
     public static void RestrictFile(SafeFileHandle file)
     {
         if (!OperatingSystem.IsWindows())
@@ -57,7 +63,7 @@ internal static class FileAccessRights
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // Not ours to change; see the remarks.
+            // This process cannot change the mode; see the remarks.
         }
     }
 }

@@ -3,12 +3,12 @@ namespace OrleansStore.Storage.Files;
 /// <summary>How <see cref="IFileSystem.OpenAsync"/> opens a file.</summary>
 public enum FileOpenMode
 {
-    /// <summary>The file must exist; it is only read.</summary>
+    /// <summary>Opens an existing file for reading.</summary>
     Read = 1,
 
-    /// <summary>The file must exist; it is read and written.</summary>
+    /// <summary>Opens an existing file for reading and writing.</summary>
     ReadWrite = 2,
 
-    /// <summary>The file is created empty, or emptied if it exists; it is read and written.</summary>
+    /// <summary>Creates a file, or truncates an existing one, and opens it for reading and writing.</summary>
     Create = 3,
 }

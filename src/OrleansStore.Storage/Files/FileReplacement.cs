@@ -1,18 +1,19 @@
 namespace OrleansStore.Storage.Files;
 
-/// <summary>Replaces small files as a whole.</summary>
+/// <summary>Replaces small files atomically.</summary>
 public static class FileReplacement
 {
-    /// <summary>The suffix of a file that is not complete yet; whoever reads the folder removes it.</summary>
+    /// <summary>The suffix of an incomplete file. Such files are removed when the folder is opened.</summary>
     public const string TemporarySuffix = ".tmp";
 
-    /// <summary>Replaces the content of a file, atomically, or creates it; durable on completion.</summary>
-    /// <param name="files">The file port.</param>
-    /// <param name="folder">Where the file is.</param>
-    /// <param name="name">Its name there.</param>
+    /// <summary>Atomically creates a file or replaces its content. The change is durable on completion.</summary>
+    /// <param name="files">The file system.</param>
+    /// <param name="folder">The folder that holds the file.</param>
+    /// <param name="name">The file name.</param>
     /// <param name="content">The new content.</param>
-    /// <exception cref="DiskFullException">There is no room; the file is as it was.</exception>
-    /// <exception cref="IOException">The operating system failed; which of the two contents is there is not known before the folder is opened anew.</exception>
+    /// <exception cref="DiskFullException">The disk is full. The file is unchanged.</exception>
+    /// <exception cref="IOException">An IO operation failed. Whether the file has the old or the new content is unknown until the folder is
+    /// reopened.</exception>
     public static async ValueTask ReplaceAsync(this IFileSystem files, string folder, string name, ReadOnlyMemory<byte> content)
     {
         ArgumentNullException.ThrowIfNull(files);

@@ -1,13 +1,17 @@
 namespace OrleansStore.Storage.Files;
 
-/// <summary>No file could be opened because the process, or the machine, has no file handle left. That passes: connections that took them end. Nothing was written, and nothing was lost.</summary>
+/// <summary>
+/// Recognizes failures to open a file because the process or the machine has run out of file handles. The condition is transient, because the connections that
+/// hold the handles eventually close. No data was written or lost.
+/// </summary>
 public static class HandleShortage
 {
-    // EMFILE and ENFILE, as .NET passes them on; the same numbers on Linux and macOS. On Windows, where handles hardly run out, these numbers are no HRESULTs of failures.
+    // EMFILE and ENFILE, as .NET reports them. Linux and macOS use the same numbers. On Windows, which rarely runs out of handles, no failure has these
+    // HRESULTs.
     private const int NoHandleInProcess = 24;
     private const int NoHandleInSystem = 23;
 
-    /// <summary>Whether this is the operating system's reason.</summary>
-    /// <param name="failure">What opening a file threw.</param>
+    /// <summary>Whether an exception was caused by a lack of file handles.</summary>
+    /// <param name="failure">The exception thrown when opening a file.</param>
     public static bool IsReasonOf(Exception failure) => failure is IOException { HResult: NoHandleInProcess or NoHandleInSystem };
 }

@@ -1,11 +1,13 @@
 namespace OrleansStore.Storage.Files;
 
-/// <summary>An open file. Reads may overlap each other and one writer; writes, length changes and syncs come from one caller at a time.</summary>
-/// <remarks>Every method throws <see cref="IOException"/> where the operating system fails; nothing is retried. After a failed write or sync
-/// the content on disk is unknown. An open file stays readable after its name is deleted or replaced. Disposal makes nothing durable.</remarks>
+/// <summary>An open file. Reads may run concurrently with each other and with one writer. Writes, length changes and syncs must not run concurrently.</summary>
+/// <remarks>
+/// Every method throws <see cref="IOException"/> if the operating system reports an error; nothing is retried. After a failed write or sync, the content on
+/// disk is unknown. An open file stays readable after it is deleted or replaced. Disposing the file does not sync it.
+/// </remarks>
 public interface IFile : IAsyncDisposable
 {
-    /// <summary>The path it was opened under.</summary>
+    /// <summary>The path with which the file was opened.</summary>
     string Path { get; }
 
     /// <summary>The current length in bytes.</summary>
@@ -14,19 +16,20 @@ public interface IFile : IAsyncDisposable
     /// <summary>Reads at an offset.</summary>
     /// <param name="offset">In bytes; may lie at or past the end.</param>
     /// <param name="buffer">Filled from its start; owned by the caller again when the task completes.</param>
-    /// <returns>How many bytes were read: fewer than the buffer holds only where the file ends.</returns>
+    /// <returns>The number of bytes read. It is less than the buffer length only at the end of the file.</returns>
     ValueTask<int> ReadAsync(long offset, Memory<byte> buffer);
 
     /// <summary>Writes at an offset and extends the file if needed. Nothing is durable before <see cref="SyncAsync"/>.</summary>
     /// <param name="offset">In bytes. A gap before it reads as zeros.</param>
     /// <param name="data">Owned by the caller again when the task completes.</param>
-    /// <exception cref="DiskFullException">There is no room; part of the data may have been written. Writing it again is safe.</exception>
+    /// <exception cref="DiskFullException">The disk is full. Part of the data may have been written, and retrying the write is safe.</exception>
     ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> data);
 
-    /// <summary>Cuts the file, or extends it with zeros. Not durable before <see cref="SyncAsync"/>.</summary>
+    /// <summary>Truncates the file, or extends it with zeros. The change is not durable before <see cref="SyncAsync"/>.</summary>
     ValueTask SetLengthAsync(long length);
 
-    /// <summary>On completion everything written so far, and the length, survives a power failure; the file's name only after
-    /// <see cref="IFileSystem.SyncDirectoryAsync"/>.</summary>
+    /// <summary>
+    /// Makes all previous writes and the file length durable. The file's name is durable only after <see cref="IFileSystem.SyncDirectoryAsync"/>.
+    /// </summary>
     ValueTask SyncAsync();
 }

@@ -1,6 +1,8 @@
 namespace OrleansStore.Storage.Files;
 
-/// <summary>The file port on the operating system's files. Every call blocks the calling thread and has completed when it returns.</summary>
+/// <summary>
+/// The file system implementation for local files. Calls block the calling thread and complete synchronously, unless they must wait for a file handle.
+/// </summary>
 public sealed class LocalFileSystem : IFileSystem
 {
     private static readonly TimeSpan HandleCheckInterval = TimeSpan.FromMilliseconds(100);
@@ -94,7 +96,7 @@ public sealed class LocalFileSystem : IFileSystem
         }
     }
 
-    // Directories take room, too, and some file systems need it to forget a name.
+    // Directories need space too, and some file systems need space even to delete an entry.
     private static void TellFullDisk(string path, Action<string> change)
     {
         try
@@ -107,8 +109,11 @@ public sealed class LocalFileSystem : IFileSystem
         }
     }
 
-    /// <summary>Opens something. Where the process, or the machine, has no file handle left it waits for one, as for a slow disk: many connections can take them all for a moment, and a log that cannot go on is poisoned for good.</summary>
-    /// <exception cref="IOException">It cannot be opened, or there was no handle for <see cref="HandlePatience"/>.</exception>
+    /// <summary>
+    /// Runs an open operation, and retries while the process or the machine has no free file handles. Many connections can briefly use up all handles, and an
+    /// error here would poison the log permanently, so the shortage is treated like a slow disk.
+    /// </summary>
+    /// <exception cref="IOException">The open failed, or no handle became free within <see cref="HandlePatience"/>.</exception>
     internal static async ValueTask<T> WhenHandlesAreFreeAsync<T>(Func<T> open)
     {
         for (var waited = TimeSpan.Zero; ; waited += HandleCheckInterval)

@@ -5,8 +5,10 @@ using Microsoft.Win32.SafeHandles;
 namespace OrleansStore.Storage.Files;
 
 /// <summary>An exclusive operating system lock (flock on Unix, a share mode on Windows), which the system drops when the process dies.</summary>
-/// <remarks>The holder's process id stands in a second file, because on Windows nobody else can open the locked one. That file is a hint for the error
-/// message and nothing more: it may be stale, and nothing decides by it.</remarks>
+/// <remarks>
+/// The holder's process id is stored in a second file, because on Windows no other process can open the locked one. That file is only a hint for the error
+/// message. It may be stale, and no decision depends on it.
+/// </remarks>
 internal sealed class LocalFolderLock : IAsyncDisposable
 {
     private const string OwnerSuffix = ".pid";
@@ -19,14 +21,14 @@ internal sealed class LocalFolderLock : IAsyncDisposable
     private LocalFolderLock(SafeFileHandle file) => _file = file;
 
     /// <summary>Takes the lock.</summary>
-    /// <exception cref="StoreException"><see cref="ErrorCode.DataFolderInUse"/>: another process, or another part of this one, holds it; <see cref="ErrorCode.StorageFailed"/>: it cannot be taken at
-    /// all, so that nothing would keep a second process out.</exception>
+    /// <exception cref="StoreException"><see cref="ErrorCode.DataFolderInUse"/>: another process, or another component of this one, holds the lock.
+    /// <see cref="ErrorCode.StorageFailed"/>: the file cannot be locked at all, so a second process could not be kept out.</exception>
     public static LocalFolderLock Take(string path)
     {
         SafeFileHandle? file = null;
         try
         {
-            // Opened so that .NET takes the same lock, where it takes one: then there is no moment between the two.
+            // Open the file so that .NET takes the same lock if its locking is enabled. That leaves no gap between opening and locking.
             file = OpenExclusively(path);
             if (file is null || (!OperatingSystem.IsWindows() && !NativeLock.TryTake(file, path)))
             {
@@ -55,7 +57,7 @@ internal sealed class LocalFolderLock : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    /// <returns>Null where somebody else has the file open.</returns>
+    /// <returns>Null if another handle has the file open exclusively.</returns>
     private static SafeFileHandle? OpenExclusively(string path)
     {
         try

@@ -3,8 +3,11 @@ using Microsoft.Win32.SafeHandles;
 
 namespace OrleansStore.Storage.Files;
 
-/// <summary>flock(2), taken by ourselves: .NET takes no lock where <c>DOTNET_SYSTEM_IO_DISABLEFILELOCKING</c> is set, and believes to hold one where the file system refuses it.</summary>
-/// <remarks>It is the lock that .NET takes for <see cref="FileShare.None"/>, so a process that goes by that one and a process that goes by this one exclude each other.</remarks>
+/// <summary>
+/// Calls flock(2) directly. .NET takes no lock if <c>DOTNET_SYSTEM_IO_DISABLEFILELOCKING</c> is set, and reports success if the file system does not support
+/// locking.
+/// </summary>
+/// <remarks>.NET takes the same lock for <see cref="FileShare.None"/>, so processes that use either method exclude each other.</remarks>
 internal static class NativeLock
 {
     // LOCK_EX | LOCK_NB, and EINTR; the same numbers on Linux and macOS.
@@ -15,11 +18,11 @@ internal static class NativeLock
     private const int LinuxWouldBlock = 11;
     private const int BsdWouldBlock = 35;
 
-    /// <summary>Whether an error of the operating system says that another handle holds the lock.</summary>
+    /// <summary>Whether an operating system error means that another handle holds the lock.</summary>
     public static bool IsTaken(int error) => error == (OperatingSystem.IsLinux() ? LinuxWouldBlock : BsdWouldBlock);
 
-    /// <summary>Locks an open file for this handle alone, until it is closed or the process ends.</summary>
-    /// <returns>False where another handle holds the lock.</returns>
+    /// <summary>Takes an exclusive lock on an open file. The lock lasts until the handle is closed or the process exits.</summary>
+    /// <returns>False if another handle holds the lock.</returns>
     /// <exception cref="IOException">The operating system cannot lock this file.</exception>
     public static bool TryTake(SafeFileHandle file, string path)
     {

@@ -3,12 +3,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace OrleansStore.Storage.Files;
 
-/// <summary>fsync as storage needs it and .NET does not offer it: of directories, which it refuses to open as files, and with every failure told.</summary>
+/// <summary>Provides the fsync behavior that .NET lacks: it syncs directories, which .NET cannot open as files, and it reports every failure.</summary>
 /// <remarks>
-/// <para>It calls <c>open(path, O_RDONLY)</c>, <c>fsync</c>, <c>fdatasync</c>, <c>close</c> of the C library, on Linux and macOS.
-/// O_RDONLY is 0 on both; <c>open</c> takes a third, variadic argument only with O_CREAT, so the fixed form is right for every ABI.</para>
-/// <para>On Windows directories are not synced: NTFS journals names itself and has no such call, so a rename there is durable some seconds after it
-/// returns, not at once. Production on Windows is out of scope for that reason.</para>
+/// <para>The class calls <c>open(path, O_RDONLY)</c>, <c>fsync</c>, <c>fdatasync</c> and <c>close</c> from the C library on Linux and macOS. O_RDONLY is 0 on
+/// both. <c>open</c> takes a third, variadic argument only with O_CREAT, so the fixed signature is correct for every ABI.</para>
+/// <para>Directories are not synced on Windows. NTFS journals directory entries itself and has no such call, so a rename becomes durable only some seconds
+/// after it returns. For that reason, Windows is not supported in production.</para>
 /// </remarks>
 internal static class NativeSync
 {
@@ -18,13 +18,15 @@ internal static class NativeSync
     private const int AccessDenied = 13;
     private const int Interrupted = 4;
 
-    /// <summary>Makes what was written to a file durable, its length included.</summary>
+    /// <summary>Makes the content and length of a file durable.</summary>
     /// <remarks>
-    /// <para>By <c>fdatasync</c>: <c>fsync</c> would also write the time of the last change, which nobody reads, through the journal of the file system.</para>
-    /// <para><see cref="RandomAccess.FlushToDisk"/> takes EROFS, EINVAL and ENOTSUP for success. A file system that has turned itself read-only after an error answers just that, and what was written last is
-    /// nowhere but in memory. Elsewhere than on Linux it is used all the same: on macOS it asks the disk, too, to write, which fsync does not.</para>
+    /// <para>Uses <c>fdatasync</c>, because <c>fsync</c> would also write the modification time, which the store never reads, through the file system's
+    /// journal.</para>
+    /// <para><see cref="RandomAccess.FlushToDisk"/> treats EROFS, EINVAL and ENOTSUP as success. A file system that has become read-only after an error fails
+    /// in exactly this way, while the latest writes exist only in memory. The method is still used on systems other than Linux, because on macOS it also
+    /// flushes the drive's cache, which fsync does not.</para>
     /// </remarks>
-    /// <exception cref="IOException">It is not durable, and may never be (invariant "a failed fsync is final").</exception>
+    /// <exception cref="IOException">The data is not durable and may never be (invariant "a failed fsync is final").</exception>
     public static void SyncFile(SafeFileHandle file, string path)
     {
         if (!OperatingSystem.IsLinux())
@@ -42,7 +44,7 @@ internal static class NativeSync
         }
     }
 
-    /// <summary>Makes the names in a directory durable.</summary>
+    /// <summary>Makes the entries of a directory durable.</summary>
     public static void SyncDirectory(string directory)
     {
         if (OperatingSystem.IsWindows())
@@ -72,7 +74,7 @@ internal static class NativeSync
         }
     }
 
-    // The number of the error is where .NET puts it in its own exceptions.
+    // Store the error number in HResult, as .NET does in its own exceptions.
     private static IOException Failure(string call, string what) =>
         new($"{call} of {what} failed: {Marshal.GetLastPInvokeErrorMessage()}", Marshal.GetLastPInvokeError());
 

@@ -3,12 +3,12 @@ using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Storage.Folders;
 
-/// <content>What was set aside, and takes room that the data in use may need.</content>
+/// <content>Measures and deletes set-aside data, which takes up space that the active data may need.</content>
 public sealed partial class DataFolder
 {
-    /// <summary>Finds out how much room takes what was set aside, now or earlier.</summary>
-    /// <returns>In bytes.</returns>
-    /// <exception cref="IOException">The operating system failed.</exception>
+    /// <summary>Measures the total size of all set-aside data, including data set aside by earlier runs.</summary>
+    /// <returns>The size in bytes.</returns>
+    /// <exception cref="IOException">An IO operation failed.</exception>
     public async ValueTask<long> MeasureAsideAsync()
     {
         var sum = 0L;
@@ -21,9 +21,9 @@ public sealed partial class DataFolder
         return sum;
     }
 
-    /// <summary>Deletes what was set aside. What a crash leaves the next call deletes.</summary>
-    /// <returns>Whether there was anything.</returns>
-    /// <exception cref="IOException">The operating system failed.</exception>
+    /// <summary>Deletes all set-aside data. If a crash interrupts the deletion, the next call finishes it.</summary>
+    /// <returns>Whether there was anything to delete.</returns>
+    /// <exception cref="IOException">An IO operation failed.</exception>
     public async ValueTask<bool> RemoveAsideAsync()
     {
         var isAny = false;
@@ -53,7 +53,7 @@ public sealed partial class DataFolder
         return isAny;
     }
 
-    /// <summary>The files that were set aside.</summary>
+    /// <summary>Lists the files that were set aside.</summary>
     private async IAsyncEnumerable<string> ListAsideAsync()
     {
         foreach (var name in await _files.ListAsync(Path))
@@ -72,7 +72,7 @@ public sealed partial class DataFolder
 
             foreach (var child in await _files.ListAsync(path))
             {
-                // The log has files, and there is a folder of snapshots for each bucket.
+                // The log folder contains files, while the snapshot folder contains a subfolder for each bucket.
                 var inner = FilePath.Join(path, child);
                 if (own == LogName)
                 {
@@ -92,6 +92,7 @@ public sealed partial class DataFolder
     {
         var dot = name.LastIndexOf('.');
         own = dot < 0 ? string.Empty : name[..dot];
-        return dot >= 0 && own is LogName or SnapshotsName or StoreFile.Name or FormationName or "history.bin" && ulong.TryParse(name.AsSpan(dot + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _);
+        return dot >= 0 && own is LogName or SnapshotsName or StoreFile.Name or FormationName or "history.bin"
+            && ulong.TryParse(name.AsSpan(dot + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _);
     }
 }

@@ -4,16 +4,16 @@ using OrleansStore.Storage.Log;
 
 namespace OrleansStore.Storage.Folders;
 
-/// <summary>The data folder of one datacenter, locked for this process. On local files the lock is the claim of invariant "one writer per replica".</summary>
+/// <summary>The data folder of one datacenter, locked by this process. For local files, this lock enforces invariant "one writer per replica".</summary>
 /// <remarks>
 /// <code>
 /// &lt;data&gt;/&lt;datacenter&gt;/
 ///   LOCK                            held as long as this object lives; LOCK.pid names the holder
-///   store.json                      whose data this is; written last when a folder is set up
+///   store.json                      the store identity; written last when a folder is initialized
 ///   wal/00000001.wal …              the log
 ///   snapshots/&lt;bucket&gt;/&lt;revision&gt;.snap
-///   ASIDE.&lt;incarnation&gt;             while everything else is being set aside: the formation record that comes in its place
-///   *.&lt;incarnation&gt;                 what was set aside; nothing here reads it again, and it goes where room is short
+///   ASIDE.&lt;incarnation&gt;             exists while the other files are being set aside; holds the new formation record
+///   *.&lt;incarnation&gt;                 set-aside data; never read again, and deleted when disk space is low
 /// </code>
 /// </remarks>
 public sealed partial class DataFolder : IAsyncDisposable
@@ -37,7 +37,7 @@ public sealed partial class DataFolder : IAsyncDisposable
     /// <summary>The folder's path.</summary>
     public string Path { get; }
 
-    /// <summary>Whose data the folder holds; null while it is empty: nothing may be served from it before its store is known.</summary>
+    /// <summary>The identity of the store that owns the data; null while the folder is empty. No request may be served until the identity is known.</summary>
     public StoreIdentity? Identity { get; private set; }
 
     internal IFileSystem Files => _files;
@@ -46,12 +46,12 @@ public sealed partial class DataFolder : IAsyncDisposable
 
     internal string SnapshotDirectory => FilePath.Join(Path, SnapshotsName);
 
-    /// <summary>Creates the folder if it is missing, locks it and reads whose it is.</summary>
-    /// <param name="files">The file port.</param>
-    /// <param name="path">The folder, with <c>/</c> between its parts.</param>
+    /// <summary>Creates the folder if it is missing, locks it, and reads its identity.</summary>
+    /// <param name="files">The file system.</param>
+    /// <param name="path">The path of the folder, with <c>/</c> as the separator.</param>
     /// <exception cref="StoreException"><see cref="ErrorCode.DataFolderInUse"/>, or <see cref="ErrorCode.UnsupportedFormat"/>.</exception>
-    /// <exception cref="CorruptionException"><c>store.json</c> is damaged, or missing beside a log that was used.</exception>
-    /// <exception cref="IOException">The operating system failed.</exception>
+    /// <exception cref="CorruptionException"><c>store.json</c> is damaged, or is missing although the log has been used.</exception>
+    /// <exception cref="IOException">An IO operation failed.</exception>
     public static async ValueTask<DataFolder> OpenAsync(IFileSystem files, string path)
     {
         ArgumentNullException.ThrowIfNull(files);
@@ -71,9 +71,9 @@ public sealed partial class DataFolder : IAsyncDisposable
         }
     }
 
-    /// <summary>Sets up an empty folder for a store. On completion that is durable; a crash before leaves an empty folder.</summary>
+    /// <summary>Initializes an empty folder for a store. The result is durable on completion; an earlier crash leaves the folder empty.</summary>
     /// <exception cref="InvalidOperationException">The folder is not empty.</exception>
-    /// <exception cref="IOException">The operating system failed.</exception>
+    /// <exception cref="IOException">An IO operation failed.</exception>
     public async ValueTask InitializeAsync(StoreIdentity identity)
     {
         ArgumentNullException.ThrowIfNull(identity);
@@ -82,7 +82,7 @@ public sealed partial class DataFolder : IAsyncDisposable
             throw new InvalidOperationException($"The data folder {Path} already holds store {Identity.StoreId}.");
         }
 
-        // store.json comes last: where it stands, a log stands, so that a missing log is never taken for a new store.
+        // Write store.json last. Its presence then implies that a log exists, so a missing log is never mistaken for a new store.
         await _files.CreateDirectoryAsync(LogDirectory);
         await _files.CreateDirectoryAsync(SnapshotDirectory);
         await _files.SyncDirectoryAsync(Path);
@@ -93,11 +93,14 @@ public sealed partial class DataFolder : IAsyncDisposable
         Identity = identity;
     }
 
-    /// <summary>Empties the folder without deleting anything: all that it holds gets a number behind its name. No storage is open on it. On completion that is durable; what a crash cuts short the next
-    /// opening finishes.</summary>
-    /// <param name="number">Behind the names; the incarnation of the data.</param>
-    /// <param name="formation">The formation record of the empty folder. It is there as soon as the old one is not: it knows with what the store was created.</param>
-    /// <exception cref="IOException">The operating system failed.</exception>
+    /// <summary>
+    /// Empties the folder without deleting data, by appending a number to the names of its contents. No storage may be open on the folder. The result is
+    /// durable on completion. If a crash interrupts the operation, it is finished when the folder is next opened.
+    /// </summary>
+    /// <param name="number">The suffix to append, which is the incarnation of the data.</param>
+    /// <param name="formation">The formation record for the emptied folder. It holds the settings with which the store was created, so it must exist as soon as
+    /// the old record is gone.</param>
+    /// <exception cref="IOException">An IO operation failed.</exception>
     public async ValueTask SetAsideAsync(ulong number, ReadOnlyMemory<byte> formation)
     {
         await _files.ReplaceAsync(Path, AsidePrefix + number.ToString(CultureInfo.InvariantCulture), formation);
@@ -105,12 +108,12 @@ public sealed partial class DataFolder : IAsyncDisposable
         Identity = null;
     }
 
-    /// <summary>Releases the lock. Storage that was opened on the folder is disposed of first.</summary>
+    /// <summary>Releases the lock. Dispose any storage that was opened on the folder first.</summary>
     public ValueTask DisposeAsync() => _lock.DisposeAsync();
 
     private async ValueTask SyncAncestorsAsync()
     {
-        // Any of them may have been created a moment ago, by this process or by one that was killed.
+        // Any ancestor may have just been created, by this process or by one that was killed.
         for (var path = Path; path.Length > 0 && path != "/";)
         {
             path = FilePath.Parent(path);
@@ -120,7 +123,7 @@ public sealed partial class DataFolder : IAsyncDisposable
             }
             catch (UnauthorizedAccessException)
             {
-                // A directory that we may not even read is none that we created.
+                // This process did not create a directory that it cannot even read.
                 return;
             }
         }
@@ -132,7 +135,8 @@ public sealed partial class DataFolder : IAsyncDisposable
     {
         var names = await _files.ListAsync(Path);
         var marker = names.FirstOrDefault(static name =>
-            name.StartsWith(AsidePrefix, StringComparison.Ordinal) && ulong.TryParse(name.AsSpan(AsidePrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out _));
+            name.StartsWith(AsidePrefix, StringComparison.Ordinal)
+                && ulong.TryParse(name.AsSpan(AsidePrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out _));
         if (marker is null)
         {
             return;
@@ -143,13 +147,13 @@ public sealed partial class DataFolder : IAsyncDisposable
             await _files.RenameAsync(FilePath.Join(Path, name), FilePath.Join(Path, $"{name}.{marker[AsidePrefix.Length..]}"));
         }
 
-        // The marker goes last, and becomes the new record by that: as long as it is there the rest is not looked at.
+        // Rename the marker last, which makes it the new formation record. While the marker exists, the other files are not read.
         await _files.SyncDirectoryAsync(Path);
         await _files.RenameAsync(FilePath.Join(Path, marker), FilePath.Join(Path, FormationName));
         await _files.SyncDirectoryAsync(Path);
     }
 
-    // The folder may be the root of a volume, with what belongs to that in it.
+    // The folder may be the root of a volume, and so contain entries that belong to the file system.
     private static bool IsOwn(string name) =>
         name is LogName or SnapshotsName || name.EndsWith(".json", StringComparison.Ordinal) || name.EndsWith(".bin", StringComparison.Ordinal);
 
@@ -172,7 +176,7 @@ public sealed partial class DataFolder : IAsyncDisposable
 
     private async ValueTask RequireUnusedAsync(string identityPath)
     {
-        // A crash while the folder was set up leaves at most one segment without any batch, and no snapshots.
+        // A crash during initialization leaves at most one segment with no batches, and no snapshots.
         foreach (var name in await _files.ListAsync(LogDirectory))
         {
             var path = FilePath.Join(LogDirectory, name);

@@ -5,7 +5,8 @@ using OrleansStore.Storage.Snapshots;
 namespace OrleansStore.Storage.Folders;
 
 /// <summary>The writer of one replica on the shared log.</summary>
-internal sealed class FileReplicaLog(WriteAheadLog log, FileSnapshotStore snapshots, StorageOptions options, BucketId bucket, WriterEpoch writer, MonotonicTime heldSince)
+internal sealed class FileReplicaLog(
+    WriteAheadLog log, FileSnapshotStore snapshots, StorageOptions options, BucketId bucket, WriterEpoch writer, MonotonicTime heldSince)
     : IReplicaLog, ILogWriter, IReplicaClaim
 {
     private readonly AppendRules _rules = new(bucket, snapshots, options.MaxBatchBytes);
@@ -39,7 +40,7 @@ internal sealed class FileReplicaLog(WriteAheadLog log, FileSnapshotStore snapsh
 
     public MonotonicTime HeldSince => heldSince;
 
-    /// <summary>The lock of the folder has no end: only a newer writer in this process takes over.</summary>
+    /// <summary>The folder lock does not expire, so only a newer writer in this process can take over.</summary>
     public bool IsHeldAt(MonotonicTime now) => !_isClosed;
 
     public ValueTask WaitAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;

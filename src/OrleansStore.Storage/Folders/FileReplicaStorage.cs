@@ -17,7 +17,8 @@ public sealed class FileReplicaStorage : IReplicaStorage
     private readonly MonotonicTime _openedAt;
     private ulong _lastEpoch;
 
-    private FileReplicaStorage(string folder, StoreIdentity identity, WriteAheadLog log, FileSnapshotStore snapshots, StorageOptions options, MonotonicTime openedAt)
+    private FileReplicaStorage(
+        string folder, StoreIdentity identity, WriteAheadLog log, FileSnapshotStore snapshots, StorageOptions options, MonotonicTime openedAt)
     {
         _folder = folder;
         _openedAt = openedAt;
@@ -56,21 +57,21 @@ public sealed class FileReplicaStorage : IReplicaStorage
     /// <inheritdoc/>
     public StorageStatistics Statistics => _log.Statistics;
 
-    /// <summary>What opening cut off the log: the rest of a batch that a crash interrupted and that nobody was promised; null if nothing was.</summary>
+    /// <summary>The incomplete, unacknowledged batch that recovery truncated from the log; null if there was none.</summary>
     public TornTail? TornTail => _log.TornTail;
 
-    /// <summary>Recovers what a folder holds. On completion everything that was read is durable.</summary>
-    /// <param name="folder">The folder; its identity is known. It must outlive the storage.</param>
-    /// <param name="options">The bounds.</param>
-    /// <param name="scheduler">Runs the group-commit loop, which blocks in writes and syncs on the production file port: in production a
+    /// <summary>Recovers the data in a folder. On completion, all recovered data is durable.</summary>
+    /// <param name="folder">The folder, which must have an identity and must outlive the storage.</param>
+    /// <param name="options">The storage limits.</param>
+    /// <param name="scheduler">Runs the group-commit loop, which blocks on writes and syncs of local files. In production, this is a
     /// <see cref="DedicatedThreadScheduler"/> that outlives the storage.</param>
     /// <param name="time">Paces the idle seal and the check of free space.</param>
-    /// <param name="completions">Where appends are reported.</param>
+    /// <param name="completions">Receives the completions of appends.</param>
     /// <exception cref="ArgumentException">An option is out of range.</exception>
     /// <exception cref="InvalidOperationException">The folder was not initialised.</exception>
-    /// <exception cref="CorruptionException">A file is damaged or missing; names file and offset.</exception>
+    /// <exception cref="CorruptionException">A file is damaged or missing. The exception names the file and the offset.</exception>
     /// <exception cref="StoreException">A file belongs to another store, or has a newer format.</exception>
-    /// <exception cref="IOException">The operating system failed.</exception>
+    /// <exception cref="IOException">An IO operation failed.</exception>
     public static async ValueTask<FileReplicaStorage> OpenAsync(
         DataFolder folder, StorageOptions options, TaskScheduler scheduler, TimeProvider time, ILogCompletions completions)
     {
@@ -123,7 +124,8 @@ public sealed class FileReplicaStorage : IReplicaStorage
             _writers[bucket] = writer;
         }
 
-        // Not Task.WaitAsync: with a token it continues on the thread pool, and so out of the order that a simulation must keep. A flush of files does not take long.
+        // Do not use Task.WaitAsync: with a token, it continues on the thread pool, which breaks the deterministic order of a simulation. Flushing local files
+        // does not take long.
         cancellationToken.ThrowIfCancellationRequested();
         await _log.FlushAsync(bucket, append: null);
         var state = await _log.LoadAsync(bucket, cancellationToken);
@@ -140,14 +142,17 @@ public sealed class FileReplicaStorage : IReplicaStorage
         return new OpenedReplica(writer, state, writer);
     }
 
-    /// <summary>Writes what is queued, closes all files and ends all writers; the folder stays locked. A log closed this way vouches for its own end.</summary>
+    /// <summary>
+    /// Writes all queued appends, closes all files and stops all writers. The folder stays locked. A clean close records the end of the log, so that later
+    /// damage cannot be mistaken for a torn tail.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         await _log.DisposeAsync();
         _snapshots.Dispose();
     }
 
-    /// <summary>Finishes an installation that a crash cut short between the snapshot and the log.</summary>
+    /// <summary>Completes a snapshot installation that crashed after the snapshot was stored and before the log was reset.</summary>
     private async ValueTask<LogState> InstallAsync(BucketId bucket, LogState state, SnapshotMetadata snapshot)
     {
         var hardState = SnapshotInstallation.Raise(state.HardState, snapshot);
@@ -155,7 +160,9 @@ public sealed class FileReplicaStorage : IReplicaStorage
         return state with { HardState = hardState, CompactedTo = snapshot.LastEntry, Entries = [] };
     }
 
-    /// <summary>Finishes the removal of buckets that a crash cut short. A snapshot that arrived for a bucket without any log goes too: it was never acknowledged.</summary>
+    /// <summary>
+    /// Completes bucket removals that a crash interrupted. Also deletes a snapshot received for a bucket that has no log, because it was never acknowledged.
+    /// </summary>
     private async ValueTask RemoveOrphanedSnapshotsAsync()
     {
         var known = _log.ListBuckets().Select(summary => summary.Bucket).ToHashSet();
@@ -173,7 +180,8 @@ public sealed class FileReplicaStorage : IReplicaStorage
             if (covered < bucket.CompactedTo.Index)
             {
                 throw new CorruptionException(
-                    _snapshots.DirectoryOf(bucket.Bucket), 0, $"a snapshot of bucket {bucket.Bucket} at index {bucket.CompactedTo.Index} or above", $"{covered} at most");
+                    _snapshots.DirectoryOf(bucket.Bucket), 0,
+                    $"a snapshot of bucket {bucket.Bucket} at index {bucket.CompactedTo.Index} or above", $"{covered} at most");
             }
         }
     }

@@ -5,10 +5,11 @@ using OrleansStore.Storage.Checksums;
 
 namespace OrleansStore.Storage.Folders;
 
-/// <summary>The text of <c>store.json</c>: whose data a folder holds.</summary>
+/// <summary>Encodes and decodes <c>store.json</c>, which identifies the store that owns a data folder.</summary>
 /// <remarks>
-/// UTF-8, exactly this text with the values filled in, so that every bit of it counts; the checksum is the CRC32C of all that stands before its own line.
-/// In every format version the last line has this form and this place. In a database further lines stand before it, with texts for others: releases that do not know them pass over them.
+/// The file is exactly the UTF-8 text below with the values filled in, so that any changed bit is detected. The checksum is the CRC32C of all bytes before its
+/// own line. The checksum line has the same form and position in every format version. In a database, additional properties precede it. Releases that do not
+/// know these properties ignore them.
 /// <code>
 /// {
 ///   "formatVersion": 1,
@@ -24,15 +25,15 @@ internal static class StoreFile
     public const string Name = "store.json";
     public const int FormatVersion = 1;
 
-    /// <summary>Bounds what is read of a file that claims to be this one.</summary>
+    /// <summary>The maximum number of bytes read from the file.</summary>
     public const int MaxBytes = 4096;
 
     private const string ChecksumStart = "  \"checksum\": \"";
     private const string ChecksumEnd = "\"\n}\n";
     private const int ChecksumDigits = 8;
 
-    /// <param name="identity">Whose data it is.</param>
-    /// <param name="others">Further texts by name, none of which needs an escape in JSON.</param>
+    /// <param name="identity">The identity of the store.</param>
+    /// <param name="others">Additional string properties. They must not need escaping in JSON.</param>
     public static byte[] Encode(StoreIdentity identity, params ReadOnlySpan<(string Name, string Text)> others)
     {
         var text = new StringBuilder(string.Create(
@@ -46,7 +47,7 @@ internal static class StoreFile
         return Encoding.UTF8.GetBytes(text + ChecksumLine(Crc32C.Compute(Encoding.UTF8.GetBytes(text.ToString()))));
     }
 
-    /// <summary>Reads one of the further texts; null where there is none of this name. The source was decoded before.</summary>
+    /// <summary>Reads an additional property; null if it does not exist. The source must already have been validated by decoding it.</summary>
     public static string? FindText(ReadOnlySpan<byte> source, string name)
     {
         using var document = JsonDocument.Parse(source.ToArray());
@@ -70,7 +71,8 @@ internal static class StoreFile
             using var document = JsonDocument.Parse(source.ToArray());
             return Read(path, document.RootElement);
         }
-        catch (Exception exception) when (exception is JsonException or KeyNotFoundException or InvalidOperationException or FormatException or ArgumentException)
+        catch (Exception exception)
+            when (exception is JsonException or KeyNotFoundException or InvalidOperationException or FormatException or ArgumentException)
         {
             throw new CorruptionException($"{path} has a valid checksum but not the content of format {FormatVersion}: {exception.Message}", exception);
         }

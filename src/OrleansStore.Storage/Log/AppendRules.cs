@@ -3,23 +3,26 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>Checks every append of one writer against what it appended before, so that a bad one stops this bucket and nothing else. The same for every kind of storage.</summary>
+/// <summary>
+/// Validates each append of one writer against its earlier appends, so that an invalid append stops only this bucket. All storage backends share these rules.
+/// </summary>
 internal sealed class AppendRules(BucketId bucket, ISnapshotStore snapshots, int maxBytes)
 {
-    // Invariant: first and last index as of the last append that was accepted, durable or not.
+    // Invariant: the compaction point and the last index after the last accepted append, whether or not it is durable.
     private LogIndex _compactedTo;
     private LogIndex _last;
 
-    /// <summary>Begins after what storage holds.</summary>
+    /// <summary>Initializes the rules from the stored state.</summary>
     public void Start(LogState state)
     {
         _compactedTo = state.CompactedTo.Index;
         _last = state.LastIndex;
     }
 
-    /// <summary>Checks one append; nothing changes before <see cref="Accept"/>.</summary>
-    /// <exception cref="ArgumentException">It is empty, too large, or removes the bucket and does something else.</exception>
-    /// <exception cref="InvariantViolationException">Its entries leave a gap or lie below the compaction point, or no durable snapshot covers a compaction.</exception>
+    /// <summary>Validates one append. The state does not change until <see cref="Accept"/> is called.</summary>
+    /// <exception cref="ArgumentException">The append is empty or too large, or it combines a bucket removal with other changes.</exception>
+    /// <exception cref="InvariantViolationException">The entries leave a gap or are below the compaction point, or no durable snapshot covers a
+    /// compaction.</exception>
     public CheckedAppend Check(in LogAppend append)
     {
         var size = BatchBuffer.SizeOf(append);
@@ -37,17 +40,19 @@ internal sealed class AppendRules(BucketId bucket, ISnapshotStore snapshots, int
         return new CheckedAppend(size, compactedTo, _last, last);
     }
 
-    /// <summary>Notes that a checked append was queued.</summary>
+    /// <summary>Records that a validated append was queued.</summary>
     public void Accept(in CheckedAppend append) => (_compactedTo, _last) = (append.CompactedTo, append.Last);
 
-    /// <summary>Follows the parts of an append in the order in which they take effect.</summary>
+    /// <summary>Computes the log range after an append, processing its parts in the order in which they take effect.</summary>
     private (LogIndex CompactedTo, LogIndex Last) Follow(in LogAppend append)
     {
         var (compactedTo, last) = append.RemovesBucket ? (LogIndex.None, LogIndex.None) : (_compactedTo, _last);
         if (append.InstalledSnapshot is { } installed)
         {
             RequireSnapshot(installed);
-            Invariant.Check(installed.Index >= compactedTo, $"bucket {bucket}: a snapshot at {installed} was installed, but the log was dropped up to {compactedTo}");
+            Invariant.Check(
+                installed.Index >= compactedTo,
+                $"bucket {bucket}: a snapshot at {installed} was installed, but the log was dropped up to {compactedTo}");
             (compactedTo, last) = (installed.Index, installed.Index);
         }
 
@@ -74,8 +79,11 @@ internal sealed class AppendRules(BucketId bucket, ISnapshotStore snapshots, int
         for (var i = 0; i < entries.Length; i++)
         {
             Invariant.Check(
-                entries[i].Type is EntryType.Normal or EntryType.ConfigChange, $"bucket {bucket}: entry {entries[i].Id} has type {entries[i].Type}, which no reader takes");
-            Invariant.Check(i == 0 || entries[i].Index == entries[i - 1].Index.Next, $"bucket {bucket}: entry {entries[i].Id} stands at place {i} after {first}");
+                entries[i].Type is EntryType.Normal or EntryType.ConfigChange,
+                $"bucket {bucket}: entry {entries[i].Id} has type {entries[i].Type}, which no reader takes");
+            Invariant.Check(
+                i == 0 || entries[i].Index == entries[i - 1].Index.Next,
+                $"bucket {bucket}: entry {entries[i].Id} stands at place {i} after {first}");
         }
 
         return entries[^1].Index;
@@ -83,13 +91,13 @@ internal sealed class AppendRules(BucketId bucket, ISnapshotStore snapshots, int
 
     private void RequireSnapshot(EntryId id)
     {
-        // Invariant "snapshot before truncation": the snapshot comes first. The store lists durable ones only.
+        // Invariant "snapshot before truncation": the snapshot must be durable first. The store lists only durable snapshots.
         var covered = snapshots.Newest(bucket)?.Metadata.Index ?? LogIndex.None;
         Invariant.Check(id.Index <= covered, $"bucket {bucket}: the log is to be dropped up to {id}, but a snapshot covers {covered} only");
     }
 
-    /// <summary>An append that was checked.</summary>
-    /// <param name="SizeBytes">What it takes in a batch of files; near enough for every other queue.</param>
+    /// <summary>A validated append.</summary>
+    /// <param name="SizeBytes">Its size in a batch of the file log, which is a good enough estimate for other backends.</param>
     /// <param name="CompactedTo">The compaction point after it.</param>
     /// <param name="LastBefore">The last index before it.</param>
     /// <param name="Last">The last index after it.</param>

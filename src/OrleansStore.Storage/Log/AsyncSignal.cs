@@ -2,7 +2,9 @@ using System.Threading.Tasks.Sources;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>Wakes one waiter, on the scheduler it waits on. A signal that comes first is kept; several count as one.</summary>
+/// <summary>
+/// An auto-reset event that wakes a single waiter on the waiter's scheduler. A signal set before the wait is kept, and several signals count as one.
+/// </summary>
 internal sealed class AsyncSignal : IValueTaskSource
 {
     private readonly Lock _gate = new();

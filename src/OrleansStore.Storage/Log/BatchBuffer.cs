@@ -4,13 +4,18 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>Collects the records of one batch in their final form. Reused for the life of the log, so that an append allocates nothing once the buffer has grown; what a large batch took goes back to a pool.</summary>
-/// <remarks>Not safe for concurrent use: callers hold the log's lock while it fills, and the loop owns it while it is written.</remarks>
+/// <summary>
+/// Collects the encoded records of one batch. The buffer is reused for the life of the log, so appends do not allocate once it has grown. After a large batch,
+/// its array is returned to a pool.
+/// </summary>
+/// <remarks>
+/// Not safe for concurrent use. Callers hold the log's lock while they fill the buffer, and the group-commit loop owns it while it is written.
+/// </remarks>
 internal sealed class BatchBuffer
 {
     private const int InitialBytes = 64 << 10;
 
-    // What is kept between batches. Three buffers of each log that had once seen a batch of megabytes would hold tens of them.
+    // The largest array kept between batches. Without this limit, the three buffers of a log could retain tens of megabytes after a few large batches.
     private const int MaxKeptBytes = 1 << 20;
 
     private readonly List<QueuedCompletion> _completions = [];
@@ -22,10 +27,10 @@ internal sealed class BatchBuffer
 
     public int RecordCount { get; private set; }
 
-    /// <summary>When the first append came in, as a timestamp of the log's clock.</summary>
+    /// <summary>The time at which the first append was queued, as a timestamp of the log's clock.</summary>
     public long FirstQueuedAt { get; set; }
 
-    /// <summary>Whether neither a record nor a completion waits.</summary>
+    /// <summary>Whether the buffer holds no records and no completions.</summary>
     public bool IsEmpty => RecordCount == 0 && _completions.Count == 0;
 
     public ReadOnlySpan<QueuedCompletion> Completions => CollectionsMarshal.AsSpan(_completions);

@@ -3,10 +3,10 @@ using OrleansStore.Storage.Checksums;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>The header of one batch: what one write and one fsync make durable.</summary>
+/// <summary>The header of a batch, which is the unit that one write and one fsync make durable.</summary>
 /// <remarks>
-/// Little-endian. At most one batch is in flight, hence all before a batch is durable when it is written; the known-durable offset says so
-/// explicitly, and a reader relies on that field and not on the writer's ways.
+/// The layout is little-endian. At most one batch is in flight, so all earlier data is durable when a batch is written. The known-durable offset states this
+/// explicitly, and readers rely on that field instead of on the writer's behavior.
 /// <code>
 /// offset   0   4 bytes  magic "OSB1"
 ///          4   4        CRC32C of bytes [8, 64), seeded with the checksum of the segment header
@@ -22,17 +22,20 @@ namespace OrleansStore.Storage.Log;
 ///         64   n        records (RecordFormat)
 ///       64+n   8        trailer A5 5A C3 3C A5 5A C3 3C
 /// </code>
-/// No byte of the trailer has fewer than two bits set: a last sector that never reached the disk therefore differs from zeros in more than one
-/// bit, which is how <see cref="TailInspector"/> tells a torn write from a flipped bit.
+/// Every byte of the trailer has at least two bits set. If the last sector never reached the disk, the zeros in its place therefore differ from the intended
+/// bytes in more than one bit. This is how <see cref="TailInspector"/> distinguishes a torn write from a flipped bit.
 /// </remarks>
 internal readonly record struct BatchHeader(
-    ulong Segment, ulong Sequence, long Position, long KnownDurable, ulong FirstSegment, int PayloadBytes, int RecordCount, uint PayloadChecksum, BatchKind Kind)
+    ulong Segment, ulong Sequence, long Position, long KnownDurable, ulong FirstSegment,
+    int PayloadBytes, int RecordCount, uint PayloadChecksum, BatchKind Kind)
 {
     public const int SizeBytes = 64;
     public const int TrailerBytes = 8;
     public const int OverheadBytes = SizeBytes + TrailerBytes;
 
-    /// <summary>Bounds a length read from disk, so that damage cannot ask for absurd memory. Above what options allow to write.</summary>
+    /// <summary>
+    /// Limits a length read from disk, so that corruption cannot cause a huge allocation. It exceeds the largest batch that the options allow.
+    /// </summary>
     public const int MaxPayloadBytes = 128 << 20;
 
     private const int CheckedFrom = 8;
@@ -64,7 +67,7 @@ internal readonly record struct BatchHeader(
 
     public static uint ChecksumOf(ReadOnlySpan<byte> header, uint seed) => Crc32C.Append(seed, header[CheckedFrom..SizeBytes]);
 
-    /// <summary>Reads a header if its bytes are sound and say that they stand at this position of this segment.</summary>
+    /// <summary>Reads a header. Succeeds only if it is valid and records this segment and position as its own.</summary>
     public static bool TryRead(ReadOnlySpan<byte> source, uint seed, ulong segment, long position, out BatchHeader header)
     {
         header = default;
@@ -90,7 +93,7 @@ internal readonly record struct BatchHeader(
             && header.RecordCount >= 0;
     }
 
-    /// <summary>Whether these are the records and the trailer that belong to this header.</summary>
+    /// <summary>Whether the records and the trailer match this header.</summary>
     public bool Fits(ReadOnlySpan<byte> payloadAndTrailer) =>
         payloadAndTrailer.Length == PayloadBytes + TrailerBytes
         && payloadAndTrailer[PayloadBytes..].SequenceEqual(Trailer)

@@ -1,12 +1,12 @@
 namespace OrleansStore.Storage.Log;
 
-/// <summary>Why a batch was written. On disk: append only, 0 is never valid.</summary>
+/// <summary>The purpose of a batch. The values are stored on disk, so they are append-only; 0 is never valid.</summary>
 internal enum BatchKind : uint
 {
     /// <summary>Appends of buckets.</summary>
     Appends = 1,
 
-    /// <summary>No records: proves that all before it was durable, and publishes the oldest segment needed.</summary>
+    /// <summary>An empty batch that proves that all earlier batches were durable, and records the oldest segment that recovery needs.</summary>
     Seal = 2,
 
     /// <summary>Live records copied forward out of the oldest segment.</summary>

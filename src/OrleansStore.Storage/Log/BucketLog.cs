@@ -3,11 +3,13 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>What the log holds of one bucket: its small state, and where its entries stand. The same code follows the log while it is written and while it is replayed.</summary>
+/// <summary>
+/// The log's index for one bucket: its metadata and the locations of its entries. The same code updates the index during writes and during replay.
+/// </summary>
 /// <remarks>Guarded by the log's lock.</remarks>
 internal sealed class BucketLog(BucketId bucket)
 {
-    // Invariant: each segment here counts one live record per field that names it; null where the value is the empty one.
+    // Invariant: each of these fields counts as one live record in the segment that it refers to. A field is null if its value is the default.
     private SegmentFile? _hardStateSegment;
     private SegmentFile? _compactedSegment;
     private SegmentFile? _dueSegment;
@@ -30,9 +32,9 @@ internal sealed class BucketLog(BucketId bucket)
 
     /// <summary>Applies one record.</summary>
     /// <param name="record">The record.</param>
-    /// <param name="segment">Where it stands.</param>
-    /// <param name="offset">Its place in the segment.</param>
-    /// <param name="isReplay">Whether the log is being replayed: then what a record builds on may be gone, and is checked at the end instead.</param>
+    /// <param name="segment">The segment that holds the record.</param>
+    /// <param name="offset">The offset of the record in the segment.</param>
+    /// <param name="isReplay">Whether the log is being replayed. Earlier records may then be missing, so gaps are checked after the replay instead.</param>
     public void Apply(in RecordView record, SegmentFile segment, long offset, bool isReplay)
     {
         switch (record.Kind)
@@ -68,7 +70,7 @@ internal sealed class BucketLog(BucketId bucket)
         }
     }
 
-    /// <summary>Whether recovery or reading needs anything of a segment for this bucket.</summary>
+    /// <summary>Whether a segment holds any live record of this bucket.</summary>
     public bool Needs(SegmentFile segment)
     {
         if (_hardStateSegment == segment || _compactedSegment == segment || _dueSegment == segment)
@@ -87,7 +89,9 @@ internal sealed class BucketLog(BucketId bucket)
         return false;
     }
 
-    /// <summary>Writes the small state that stands in a segment once more. An installed snapshot is copied as a compaction point, which says the same of the log it left.</summary>
+    /// <summary>
+    /// Copies the live metadata records out of a segment. An installed snapshot is copied as a compaction point, which describes the same remaining log.
+    /// </summary>
     public void CopySmallState(SegmentFile segment, BatchBuffer target)
     {
         if (_hardStateSegment == segment)
@@ -106,7 +110,7 @@ internal sealed class BucketLog(BucketId bucket)
         }
     }
 
-    /// <summary>The first index at which the log has a gap after its compaction point; none where it is whole.</summary>
+    /// <summary>Returns the first missing index after the compaction point, or 0 if the log has no gap.</summary>
     public LogIndex FirstGap()
     {
         var expected = CompactedTo.Index.Next;
@@ -125,7 +129,7 @@ internal sealed class BucketLog(BucketId bucket)
 
     private static void Move(ref SegmentFile? place, SegmentFile? segment)
     {
-        // One size for all three kinds is near enough: the sum only decides when copying forward pays.
+        // One size is accurate enough for all three kinds of record, because the sum only decides when copying forward is worthwhile.
         const int RecordBytes = RecordFormat.HeaderBytes + RecordFormat.HardStateBytes;
         segment?.AddLive(RecordBytes);
         place?.RemoveLive(RecordBytes);

@@ -1,18 +1,20 @@
 namespace OrleansStore.Storage.Log;
 
-/// <summary>Runs tasks on threads of its own: those of the log one after another on one thread, because its blocking writes and syncs must not hold up a thread of the pool; and what computes or
-/// reads for long, such as bringing buckets into memory, on several, so that heartbeats do not wait behind it.</summary>
+/// <summary>
+/// Runs tasks on dedicated threads. The log uses one thread, so that its blocking writes and syncs do not hold up the thread pool. Long computations and reads,
+/// such as loading buckets, use several threads, so that they do not delay heartbeats.
+/// </summary>
 public sealed class DedicatedThreadScheduler : TaskScheduler, IDisposable
 {
-    // A plain monitor: it lets the thread sleep at once. The concurrent collections spin first, for time that the processes beside this one could use.
+    // A plain monitor lets the thread sleep immediately. The concurrent collections spin first, which takes CPU time from other processes.
     private readonly object _gate = new();
     private readonly Queue<Task> _tasks = new();
     private readonly Thread[] _threads;
     private bool _isEnding;
 
     /// <summary>Starts the threads.</summary>
-    /// <param name="name">Their name in debuggers and dumps.</param>
-    /// <param name="threads">How many; with one, tasks run one after another.</param>
+    /// <param name="name">The thread name shown in debuggers and dumps.</param>
+    /// <param name="threads">The number of threads. With one thread, tasks run sequentially.</param>
     public DedicatedThreadScheduler(string name, int threads = 1)
     {
         _threads = [.. Enumerable.Range(0, threads).Select(_ => new Thread(Run) { Name = name, IsBackground = true })];
@@ -25,7 +27,7 @@ public sealed class DedicatedThreadScheduler : TaskScheduler, IDisposable
     /// <inheritdoc/>
     public override int MaximumConcurrencyLevel => _threads.Length;
 
-    /// <summary>Runs what is queued, then ends the threads. Dispose its users first.</summary>
+    /// <summary>Runs the queued tasks, then stops the threads. Dispose the scheduler's users first.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -76,7 +78,7 @@ public sealed class DedicatedThreadScheduler : TaskScheduler, IDisposable
     }
 
     /// <summary>Waits for the next task.</summary>
-    /// <returns>Null when there will be none.</returns>
+    /// <returns>Null once the scheduler is disposed and the queue is empty.</returns>
     private Task? Next()
     {
         lock (_gate)

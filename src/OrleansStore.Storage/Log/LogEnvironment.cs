@@ -2,14 +2,14 @@ using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>What the log is given from outside.</summary>
-/// <param name="Files">The file port.</param>
+/// <summary>The dependencies and settings of the log.</summary>
+/// <param name="Files">The file system.</param>
 /// <param name="Directory">The folder of the segments.</param>
-/// <param name="Identity">Whose log it is.</param>
-/// <param name="Options">The bounds; validated.</param>
+/// <param name="Identity">The identity of the store that owns the log.</param>
+/// <param name="Options">The validated storage limits.</param>
 /// <param name="Scheduler">Runs the group-commit loop.</param>
 /// <param name="Time">Paces the idle seal and the space check.</param>
-/// <param name="Completions">Where the log reports.</param>
+/// <param name="Completions">Receives the completions of appends.</param>
 internal sealed record LogEnvironment(
     IFileSystem Files,
     string Directory,

@@ -2,16 +2,16 @@ using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>Reads the log after a start, repairs its end, and makes what it read durable again.</summary>
+/// <summary>Replays the log at startup, repairs its tail, and ensures that the recovered data is durable.</summary>
 /// <remarks>
 /// <code>
-///   newest segment ── walk ──► where sound batches end, oldest segment needed
+///   newest segment ── scan ──► end of the valid batches, oldest segment needed
 ///        │                          │
-///        │ torn tail? damage?       ├─ older segments: delete (a crash came before their deletion)
+///        │ torn tail? damage?       ├─ older segments: delete (a crash interrupted their deletion)
 ///        ▼                          ▼
-///   oldest needed … newest: walk again and replay; each must end exactly where the next header says
+///   oldest needed … newest: scan again and replay; each must end exactly where the next header says
 ///        ▼
-///   cut the tail, write the last batch once more, fsync, fsync the directory
+///   truncate the tail, rewrite the last batch, fsync, fsync the directory
 /// </code>
 /// </remarks>
 internal sealed class LogRecovery(IFileSystem files, string directory, SegmentFactory factory)
@@ -20,7 +20,7 @@ internal sealed class LogRecovery(IFileSystem files, string directory, SegmentFa
     private readonly Dictionary<BucketId, BucketLog> _buckets = [];
 
     /// <summary>Recovers the log. The caller owns the segments' files.</summary>
-    /// <exception cref="CorruptionException">A file is damaged or missing; names file and offset.</exception>
+    /// <exception cref="CorruptionException">A file is damaged or missing. The exception names the file and the offset.</exception>
     /// <exception cref="StoreException">A file belongs to another store or has a newer format.</exception>
     public async ValueTask<RecoveredSegments> RunAsync()
     {
@@ -82,7 +82,7 @@ internal sealed class LogRecovery(IFileSystem files, string directory, SegmentFa
         var newest = numbers[^1];
         foreach (var number in numbers.Where(number => number < firstSegment))
         {
-            // Its deletion was under way; that nothing in it is needed was durable before. Deleting it once more is harmless.
+            // A crash interrupted the deletion of this segment. The log had already recorded durably that it is not needed, so deleting it again is safe.
             await files.DeleteAsync(factory.PathOf(number));
         }
 
@@ -170,8 +170,8 @@ internal sealed class LogRecovery(IFileSystem files, string directory, SegmentFa
             await newest.File.SetLengthAsync(end.Position);
         }
 
-        // After a failed fsync the page cache holds bytes that are marked clean but are not on disk, and the next fsync "succeeds". Only the last
-        // batch can be such: all before it was durable when it was written. Writing its bytes once more makes them dirty again.
+        // After a failed fsync, the page cache holds bytes that are marked clean but are not on disk, and the next fsync "succeeds". Only the last batch can be
+        // affected, because all earlier data was durable when it was written. Rewriting the batch marks its pages dirty again.
         var batch = new byte[end.Position - end.LastBatch];
         if (await newest.File.ReadAsync(end.LastBatch, batch) != batch.Length)
         {

@@ -1,4 +1,4 @@
 namespace OrleansStore.Storage.Log;
 
-/// <summary>What is due once a batch is durable: the report of an append, or the release of somebody who waits for all before it.</summary>
+/// <summary>An action to take once a batch is durable: report an append, or release a caller that is waiting for all earlier appends.</summary>
 internal readonly record struct QueuedCompletion(BucketId Bucket, WriterEpoch Writer, ulong Token, TaskCompletionSource? Barrier);

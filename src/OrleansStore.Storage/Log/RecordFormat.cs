@@ -4,9 +4,9 @@ using OrleansStore.Storage.Checksums;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>The bytes of one record.</summary>
+/// <summary>The on-disk format of a record.</summary>
 /// <remarks>
-/// Little-endian. A record has a checksum of its own beside its batch's, because entries are read one record at a time long after recovery.
+/// The layout is little-endian. Each record has its own checksum in addition to the batch's, because entries are read one record at a time long after recovery.
 /// <code>
 /// offset   0   4 bytes  CRC32C of bytes [4, 20 + length)
 ///          4   4        payload length
@@ -33,10 +33,10 @@ internal static class RecordFormat
     public const int EntriesHeadBytes = 16;
     public const int EntryHeadBytes = 16;
 
-    /// <summary>Entries are split over records of about this size, so that reading a few of them reads little else.</summary>
+    /// <summary>Entries are split into records of about this size, so that reading a few entries does not read much other data.</summary>
     public const int MaxEntriesPayloadBytes = 256 << 10;
 
-    /// <summary>Writes the record's header around a payload that already stands in place.</summary>
+    /// <summary>Writes the header of a record whose payload is already in place.</summary>
     public static void Complete(Span<byte> record, RecordKind kind, BucketId bucket)
     {
         BinaryPrimitives.WriteInt32LittleEndian(record[4..], record.Length - HeaderBytes);
@@ -71,7 +71,9 @@ internal static class RecordFormat
 
     public static DueTime ReadDueTime(ReadOnlySpan<byte> payload) => new(BinaryPrimitives.ReadInt64LittleEndian(payload));
 
-    /// <summary>How many of these entries go into the next record, and how long its payload is. At least one goes in, whatever its size.</summary>
+    /// <summary>
+    /// Returns how many entries fit into the next record, and the size of its payload. At least one entry is included, regardless of its size.
+    /// </summary>
     public static int Fit(ReadOnlySpan<Entry> entries, out int payloadBytes)
     {
         payloadBytes = EntriesHeadBytes + EntryHeadBytes + entries[0].Data.Length;
@@ -104,8 +106,8 @@ internal static class RecordFormat
         new LogIndex(BinaryPrimitives.ReadUInt64LittleEndian(payload)),
         BinaryPrimitives.ReadInt32LittleEndian(payload[8..]));
 
-    /// <summary>Adds the entries of a verified record whose indexes lie in [first, last] to a list. Their data are slices of <paramref name="payload"/>.</summary>
-    /// <returns>False where the payload is not a sequence of entries.</returns>
+    /// <summary>Adds the entries of a verified record with indexes in [first, last] to a list. Their data are slices of <paramref name="payload"/>.</summary>
+    /// <returns>False if the payload is not a valid sequence of entries.</returns>
     public static bool TryReadEntries(ReadOnlyMemory<byte> payload, LogIndex first, LogIndex last, List<Entry> target)
     {
         if (payload.Length < EntriesHeadBytes)

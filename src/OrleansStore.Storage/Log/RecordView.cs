@@ -3,7 +3,7 @@ using OrleansStore.Storage.Checksums;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>One record of a batch, checked; its payload is a slice of the batch's buffer.</summary>
+/// <summary>A validated record of a batch. Its payload is a slice of the batch's buffer.</summary>
 internal readonly ref struct RecordView
 {
     private RecordView(RecordKind kind, BucketId bucket, ReadOnlySpan<byte> payload)
@@ -22,8 +22,8 @@ internal readonly ref struct RecordView
     public int TotalBytes => RecordFormat.HeaderBytes + Payload.Length;
 
     /// <summary>Reads the record at the start of a span.</summary>
-    /// <param name="source">The record and what follows it.</param>
-    /// <param name="verify">Whether to compute the checksum; false only for bytes this process has just written.</param>
+    /// <param name="source">The bytes starting at the record.</param>
+    /// <param name="verify">Whether to verify the checksum; false only for bytes that this process has just written or verified.</param>
     /// <param name="record">The record, if the result is true.</param>
     public static bool TryRead(ReadOnlySpan<byte> source, bool verify, out RecordView record)
     {

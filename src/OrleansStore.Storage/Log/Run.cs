@@ -1,4 +1,4 @@
 namespace OrleansStore.Storage.Log;
 
-/// <summary>Where consecutive live entries stand: those of one record whose indexes lie in [First, Last].</summary>
+/// <summary>The location of consecutive live entries: those entries of one record whose indexes are in [First, Last].</summary>
 internal readonly record struct Run(LogIndex First, LogIndex Last, SegmentFile Segment, long Offset, int RecordBytes);

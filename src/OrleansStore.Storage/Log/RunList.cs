@@ -3,8 +3,10 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>The runs of one bucket's log, by index, without overlap: a deque, because a log grows at one end and is compacted at the other.</summary>
-/// <remarks>Keeps the segments' live counts exact: every run in a list is counted once in its segment, wholly, until it is gone wholly.</remarks>
+/// <summary>
+/// The non-overlapping runs of one bucket's log, ordered by index. It is a deque, because a log grows at one end and is compacted at the other.
+/// </summary>
+/// <remarks>Maintains the live counts of the segments. Each run counts once in its segment, with its full size, until all of its entries are gone.</remarks>
 internal sealed class RunList
 {
     private const int MinCapacity = 4;
@@ -16,14 +18,14 @@ internal sealed class RunList
 
     public Run this[int position] => _items[Slot(position)];
 
-    /// <summary>Appends entries; what the list holds from the first of them on is overwritten.</summary>
+    /// <summary>Appends entries, replacing any existing entries at and after the first new index.</summary>
     public void Overwrite(in Run run)
     {
         TruncateFrom(run.First);
         Insert(Count, run);
     }
 
-    /// <summary>Puts entries in place of their older copies, wherever in the list they belong.</summary>
+    /// <summary>Replaces the older copies of entries, at any position in the list.</summary>
     public void Replace(in Run run)
     {
         var position = FirstEndingAtOrAfter(run.First);
@@ -107,7 +109,7 @@ internal sealed class RunList
             Resize(Math.Max(MinCapacity, _items.Length * 2));
         }
 
-        // The shorter side moves: copying forward works near the front, appending at the end.
+        // Shift the shorter side. Copying forward inserts near the front, and appending inserts at the end.
         Count++;
         if (position < Count / 2)
         {

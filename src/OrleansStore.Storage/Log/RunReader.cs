@@ -2,10 +2,10 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>Reads the live entries of a run and verifies them anew: bytes can rot between recovery and use.</summary>
+/// <summary>Reads the live entries of a run and verifies them again, because data can be corrupted between recovery and use.</summary>
 internal static class RunReader
 {
-    /// <summary>Adds the run's live entries to a list. Their data share one buffer, which nobody else holds.</summary>
+    /// <summary>Adds the run's live entries to a list. Their data share one newly allocated buffer.</summary>
     /// <exception cref="CorruptionException">The record is damaged.</exception>
     public static async ValueTask ReadAsync(Run run, List<Entry> target)
     {

@@ -17,7 +17,7 @@ internal sealed class SegmentFactory(IFileSystem files, string directory, StoreI
         var bytes = new byte[SegmentHeader.SizeBytes];
         header.Write(bytes);
 
-        // The name comes last, so that a segment with a bad header is always damage and never a torn creation.
+        // Rename the file last, so that an invalid segment header always means corruption and never an interrupted creation.
         var path = PathOf(number);
         var file = await files.OpenAsync(path + TemporarySuffix, FileOpenMode.Create);
         await using (file)

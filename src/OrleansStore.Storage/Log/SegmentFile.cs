@@ -19,13 +19,13 @@ internal sealed class SegmentFile(SegmentHeader header, IFile file)
 
     public ulong Number => header.Number;
 
-    /// <summary>Where the used part ends.</summary>
+    /// <summary>The offset at which the used part of the segment ends.</summary>
     public long End { get; set; } = SegmentHeader.SizeBytes;
 
     /// <summary>Bytes of records that are still needed.</summary>
     public long LiveBytes { get; private set; }
 
-    /// <summary>How many records are still needed; with none, the segment can go.</summary>
+    /// <summary>The number of records that are still needed. At zero, the segment can be deleted.</summary>
     public int LiveRecords { get; private set; }
 
     public static string NameOf(ulong number) => number.ToString("D8", CultureInfo.InvariantCulture) + Extension;
@@ -55,7 +55,7 @@ internal sealed class SegmentFile(SegmentHeader header, IFile file)
     /// <summary>Keeps the file open for a reader even if the segment is dropped meanwhile.</summary>
     public void Acquire() => _references++;
 
-    /// <summary>Ends what <see cref="Acquire"/> began, or the log's own hold.</summary>
+    /// <summary>Releases a reference taken by <see cref="Acquire"/>, or the log's own reference.</summary>
     /// <returns>Whether the caller must dispose of the file, outside the lock.</returns>
     public bool Release()
     {

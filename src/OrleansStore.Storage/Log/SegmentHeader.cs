@@ -4,10 +4,10 @@ using OrleansStore.Storage.Checksums;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>The first bytes of a segment of the write-ahead log.</summary>
+/// <summary>The header of a write-ahead log segment.</summary>
 /// <remarks>
-/// Little-endian. The length and the place of the checksum are the same in every format version, so that an older release can tell
-/// "newer" from "damaged". A segment gets its name only after its header is durable, hence a header is never torn.
+/// The layout is little-endian. The header length and the checksum position are the same in every format version, so that an older release can distinguish a
+/// newer format from corruption. A segment gets its final name only after its header is durable, so a header is never torn.
 /// <code>
 /// offset   0   8 bytes  magic "OSTORWAL"
 ///          8   2        format version, 1
@@ -35,7 +35,9 @@ internal sealed record SegmentHeader(StoreIdentity Identity, ulong Number, ulong
 
     private static ReadOnlySpan<byte> Magic => "OSTORWAL"u8;
 
-    /// <summary>The checksum of this header; it seeds those of the segment's batches, so that a batch of another segment or store never fits.</summary>
+    /// <summary>
+    /// The checksum of this header. It seeds the checksums of the segment's batches, so that a batch from another segment or store fails validation.
+    /// </summary>
     public uint Checksum { get; private init; }
 
     public static SegmentHeader Create(StoreIdentity identity, ulong number, ulong firstSequence, ulong firstSegment, long previousEnd)
@@ -65,7 +67,7 @@ internal sealed record SegmentHeader(StoreIdentity Identity, ulong Number, ulong
 
     /// <summary>Reads a header and checks it against the store it should belong to.</summary>
     /// <exception cref="CorruptionException">The bytes are damaged.</exception>
-    /// <exception cref="StoreException">The format is newer, or the segment belongs to somebody else.</exception>
+    /// <exception cref="StoreException">The format is newer, or the segment belongs to another store, incarnation or datacenter.</exception>
     public static SegmentHeader Read(string file, ReadOnlySpan<byte> source, StoreIdentity identity, ulong number)
     {
         if (source.Length < SizeBytes)

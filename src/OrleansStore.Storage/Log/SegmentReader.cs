@@ -2,7 +2,7 @@ using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>Reads a file forward through one window, so that a scan of small batches does not read each with a call of its own.</summary>
+/// <summary>Reads a file sequentially through a buffer, so that scanning small batches does not need a system call for each.</summary>
 internal sealed class SegmentReader(IFile file, long length)
 {
     private const int WindowBytes = 1 << 20;
@@ -16,7 +16,7 @@ internal sealed class SegmentReader(IFile file, long length)
     /// <summary>The file's length when the scan began.</summary>
     public long Length => length;
 
-    /// <summary>The bytes at an offset; fewer where the file ends. Valid until the next call.</summary>
+    /// <summary>Returns the bytes at an offset, or fewer at the end of the file. The result is valid until the next call.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(long offset, int count)
     {
         count = (int)Math.Clamp(length - offset, 0, count);

@@ -1,15 +1,16 @@
 namespace OrleansStore.Storage.Log;
 
-/// <summary>Walks over the batches of one segment.</summary>
+/// <summary>Scans the batches of one segment.</summary>
 internal static class SegmentScan
 {
-    /// <summary>Called for each sound batch, in order.</summary>
+    /// <summary>Called for each valid batch, in order.</summary>
     /// <param name="header">Its header.</param>
-    /// <param name="payload">Its records, whose checksums hold; valid during the call.</param>
+    /// <param name="payload">Its records, with verified checksums. The span is valid only during the call.</param>
     public delegate void BatchVisitor(in BatchHeader header, ReadOnlySpan<byte> payload);
 
-    /// <summary>Visits batches until one is not sound; says nothing about why it is not.</summary>
-    /// <exception cref="CorruptionException">A sound batch holds what cannot have been written: a wrong sequence number, or records that do not add up.</exception>
+    /// <summary>Visits batches up to the first invalid one, without determining why it is invalid.</summary>
+    /// <exception cref="CorruptionException">A batch has valid checksums but impossible content, such as a wrong sequence number or inconsistent
+    /// records.</exception>
     public static async ValueTask<ScanEnd> WalkAsync(SegmentReader reader, SegmentHeader segment, BatchVisitor visit)
     {
         var end = new ScanEnd(SegmentHeader.SizeBytes, SegmentHeader.SizeBytes, segment.FirstSequence, segment.FirstSegment);
@@ -33,10 +34,10 @@ internal static class SegmentScan
         }
     }
 
-    /// <summary>Whether every record of a payload is sound.</summary>
+    /// <summary>Whether every record of a payload is valid.</summary>
     /// <param name="payload">The records.</param>
-    /// <param name="records">How many are sound.</param>
-    /// <param name="offset">Where the first that is not starts.</param>
+    /// <param name="records">The number of valid records.</param>
+    /// <param name="offset">The offset of the first invalid record.</param>
     public static bool HasSoundRecords(ReadOnlySpan<byte> payload, out int records, out int offset)
     {
         (records, offset) = (0, 0);

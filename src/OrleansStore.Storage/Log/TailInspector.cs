@@ -4,18 +4,18 @@ using OrleansStore.Storage.Checksums;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>Decides what the bytes after the last sound batch of the newest segment are: nothing, a torn tail, or damage.</summary>
+/// <summary>Classifies the bytes after the last valid batch of the newest segment as empty space, a torn tail, or corruption.</summary>
 /// <remarks>
-/// <para>A torn tail is what a crash leaves of the one batch that was in flight and never acknowledged; it may be cut. Damage is anything that
-/// was durable once; it must never be cut. Evidence of damage, in the order in which it is looked for:</para>
-/// <para>1. A later sound batch whose known-durable offset lies past the bad place. The idle seal sees to it that soon every batch has one.</para>
-/// <para>2. One bit that, when flipped back, makes the whole batch sound, records included. A crash does not do that: it loses whole
-/// sectors, and an area past the end was zeros before. The one exception, a sector in which the flipped bit would be the only one set, could
-/// be a sector that was never written, and counts as torn. The trailer's bytes keep the last sector of a batch from being one.</para>
+/// <para>A torn tail is the remainder of the batch that was in flight at a crash. It was never acknowledged, so it may be truncated. Corruption affects data
+/// that was once durable, and must never be truncated. The inspector looks for the following evidence of corruption, in order:</para>
+/// <para>1. A later valid batch whose known-durable offset is past the invalid position. The idle seal ensures that every batch is soon followed by one.</para>
+/// <para>2. A single bit that makes the whole batch valid, including its records, when it is flipped back. A crash cannot cause this, because it loses whole
+/// sectors, and the area past the end previously held zeros. There is one exception: if the flipped bit would be the only set bit in its sector, the sector may
+/// never have been written, and the batch counts as torn. The trailer ensures that the last sector of a batch is never such a sector.</para>
 /// <para>3. A single set bit in what would otherwise be empty space.</para>
-/// <para>What remains open: several damaged bits in the very last batch, before the seal that follows it within
-/// <see cref="StorageOptions.IdleSealDelay"/>, look like a torn tail. Closing that too would take a second fsync per batch, in another file,
-/// because one file's fsync cannot vouch for itself; it would double the latency of every commit.</para>
+/// <para>One case is not detected. If several bits of the last batch are corrupted before the seal follows it, within
+/// <see cref="StorageOptions.IdleSealDelay"/>, the batch looks like a torn tail. Detecting this would require a second fsync per batch in another file, because
+/// a file cannot record that its own fsync completed. That would double the latency of every commit.</para>
 /// </remarks>
 internal static class TailInspector
 {
@@ -23,8 +23,8 @@ internal static class TailInspector
     private const int ChunkBytes = 64 << 10;
 
     /// <summary>Inspects the bytes from a position to the end of the file.</summary>
-    /// <returns>Whether there is a torn tail to cut; false where there are only zeros.</returns>
-    /// <exception cref="CorruptionException">The bytes are damage.</exception>
+    /// <returns>Whether there is a torn tail to truncate; false if there are only zeros.</returns>
+    /// <exception cref="CorruptionException">The bytes show evidence of corruption.</exception>
     public static async ValueTask<bool> HasTornTailAsync(SegmentReader reader, SegmentHeader segment, ScanEnd end)
     {
         if (await CountSetBitsAsync(reader, end.Position) == 0)
@@ -47,7 +47,7 @@ internal static class TailInspector
         return true;
     }
 
-    /// <summary>How many bits are set between a position and the end of the file.</summary>
+    /// <summary>Counts the set bits between a position and the end of the file.</summary>
     public static async ValueTask<long> CountSetBitsAsync(SegmentReader reader, long position)
     {
         var bits = 0L;
@@ -90,7 +90,7 @@ internal static class TailInspector
                     return found;
                 }
 
-                // A header alone is no proof: it may be the torn batch's own content. Look on behind it.
+                // A header alone is not proof, because it may be part of the torn batch's payload. Continue the search after it.
                 position = found.Position + 1;
                 continue;
             }
@@ -159,8 +159,8 @@ internal static class TailInspector
         return IsSound(header, body) && !CouldBeUnwritten(body, end.Position + BatchHeader.SizeBytes, bit) ? offset : null;
     }
 
-    /// <summary>Flips one bit of a header so that magic and checksum fit.</summary>
-    /// <returns>The bit's number; negative where no bit or none in the header does it, or nothing has to be done.</returns>
+    /// <summary>Flips one bit of a header so that its magic number and checksum become valid.</summary>
+    /// <returns>The number of the bit; negative if the header is already valid or no single bit repairs it.</returns>
     private static long RepairHeader(byte[] head, uint seed)
     {
         var magicBits = 0;
@@ -210,9 +210,9 @@ internal static class TailInspector
     private static bool IsSound(in BatchHeader header, ReadOnlySpan<byte> body) =>
         header.Fits(body) && SegmentScan.HasSoundRecords(body[..header.PayloadBytes], out var records, out _) && records == header.RecordCount;
 
-    /// <summary>Whether the sector that holds an offset would hold that one set bit and nothing else: then it may never have been written.</summary>
+    /// <summary>Whether the repaired bit is the only set bit in its sector, in which case the sector may never have been written.</summary>
     /// <param name="body">Payload and trailer, with the bit flipped back.</param>
-    /// <param name="bodyStart">Where they start in the file. A sector that begins before also holds the header, which was written.</param>
+    /// <param name="bodyStart">The file offset of the body. A sector that starts earlier also holds part of the header, so it was written.</param>
     /// <param name="bit">The bit's number in <paramref name="body"/>.</param>
     private static bool CouldBeUnwritten(ReadOnlySpan<byte> body, long bodyStart, long bit)
     {

@@ -1,7 +1,7 @@
 namespace OrleansStore.Storage.Log;
 
-/// <summary>What recovery cut off the newest segment: the rest of a batch that was in flight at a crash and that nobody was promised.</summary>
+/// <summary>The bytes that recovery truncated from the newest segment: the remainder of an unacknowledged batch that was in flight at a crash.</summary>
 /// <param name="File">The segment.</param>
-/// <param name="Offset">Where the cut is.</param>
-/// <param name="Bytes">How much of the file lay behind it.</param>
+/// <param name="Offset">The offset at which the file was truncated.</param>
+/// <param name="Bytes">The number of bytes removed.</param>
 public sealed record TornTail(string File, long Offset, long Bytes);

@@ -14,12 +14,14 @@ internal sealed partial class WriteAheadLog
             {
             }
         }
-#pragma warning disable CA1031 // A driver loop: whatever ends it ends the log, and every waiter is told.
+#pragma warning disable CA1031 // This is a driver loop: any exception fails the log and is reported to every waiter.
         catch (Exception exception)
 #pragma warning restore CA1031
         {
             Poison(new StoreException(
-                ErrorCode.StorageFailed, $"The log in {_environment.Directory} failed and accepts nothing until a restart: {exception.Message}", false, exception));
+                ErrorCode.StorageFailed,
+                $"The log in {_environment.Directory} failed and accepts nothing until a restart: {exception.Message}",
+                false, exception));
         }
 
         if (Failing() is { } reason)
@@ -38,11 +40,11 @@ internal sealed partial class WriteAheadLog
         }
     }
 
-    /// <summary>Does one piece of work, or waits for some.</summary>
+    /// <summary>Performs one unit of work, or waits until there is work.</summary>
     /// <returns>False once the log was stopped and nothing is left to do.</returns>
     private async ValueTask<bool> StepAsync()
     {
-        // Clients first, then at most one budget of copying, and so on in turn: neither starves the other.
+        // Alternate between client appends and at most one budget of copying, so that neither starves the other.
         var worked = await WriteQueuedAsync();
         worked |= await CleanAsync();
         if (worked || await SealAsync())
@@ -145,7 +147,7 @@ internal sealed partial class WriteAheadLog
             return;
         }
 
-        // In the same sync as the batch that needs the room anyway, so it costs no sync of its own.
+        // The zeros are synced together with the batch that extends the file anyway, so they need no extra sync.
         var count = (int)Math.Clamp(_environment.Options.SegmentBytes - end, 0, _zeros.Length);
         try
         {
@@ -156,7 +158,7 @@ internal sealed partial class WriteAheadLog
         }
         catch (DiskFullException)
         {
-            // It makes later batches faster, no more.
+            // Writing zeros ahead is only an optimization for later batches.
             count = 0;
         }
 
@@ -219,7 +221,7 @@ internal sealed partial class WriteAheadLog
 
     private void ReportFailure(StoreException reason)
     {
-        // Nothing is queued any more once the failure is set, so both buffers are the loop's alone.
+        // No appends are queued once the failure is set, so the loop has exclusive access to both buffers.
         _environment.Completions.OnFailed(reason);
         Fail(_writing, reason);
         Fail(_filling, reason);

@@ -2,7 +2,7 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Storage.Log;
 
-/// <content>Reading durable state from other threads than the loop's.</content>
+/// <content>Reads durable state from threads other than the group-commit loop.</content>
 internal sealed partial class WriteAheadLog
 {
     public IReadOnlyList<BucketSummary> ListBuckets()
@@ -21,7 +21,7 @@ internal sealed partial class WriteAheadLog
         return buckets;
     }
 
-    /// <summary>All that is durable of a bucket, without its snapshot.</summary>
+    /// <summary>Loads the durable state of a bucket, except for its snapshot.</summary>
     public async ValueTask<LogState> LoadAsync(BucketId bucket, CancellationToken cancellationToken)
     {
         BucketSummary summary;
@@ -69,7 +69,7 @@ internal sealed partial class WriteAheadLog
         return entries;
     }
 
-    /// <summary>The runs with indexes in [first, end), up to a size, each segment kept open. The caller holds the lock.</summary>
+    /// <summary>Returns the runs with indexes in [first, end), up to a size limit, and keeps their segments open. The caller holds the lock.</summary>
     private static Run[] AcquireRuns(BucketLog log, LogIndex first, LogIndex end, long maxBytes)
     {
         List<Run> runs = [];
@@ -80,7 +80,7 @@ internal sealed partial class WriteAheadLog
             run.Segment.Acquire();
             runs.Add(run);
 
-            // The first run may hold little from the wanted index on, so it does not count.
+            // The first run may hold few of the requested entries, so it does not count toward the limit.
             bytes += runs.Count > 1 ? run.RecordBytes : 0;
         }
 

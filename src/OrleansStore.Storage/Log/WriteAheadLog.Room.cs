@@ -2,19 +2,25 @@ using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Storage.Log;
 
-/// <content>What happens where somebody else takes the last of the room before the reserve is noticed to be gone: the log waits, as on a slow disk, and goes on when there is room.</content>
-/// <remarks>A write that found no room may be repeated, for nothing of its batch was synced, let alone reported. A sync that fails is never repeated, whatever its reason (invariant "a failed fsync is final").</remarks>
+/// <content>
+/// Handles a disk that another process fills before the log notices that the reserve is gone. The log waits, as it would for a slow disk, and continues once
+/// space is available.
+/// </content>
+/// <remarks>
+/// A write that fails for lack of space can be retried, because no part of its batch has been synced or acknowledged. A failed sync is never retried,
+/// regardless of the cause (invariant "a failed fsync is final").
+/// </remarks>
 internal sealed partial class WriteAheadLog
 {
     private static readonly TimeSpan RoomCheckInterval = TimeSpan.FromMilliseconds(100);
 
-    // So often in a row a write must find no room although there seems to be enough: once may be chance.
+    // The number of consecutive writes that must fail despite apparently free space before the measurement is distrusted. One failure may be a coincidence.
     private const int MaxContradictions = 3;
 
     private int _contradictions;
     private bool _areFilesRefused;
 
-    /// <summary>Waits until it is worth to look again whether there are file handles.</summary>
+    /// <summary>Waits for the retry interval before another attempt to get a file handle.</summary>
     /// <exception cref="StoreException">The log failed or was closed.</exception>
     public async ValueTask PauseAsync()
     {
@@ -82,11 +88,11 @@ internal sealed partial class WriteAheadLog
         }
     }
 
-    /// <summary>Waits a little.</summary>
-    /// <param name="bytes">What was to be written.</param>
-    /// <param name="reason">Why it was not.</param>
-    /// <param name="isForFile">Whether a file was to be created.</param>
-    /// <exception cref="IOException">The log is to end.</exception>
+    /// <summary>Records a failed write and waits before it is retried.</summary>
+    /// <param name="bytes">The size of the failed write.</param>
+    /// <param name="reason">The cause of the failure.</param>
+    /// <param name="isForFile">Whether the operation was creating a file.</param>
+    /// <exception cref="IOException">The log is stopping or has failed.</exception>
     private async ValueTask AwaitRoomAsync(int bytes, IOException reason, bool isForFile)
     {
         _contradictions = reason is DiskFullException && SpaceReport.AvailableBytes > bytes ? _contradictions + 1 : 0;

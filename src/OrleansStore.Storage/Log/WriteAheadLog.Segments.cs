@@ -12,21 +12,21 @@ internal sealed partial class WriteAheadLog
     private readonly Queue<BucketLog> _toCopy = [];
     private SegmentFile? _cleaning;
 
-    // Segments that nothing needs and whose files could not be deleted, and when to try again. Used by the loop only.
+    // Unneeded segments whose files could not be deleted, and the time of the last failed attempt. Used by the loop only.
     private readonly Queue<ulong> _undeleted = [];
     private long _undeletedSince;
 
-    /// <summary>Goes on in a new segment. Its header vouches for the end of the one before, whose batches are all durable.</summary>
+    /// <summary>Starts a new segment. Its header records the end of the previous segment, whose batches are all durable.</summary>
     private async ValueTask RollAsync()
     {
-        // What was zeroed ahead is not needed any more. Whether the cut survives a crash does not matter.
+        // Remove the zeros that were written ahead. This truncation does not need to survive a crash.
         try
         {
             await _active.File.SetLengthAsync(_active.End);
         }
         catch (DiskFullException)
         {
-            // A file system that copies on write may need room to give some back. The zeros stay.
+            // A copy-on-write file system may need space to free space. Leave the zeros in place.
         }
 
         var segment = await CreateWhenThereIsRoomAsync();
@@ -41,7 +41,10 @@ internal sealed partial class WriteAheadLog
         _isSealed = true;
     }
 
-    /// <summary>Writes an empty batch where one is due: to close the window in which damage to the last batch looks like a torn tail, or to publish what may be deleted.</summary>
+    /// <summary>
+    /// Writes an empty batch if one is due. It closes the window in which corruption of the last batch looks like a torn tail, and it records which segments
+    /// may be deleted.
+    /// </summary>
     private async ValueTask<bool> SealAsync()
     {
         var hasDropped = _dropped.Count > 0;
@@ -65,7 +68,7 @@ internal sealed partial class WriteAheadLog
         return false;
     }
 
-    /// <summary>Does one step towards giving space back.</summary>
+    /// <summary>Performs one step of reclaiming disk space.</summary>
     private async ValueTask<bool> CleanAsync()
     {
         if (_dropped.TryPeek(out var dropped) && dropped.Number < _publishedFirstSegment)
@@ -74,7 +77,9 @@ internal sealed partial class WriteAheadLog
             return true;
         }
 
-        if (_undeleted.TryPeek(out var number) && _environment.Time.GetElapsedTime(_undeletedSince) >= _environment.Options.SpaceCheckInterval && await TryDeleteAsync(number))
+        if (_undeleted.TryPeek(out var number)
+            && _environment.Time.GetElapsedTime(_undeletedSince) >= _environment.Options.SpaceCheckInterval
+            && await TryDeleteAsync(number))
         {
             _undeleted.Dequeue();
             return true;
@@ -106,7 +111,7 @@ internal sealed partial class WriteAheadLog
         return true;
     }
 
-    /// <summary>Whether room is short, and there is enough to copy a segment's live records before it goes.</summary>
+    /// <summary>Whether disk space is low, but sufficient to copy the live records of a segment before deleting it.</summary>
     private bool CanMakeRoom() => _space != DiskSpaceState.Ample && SpaceReport.AvailableBytes > _environment.Options.SegmentBytes;
 
     private void Drop(SegmentFile oldest)
@@ -120,7 +125,7 @@ internal sealed partial class WriteAheadLog
         _dropped.Enqueue(oldest);
     }
 
-    /// <summary>Deletes a segment of which a durable batch says that recovery does not need it. If a crash undoes the deletion, recovery repeats it.</summary>
+    /// <summary>Deletes a segment that a durable batch has marked as not needed for recovery. If a crash undoes the deletion, recovery repeats it.</summary>
     private async ValueTask DeleteAsync(SegmentFile segment)
     {
         if (!await TryDeleteAsync(segment.Number))
@@ -149,7 +154,7 @@ internal sealed partial class WriteAheadLog
         }
         catch (DiskFullException)
         {
-            // A file system that copies on write may need room to forget a name. While it is short of that the log looks at it again and again; after a restart, recovery deletes the file.
+            // A copy-on-write file system may need space to delete a file. The log retries periodically, and after a restart, recovery deletes the file.
             _undeletedSince = _environment.Time.GetTimestamp();
             return false;
         }
@@ -160,7 +165,7 @@ internal sealed partial class WriteAheadLog
         _cleaning = oldest;
         _toCopy.Clear();
 
-        // Sorted, because the order of a dictionary must not decide what the log looks like.
+        // Sort the buckets, so that the content of the log does not depend on dictionary order.
         foreach (var bucket in _buckets.Values.Where(bucket => bucket.Needs(oldest)).OrderBy(bucket => bucket.Bucket))
         {
             _toCopy.Enqueue(bucket);
@@ -169,10 +174,10 @@ internal sealed partial class WriteAheadLog
 
     /// <summary>Copies up to a budget of live records out of the oldest segment, in a batch of their own.</summary>
     /// <remarks>
-    /// Why the copies cannot bring back what was overwritten:
-    /// 1. The index is as of the batch before, and only this loop changes it.
-    /// 2. Appends that are queued meanwhile go into a later batch, so in replay they come after the copies.
-    /// 3. Hence at their place in the log the copied records are exactly what the log held.
+    /// The copies cannot resurrect overwritten records:
+    /// 1. The index reflects the previous batch, and only this loop changes it.
+    /// 2. Appends that are queued during the copy go into a later batch, so they are replayed after the copies.
+    /// 3. At their position in the log, the copied records therefore match the log's state exactly.
     /// </remarks>
     private async ValueTask CopyForwardAsync(SegmentFile oldest)
     {
@@ -193,7 +198,7 @@ internal sealed partial class WriteAheadLog
         }
     }
 
-    /// <returns>Whether nothing of the bucket is left to copy.</returns>
+    /// <returns>Whether all entries of the bucket have been copied.</returns>
     private async ValueTask<bool> CopyEntriesAsync(BucketLog bucket, SegmentFile oldest)
     {
         List<Entry> entries = [];

@@ -3,16 +3,18 @@ using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Storage.Log;
 
-/// <summary>The write-ahead log that all buckets of a silo share: one write and one fsync make durable what all of them queued meanwhile.</summary>
+/// <summary>The write-ahead log that all buckets of a silo share. One write and one fsync make the queued appends of all buckets durable.</summary>
 /// <remarks>
-/// <para>Callers encode their records into the filling buffer under a short lock. One loop, on the scheduler that was passed in, takes that buffer, gives the callers
-/// the other one, writes, syncs, applies the records to the index, and reports. At most one sync is in flight; whatever arrives meanwhile is the next batch.</para>
-/// <para>Invariants: (1) the index tells durable state only: records are applied after their sync. (2) Only the loop changes the index and the segment list,
-/// under the lock, so the loop reads them without it. (3) After a failure nothing is written any more and every append, queued or later, fails with the first reason.</para>
+/// <para>Callers encode their records into the filling buffer under a short lock. A single loop, running on the supplied scheduler, swaps the buffers, writes
+/// and syncs the full one, applies its records to the index, and reports the completions. At most one sync is in flight, and appends that arrive during it form
+/// the next batch.</para>
+/// <para>Invariants: (1) The index reflects only durable state, because records are applied after they are synced. (2) Only the loop changes the index and the
+/// segment list. It does so under the lock, and may read them without it. (3) After a failure, nothing more is written, and every queued or later append fails
+/// with the first error.</para>
 /// </remarks>
 internal sealed partial class WriteAheadLog : IAsyncDisposable
 {
-    // A fast disk could write through the whole reserve within one interval.
+    // Also check free space after this many bytes, because a fast disk could fill the whole reserve within one check interval.
     private const long SpaceCheckBytes = 16L << 20;
 
     private readonly LogEnvironment _environment;
@@ -70,12 +72,12 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
         _loop = Task.Factory.StartNew(RunAsync, CancellationToken.None, TaskCreationOptions.DenyChildAttach, environment.Scheduler).Unwrap();
     }
 
-    /// <summary>What recovery cut; null if nothing was.</summary>
+    /// <summary>The tail that recovery truncated; null if there was none.</summary>
     public TornTail? TornTail { get; }
 
     public DiskSpaceState Space => _space;
 
-    /// <summary>What the last measurement found.</summary>
+    /// <summary>The result of the last disk space measurement.</summary>
     public SpaceReport SpaceReport
     {
         get
@@ -87,14 +89,14 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
         }
     }
 
-    /// <summary>The size of the largest snapshot beside this log, as <see cref="DiskSpaceMonitor"/> needs it.</summary>
+    /// <summary>The size of the largest snapshot in the same data folder, for <see cref="DiskSpaceMonitor"/>.</summary>
     public long LargestSnapshotBytes
     {
         get => Interlocked.Read(ref _largestSnapshotBytes);
         set => Interlocked.Exchange(ref _largestSnapshotBytes, value);
     }
 
-    /// <summary>Why the log makes nothing durable at present although it has not failed; null while it works.</summary>
+    /// <summary>The reason why the log is temporarily unable to write, although it has not failed; null while it is working.</summary>
     public string? Impediment => _impediment;
 
     public StoreException? Failure
@@ -172,7 +174,7 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
         return AppendStatus.Queued;
     }
 
-    /// <summary>Waits until everything queued before is durable and, with an append, until that is durable too. Not subject to throttling.</summary>
+    /// <summary>Waits until all previously queued appends, and the given append if there is one, are durable. Not subject to throttling.</summary>
     /// <exception cref="StoreException">The log failed or was closed.</exception>
     public Task FlushAsync(BucketId bucket, LogAppend? append)
     {
@@ -202,7 +204,7 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
         return barrier.Task;
     }
 
-    /// <summary>Fails the log from outside: a sync of the snapshot store failed, and storage lives or dies as one.</summary>
+    /// <summary>Fails the log permanently. The snapshot store calls this after a failed sync, because the log and the snapshots fail together.</summary>
     public void Poison(StoreException reason)
     {
         lock (_gate)
@@ -213,11 +215,11 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
         _signal.Set();
     }
 
-    /// <summary>Measures the room on the volume.</summary>
+    /// <summary>Measures the free space on the volume.</summary>
     public ValueTask<DiskSpaceState> CheckSpaceAsync() => CheckSpaceAsync(note: null);
 
-    /// <summary>How large a snapshot may be that begins now, as of the last measurement.</summary>
-    /// <param name="promisedBytes">What snapshots under way will still write.</param>
+    /// <summary>Returns the maximum size of a new snapshot, based on the last measurement.</summary>
+    /// <param name="promisedBytes">The bytes that snapshots in progress have yet to write.</param>
     public long RoomForSnapshot(long promisedBytes)
     {
         lock (_gate)
@@ -226,7 +228,7 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
         }
     }
 
-    /// <param name="note">Tells the monitor that what was measured is not to be had; null where that is not known.</param>
+    /// <param name="note">Reports to the monitor that the measured space is not usable; null for a normal check.</param>
     private async ValueTask<DiskSpaceState> CheckSpaceAsync(Action<DiskSpace>? note)
     {
         var space = await _environment.Files.GetSpaceAsync(_environment.Directory);
@@ -240,14 +242,14 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
 
         if (_space != DiskSpaceState.Ample)
         {
-            // The log may have room to give back, also while nobody writes.
+            // Wake the loop, because it may be able to reclaim space even if there are no writes.
             _signal.Set();
         }
 
         return _space;
     }
 
-    /// <summary>Makes durable what is queued, leaves an empty newest segment whose header vouches for the one before, and closes the files.</summary>
+    /// <summary>Makes all queued appends durable, starts an empty segment whose header records the end of the previous one, and closes the files.</summary>
     public async ValueTask DisposeAsync()
     {
         lock (_gate)

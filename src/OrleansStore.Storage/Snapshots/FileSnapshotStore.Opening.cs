@@ -3,13 +3,16 @@ using OrleansStore.Storage.Log;
 
 namespace OrleansStore.Storage.Snapshots;
 
-/// <content>What is found in the folder: at the start, and when a reception resumes.</content>
+/// <content>Scans the snapshot folder at startup and when an incoming transfer resumes.</content>
 internal sealed partial class FileSnapshotStore
 {
-    /// <summary>Reads which snapshots there are, and removes what earlier runs left behind.</summary>
-    /// <remarks>Header and footer of each are checked now, the content when it is opened: a start must not read every byte of every bucket.</remarks>
+    /// <summary>Finds the existing snapshots and removes files left over from earlier runs.</summary>
+    /// <remarks>
+    /// Only the header and footer of each snapshot are checked here. The content is verified when the snapshot is opened, so that startup does not read every
+    /// byte of every bucket.
+    /// </remarks>
     /// <exception cref="CorruptionException">A header or footer is damaged.</exception>
-    /// <exception cref="StoreException">A snapshot is of another store or has a newer format.</exception>
+    /// <exception cref="StoreException">A snapshot belongs to another store or has a newer format.</exception>
     public static async ValueTask<FileSnapshotStore> OpenAsync(
         IFileSystem files, string directory, StoreId storeId, WriteAheadLog log)
     {
@@ -43,7 +46,7 @@ internal sealed partial class FileSnapshotStore
             }
         }
 
-        // A name that a stopped process left in the cache may not be on disk yet, and the log may be compacted on its strength.
+        // A directory entry created by a crashed process may exist only in the cache. Sync it, because the log may be compacted based on this snapshot.
         await _files.SyncDirectoryAsync(directory);
         _directories.Add(bucket);
         found.Sort(static (left, right) => left.Metadata.Index.CompareTo(right.Metadata.Index));
@@ -71,7 +74,7 @@ internal sealed partial class FileSnapshotStore
         return new SnapshotDescriptor(bucket, header.Revision, header.Metadata, length);
     }
 
-    /// <summary>Removes a staged snapshot that one at hand has overtaken, and one whose header never arrived whole.</summary>
+    /// <summary>Removes a partially received snapshot if a stored snapshot supersedes it or its header is incomplete.</summary>
     private async ValueTask RemoveStaleReceptionAsync(BucketId bucket, string directory)
     {
         foreach (var name in await _files.ListAsync(directory))
@@ -98,7 +101,7 @@ internal sealed partial class FileSnapshotStore
         }
         catch (Exception exception) when (exception is CorruptionException or StoreException)
         {
-            // Never synced and never used: whatever is wrong with it, it is only a transfer that starts again.
+            // The file was never synced or used, so any damage only means that the transfer starts again.
             return null;
         }
     }
@@ -114,7 +117,7 @@ internal sealed partial class FileSnapshotStore
         }
         catch
         {
-            // What has arrived is in the way of what would make room.
+            // Discard the partial file, because it occupies space that is needed to reclaim more.
             await DiscardAsync(file);
             throw;
         }

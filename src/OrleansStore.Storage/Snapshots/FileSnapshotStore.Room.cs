@@ -3,7 +3,9 @@ using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Storage.Snapshots;
 
-/// <content>Snapshots are written where there is room for all of them, or not begun: half a snapshot would only take what the log needs.</content>
+/// <content>
+/// Reserves disk space for snapshots. A snapshot starts only if all of it fits, because a partial one would only take space that the log needs.
+/// </content>
 internal sealed partial class FileSnapshotStore
 {
     /// <inheritdoc/>
@@ -22,8 +24,8 @@ internal sealed partial class FileSnapshotStore
         return file.DisposeAsync();
     }
 
-    /// <summary>Sets room aside for a staged file.</summary>
-    /// <exception cref="StoreException"><see cref="ErrorCode.DiskFull"/>: there is none.</exception>
+    /// <summary>Reserves space for a staged file.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.DiskFull"/>: there is not enough space.</exception>
     private async ValueTask PromiseAsync(string path, long bytes)
     {
         if (bytes > 0)
@@ -36,14 +38,17 @@ internal sealed partial class FileSnapshotStore
             var room = _log.RoomForSnapshot(SumOfPromised());
             if (bytes > room && bytes > 0)
             {
-                throw new StoreException(ErrorCode.DiskFull, $"The disk has no room for a snapshot of {ByteText.Of(bytes)}: {ByteText.Of(Math.Max(0, room))} are left for snapshots.", isTransient: true);
+                throw new StoreException(
+                    ErrorCode.DiskFull,
+                    $"The disk has no room for a snapshot of {ByteText.Of(bytes)}: {ByteText.Of(Math.Max(0, room))} are left for snapshots.",
+                    isTransient: true);
             }
 
             _promised[path] = bytes;
         }
     }
 
-    /// <summary>Takes what was written off what was promised: the volume shows it.</summary>
+    /// <summary>Subtracts written bytes from the reservation, because the volume's free space now reflects them.</summary>
     private void Keep(string path, int bytes)
     {
         lock (_gate)

@@ -2,7 +2,7 @@ using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Storage.Snapshots;
 
-/// <content>From a temporary file to a durable snapshot.</content>
+/// <content>Turns a temporary file into a durable snapshot.</content>
 internal sealed partial class FileSnapshotStore
 {
     /// <inheritdoc/>
@@ -29,7 +29,7 @@ internal sealed partial class FileSnapshotStore
         }
         catch (IOException)
         {
-            // It is removed when the folder is opened next; nothing refers to it.
+            // Nothing refers to the file, and it is removed when the folder is next opened.
         }
     }
 
@@ -103,7 +103,7 @@ internal sealed partial class FileSnapshotStore
     private static StoreException NoHandles(Exception reason) =>
         new(ErrorCode.Unavailable, "No file could be opened for a snapshot: there are no file handles left.", isTransient: true, reason);
 
-    /// <summary>Invariant "snapshot before truncation": first the bytes, then the name, then the directory that holds the name.</summary>
+    /// <summary>Syncs the file, renames it, and syncs its directory, in that order (invariant "snapshot before truncation").</summary>
     private async ValueTask MakeDurableAsync(IFile file, SnapshotDescriptor snapshot)
     {
         await SyncAsync(file);
@@ -115,7 +115,7 @@ internal sealed partial class FileSnapshotStore
             return true;
         });
 
-        // From here on the name may stand in place of an older snapshot: there is no way back, and the new one must not stay unknown.
+        // The rename may have replaced an older snapshot and cannot be undone. Keep retrying, so that the new snapshot gets registered.
         while (true)
         {
             try
@@ -142,7 +142,7 @@ internal sealed partial class FileSnapshotStore
         }
         catch (IOException exception) when (HandleShortage.IsReasonOf(exception))
         {
-            // The directory could not be opened, so no sync was tried, and none has failed.
+            // The directory could not be opened, so no sync was attempted and none has failed.
             throw NoHandles(exception);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -179,7 +179,8 @@ internal sealed partial class FileSnapshotStore
         await GuardReadAsync(_log.CheckSpaceAsync);
         if (_log.RoomForSnapshot(promisedBytes: 0) < 0)
         {
-            // The rest of the room is the log's: without it the whole silo would fail, without this snapshot only its log stays longer. The next write asks again.
+            // The remaining space is reserved for the log. If the log runs out of space, the whole silo fails, while without this snapshot the log only stays
+            // longer. The next write checks the space again.
             throw new StoreException(ErrorCode.DiskFull, "The disk is too full for a snapshot.", isTransient: true);
         }
 
@@ -193,7 +194,7 @@ internal sealed partial class FileSnapshotStore
             List<SnapshotDescriptor> older = [];
             if (_snapshots.TryGetValue(snapshot.Bucket, out var list))
             {
-                // One of the same revision had the same name, and the renaming has replaced it.
+                // An older snapshot with the same revision had the same file name, so the rename has already replaced it.
                 older = [.. list.Where(old => old.Revision != snapshot.Revision)];
             }
 
@@ -212,7 +213,7 @@ internal sealed partial class FileSnapshotStore
             }
             catch (IOException)
             {
-                // It is deleted when the folder is opened next; nothing refers to it.
+                // Nothing refers to the file, and it is deleted when the folder is next opened.
             }
         }
     }

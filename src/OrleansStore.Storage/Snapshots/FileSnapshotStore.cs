@@ -4,7 +4,10 @@ using OrleansStore.Storage.Log;
 
 namespace OrleansStore.Storage.Snapshots;
 
-/// <summary>Snapshots as files: written under another name, synced, renamed, and their directory synced, so that a name never stands for half a snapshot.</summary>
+/// <summary>
+/// Stores snapshots as files. Each is written under a temporary name, synced and renamed, and then its directory is synced, so that a final name never refers
+/// to a partial snapshot.
+/// </summary>
 internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStaging, IDisposable
 {
     private const long SpaceCheckBytes = 8L << 20;
@@ -14,22 +17,22 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
     private readonly StoreId _storeId;
     private readonly WriteAheadLog _log;
 
-    // One switch at a time: two snapshots of one bucket may have the same revision, hence the same name.
+    // Allows one switch at a time, because two snapshots of a bucket may have the same revision and so the same file name.
     private readonly SemaphoreSlim _switching = new(1, 1);
 
-    // Guards what follows. Invariant: every listed snapshot is durable, name included; each list is sorted by index.
+    // Guards the fields below. Invariant: every listed snapshot is durable, including its name, and each list is sorted by index.
     private readonly Lock _gate = new();
     private readonly Dictionary<BucketId, List<SnapshotDescriptor>> _snapshots = [];
     private readonly Dictionary<BucketId, SnapshotReceiver> _receivers = [];
     private readonly HashSet<BucketId> _directories = [];
 
-    // What staged files will still take, by path.
+    // The remaining space reserved for each staged file, by path.
     private readonly Dictionary<string, long> _promised = [];
     private StoreException? _failure;
     private long _lastTemporary;
     private long _bytesSinceSpaceCheck;
 
-    /// <summary>Creates the store; <see cref="OpenAsync(IFileSystem, string, StoreId, WriteAheadLog)"/> also reads what is there.</summary>
+    /// <summary>Creates the store. <see cref="OpenAsync(IFileSystem, string, StoreId, WriteAheadLog)"/> also loads the existing snapshots.</summary>
     private FileSnapshotStore(IFileSystem files, string directory, StoreId storeId, WriteAheadLog log)
     {
         _files = files;
@@ -135,10 +138,10 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
         }
     }
 
-    /// <summary>Whether a newer snapshot of the bucket has taken the place of one. Where both have the same revision they have the same name.</summary>
+    /// <summary>Whether a newer snapshot of the bucket has replaced this one. Snapshots with the same revision have the same file name.</summary>
     private async ValueTask<bool> IsReplacedAsync(SnapshotDescriptor snapshot)
     {
-        // Between its renaming and its registration a newer one is in the file and not in the list.
+        // Wait for any switch in progress, because a newer snapshot may be renamed but not yet registered.
         await _switching.WaitAsync();
         _switching.Release();
         return Newest(snapshot.Bucket) is { } newest && newest.Metadata.Index > snapshot.Metadata.Index;

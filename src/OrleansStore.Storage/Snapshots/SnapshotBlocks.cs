@@ -3,7 +3,7 @@ using OrleansStore.Storage.Checksums;
 
 namespace OrleansStore.Storage.Snapshots;
 
-/// <summary>What follows the header of a snapshot file.</summary>
+/// <summary>The format of the blocks and the footer that follow the header of a snapshot file.</summary>
 /// <remarks>
 /// Little-endian.
 /// <code>
@@ -49,7 +49,7 @@ internal static class SnapshotBlocks
         BinaryPrimitives.WriteUInt32LittleEndian(footer[4..], Crc32C.Append(seed, footer[8..FooterBytes]));
     }
 
-    /// <summary>Whether these are the bytes of a footer of a file with this header.</summary>
+    /// <summary>Whether the bytes are a valid footer for a file with the given header checksum.</summary>
     public static bool IsFooter(ReadOnlySpan<byte> footer, uint seed) =>
         footer.Length == FooterBytes
         && BinaryPrimitives.ReadInt32LittleEndian(footer) == 0

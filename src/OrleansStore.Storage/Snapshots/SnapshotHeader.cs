@@ -6,10 +6,10 @@ using OrleansStore.Storage.Checksums;
 
 namespace OrleansStore.Storage.Snapshots;
 
-/// <summary>The first bytes of a snapshot file.</summary>
+/// <summary>The header of a snapshot file.</summary>
 /// <remarks>
-/// Little-endian. It names no datacenter and no incarnation: a snapshot is the same bytes in every datacenter, which is what lets it be sent as it
-/// is stored. Magic, version, length and the checksum's place are the same in every format version.
+/// The layout is little-endian. The header contains no datacenter or incarnation, so a snapshot has the same bytes in every datacenter and can be sent in its
+/// stored form. The positions of the magic number, version, length and checksum are the same in every format version.
 /// <code>
 /// offset   0   8 bytes  magic "OSTOSNAP"
 ///          8   2        format version, 1
@@ -23,7 +23,7 @@ namespace OrleansStore.Storage.Snapshots;
 ///         56   8        term of the last entry covered
 ///         64   8        index of the last entry covered
 ///         72   8        four counts of 2 bytes: voters, outgoing voters, learners, next learners
-///         80   1        1 if the joint configuration is left by itself, else 0
+///         80   1        1 if the joint configuration is left automatically, else 0
 ///         81   3        reserved, 0
 ///         84  8n        the members' ids, list after list
 ///        H-4   4        CRC32C of bytes [0, H-4)
@@ -40,7 +40,7 @@ internal sealed record SnapshotHeader(StoreId StoreId, BucketId Bucket, Revision
 
     private static ReadOnlySpan<byte> Magic => "OSTOSNAP"u8;
 
-    /// <summary>Bytes of the header of a file that starts with these bytes; null where they are no header.</summary>
+    /// <summary>Returns the header length of a file that starts with these bytes; null if they are not the start of a header.</summary>
     public static int? LengthOf(ReadOnlySpan<byte> prefix)
     {
         if (prefix.Length < PrefixBytes || !prefix.StartsWith(Magic))
@@ -83,8 +83,8 @@ internal sealed record SnapshotHeader(StoreId StoreId, BucketId Bucket, Revision
     }
 
     /// <summary>Reads a whole header.</summary>
-    /// <exception cref="CorruptionException">It is damaged.</exception>
-    /// <exception cref="StoreException">Its format is newer, or it is of another store.</exception>
+    /// <exception cref="CorruptionException">The header is damaged.</exception>
+    /// <exception cref="StoreException">The format is newer, or the snapshot belongs to another store.</exception>
     public static SnapshotHeader Decode(string file, ReadOnlySpan<byte> source, StoreId storeId)
     {
         var checkedBytes = source.Length - ChecksumBytes;
@@ -96,10 +96,13 @@ internal sealed record SnapshotHeader(StoreId StoreId, BucketId Bucket, Revision
         }
 
         var version = BinaryPrimitives.ReadUInt16LittleEndian(source[8..]);
-        if (version != FormatVersion || BinaryPrimitives.ReadUInt16LittleEndian(source[10..]) != 0 || BinaryPrimitives.ReadUInt32LittleEndian(source[12..]) != 0)
+        if (version != FormatVersion
+            || BinaryPrimitives.ReadUInt16LittleEndian(source[10..]) != 0
+            || BinaryPrimitives.ReadUInt32LittleEndian(source[12..]) != 0)
         {
             throw new StoreException(
-                ErrorCode.UnsupportedFormat, $"{file} has format version {version}, or a transform; this release reads version {FormatVersion} without transform.");
+                ErrorCode.UnsupportedFormat,
+                $"{file} has format version {version}, or a transform; this release reads version {FormatVersion} without transform.");
         }
 
         var actualStore = new StoreId(BinaryPrimitives.ReadUInt128LittleEndian(source[24..]));

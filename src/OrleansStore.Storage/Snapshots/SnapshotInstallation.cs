@@ -2,10 +2,13 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Storage.Snapshots;
 
-/// <summary>Finishes what a crash cut short between making a received snapshot durable and resetting the log to it (Raft section 7, InstallSnapshot rules 6 and 7).</summary>
+/// <summary>
+/// Completes an installation that crashed after a received snapshot became durable and before the log was reset to it (Raft section 7, InstallSnapshot rules 6
+/// and 7).
+/// </summary>
 internal static class SnapshotInstallation
 {
-    /// <summary>Whether the log holds the snapshot's last entry, so that what follows it may stay.</summary>
+    /// <summary>Whether the log holds the snapshot's last entry, so that the later entries can be kept.</summary>
     public static bool Agrees(LogState state, SnapshotMetadata snapshot)
     {
         if (snapshot.Index <= state.CompactedTo.Index)
@@ -17,10 +20,11 @@ internal static class SnapshotInstallation
         return position < (ulong)state.Entries.Count && state.Entries[(int)position].Term == snapshot.Term;
     }
 
-    /// <summary>The hard state with which the log goes on after the snapshot.</summary>
+    /// <summary>Returns the hard state to use after the snapshot is installed.</summary>
     public static HardState Raise(HardState state, SnapshotMetadata snapshot)
     {
-        // The snapshot is committed state. A term above the stored one was seen but not noted; no vote can have been cast in it.
+        // The snapshot holds committed state. If its term is higher than the stored one, the replica saw that term but never persisted it, so it cannot have
+        // voted in it.
         state = snapshot.Term > state.Term ? new HardState(snapshot.Term, ReplicaId.None, snapshot.Index) : state;
         return state with { Commit = snapshot.Index > state.Commit ? snapshot.Index : state.Commit };
     }

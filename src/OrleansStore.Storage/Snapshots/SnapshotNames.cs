@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace OrleansStore.Storage.Snapshots;
 
-/// <summary>Names below the snapshot folder: <c>bucket/revision.snap</c>. A split bucket is <c>number.generation</c>, one of another keyspace <c>keyspace-number</c>.</summary>
+/// <summary>
+/// File names in the snapshot folder: <c>bucket/revision.snap</c>. A split bucket is named <c>number.generation</c>, and a bucket of a non-default keyspace is
+/// named <c>keyspace-number</c>.
+/// </summary>
 internal static class SnapshotNames
 {
     public const string Extension = ".snap";

@@ -3,8 +3,10 @@ using OrleansStore.Storage.Files;
 namespace OrleansStore.Storage.Snapshots;
 
 /// <summary>Stages a snapshot that arrives in chunks.</summary>
-/// <remarks>Nothing records how far it got: after a restart the staged file is read from its start, and what is sound up to the end of a block counts as
-/// received. So a staging file that was never synced can be resumed safely.</remarks>
+/// <remarks>
+/// Progress is not recorded separately. After a restart, the staged file is scanned from its start, and all complete, valid blocks count as received. A staged
+/// file can therefore be resumed safely even if it was never synced.
+/// </remarks>
 internal sealed class SnapshotReceiver(ISnapshotStaging store, IFile file, SnapshotDescriptor announced, long nextOffset) : ISnapshotReceiver
 {
     private bool _isFinished;
@@ -32,7 +34,7 @@ internal sealed class SnapshotReceiver(ISnapshotStaging store, IFile file, Snaps
         }
         catch (StoreException reason) when (reason.Code == ErrorCode.DiskFull)
         {
-            // Otherwise what arrived stays for the next reception; here its room is needed more.
+            // After other errors, the partial file is kept for the next transfer. On a full disk, freeing its space matters more.
             _isFinished = true;
             await store.DiscardAsync(file);
             throw;

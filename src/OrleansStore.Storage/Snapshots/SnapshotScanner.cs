@@ -13,10 +13,10 @@ internal sealed class SnapshotScanner(IFile file, StoreId storeId, long length)
     private long _blocks;
     private long _contentBytes;
 
-    /// <summary>Where the sound part that was read so far ends.</summary>
+    /// <summary>The end of the data that has been read and verified so far.</summary>
     public long Position { get; private set; }
 
-    /// <summary>Reads the header; called first.</summary>
+    /// <summary>Reads the header. Call this method first.</summary>
     public async ValueTask<SnapshotHeader> ReadHeaderAsync()
     {
         var prefix = new byte[SnapshotHeader.PrefixBytes];
@@ -35,7 +35,7 @@ internal sealed class SnapshotScanner(IFile file, StoreId storeId, long length)
     }
 
     /// <summary>Reads the next block.</summary>
-    /// <returns>Its content, valid until the next call; empty once the footer was read, the file ends there and all checksums hold.</returns>
+    /// <returns>The block's content, valid until the next call. Empty once the footer is read, the file ends after it, and all checksums match.</returns>
     public async ValueTask<ReadOnlyMemory<byte>> ReadBlockAsync()
     {
         var head = _block.AsMemory(0, SnapshotBlocks.HeadBytes);
@@ -68,7 +68,7 @@ internal sealed class SnapshotScanner(IFile file, StoreId storeId, long length)
         return content;
     }
 
-    /// <summary>Reads header and footer only: enough to know what the file is and that it is complete, not that its content is sound.</summary>
+    /// <summary>Reads only the header and the footer. This identifies the file and shows that it is complete, but does not verify its content.</summary>
     public async ValueTask<SnapshotHeader> ReadEndsAsync()
     {
         var header = await ReadHeaderAsync();

@@ -2,11 +2,11 @@ using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Storage.Snapshots;
 
-/// <summary>Whether stored bytes are the snapshot that is meant.</summary>
+/// <summary>Checks that stored bytes are the expected snapshot.</summary>
 internal static class SnapshotVerification
 {
     /// <summary>Verifies every byte.</summary>
-    /// <exception cref="CorruptionException">One is not what was written, or it is another snapshot.</exception>
+    /// <exception cref="CorruptionException">The file is damaged or holds a different snapshot.</exception>
     public static async ValueTask VerifyAsync(IFile file, StoreId storeId, SnapshotDescriptor expected)
     {
         var length = await file.GetLengthAsync();
@@ -18,7 +18,7 @@ internal static class SnapshotVerification
         }
     }
 
-    /// <summary>How many bytes of a staged file are certainly those of the announced snapshot: header and whole blocks.</summary>
+    /// <summary>Returns the length of the verified prefix of a staged file: the header and the complete blocks of the announced snapshot.</summary>
     public static async ValueTask<long> SoundPrefixAsync(IFile file, StoreId storeId, SnapshotDescriptor snapshot)
     {
         var scanner = new SnapshotScanner(file, storeId, await file.GetLengthAsync());

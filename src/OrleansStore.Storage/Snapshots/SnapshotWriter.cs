@@ -4,7 +4,7 @@ using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Storage.Snapshots;
 
-/// <summary>Writes a snapshot into a staged file and hands it to the store to be switched to.</summary>
+/// <summary>Writes a snapshot to a staged file, and on commit passes it to the store to make it current.</summary>
 internal sealed class SnapshotWriter : ISnapshotWriter
 {
     private readonly ISnapshotStaging _store;

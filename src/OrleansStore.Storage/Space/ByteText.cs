@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace OrleansStore.Storage.Space;
 
-/// <summary>Sizes as people read them.</summary>
+/// <summary>Formats byte counts for display.</summary>
 public static class ByteText
 {
     private static readonly string[] Units = ["bytes", "kB", "MB", "GB", "TB", "PB", "EB"];
 
-    /// <summary>Writes a size with three digits at least: <c>12.3 MB</c>.</summary>
+    /// <summary>Formats a size with up to three significant digits, for example <c>12.3 MB</c>.</summary>
     public static string Of(long bytes)
     {
         var (value, unit) = ((double)bytes, 0);

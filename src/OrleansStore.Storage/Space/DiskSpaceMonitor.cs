@@ -2,16 +2,18 @@ using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Storage.Space;
 
-/// <summary>Decides from measured room what may still be written (invariant "a failed fsync is final"). Pure: the driver measures.</summary>
+/// <summary>
+/// Decides which writes the measured free space allows (invariant "a failed fsync is final"). The class is pure: the driver takes the measurements.
+/// </summary>
 /// <remarks>
-/// <para>A state is entered below its threshold and left only an eighth above it, so that one deleted file does not make it flap.</para>
-/// <para>Who may use what of the reserve R, so that a full store can always be emptied:</para>
+/// <para>A state is entered below its threshold and left only one eighth above it, so that deleting one file does not make the state flap.</para>
+/// <para>The reserve R is divided so that a full store can always be emptied. As free space falls below each level:</para>
 /// <code>
-///  R     puts end here; deletes, which are entries of the log, go on
-///  R/4   entries end here (critical); what frees room goes on: hard states, compaction, copying forward
-///  R/8   snapshots end here: one that begins needs its whole size above it
+///  R     puts are refused; deletes, which are also log entries, continue
+///  R/4   entries are refused (critical); writes that reclaim space continue: hard states, compaction, copying forward
+///  R/8   snapshots are refused; a new snapshot must fit entirely above this level
 /// </code>
-/// <para>A snapshot replaces the one before it only when it is durable, so R is never less than one and a half of the largest.</para>
+/// <para>A snapshot replaces the previous one only once it is durable, so the threshold for puts is at least 1.5 times the largest snapshot.</para>
 /// <para>Not safe for concurrent use.</para>
 /// </remarks>
 public sealed class DiskSpaceMonitor
@@ -25,20 +27,20 @@ public sealed class DiskSpaceMonitor
     private readonly long _maxReserveBytes;
     private readonly int _maxReservePercent;
 
-    // Room that is measured and cannot be had: a quota ends below the end of the volume.
+    // Space that is reported as free but cannot be used, because a quota is smaller than the volume.
     private long _hiddenBytes;
 
-    // The same where no file can be created: the volume may have room for bytes and for no more names.
+    // Space that is reported as free while no file can be created, for example because the volume has no inodes left.
     private long _hiddenFromFiles;
 
     /// <param name="reservePercent">The part of the volume kept free, in percent.</param>
-    /// <param name="minReserveBytes">The least bytes kept free.</param>
+    /// <param name="minReserveBytes">The minimum number of bytes kept free.</param>
     public DiskSpaceMonitor(int reservePercent, long minReserveBytes)
         : this(reservePercent, minReserveBytes, long.MaxValue, 100)
     {
     }
 
-    /// <param name="options">What is kept free.</param>
+    /// <param name="options">The options that define the reserve.</param>
     public DiskSpaceMonitor(StorageOptions options)
         : this(options.ReservePercent, options.MinReserveBytes, options.MaxReserveBytes, options.MaxReservePercent)
     {
@@ -50,7 +52,7 @@ public sealed class DiskSpaceMonitor
     /// <summary>The state as of the last update; <see cref="DiskSpaceState.Ample"/> before the first.</summary>
     public DiskSpaceState State => Report.State;
 
-    /// <summary>What the last update found.</summary>
+    /// <summary>The result of the last update.</summary>
     public SpaceReport Report { get; private set; } = new(DiskSpaceState.Ample, long.MaxValue, 0, 0);
 
     /// <summary>The reserve on a volume of this size, in bytes.</summary>
@@ -60,13 +62,13 @@ public sealed class DiskSpaceMonitor
         return _maxReservePercent < 100 ? Math.Min(wanted, PartOf(totalBytes, _maxReservePercent)) : wanted;
     }
 
-    /// <summary>Takes a measurement.</summary>
+    /// <summary>Updates the state from a measurement.</summary>
     /// <returns>The new state.</returns>
     public DiskSpaceState Update(DiskSpace space) => Update(space, largestSnapshotBytes: 0);
 
-    /// <summary>Takes a measurement.</summary>
+    /// <summary>Updates the state from a measurement.</summary>
     /// <param name="space">The measurement.</param>
-    /// <param name="largestSnapshotBytes">The size of the largest snapshot: the next one of its bucket needs as much beside it.</param>
+    /// <param name="largestSnapshotBytes">The size of the largest snapshot. Its replacement needs the same amount of additional space.</param>
     /// <returns>The new state.</returns>
     public DiskSpaceState Update(DiskSpace space, long largestSnapshotBytes)
     {
@@ -82,19 +84,25 @@ public sealed class DiskSpaceMonitor
         bool IsBelow(long limit, bool inside) => available < (inside ? limit + (limit / HysteresisDivisor) : limit);
     }
 
-    /// <summary>Notes that a write found no room although there seemed to be some, as where a quota is used up. What is freed from now on counts; a quota that is raised does so after a restart.</summary>
-    /// <param name="space">What was measured right after.</param>
+    /// <summary>
+    /// Records that a write failed although space appeared to be free, for example because a quota is exhausted. Space freed from now on counts as available. A
+    /// raised quota is noticed only after a restart.
+    /// </summary>
+    /// <param name="space">The measurement taken right after the failure.</param>
     public void NoteRefusal(DiskSpace space) => _hiddenBytes = Math.Max(_hiddenBytes, space.AvailableBytes);
 
-    /// <summary>Notes that no file could be created although there seemed to be room, as where a volume has no inodes left. That counts until one can be: see <see cref="NoteFileCreated"/>.</summary>
-    /// <param name="space">What was measured right after.</param>
+    /// <summary>
+    /// Records that no file could be created although space appeared to be free, for example because the volume has no inodes left. The space counts as
+    /// unavailable until <see cref="NoteFileCreated"/> is called.
+    /// </summary>
+    /// <param name="space">The measurement taken right after the failure.</param>
     public void NoteFileRefusal(DiskSpace space) => _hiddenFromFiles = Math.Max(_hiddenFromFiles, space.AvailableBytes);
 
-    /// <summary>Notes that a file could be created.</summary>
+    /// <summary>Records that a file was created successfully.</summary>
     public void NoteFileCreated() => _hiddenFromFiles = 0;
 
-    /// <summary>How large a snapshot may be that begins now.</summary>
-    /// <param name="promisedBytes">What snapshots under way will still write.</param>
+    /// <summary>Returns the maximum size of a new snapshot.</summary>
+    /// <param name="promisedBytes">The bytes that snapshots in progress have yet to write.</param>
     public long RoomForSnapshot(long promisedBytes) => Report.AvailableBytes - (ReserveBytes(Report.VolumeBytes) / SnapshotDivisor) - promisedBytes;
 
     private static long PartOf(long bytes, int percent) => (long)((Int128)bytes * percent / 100);
