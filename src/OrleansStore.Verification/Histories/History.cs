@@ -1,7 +1,9 @@
 namespace OrleansStore.Verification.Histories;
 
-/// <summary>Records what clients ask and are told. Safe for concurrent use.</summary>
-/// <remarks>An operation is recorded when it begins, so that one whose answer never comes is in the history as one that may have taken effect.</remarks>
+/// <summary>Records the requests and responses of clients. Safe for concurrent use.</summary>
+/// <remarks>
+/// An operation is recorded when it begins, so one that never gets a response stays in the history as an operation that may have taken effect.
+/// </remarks>
 public sealed class History
 {
     private readonly Lock _gate = new();
@@ -19,33 +21,34 @@ public sealed class History
         }
     }
 
-    /// <summary>Notes that a read was asked for.</summary>
-    /// <param name="client">Who asks.</param>
+    /// <summary>Records the start of a read.</summary>
+    /// <param name="client">The client that issues the read.</param>
     /// <param name="key">The key.</param>
-    /// <param name="now">The time; read before the request is sent.</param>
-    /// <returns>What <see cref="EndRead"/> is called with.</returns>
+    /// <param name="now">The current time, read before the request is sent.</param>
+    /// <returns>The operation number to pass to <see cref="EndRead"/>.</returns>
     public int BeginRead(int client, StoreKey key, TimeSpan now) => Add(new ReadOperation(client, now, null, key, null));
 
-    /// <summary>Notes the answer to a read.</summary>
-    /// <param name="operation">What <see cref="BeginRead"/> gave.</param>
-    /// <param name="result">The answer.</param>
-    /// <param name="now">The time; read after the answer came.</param>
-    /// <exception cref="InvalidOperationException">The operation is no read, or was answered before.</exception>
+    /// <summary>Records the result of a read.</summary>
+    /// <param name="operation">The operation number returned by <see cref="BeginRead"/>.</param>
+    /// <param name="result">The result.</param>
+    /// <param name="now">The current time, read after the response arrived.</param>
+    /// <exception cref="InvalidOperationException">The operation is not a read, or has already ended.</exception>
     public void EndRead(int operation, ReadResult result, TimeSpan now) => Update<ReadOperation>(operation, read => read with { End = now, Result = result });
 
-    /// <summary>Notes that a transaction was asked for.</summary>
-    /// <param name="client">Who asks.</param>
-    /// <param name="transaction">What.</param>
-    /// <param name="now">The time; read before the request is sent.</param>
-    /// <returns>What <see cref="EndWrite"/> is called with.</returns>
+    /// <summary>Records the start of a transaction.</summary>
+    /// <param name="client">The client that issues the transaction.</param>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="now">The current time, read before the request is sent.</param>
+    /// <returns>The operation number to pass to <see cref="EndWrite"/>.</returns>
     public int BeginWrite(int client, Transaction transaction, TimeSpan now) => Add(new WriteOperation(client, now, null, transaction, null));
 
-    /// <summary>Notes the answer to a transaction.</summary>
-    /// <param name="operation">What <see cref="BeginWrite"/> gave.</param>
-    /// <param name="result">The answer.</param>
-    /// <param name="now">The time; read after the answer came.</param>
-    /// <exception cref="InvalidOperationException">The operation is no transaction, or was answered before.</exception>
-    public void EndWrite(int operation, WriteResult result, TimeSpan now) => Update<WriteOperation>(operation, write => write with { End = now, Result = result });
+    /// <summary>Records the result of a transaction.</summary>
+    /// <param name="operation">The operation number returned by <see cref="BeginWrite"/>.</param>
+    /// <param name="result">The result.</param>
+    /// <param name="now">The current time, read after the response arrived.</param>
+    /// <exception cref="InvalidOperationException">The operation is not a transaction, or has already ended.</exception>
+    public void EndWrite(int operation, WriteResult result, TimeSpan now) =>
+        Update<WriteOperation>(operation, write => write with { End = now, Result = result });
 
     private int Add(ClientOperation operation)
     {

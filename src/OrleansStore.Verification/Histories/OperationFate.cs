@@ -1,14 +1,17 @@
 namespace OrleansStore.Verification.Histories;
 
-/// <summary>What an answer, or its absence, tells about an operation.</summary>
+/// <summary>The outcome of an operation, as far as its response, or the lack of one, reveals it.</summary>
 public enum OperationFate
 {
-    /// <summary>The store decided it, and the answer says how: it took effect, or it observed why not, at one moment between its begin and its end.</summary>
+    /// <summary>
+    /// The response reports a definite result. At one instant between its begin and its end, the operation either took effect or observed the state that
+    /// prevented it.
+    /// </summary>
     Decided = 1,
 
-    /// <summary>It may take effect once, at any time after it began, or never.</summary>
+    /// <summary>The operation may take effect once, at any time after it began, or never.</summary>
     Unknown = 2,
 
-    /// <summary>It did not and will not take effect, and it says nothing about the store's state.</summary>
+    /// <summary>The operation did not and will not take effect, and it reveals nothing about the store's state.</summary>
     WithoutEffect = 3,
 }

@@ -1,11 +1,11 @@
 namespace OrleansStore.Verification.Histories;
 
 /// <summary>A linearizable read of one key.</summary>
-/// <param name="Client">Who asked.</param>
-/// <param name="Begin">When.</param>
-/// <param name="End">When it was answered; null where it was not.</param>
+/// <param name="Client">The client that issued the read.</param>
+/// <param name="Begin">The time at which the request was sent.</param>
+/// <param name="End">The time at which the response arrived; null if none did.</param>
 /// <param name="Key">The key.</param>
-/// <param name="Result">The answer; null where none came. Its revision, the bucket's, counts if it is not <see cref="Revision.None"/>.</param>
+/// <param name="Result">The result; null if no response arrived. Its bucket revision is checked unless it is <see cref="Revision.None"/>.</param>
 public sealed record ReadOperation(int Client, TimeSpan Begin, TimeSpan? End, StoreKey Key, ReadResult? Result) : ClientOperation(Client, Begin, End)
 {
     /// <inheritdoc/>

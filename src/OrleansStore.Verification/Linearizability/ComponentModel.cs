@@ -1,25 +1,28 @@
 namespace OrleansStore.Verification.Linearizability;
 
-/// <summary>What the store would do: the sequential specification that an order of steps is measured by.</summary>
-/// <param name="contents">The numbers of the contents.</param>
-/// <param name="tellsRevisions">Whether anything in the component speaks of revisions; otherwise none are kept, so that fewer states differ.</param>
-/// <param name="ownRevisions">The revisions that decided changes were told: nothing else has one of them.</param>
+/// <summary>The sequential specification of the store, against which an order of steps is checked.</summary>
+/// <param name="contents">The numbering of record contents.</param>
+/// <param name="tellsRevisions">Whether any step of the component mentions a revision. If none does, revisions are not tracked, which reduces the number of
+/// distinct states.</param>
+/// <param name="ownRevisions">The revisions reported for decided changes. No other change can have one of them.</param>
 internal sealed class ComponentModel(Contents contents, bool tellsRevisions, HashSet<ulong> ownRevisions)
 {
-    /// <summary>Lets a step take effect if the answer it got is the one that this state gives.</summary>
+    /// <summary>Applies a step if the given state would produce the response that the step received.</summary>
     /// <param name="step">The step.</param>
-    /// <param name="state">The state; changed also where the result is false.</param>
-    /// <param name="floor">Of an uncertain step: a revision that its own must exceed.</param>
+    /// <param name="state">The state to update. It may be modified even if the method returns false.</param>
+    /// <param name="floor">For an uncertain step, a revision that the step's revision must exceed.</param>
     public bool TryApply(Step step, ComponentState state, ulong floor = 0) => step.Kind switch
     {
         StepKind.Read => TryRead(step, state),
         StepKind.Rejected => IsRejected(step, state) && TryObserve(step, state),
-        StepKind.Missing => HoldAll(step, state) && Array.TrueForAll(step.Changes, change => change.Content == 0 && state.ContentOf(change.Key) == 0) && TryObserve(step, state),
+        StepKind.Missing => HoldAll(step, state)
+            && Array.TrueForAll(step.Changes, change => change.Content == 0 && state.ContentOf(change.Key) == 0)
+            && TryObserve(step, state),
         StepKind.Applied => HoldAll(step, state) && TryChange(step, state),
         _ => HoldAll(step, state) && TryChangeUnseen(step, state, floor),
     };
 
-    /// <summary>The least revision above another one that no decided change was told.</summary>
+    /// <summary>Returns the lowest revision above a floor that was not reported for any decided change.</summary>
     public ulong LeastAbove(ulong floor)
     {
         var least = floor + 1;
@@ -108,8 +111,10 @@ internal sealed class ComponentModel(Contents contents, bool tellsRevisions, Has
         };
     }
 
-    /// <summary>The record has one of the listed revisions. Where more than one of them is possible the range is only narrowed to their hull, and
-    /// that it has none of them narrows nothing: the verdict may then be too mild, never too harsh.</summary>
+    /// <summary>
+    /// Checks that the record can have one of the listed revisions. If several are possible, its range is narrowed only to the interval that covers them. The
+    /// opposite condition, that it has none of them, does not narrow the range. These approximations can miss a violation but never report a false one.
+    /// </summary>
     private bool TryHoldRevision(Condition condition, ComponentState state)
     {
         var (low, high) = state.RevisionOf(condition.Key);
@@ -146,7 +151,7 @@ internal sealed class ComponentModel(Contents contents, bool tellsRevisions, Has
 
         if (changes == 0)
         {
-            // Only guards, or a mistake of the store: an applied transaction with operations has changed something.
+            // An applied transaction with operations must change something. So either this one has only guards, or the store is wrong.
             return step.Changes.Length == 0 && TryObserve(step, state);
         }
 
@@ -167,7 +172,7 @@ internal sealed class ComponentModel(Contents contents, bool tellsRevisions, Has
 
     private bool TryChangeUnseen(Step step, ComponentState state, ulong floor)
     {
-        // One that changes nothing explains nothing.
+        // An uncertain step that changes nothing cannot explain any response.
         if (!TryMatchOutcomes(step, state, out var changes) || changes == 0)
         {
             return false;
@@ -177,7 +182,7 @@ internal sealed class ComponentModel(Contents contents, bool tellsRevisions, Has
         return true;
     }
 
-    /// <summary>Performs a change whose revision nobody was told: it is above <paramref name="floor"/> and belongs to nothing else.</summary>
+    /// <summary>Applies a change with an unknown revision. The revision is above <paramref name="floor"/> and belongs to no other change.</summary>
     private void PerformUntold(Step step, ComponentState state, ulong floor)
     {
         if (!tellsRevisions)

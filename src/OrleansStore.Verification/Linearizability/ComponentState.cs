@@ -1,7 +1,9 @@
 namespace OrleansStore.Verification.Linearizability;
 
-/// <summary>The records of one component at one place in an order, and what is known of their revisions.</summary>
-/// <remarks>A record whose write has an unknown outcome has a revision that nobody was told: it is known to lie in a range, which later answers narrow.</remarks>
+/// <summary>The records of one component at one position in an order, with the known bounds of their revisions.</summary>
+/// <remarks>
+/// If the outcome of a write is unknown, no client received its revision. The state keeps a range for that revision, which later responses narrow.
+/// </remarks>
 internal readonly struct ComponentState
 {
     private const int WordsPerKey = 4;
@@ -9,7 +11,7 @@ internal readonly struct ComponentState
 
     private ComponentState(ulong[] words) => _words = words;
 
-    /// <summary>The bucket's revision is at least this.</summary>
+    /// <summary>A lower bound on the bucket's revision.</summary>
     public ulong LastRevision => _words[0];
 
     public ReadOnlySpan<ulong> Words => _words;
@@ -24,10 +26,10 @@ internal readonly struct ComponentState
 
     public int ContentOf(int key) => (int)_words[Place(key)];
 
-    /// <summary>The range of the record's modify revision, both ends included; 0 and 0 where there is no record.</summary>
+    /// <summary>Returns the inclusive range of the record's modify revision; 0 and 0 if there is no record.</summary>
     public (ulong Low, ulong High) RevisionOf(int key) => (_words[Place(key) + 1], _words[Place(key) + 2]);
 
-    /// <summary>The index of the step that wrote the record and was told no revision; -1 where the revision is known.</summary>
+    /// <summary>Returns the index of the step that wrote the record with an unknown revision; -1 if the revision is known.</summary>
     public int WriterOf(int key) => (int)_words[Place(key) + 3] - 1;
 
     public void Put(int key, int content, ulong low, ulong high, int writer) =>
@@ -35,10 +37,10 @@ internal readonly struct ComponentState
 
     public void Delete(int key) => Put(key, 0, 0, 0, -1);
 
-    /// <summary>Takes note that the bucket's revision is at least this.</summary>
+    /// <summary>Records that the bucket's revision is at least the given one.</summary>
     public void RaiseTo(ulong revision) => _words[0] = Math.Max(_words[0], revision);
 
-    /// <summary>Narrows the range of a record's revision, and with it that of all that the same step wrote.</summary>
+    /// <summary>Narrows the revision range of a record, and of all other records that the same step wrote.</summary>
     public void Narrow(int key, ulong low, ulong high)
     {
         RaiseTo(low);
@@ -52,10 +54,10 @@ internal readonly struct ComponentState
         }
     }
 
-    /// <summary>Takes note that the bucket had come this far: what was written before has a revision of at most <paramref name="revision"/>.</summary>
-    /// <param name="revision">The revision of an answer; at least <see cref="LastRevision"/>.</param>
-    /// <param name="isOwn">Whether the revision is that of a change, so that nothing earlier has it.</param>
-    /// <returns>False if something written before cannot have so low a revision.</returns>
+    /// <summary>Records that the bucket has reached <paramref name="revision"/>, which is then an upper bound on the revisions of all earlier writes.</summary>
+    /// <param name="revision">The revision in a response; at least <see cref="LastRevision"/>.</param>
+    /// <param name="isOwn">Whether the revision belongs to a change, so that no earlier write can have it.</param>
+    /// <returns>False if an earlier write must have a higher revision.</returns>
     public bool TryAdvance(ulong revision, bool isOwn)
     {
         RaiseTo(revision);

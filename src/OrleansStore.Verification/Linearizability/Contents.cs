@@ -2,10 +2,13 @@ using System.Text;
 
 namespace OrleansStore.Verification.Linearizability;
 
-/// <summary>Gives records' contents numbers from 2, equal for equal value and content type. 0 stands for no record, 1 for any content that makes no difference.</summary>
+/// <summary>
+/// Numbers record contents from 2, so that contents with the same value and content type get the same number. 0 means no record, and 1 means any unobserved
+/// content.
+/// </summary>
 internal sealed class Contents
 {
-    /// <summary>Stands for every content that nobody observes: a record that is there, with a value that is no other's.</summary>
+    /// <summary>Represents every content that no operation observes: the record exists, but its value matches no other value.</summary>
     public const int Unobserved = 1;
 
     private const int NoValue = -1;
@@ -17,7 +20,7 @@ internal sealed class Contents
     /// <summary>The number of a value, whatever its content type.</summary>
     public int NumberOfValue(ReadOnlyMemory<byte> value)
     {
-        // A text of one character per byte: a key with value equality that costs one copy.
+        // A string with one character per byte gives a key with value equality for the cost of one copy.
         var text = Encoding.Latin1.GetString(value.Span);
         if (!_values.TryGetValue(text, out var number))
         {

@@ -4,17 +4,23 @@ using OrleansStore.Verification.Reports;
 
 namespace OrleansStore.Verification.Linearizability;
 
-/// <summary>A part of a history that no order explains.</summary>
-/// <remarks>Every fact in it was observed: making it small leaves facts out (an operation, a revision, that a write was acknowledged) and never adds or changes one. So what is left is a
-/// violation by itself, whatever happened besides.</remarks>
-/// <param name="Operations">The part, by begin. Taking any fact away from it leaves something that can be explained, as far as the bound on shrinking allowed to try.</param>
-/// <param name="Explained">The longest order of some of them that was found.</param>
-/// <param name="Stuck">The operations one of which would have had to come next, and could not.</param>
-/// <param name="Context">All operations of the component, by begin.</param>
+/// <summary>A subset of a history that has no valid linearization.</summary>
+/// <remarks>
+/// Every fact in a counterexample was observed. Shrinking removes facts (an operation, a revision, or the acknowledgement of a write) and never adds or changes
+/// one. The remainder is therefore a violation by itself, regardless of what else happened.
+/// </remarks>
+/// <param name="Operations">The contradictory operations, ordered by begin time. Removing any further fact makes them linearizable, as far as the shrinking
+/// limit allowed that to be tested.</param>
+/// <param name="Explained">The longest valid order that the search found for a subset of the operations.</param>
+/// <param name="Stuck">The operations of which one had to come next, although none could.</param>
+/// <param name="Context">All operations of the component, ordered by begin time.</param>
 public sealed record Counterexample(
-    IReadOnlyList<ClientOperation> Operations, IReadOnlyList<ClientOperation> Explained, IReadOnlyList<ClientOperation> Stuck, IReadOnlyList<ClientOperation> Context)
+    IReadOnlyList<ClientOperation> Operations,
+    IReadOnlyList<ClientOperation> Explained,
+    IReadOnlyList<ClientOperation> Stuck,
+    IReadOnlyList<ClientOperation> Context)
 {
-    /// <summary>The counter-example as lines of text.</summary>
+    /// <summary>Formats the counterexample as lines of text.</summary>
     public override string ToString()
     {
         var text = new StringBuilder($"not linearizable: {Operations.Count} of {Context.Count} operations on these keys contradict each other\n");

@@ -2,11 +2,13 @@ using OrleansStore.Verification.Histories;
 
 namespace OrleansStore.Verification.Linearizability;
 
-/// <summary>Makes a history that is not linearizable small by forgetting facts, as long as what is left is still not.</summary>
-/// <remarks>Each way of forgetting only widens what could have happened: an observation is left out, an acknowledged write becomes one of unknown outcome, a revision becomes unknown. A
-/// write of unknown outcome is left out only at the end and where nothing that is left could have observed it.</remarks>
-/// <param name="options">The bounds.</param>
-/// <param name="confirms">Whether each refusal on the way is confirmed by a plain search.</param>
+/// <summary>Shrinks a non-linearizable history by removing facts for as long as the remainder stays non-linearizable.</summary>
+/// <remarks>
+/// Each reduction only allows more executions: it removes an observation, turns an acknowledged write into one with an unknown outcome, or makes a revision
+/// unknown. A write with an unknown outcome is removed only at the end, and only if no remaining operation could have observed it.
+/// </remarks>
+/// <param name="options">The search limits.</param>
+/// <param name="confirms">Whether a plain search confirms each intermediate violation.</param>
 internal sealed class CounterexampleShrinker(LinearizabilityOptions options, bool confirms)
 {
     private int _searchesLeft = options.MaxShrinkSearches;
@@ -24,7 +26,10 @@ internal sealed class CounterexampleShrinker(LinearizabilityOptions options, boo
         return [.. LeaveOutUnseen(small).OrderBy(operation => operation.Begin)];
     }
 
-    /// <summary>Prefixes of a linearizable history are linearizable, so there is a first answer that contradicts what was before.</summary>
+    /// <summary>
+    /// Cuts the history at the first response that contradicts the earlier ones. A binary search works because every prefix of a linearizable history is
+    /// linearizable.
+    /// </summary>
     private IReadOnlyList<ClientOperation> CutAtFirstContradiction(IReadOnlyList<ClientOperation> history)
     {
         var ends = history.Where(operation => operation.Fate == OperationFate.Decided).Select(operation => operation.End!.Value).Distinct().Order().ToList();
@@ -47,9 +52,14 @@ internal sealed class CounterexampleShrinker(LinearizabilityOptions options, boo
     }
 
     private static List<ClientOperation> CutAt(IReadOnlyList<ClientOperation> history, TimeSpan end) =>
-        [.. history.Where(operation => operation.Begin <= end).Select(operation => operation.End <= end ? operation : Doubt(operation)).OfType<ClientOperation>()];
+        [
+            .. history
+                .Where(operation => operation.Begin <= end)
+                .Select(operation => operation.End <= end ? operation : Doubt(operation))
+                .OfType<ClientOperation>()
+        ];
 
-    /// <summary>Applies a way of forgetting to as many operations as possible: to large runs of them first, then to smaller ones.</summary>
+    /// <summary>Applies one kind of reduction to as many operations as possible, first in large runs and then in smaller ones.</summary>
     private IReadOnlyList<ClientOperation> Forget(IReadOnlyList<ClientOperation> history, Func<ClientOperation, ClientOperation?> weaken)
     {
         for (var size = Math.Max(1, history.Count / 2); size > 0; size /= 2)
@@ -67,7 +77,7 @@ internal sealed class CounterexampleShrinker(LinearizabilityOptions options, boo
 
                 if (!candidate.SequenceEqual(history) && IsContradiction(candidate))
                 {
-                    // What was left out no longer takes up room in the run.
+                    // The removed operations no longer occupy positions in the run.
                     start += size - (history.Count - candidate.Count);
                     history = candidate;
                 }
@@ -81,7 +91,7 @@ internal sealed class CounterexampleShrinker(LinearizabilityOptions options, boo
         return history;
     }
 
-    /// <summary>Whether the history is still refused; false where the bounds leave no room to find out.</summary>
+    /// <summary>Whether the history is still non-linearizable; false if the search limits are exhausted.</summary>
     private bool IsContradiction(List<ClientOperation> history)
     {
         if (--_searchesLeft < 0 || _stepsLeft <= 0)
@@ -117,7 +127,8 @@ internal sealed class CounterexampleShrinker(LinearizabilityOptions options, boo
     private static IEnumerable<ClientOperation> LeaveOutUnseen(IReadOnlyList<ClientOperation> history)
     {
         var observations = history.Where(operation => operation.Fate == OperationFate.Decided).ToList();
-        return history.Where(operation => operation is not WriteOperation { Fate: OperationFate.Unknown } write || observations.Exists(seen => CouldObserve(seen, write)));
+        return history.Where(
+            operation => operation is not WriteOperation { Fate: OperationFate.Unknown } write || observations.Exists(seen => CouldObserve(seen, write)));
     }
 
     private static bool CouldObserve(ClientOperation seen, WriteOperation write) => write.Transaction.Operations.Any(change => seen switch

@@ -1,6 +1,9 @@
 namespace OrleansStore.Verification.Linearizability;
 
-/// <summary>Begins and ends of the decided steps in the order of time, as a linked list that steps are lifted out of and put back into (Lowe, "Testing for linearizability", 2017).</summary>
+/// <summary>
+/// The begin and end events of the decided steps in time order. The search removes steps from this linked list and restores them when it backtracks (Lowe,
+/// "Testing for linearizability", 2017).
+/// </summary>
 internal sealed class EventList
 {
     // Node 0 is the head; step i has its begin at 1 + 2i and its end at 2 + 2i.
@@ -15,7 +18,7 @@ internal sealed class EventList
         _next = new int[1 + (2 * steps.Length)];
         _previous = new int[_next.Length];
 
-        // At equal times begins come first: such steps overlap.
+        // At equal times, begin events come first, because such steps count as overlapping.
         var order = Enumerable.Range(1, 2 * steps.Length).OrderBy(TimeOf).ThenBy(node => !IsBegin(node)).ThenBy(node => node).ToArray();
         for (var i = 0; i < order.Length; i++)
         {
@@ -30,7 +33,7 @@ internal sealed class EventList
 
     public bool IsEmpty => _next[0] == 0;
 
-    /// <summary>When the first of the steps that are left ended: nothing that begins later can come before it.</summary>
+    /// <summary>The earliest end time of the remaining steps. A step that begins later cannot be ordered next.</summary>
     public TimeSpan FirstEnd
     {
         get
@@ -45,7 +48,7 @@ internal sealed class EventList
         }
     }
 
-    /// <summary>The steps that began before any of those that are left ended.</summary>
+    /// <summary>Returns the steps that began before any remaining step ended.</summary>
     public Step[] Candidates()
     {
         var candidates = new List<Step>();
@@ -65,7 +68,7 @@ internal sealed class EventList
         }
     }
 
-    /// <summary>Puts back the step that was lifted last.</summary>
+    /// <summary>Restores the most recently removed step.</summary>
     public void PutBack(Step step)
     {
         for (var node = EndOf(step); node >= BeginOf(step); node--)

@@ -2,9 +2,11 @@ using OrleansStore.Verification.Histories;
 
 namespace OrleansStore.Verification.Linearizability;
 
-/// <summary>Divides a history into parts that share no key.</summary>
-/// <remarks>Linearizability is local (Herlihy and Wing, 1990, theorem 1): a history is linearizable if each object's part of it is. Keys that a transaction connects are one object; a
-/// bucket with few transactions falls into many.</remarks>
+/// <summary>Divides a history into components that share no key.</summary>
+/// <remarks>
+/// Linearizability is local (Herlihy and Wing, 1990, theorem 1): a history is linearizable if the subhistory of each object is. Keys that a transaction
+/// connects form one object, so a bucket with few multi-key transactions splits into many components.
+/// </remarks>
 internal static class HistoryComponents
 {
     public static IReadOnlyList<IReadOnlyList<ClientOperation>> Divide(IReadOnlyList<ClientOperation> history)

@@ -2,19 +2,21 @@ using OrleansStore.Verification.Histories;
 
 namespace OrleansStore.Verification.Linearizability;
 
-/// <summary>Decides whether the answers that clients got could have come from one copy of the data that does one thing at a time.</summary>
+/// <summary>Decides whether the responses that clients received could have come from a single copy of the data that executes one operation at a time.</summary>
 /// <remarks>
-/// <para>The model is the store's: records with values, content types and modify revisions; transactions with all kinds of guards; the bucket's revision in each answer, which must rise
-/// strictly with every change and never fall. Writes of unknown outcome may take effect once, at any time after they began, or never.</para>
-/// <para>What it does not use: create revisions and versions of records, flags and owners. The verdict is too harsh at most for histories of many writes of unknown outcome, whose refusal could not be
-/// confirmed within the bound. It may be too mild where revisions matter that nobody
-/// was told: a guard on the revision of a record of unknown outcome, or such writes that only the order of revisions over several keys could tell apart.</para>
+/// <para>The model matches the store. It has records with values, content types and modify revisions, and transactions with all kinds of guards. Each response
+/// carries the bucket's revision, which must increase strictly with every change and never decrease. A write with an unknown outcome may take effect once, at
+/// any time after it began, or never.</para>
+/// <para>The model ignores the create revisions, versions, flags and owners of records. A false violation is possible only in a history with many writes of
+/// unknown outcome, if the violation could not be confirmed within the search limit. A violation can be missed if it depends on revisions that no client
+/// received. Examples are a guard on the revision of a record written with an unknown outcome, and such writes that only the order of revisions across several
+/// keys could distinguish.</para>
 /// </remarks>
 public static class LinearizabilityChecker
 {
     /// <summary>Checks a history.</summary>
-    /// <param name="history">The operations of all clients, in any order. Those without effect are left out.</param>
-    /// <param name="options">The bounds; null for the defaults.</param>
+    /// <param name="history">The operations of all clients, in any order. Operations without effect are ignored.</param>
+    /// <param name="options">The search limits; null for the defaults.</param>
     /// <exception cref="ArgumentException">A transaction puts a record that expires: such histories cannot be checked.</exception>
     public static LinearizabilityReport Check(IReadOnlyList<ClientOperation> history, LinearizabilityOptions? options = null)
     {
@@ -49,7 +51,8 @@ public static class LinearizabilityChecker
 
     private static Counterexample Explain(IReadOnlyList<ClientOperation> component, LinearizabilityOptions options)
     {
-        // Mostly it does without confirming each refusal on the way, which would leave little of the bound; where it then went astray, not.
+        // Confirming every intermediate violation would use up most of the search limit, and is rarely needed. So shrink without confirmation first, and repeat
+        // with confirmation only if the result is not a violation.
         var small = new CounterexampleShrinker(options, confirms: false).Shrink(component);
         var outcome = Search(small, options.MaxStepsPerComponent);
         if (outcome.Verdict != LinearizabilityVerdict.NotLinearizable)
@@ -59,6 +62,9 @@ public static class LinearizabilityChecker
         }
 
         return new Counterexample(
-            small, [.. outcome.Order.Select(step => step.Operation)], [.. outcome.Stuck.Select(step => step.Operation)], [.. component.OrderBy(operation => operation.Begin)]);
+            small,
+            [.. outcome.Order.Select(step => step.Operation)],
+            [.. outcome.Stuck.Select(step => step.Operation)],
+            [.. component.OrderBy(operation => operation.Begin)]);
     }
 }

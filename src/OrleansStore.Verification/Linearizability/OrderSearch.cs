@@ -1,17 +1,21 @@
 namespace OrleansStore.Verification.Linearizability;
 
-/// <summary>Looks for an order of the steps of one component that explains all answers: Wing and Gong's search, with Lowe's list and memo.</summary>
+/// <summary>
+/// Searches for an order of one component's steps that explains all responses. This is Wing and Gong's algorithm with Lowe's linked list and memoization.
+/// </summary>
 /// <remarks>
-/// <para>Three things keep it short. Known revisions must rise along the order, so among steps that overlap mostly one can come next. An uncertain step is placed
-/// only as late as it can be, directly before a step that could not be where it is, or would leave something else behind, without it; one that is never needed is never placed, and of several that are
-/// alike only the first is tried. And the memo cuts off what was tried in vain.</para>
-/// <para>Placed late, an uncertain step may really have happened earlier: its revision is taken to lie anywhere after the earliest place that it could have been moved to. That place is not always found, so
-/// that an order can be missed. What finds none is run again as a plain search: uncertain steps may then be wherever they could have happened, whether or not they are needed there. Where that one, which
-/// grows with the subsets of the uncertain steps, comes to no end, the refusal stands.</para>
+/// <para>Three techniques keep the search short. First, known revisions must increase along the order, so usually only one of several overlapping steps can
+/// come next. Second, an uncertain step (one with an unknown outcome) is placed as late as possible: directly before a step that would otherwise be invalid or
+/// would produce a different state. An uncertain step that is never needed is never placed, and only the first of several equivalent ones is tried. Third,
+/// memoization prunes states that have already failed.</para>
+/// <para>An uncertain step that is placed late may really have happened earlier. Its revision is therefore assumed to lie anywhere after the earliest position
+/// to which it could be moved. The search does not always find that position, so it can miss a valid order. If it finds no order, it runs again as a plain
+/// search, which tries uncertain steps at every possible position, whether or not they are needed there. The plain search grows with the number of subsets of
+/// the uncertain steps. If it reaches its limit, the violation is reported unconfirmed.</para>
 /// </remarks>
 internal sealed class OrderSearch
 {
-    // Of the steps that may be tried, the plain search may try this part.
+    // The plain search gets the step limit divided by this number.
     private const int PlainShare = 10;
 
     private readonly Step[] _byRevision;
@@ -35,11 +39,11 @@ internal sealed class OrderSearch
     private bool _isDetourLeftOut;
     private long _tried;
 
-    /// <param name="steps">The decided steps by begin, then the uncertain ones.</param>
-    /// <param name="keys">How many keys they touch.</param>
-    /// <param name="contents">The numbers of the contents.</param>
-    /// <param name="maxSteps">After how many trials to give up.</param>
-    /// <param name="confirms">Whether a refusal is confirmed by a plain search.</param>
+    /// <param name="steps">The decided steps ordered by begin time, followed by the uncertain ones.</param>
+    /// <param name="keys">The number of keys that the steps access.</param>
+    /// <param name="contents">The numbering of record contents.</param>
+    /// <param name="maxSteps">The number of steps to try before giving up.</param>
+    /// <param name="confirms">Whether a plain search confirms a violation.</param>
     public OrderSearch(Step[] steps, int keys, Contents contents, long maxSteps, bool confirms)
     {
         _keys = keys;
@@ -48,7 +52,8 @@ internal sealed class OrderSearch
         var decided = Array.FindAll(steps, step => step.Kind != StepKind.Uncertain);
         _left = decided.Length;
         _byRevision = [.. decided.Where(step => step.Revision != 0).OrderBy(step => step.Revision).ThenBy(step => !step.IsChange)];
-        var tellsRevisions = Array.Exists(steps, step => step.Revision != 0 || step.RecordRevision != 0 || Array.Exists(step.Conditions, condition => condition.Revisions.Length > 0));
+        var tellsRevisions = Array.Exists(
+            steps, step => step.Revision != 0 || step.RecordRevision != 0 || Array.Exists(step.Conditions, condition => condition.Revisions.Length > 0));
         _model = new ComponentModel(contents, tellsRevisions, [.. decided.Where(step => step.IsChange && step.Revision != 0).Select(step => step.Revision)]);
         _events = new EventList(decided);
         _uncertain = Array.FindAll(steps, step => step.Kind == StepKind.Uncertain);
@@ -62,7 +67,7 @@ internal sealed class OrderSearch
 
     public SearchOutcome Run()
     {
-        // Detours are seldom needed and cost most: few are allowed first.
+        // A detour places an uncertain step before a decided step that is valid without it. Detours are expensive and rarely needed, so allow few at first.
         _limit = _maxSteps;
         SearchOutcome outcome = null!;
         foreach (var maxDetours in (ReadOnlySpan<int>)[0, 1, 4, int.MaxValue])
@@ -149,7 +154,7 @@ internal sealed class OrderSearch
         return _isPlain ? TryPlaceUncertain(frame) : TryPlaceHelper(frame);
     }
 
-    /// <summary>In a plain search: any uncertain step that could have happened by now.</summary>
+    /// <summary>In a plain search, tries each uncertain step that could have happened by now.</summary>
     private SearchFrame? TryPlaceUncertain(SearchFrame frame)
     {
         while (frame.HelpersTried < _uncertain.Length && _uncertain[frame.HelpersTried].Begin <= _events.FirstEnd)
@@ -166,7 +171,7 @@ internal sealed class OrderSearch
 
     private SearchFrame? TryPlaceHelper(SearchFrame frame)
     {
-        // None of the decided ones, or not for good: perhaps with uncertain ones before them.
+        // No decided step leads to a valid order by itself. Try each one again with uncertain steps before it.
         for (; frame.Helped < frame.Candidates.Length; frame.Helped++, frame.HelpersTried = 0)
         {
             var candidate = frame.Candidates[frame.Helped];
@@ -189,7 +194,10 @@ internal sealed class OrderSearch
         return null;
     }
 
-    /// <summary>Whether an uncertain step before this one could make a difference: it cannot be where it is; or, as a detour, it would overwrite a part of what the uncertain one leaves.</summary>
+    /// <summary>
+    /// Whether placing an uncertain step before the candidate could matter. It could if the candidate is invalid here, or if the candidate would overwrite only
+    /// some of the uncertain step's changes (a detour).
+    /// </summary>
     private bool MayNeedHelp(SearchFrame frame, Step candidate)
     {
         frame.IsDetour = IsPossible(frame, candidate);
@@ -213,10 +221,10 @@ internal sealed class OrderSearch
         return _model.TryApply(step, _test);
     }
 
-    /// <summary>Whether an uncertain step would make the uncertain one before it vain, whatever the state is.</summary>
+    /// <summary>Whether an uncertain step would overwrite all changes of the preceding uncertain step, regardless of the state.</summary>
     private static bool IsErasing(SearchFrame frame, Step step) => frame.IsPending && step.Conditions.Length == 0 && step.ChangesAllOf(frame.Step!);
 
-    /// <summary>Of uncertain steps that are alike the one that began first comes first: whatever another one explains it explains as well.</summary>
+    /// <summary>Among equivalent uncertain steps, only the one that began first is tried, because it explains everything that the others could.</summary>
     private bool IsFirstOfItsClass(Step step)
     {
         if (step.Class == 0)
@@ -228,10 +236,10 @@ internal sealed class OrderSearch
         return ReferenceEquals(alike.Find(other => !IsDone(other)), step);
     }
 
-    /// <param name="frame">Where.</param>
-    /// <param name="step">What is placed there.</param>
-    /// <param name="target">The decided step that is placed, or for which an uncertain one is.</param>
-    /// <returns>The new place; null if the step cannot be there, or that was tried in vain before.</returns>
+    /// <param name="frame">The current position in the order.</param>
+    /// <param name="step">The step to place.</param>
+    /// <param name="target">The decided step that is being placed, or for which the uncertain step is being placed.</param>
+    /// <returns>The new frame; null if the step is invalid here or the resulting state has already failed.</returns>
     private SearchFrame? TryPlace(SearchFrame frame, Step step, Step target)
     {
         _tried++;
@@ -264,7 +272,13 @@ internal sealed class OrderSearch
         var state = _scratch;
         _scratch = ComponentState.Create(_keys);
         var firstByRevision = FirstByRevision(frame.FirstByRevision);
-        return new SearchFrame(frame, step, state, isUncertain && !_isPlain ? [target] : CandidatesFrom(firstByRevision), firstByRevision, frame.Detours + (isUncertain && frame.IsDetour ? 1 : 0))
+        return new SearchFrame(
+            frame,
+            step,
+            state,
+            isUncertain && !_isPlain ? [target] : CandidatesFrom(firstByRevision),
+            firstByRevision,
+            frame.Detours + (isUncertain && frame.IsDetour ? 1 : 0))
         {
             LeastRevision = isUncertain ? _model.LeastAbove(floor) : 0,
         };
@@ -280,17 +294,22 @@ internal sealed class OrderSearch
         }
     }
 
-    /// <summary>The decided steps that may come next. Known revisions rise along the order, and a change comes before all that saw its revision: what comes next by revision is known.</summary>
+    /// <summary>
+    /// Returns the decided steps that may come next. Known revisions increase along the order, and a change precedes all steps that observed its revision, so
+    /// the next step by revision is known.
+    /// </summary>
     private Step[] CandidatesFrom(int firstByRevision)
     {
         var candidates = _events.Candidates();
 
-        // Those without a revision first: where two orders leave the same, what was tried first stands for both, and the earlier such a step is, the more room is left for uncertain ones after it.
+        // Try steps without a revision first. If two orders produce the same state, the first one tried represents both. Placing such a step earlier leaves
+        // more revisions available for the uncertain steps after it.
         var withoutRevision = Array.FindAll(candidates, step => step.Revision == 0);
         var withRevision = Array.FindAll(
             candidates,
             step => step.Revision != 0
-                && (firstByRevision == _byRevision.Length || (step.Revision == _byRevision[firstByRevision].Revision && step.IsChange == _byRevision[firstByRevision].IsChange)));
+                && (firstByRevision == _byRevision.Length
+                    || (step.Revision == _byRevision[firstByRevision].Revision && step.IsChange == _byRevision[firstByRevision].IsChange)));
         return [.. withoutRevision, .. withRevision];
     }
 
@@ -304,7 +323,10 @@ internal sealed class OrderSearch
         return first;
     }
 
-    /// <summary>Uncertain steps at the end of the order so far must each be touched by something after them; of two that do not touch each other the one with the lower index comes first.</summary>
+    /// <summary>
+    /// Whether a step may follow the uncertain steps at the end of the current order. Each of them must share a key with a later step. Two uncertain steps that
+    /// share no key are placed in index order.
+    /// </summary>
     private static bool MayFollow(SearchFrame frame, Step step)
     {
         if (!frame.IsPending)
@@ -334,8 +356,10 @@ internal sealed class OrderSearch
         return true;
     }
 
-    /// <summary>Whether the uncertain step before this one is good for something: a step that could be there without it must not either leave all its keys alone, for then it could as well
-    /// come later, or overwrite all its changes, for then it need not be there at all.</summary>
+    /// <summary>
+    /// Whether the preceding uncertain step is needed. If this step is valid without it, this step must overwrite some but not all of its changes. If it
+    /// overwrites none, the uncertain step could come later. If it overwrites all, the uncertain step could be omitted.
+    /// </summary>
     private bool IsNeeded(SearchFrame frame, Step step)
     {
         if (!frame.IsPending || !step.Touches(frame.Step!))
@@ -347,9 +371,14 @@ internal sealed class OrderSearch
         return !IsPossible(before, step) || (step.ChangesAny(frame.Step!.Keys) && !step.ChangesAllOf(frame.Step));
     }
 
-    /// <summary>A revision below that of an uncertain step: what the bucket had at the earliest place to which it could be moved without any answer changing.</summary>
-    /// <remarks>Uncertain steps before it that it cannot pass are moved with it, in their order: each may really have happened before an answer that tells a revision
-    /// too high for it where it stands.</remarks>
+    /// <summary>
+    /// Returns an exclusive lower bound on the revision of an uncertain step. This is the bucket's revision at the earliest position to which the step could be
+    /// moved without changing any response.
+    /// </summary>
+    /// <remarks>
+    /// Preceding uncertain steps that it cannot pass are moved with it, in order. Each of them may really have happened before a response whose revision is too
+    /// high for it at its current position.
+    /// </remarks>
     private ulong FloorOf(SearchFrame frame, Step uncertain)
     {
         List<Step> moved = [uncertain];
@@ -374,13 +403,13 @@ internal sealed class OrderSearch
         return Math.Max(floor, place.State.LastRevision);
     }
 
-    /// <summary>Whether the step of a place gives the same answer after steps that now stand behind it.</summary>
+    /// <summary>Whether the step of a frame would get the same response if it came after the moved steps, which currently follow it.</summary>
     private bool MayComeAfter(SearchFrame place, List<Step> moved)
     {
         var step = place.Step!;
         if (moved.Exists(other => step.End < other.Begin || step.ChangesAny(other.Keys) || (step.RecordRevision != 0 && other.ChangesAny(step.Keys))))
         {
-            // It ended before, they need what it did, or it saw another write's revision.
+            // The step ended before a moved step began, a moved step depends on its changes, or it observed another write's revision.
             return false;
         }
 
@@ -389,7 +418,7 @@ internal sealed class OrderSearch
             return true;
         }
 
-        // Without floors of their own: where they could be moved further, this place need not fit their revisions.
+        // Apply the moved steps without revision floors. If they can be moved further, their revisions need not fit this position.
         place.Parent!.State.CopyTo(_test);
         return moved.TrueForAll(other => _model.TryApply(other, _test)) && _model.TryApply(step, _test);
     }

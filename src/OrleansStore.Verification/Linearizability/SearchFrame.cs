@@ -1,12 +1,12 @@
 namespace OrleansStore.Verification.Linearizability;
 
-/// <summary>One place in the order that the search has built so far: the step that led there and what can still be tried next.</summary>
-/// <param name="parent">The place before; null at the start.</param>
-/// <param name="step">The step that was put there; null at the start.</param>
+/// <summary>One position in the partial order that the search has built. It holds the last step placed and the alternatives that remain to be tried.</summary>
+/// <param name="parent">The previous frame; null at the start.</param>
+/// <param name="step">The step placed at this position; null at the start.</param>
 /// <param name="state">The state after it.</param>
-/// <param name="candidates">The decided steps that may come next; after an uncertain step only the one for which it was placed.</param>
+/// <param name="candidates">The decided steps that may come next. After an uncertain step, this is only the step for which it was placed.</param>
 /// <param name="firstByRevision">The first step in the order of revisions that has not been placed.</param>
-/// <param name="detours">How many uncertain steps stand before decided ones that did not need them.</param>
+/// <param name="detours">The number of uncertain steps that precede decided steps that are valid without them.</param>
 internal sealed class SearchFrame(SearchFrame? parent, Step? step, ComponentState state, Step[] candidates, int firstByRevision, int detours)
 {
     public SearchFrame? Parent => parent;
@@ -21,21 +21,23 @@ internal sealed class SearchFrame(SearchFrame? parent, Step? step, ComponentStat
 
     public int Detours => detours;
 
-    /// <summary>Of an uncertain step: the least revision that it can have had.</summary>
+    /// <summary>For an uncertain step, the lowest revision that it can have.</summary>
     public ulong LeastRevision { get; init; }
 
-    /// <summary>Whether the candidate that is tried with uncertain steps before it could do without.</summary>
+    /// <summary>Whether the current candidate is valid even without uncertain steps before it.</summary>
     public bool IsDetour { get; set; }
 
-    /// <summary>How many of the candidates have been tried by themselves.</summary>
+    /// <summary>The number of candidates that have been tried on their own.</summary>
     public int Tried { get; set; }
 
-    /// <summary>How many of the candidates have been tried with uncertain steps before them, and how many of those for the next one.</summary>
+    /// <summary>
+    /// The progress of the attempts with uncertain steps: the number of finished candidates, and the number of uncertain steps tried for the current one.
+    /// </summary>
     public int Helped { get; set; }
 
     /// <inheritdoc cref="Helped"/>
     public int HelpersTried { get; set; }
 
-    /// <summary>Whether the last step is an uncertain one, which must lead to something.</summary>
+    /// <summary>Whether the last step is an uncertain one, which a later step must make use of.</summary>
     public bool IsPending => step is { Kind: StepKind.Uncertain };
 }

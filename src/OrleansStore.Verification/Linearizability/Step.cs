@@ -9,37 +9,40 @@ internal sealed record Step
 
     public required ClientOperation Operation { get; init; }
 
-    /// <summary>The keys it reads, tests or changes, each once.</summary>
+    /// <summary>The distinct keys that the step reads, tests or changes.</summary>
     public required int[] Keys { get; init; }
 
     public Condition[] Conditions { get; init; } = [];
 
     public Change[] Changes { get; init; } = [];
 
-    /// <summary>The condition that the answer of a rejected transaction names; null where it names none.</summary>
+    /// <summary>The index of the failed condition that a rejected transaction reported; null if it reported none.</summary>
     public int? FailedCondition { get; init; }
 
-    /// <summary>What a read saw; 0 for no record.</summary>
+    /// <summary>The content that a read observed; 0 for no record.</summary>
     public int Content { get; init; }
 
-    /// <summary>The modify revision that a read saw; 0 where it is not known.</summary>
+    /// <summary>The modify revision that a read observed; 0 if unknown.</summary>
     public ulong RecordRevision { get; init; }
 
-    /// <summary>The bucket's revision in the answer; 0 where it is not known.</summary>
+    /// <summary>The bucket's revision in the response; 0 if unknown.</summary>
     public ulong Revision { get; init; }
 
-    /// <summary>The place in its component: first the decided steps, then the uncertain ones, each by begin.</summary>
+    /// <summary>The position in the component. Decided steps come before uncertain ones, and each group is ordered by begin time.</summary>
     public int Index { get; set; }
 
-    /// <summary>Equal for uncertain steps of which one is as good as another; 0 for steps that are like no other.</summary>
+    /// <summary>The equivalence class of interchangeable uncertain steps; 0 for a step that belongs to no class.</summary>
     public int Class { get; set; }
 
     public TimeSpan Begin => Operation.Begin;
 
-    /// <summary>Until when it has taken effect; the end of time for an uncertain step.</summary>
+    /// <summary>The latest time at which the step can have taken effect; the maximum time for an uncertain step.</summary>
     public required TimeSpan End { get; init; }
 
-    /// <summary>Whether it is known to have changed a record, so that its revision is its own. (A transaction that finds nothing to delete is not called applied.)</summary>
+    /// <summary>
+    /// Whether the step is known to have changed a record, so that it created its revision. A transaction that finds nothing to delete does not count as
+    /// applied.
+    /// </summary>
     public bool IsChange => Kind == StepKind.Applied && Changes.Length > 0;
 
     public bool Touches(Step other) => Array.Exists(Keys, key => Array.IndexOf(other.Keys, key) >= 0);
@@ -48,6 +51,6 @@ internal sealed record Step
 
     public bool ChangesAllOf(Step other) => HasEffect && Array.TrueForAll(other.Changes, theirs => Array.Exists(Changes, change => change.Key == theirs.Key));
 
-    // A transaction that was rejected, or found nothing to delete, has changes in its request only.
+    // A transaction that was rejected, or found nothing to delete, requested changes but did not make them.
     private bool HasEffect => Kind is StepKind.Applied or StepKind.Uncertain;
 }

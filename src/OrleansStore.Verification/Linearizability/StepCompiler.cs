@@ -9,8 +9,8 @@ internal sealed class StepCompiler(Contents contents)
 
     public int KeyCount => _keys.Count;
 
-    /// <summary>Compiles what says anything; operations without effect are left out, and so are reads without an answer.</summary>
-    /// <returns>The decided steps by begin, then the uncertain ones by begin, each with its index.</returns>
+    /// <summary>Compiles operations into steps, skipping operations without effect and reads without a response.</summary>
+    /// <returns>The indexed steps: the decided ones first, then the uncertain ones, each group ordered by begin time.</returns>
     public Step[] Compile(IEnumerable<ClientOperation> operations)
     {
         var compiled = operations.Where(operation => operation.Fate != OperationFate.WithoutEffect).Select(Compile).ToArray();
@@ -71,7 +71,7 @@ internal sealed class StepCompiler(Contents contents)
 
     private Change Compile(Operation operation, OperationOutcome? outcome)
     {
-        // A record that ends by itself would have to be modelled as one that may be gone at any later moment; the checkers' workloads write none.
+        // An expiring record would have to be modeled as one that may disappear at any later time. The checkers' workloads write no such records.
         if (operation.Kind == OperationKind.Put && operation.Expiry != default)
         {
             throw new ArgumentException("Histories with records that expire cannot be checked.");

@@ -1,7 +1,7 @@
 namespace OrleansStore.Verification.Linearizability;
 
-/// <summary>What follows from all answers together, before any order is tried.</summary>
-/// <remarks>Where every write has a value of its own this leaves little to search: an uncertain write whose value was seen has happened.</remarks>
+/// <summary>Derives facts from all responses together before the search starts.</summary>
+/// <remarks>If every write has a unique value, this leaves little to search, because an uncertain write whose value was observed must have happened.</remarks>
 internal static class StepInference
 {
     public static Step[] Infer(Step[] steps, Contents contents)
@@ -16,7 +16,9 @@ internal static class StepInference
         return steps;
     }
 
-    /// <summary>Whatever only one step wrote and another one saw was written: before the one that saw it ended, and at the revision that it saw.</summary>
+    /// <summary>
+    /// Confirms writes whose unique value another step observed. Such a write happened before the observer ended, at the revision that the observer saw.
+    /// </summary>
     private static bool TryConfirm(Step[] steps, Contents contents)
     {
         var writers = FindOnlyWriters(steps, contents);
@@ -28,7 +30,7 @@ internal static class StepInference
                 continue;
             }
 
-            // An uncertain write that was seen before it was sent stays what it is: the search will say so.
+            // An uncertain write that was observed before it was sent stays uncertain. The search reports the violation.
             var writer = steps[place];
             if (writer.Kind == StepKind.Uncertain && writer.Begin <= end)
             {
@@ -37,7 +39,11 @@ internal static class StepInference
             }
             else if (writer.Kind == StepKind.Applied && ((writer.Revision == 0 && revision != 0) || (writer.End > end && writer.Begin <= end)))
             {
-                steps[place] = writer with { End = writer.Begin <= end && end < writer.End ? end : writer.End, Revision = writer.Revision == 0 ? revision : writer.Revision };
+                steps[place] = writer with
+                {
+                    End = writer.Begin <= end && end < writer.End ? end : writer.End,
+                    Revision = writer.Revision == 0 ? revision : writer.Revision
+                };
                 isAnyConfirmed = true;
             }
         }
@@ -45,7 +51,7 @@ internal static class StepInference
         return isAnyConfirmed;
     }
 
-    /// <summary>The places of the steps that alone write a value to a key; -1 where several do.</summary>
+    /// <summary>Maps each key and value to the position of the only step that writes it, or to -1 if several do.</summary>
     private static Dictionary<(int Key, int Value), int> FindOnlyWriters(Step[] steps, Contents contents)
     {
         var writers = new Dictionary<(int, int), int>();
@@ -66,7 +72,7 @@ internal static class StepInference
         return writers;
     }
 
-    /// <summary>The values that a step is known to have seen, with the revisions that it was told.</summary>
+    /// <summary>Returns the values that a step is known to have observed, with their reported revisions.</summary>
     private static IEnumerable<(int Key, int Value, ulong Revision, TimeSpan End)> Observations(Step step, Contents contents)
     {
         if (step.Kind == StepKind.Read && step.Content != 0)
@@ -86,7 +92,7 @@ internal static class StepInference
         }
     }
 
-    /// <summary>Contents that no read saw and no guard speaks of are all one.</summary>
+    /// <summary>Merges all contents that no read observed and no guard mentions into one.</summary>
     private static void MergeUnobserved(Step[] steps, Contents contents)
     {
         var observed = steps.Where(step => step.Kind == StepKind.Read).Select(step => (step.Keys[0], contents.ValueOf(step.Content)))
@@ -98,12 +104,14 @@ internal static class StepInference
             {
                 Changes = Array.ConvertAll(
                     steps[place].Changes,
-                    change => change.Content == 0 || observed.Contains((change.Key, contents.ValueOf(change.Content))) ? change : change with { Content = Contents.Unobserved }),
+                    change => change.Content == 0 || observed.Contains((change.Key, contents.ValueOf(change.Content)))
+                        ? change
+                        : change with { Content = Contents.Unobserved }),
             };
         }
     }
 
-    /// <summary>Uncertain steps without guards that change the same keys in the same way are alike.</summary>
+    /// <summary>Groups unguarded uncertain steps that make the same changes into equivalence classes.</summary>
     private static void Classify(Step[] steps)
     {
         var classes = new Dictionary<string, int>(StringComparer.Ordinal);

@@ -3,13 +3,13 @@ namespace OrleansStore.Verification.Linearizability;
 /// <summary>How an operation constrains the order.</summary>
 internal enum StepKind
 {
-    /// <summary>A read that was answered.</summary>
+    /// <summary>A read that received a response.</summary>
     Read = 1,
 
     /// <summary>A transaction that was applied.</summary>
     Applied = 2,
 
-    /// <summary>A transaction one of whose guards did not hold.</summary>
+    /// <summary>A transaction with a failed guard.</summary>
     Rejected = 3,
 
     /// <summary>A transaction of deletes that found none of its records.</summary>

@@ -1,17 +1,19 @@
 namespace OrleansStore.Verification.Linearizability;
 
-/// <summary>Remembers which sets of steps, with the state they led to, were tried in vain (Lowe's memo). Compares exactly; hashes only to find.</summary>
+/// <summary>
+/// Remembers the failed combinations of placed steps and resulting state (Lowe's memoization). Entries are compared exactly; hashes serve only for lookup.
+/// </summary>
 internal sealed class VisitedPlaces
 {
     private readonly HashSet<ulong[]> _places = new(new WordsComparer());
 
-    /// <returns>False if the place was there before.</returns>
+    /// <returns>False if the combination was already visited.</returns>
     /// <param name="done">One bit per step.</param>
     /// <param name="state">The state after them.</param>
-    /// <param name="detours">How much of what is bounded was used to come here.</param>
+    /// <param name="detours">The number of detours used to reach this state.</param>
     public bool TryAdd(ReadOnlySpan<ulong> done, ComponentState state, int detours)
     {
-        // Most of the history is behind or ahead of the place: words that are full at the front and empty at the back are left out.
+        // Most of the history lies before or after the current position, so omit the leading all-ones words and the trailing zero words.
         var start = done.IndexOfAnyExcept(ulong.MaxValue);
         start = start < 0 ? done.Length : start;
         var end = done.LastIndexOfAnyExcept(0UL) + 1;

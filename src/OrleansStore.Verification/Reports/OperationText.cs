@@ -4,12 +4,12 @@ using OrleansStore.Verification.Histories;
 
 namespace OrleansStore.Verification.Reports;
 
-/// <summary>Operations as people read them.</summary>
+/// <summary>Formats operations for display.</summary>
 internal static class OperationText
 {
     private const int MaxShownBytes = 12;
 
-    // Keys are told apart by their ends.
+    // Keys often differ only at the end, so show more of them than of values.
     private const int MaxShownKeyBytes = 48;
 
     public static string Describe(ClientOperation operation) =>

@@ -6,9 +6,11 @@ using OrleansStore.Verification.Linearizability;
 
 namespace OrleansStore.Verification.Reports;
 
-/// <summary>Draws a counter-example as a page for a browser: one lane per client, one bar per operation, what contradicts itself in colour.</summary>
-/// <remarks>The page is one file: no script, no font, nothing from the network. Time runs from left to right in steps, one per begin or end, so that
-/// short operations stay readable beside long pauses; the real times stand below.</remarks>
+/// <summary>Draws a counterexample as an HTML page, with one lane per client, one bar per operation, and the contradictory operations highlighted.</summary>
+/// <remarks>
+/// The page is a single file with no scripts, fonts or network resources. Time runs from left to right in equal steps, one per begin or end event, so that
+/// short operations stay readable next to long pauses. The real times are shown below the chart.
+/// </remarks>
 public static class TimelinePage
 {
     private const int MaxContext = 60;
@@ -26,7 +28,7 @@ public static class TimelinePage
         td.n { font-variant-numeric: tabular-nums; white-space: nowrap; }
         """;
 
-    // What the chart itself needs, wherever it stands: colours have defaults, which a page around it may set otherwise.
+    // The styles that the chart needs in any page. The colors have defaults, which the enclosing page may override.
     private const string ChartStyle = """
         .timeline { overflow-x: auto; border: 1px solid var(--line, #d8dee4); border-radius: 6px; }
         .timeline svg text { fill: var(--ink, #1b1f24); font: 12px system-ui, sans-serif; } .timeline svg .time { fill: var(--soft, #6a737d); font-size: 10px; }
@@ -37,9 +39,10 @@ public static class TimelinePage
         """;
 
     /// <summary>Writes the page.</summary>
-    /// <param name="counterexample">What is drawn: its operations in colour, and up to 60 others of its component that overlap them.</param>
+    /// <param name="counterexample">The counterexample to draw. Its operations are highlighted, and up to 60 overlapping operations of its component are added
+    /// for context.</param>
     /// <param name="title">The page's title, such as the run that it comes from.</param>
-    /// <param name="writer">Where to; not closed.</param>
+    /// <param name="writer">Receives the page. It is not closed.</param>
     public static void Write(Counterexample counterexample, string title, TextWriter writer)
     {
         ArgumentNullException.ThrowIfNull(counterexample);
@@ -51,9 +54,9 @@ public static class TimelinePage
         writer.Write("</body>\n</html>\n");
     }
 
-    /// <summary>Writes what stands below the title, for a page that has more to say.</summary>
-    /// <param name="counterexample">What is drawn.</param>
-    /// <param name="writer">Where to.</param>
+    /// <summary>Writes the content below the title, for embedding in a larger report.</summary>
+    /// <param name="counterexample">The counterexample to draw.</param>
+    /// <param name="writer">Receives the content.</param>
     internal static void WriteBody(Counterexample counterexample, TextWriter writer)
     {
         var shown = Select(counterexample);
@@ -69,11 +72,15 @@ public static class TimelinePage
         WriteTable("One of these would come next", counterexample.Stuck, writer);
     }
 
-    /// <summary>The counter-example's operations, and those around them. What was forgotten of an operation is not shown twice: it takes the place of what was observed.</summary>
+    /// <summary>
+    /// Selects the counterexample's operations and the overlapping ones. An operation that shrinking has weakened is shown once, in its weakened form.
+    /// </summary>
     private static List<ClientOperation> Select(Counterexample counterexample)
     {
         var parts = counterexample.Operations.Select(operation => (operation.Client, operation.Begin)).ToHashSet();
-        var (start, end) = (counterexample.Operations.Min(operation => operation.Begin), counterexample.Operations.Max(operation => operation.End ?? operation.Begin));
+        var (start, end) = (
+            counterexample.Operations.Min(operation => operation.Begin),
+            counterexample.Operations.Max(operation => operation.End ?? operation.Begin));
         var context = counterexample.Context
             .Where(operation => !parts.Contains((operation.Client, operation.Begin)) && operation.Begin <= end && (operation.End ?? TimeSpan.MaxValue) >= start)
             .Take(MaxContext);
@@ -91,7 +98,8 @@ public static class TimelinePage
         {
             var x = XOf(times, times[i]);
             writer.Write($"<line x1=\"{x}\" y1=\"0\" x2=\"{x}\" y2=\"{lanes.Count * LaneHeight}\"/>");
-            writer.Write($"<text class=\"time\" x=\"{x}\" y=\"{(lanes.Count * LaneHeight) + (i % 2 == 0 ? 14 : 28)}\">{OperationText.Seconds(times[i])}</text>\n");
+            writer.Write(
+                $"<text class=\"time\" x=\"{x}\" y=\"{(lanes.Count * LaneHeight) + (i % 2 == 0 ? 14 : 28)}\">{OperationText.Seconds(times[i])}</text>\n");
         }
 
         for (var lane = 0; lane < lanes.Count; lane++)
@@ -132,7 +140,7 @@ public static class TimelinePage
         }
     }
 
-    /// <summary>One lane per client, and more for a client that did several things at a time, or did not wait for one of unknown outcome.</summary>
+    /// <summary>Assigns one lane per client, and extra lanes to a client that ran operations concurrently or continued after an unknown outcome.</summary>
     private static List<List<ClientOperation>> Lanes(List<ClientOperation> shown)
     {
         var lanes = new List<List<ClientOperation>>();
@@ -166,7 +174,9 @@ public static class TimelinePage
         foreach (var operation in operations)
         {
             rows.Append(CultureInfo.InvariantCulture, $"<tr><td class=\"n\">{OperationText.Seconds(operation.Begin)}</td><td class=\"n\">{(operation.End is { } end ? OperationText.Seconds(end) : "never")}</td>");
-            rows.Append(CultureInfo.InvariantCulture, $"<td>{operation.Client}</td><td>{Encode(OperationText.Request(operation))}</td><td>{Encode(OperationText.Answer(operation))}</td></tr>\n");
+            rows.Append(
+                CultureInfo.InvariantCulture,
+                $"<td>{operation.Client}</td><td>{Encode(OperationText.Request(operation))}</td><td>{Encode(OperationText.Answer(operation))}</td></tr>\n");
         }
 
         writer.Write($"<h2>{Encode(title)}</h2>\n<table>\n<tr><th>begin (s)</th><th>end (s)</th><th>client</th><th>request</th><th>answer</th></tr>\n{rows}</table>\n");
