@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace OrleansStore.Buckets.Binary;
 
-/// <summary>Reads little-endian fields from bytes that may be damaged: whatever is read is there, or <see cref="CorruptionException"/> says what is not.</summary>
+/// <summary>
+/// Reads little-endian fields from bytes that may be corrupt. A missing or invalid field causes a <see cref="CorruptionException"/> that names the field.
+/// </summary>
 internal ref struct SpanReader(ReadOnlySpan<byte> bytes, string subject)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
@@ -37,7 +39,7 @@ internal ref struct SpanReader(ReadOnlySpan<byte> bytes, string subject)
         return (int)length;
     }
 
-    /// <summary>Takes the next bytes; they belong to the buffer that is read.</summary>
+    /// <summary>Returns the next bytes as a slice of the source buffer.</summary>
     public ReadOnlySpan<byte> Take(int count, string field)
     {
         if (count > Remaining)

@@ -3,7 +3,7 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.Binary;
 
-/// <summary>Writes little-endian fields into a buffer whose size was computed before; <see cref="Finish"/> checks that computation.</summary>
+/// <summary>Writes little-endian fields into a buffer of precomputed size. <see cref="Finish"/> checks that the size was correct.</summary>
 internal ref struct SpanWriter(Span<byte> bytes)
 {
     private readonly Span<byte> _bytes = bytes;

@@ -3,8 +3,8 @@ using System.Numerics;
 
 namespace OrleansStore.Buckets.Binary;
 
-/// <summary>The published 64-bit hash XXH64, for a stream of bytes in pieces of any size.</summary>
-/// <remarks>It finds accidents, not attacks: equal hashes of states or requests mean equal content unless somebody searched for a collision.</remarks>
+/// <summary>An incremental implementation of the published 64-bit hash XXH64. The input may arrive in pieces of any size.</summary>
+/// <remarks>The hash is not cryptographic. Equal hashes of states or requests imply equal content unless a collision was constructed deliberately.</remarks>
 internal struct XxHash64
 {
     private const ulong Prime1 = 11400714785074694791;
@@ -68,7 +68,7 @@ internal struct XxHash64
         bytes.CopyTo(pending);
     }
 
-    /// <summary>The hash of all that was appended so far; more can be appended afterwards.</summary>
+    /// <summary>The hash of all bytes appended so far. More bytes can be appended afterwards.</summary>
     public readonly ulong Current
     {
         get

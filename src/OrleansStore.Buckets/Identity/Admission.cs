@@ -1,20 +1,20 @@
 namespace OrleansStore.Buckets.Identity;
 
-/// <summary>What the memory of a bucket says of a request.</summary>
+/// <summary>The result of looking up a request id in a bucket's deduplication tables.</summary>
 internal enum Admission
 {
-    /// <summary>No copy was decided before: this one may be.</summary>
+    /// <summary>No earlier attempt was decided, so this one may proceed.</summary>
     New = 1,
 
-    /// <summary>A copy was decided before; its answer stands.</summary>
+    /// <summary>An earlier attempt was decided, and its result applies.</summary>
     Answered = 2,
 
-    /// <summary>The id lies outside of what is remembered.</summary>
+    /// <summary>The id is outside the retention window.</summary>
     Expired = 3,
 
-    /// <summary>The id belongs to a request with another content.</summary>
+    /// <summary>The id belongs to a request with different content.</summary>
     Mismatch = 4,
 
-    /// <summary>Deciding it would mean to remember more than allowed.</summary>
+    /// <summary>Storing the result of this request would exceed a limit of the table.</summary>
     Throttled = 5,
 }

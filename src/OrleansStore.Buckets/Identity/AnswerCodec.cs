@@ -3,20 +3,21 @@ using OrleansStore.Buckets.Binary;
 
 namespace OrleansStore.Buckets.Identity;
 
-/// <summary>The bytes of a decided answer: enough to give a retried request its first answer.</summary>
+/// <summary>Encodes the result of a decided request, so that a retry can return the original result.</summary>
 /// <remarks>
 /// <code>
 /// little-endian
-/// answer   status 1 | revision 8 | Applied, NotFound: count 1 (0..128), outcome 1 each; Incremented: and the number 8; RangeDeleted: twice the number 8, and 1 more where there was more
+/// answer   status 1 | revision 8 | Applied, NotFound: count 1 (0..128), outcome 1 each; after Incremented: the number 8;
+///                                      after RangeDeleted: 8, twice the number of deletions, plus 1 if more records remain
 ///                                | PreconditionFailed: index of the failed guard 1
 ///                                | OutOfRange, NotANumber: index of the failed step 1
 ///                                | NeverApplied, LockLost, LockHeld, LeaseLimit: nothing
 /// </code>
-/// 128 is added to the status where the second branch of the transaction was performed. What was read is not kept: it is read again.
+/// 128 is added to the status if the second branch of the transaction ran. The results of read steps are not stored; a retry reads them again.
 /// </remarks>
 internal static class AnswerCodec
 {
-    /// <summary>The longest answer.</summary>
+    /// <summary>The maximum size of an encoded result, in bytes.</summary>
     public const int MaxBytes = HeaderBytes + 1 + (StoreLimits.MaxOperations * (1 + sizeof(long)));
 
     private const int HeaderBytes = 9;
@@ -26,7 +27,8 @@ internal static class AnswerCodec
     {
         WriteStatus.PreconditionFailed or WriteStatus.OutOfRange or WriteStatus.NotANumber => 1,
         WriteStatus.NeverApplied or WriteStatus.LockLost or WriteStatus.LockHeld or WriteStatus.LeaseLimit => 0,
-        _ => 1 + answer.Operations.Length + (sizeof(long) * (answer.Operations.AsSpan().Count(OperationOutcome.Incremented) + answer.Operations.AsSpan().Count(OperationOutcome.RangeDeleted))),
+        _ => 1 + answer.Operations.Length + (sizeof(long)
+            * (answer.Operations.AsSpan().Count(OperationOutcome.Incremented) + answer.Operations.AsSpan().Count(OperationOutcome.RangeDeleted))),
     };
 
     public static void Write(WriteResult answer, Span<byte> destination)
@@ -52,12 +54,13 @@ internal static class AnswerCodec
         writer.Finish();
     }
 
-    /// <exception cref="CorruptionException">The bytes are not an answer.</exception>
+    /// <exception cref="CorruptionException">The bytes are not a valid result.</exception>
     public static WriteResult Read(ref SpanReader reader)
     {
         var mark = reader.ReadByte("status");
         var status = (WriteStatus)(mark & ~OtherwiseMark);
-        var isDecided = status is WriteStatus.Applied or WriteStatus.NotFound or WriteStatus.PreconditionFailed or WriteStatus.NeverApplied or WriteStatus.OutOfRange or WriteStatus.NotANumber
+        var isDecided = status is WriteStatus.Applied or WriteStatus.NotFound or WriteStatus.PreconditionFailed or WriteStatus.NeverApplied
+            or WriteStatus.OutOfRange or WriteStatus.NotANumber
             or WriteStatus.LockLost or WriteStatus.LockHeld or WriteStatus.LeaseLimit;
         reader.Require(isDecided && (mark < OtherwiseMark || status == WriteStatus.Applied), "status", mark);
         var answer = new WriteResult(status, new Revision(reader.ReadUInt64("revision"))) { Succeeded = mark < OtherwiseMark };
@@ -116,7 +119,7 @@ internal static class AnswerCodec
             {
                 steps ??= new StepResult[count];
 
-                // What the transaction read is not remembered: it is read again.
+                // The results of read steps are not stored; a retry reads them again.
                 steps[i] = outcome switch
                 {
                     OperationOutcome.Incremented => new StepResult { Number = (long)reader.ReadUInt64("number") },

@@ -4,7 +4,7 @@ using OrleansStore.Buckets.Commands;
 
 namespace OrleansStore.Buckets.Identity;
 
-/// <summary>An idempotency key with its answer, as kept and snapshotted.</summary>
+/// <summary>An idempotency key and its result, in the format used both in memory and in snapshots.</summary>
 /// <remarks>
 /// <code>
 /// offset  size  field
@@ -26,7 +26,7 @@ internal readonly struct KeyItem(byte[] bytes)
 
     public ReadOnlySpan<byte> Key => Bytes.AsSpan(KeyOffset, Bytes[0]);
 
-    /// <summary>Fingerprint and answer.</summary>
+    /// <summary>The request's fingerprint, followed by its encoded result.</summary>
     public ReadOnlyMemory<byte> Memory => Bytes.AsMemory(KeyOffset + Bytes[0]);
 
     public static byte[] Create(string key, WallTime rememberedAt, Fingerprint content, WriteResult answer)

@@ -6,9 +6,11 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.Identity;
 
-/// <summary>The idempotency keys that a bucket remembers, with their answers.</summary>
-/// <remarks>A key holds no time of its own, so a copy that arrives after the retention is taken for a new request: that is what the window means, and
-/// the store's deadlines (a minute at most) keep its own copies well inside.</remarks>
+/// <summary>The idempotency keys that a bucket retains, with their results.</summary>
+/// <remarks>
+/// The table does not know when a key was created, so it treats a retry that arrives after the retention period as a new request. The store's deadlines are at
+/// most one minute, which keeps its own retries well within that period.
+/// </remarks>
 internal sealed class KeyTable(BucketLimits limits)
 {
     private ByteTree<KeyByText> _byText = new();
@@ -18,10 +20,10 @@ internal sealed class KeyTable(BucketLimits limits)
 
     public int Count => _byText.Count;
 
-    /// <summary>The latest time at which a key was remembered that is forgotten by now; <see cref="WallTime.Zero"/> if none was forgotten.</summary>
+    /// <summary>The time at which the most recently evicted key was stored; <see cref="WallTime.Zero"/> if no key has been evicted.</summary>
     public WallTime ForgottenThrough { get; private set; }
 
-    /// <summary>Places that are kept for answers to come.</summary>
+    /// <summary>Slots reserved for pending results.</summary>
     public int Reserved { get; set; }
 
     public TreeView<KeyByText> View() => _byText.View();
@@ -29,9 +31,9 @@ internal sealed class KeyTable(BucketLimits limits)
     /// <inheritdoc cref="ByteTree{TKey}.Fork"/>
     public KeyTable Fork() => new(limits) { _byText = _byText.Fork(), _byTime = _byTime.Fork(), ForgottenThrough = ForgottenThrough, Reserved = Reserved };
 
-    /// <summary>Says what is known of a request; changes nothing.</summary>
+    /// <summary>Looks up a request without changing the table.</summary>
     /// <param name="key">The idempotency key.</param>
-    /// <param name="content">The fingerprint of the request; null where only the outcome is asked for.</param>
+    /// <param name="content">The fingerprint of the request; null for an outcome query.</param>
     public Recollection Recall(string key, Fingerprint? content)
     {
         Span<byte> text = stackalloc byte[RequestId.MaxKeyLength];
@@ -41,26 +43,26 @@ internal sealed class KeyTable(BucketLimits limits)
             return Recollection.Of(new KeyItem(item).Memory, content);
         }
 
-        // A key that is due but not yet forgotten still counts: only keys within their time can make a bucket full for long, because a command
-        // forgets more keys than it adds.
+        // Expired keys count until they are evicted. They cannot keep the table full for long, because each command can evict more keys than it adds.
         return new Recollection(_byText.Count + Reserved < limits.MaxKeys ? Admission.New : Admission.Throttled);
     }
 
-    /// <summary>Whether a request that is not remembered may have been decided and forgotten.</summary>
-    /// <param name="firstSent">When its first copy was sent, by a clock that differs from the leaders' by at most the allowed clock lead.</param>
+    /// <summary>Whether an unknown request may have been decided and then evicted.</summary>
+    /// <param name="firstSent">The time of the request's first attempt, on a clock that differs from the leaders' clocks by at most the allowed clock
+    /// lead.</param>
     public bool MayHaveForgotten(WallTime firstSent) =>
 
-        // Decided at an applied time not before firstSent - F, and forgotten keys were decided at ForgottenThrough at the latest.
+        // With an allowed clock lead of F, the request was decided no earlier than firstSent - F. Evicted keys were decided no later than ForgottenThrough.
         ForgottenThrough != WallTime.Zero && firstSent - ForgottenThrough <= limits.AllowedClockLead;
 
-    /// <summary>Keeps the answer to a request that <see cref="Recall"/> called new.</summary>
+    /// <summary>Stores the result of a request that <see cref="Recall"/> reported as new.</summary>
     public void Remember(string key, Fingerprint content, WriteResult answer, WallTime now)
     {
         var item = KeyItem.Create(key, now, content, answer);
         Restore(new KeyItem(item));
     }
 
-    /// <summary>Forgets keys whose time is over, the oldest first, as many as one command may.</summary>
+    /// <summary>Evicts expired keys, oldest first, up to the limit for one command.</summary>
     public void ForgetOld(WallTime now)
     {
         for (var i = 0; i < limits.MaxKeyForgetsPerCommand; i++)
@@ -76,7 +78,7 @@ internal sealed class KeyTable(BucketLimits limits)
         }
     }
 
-    /// <summary>Adds a key of a snapshot.</summary>
+    /// <summary>Adds a key from a snapshot.</summary>
     public void Restore(KeyItem item)
     {
         var replaced = _byText.Put(item.Bytes);
@@ -84,6 +86,6 @@ internal sealed class KeyTable(BucketLimits limits)
         _byTime.Put(item.Bytes);
     }
 
-    /// <summary>Sets what a snapshot says of forgotten keys.</summary>
+    /// <summary>Restores the eviction time from a snapshot.</summary>
     public void RestoreForgottenThrough(WallTime time) => ForgottenThrough = time;
 }

@@ -3,7 +3,7 @@ using OrleansStore.Buckets.Commands;
 
 namespace OrleansStore.Buckets.Identity;
 
-/// <summary>The answer to one request of a session, as kept and snapshotted.</summary>
+/// <summary>The result of one request of a session, in the format used both in memory and in snapshots.</summary>
 /// <remarks>
 /// <code>
 /// offset  size  field
@@ -25,7 +25,7 @@ internal readonly struct SessionResultItem(byte[] bytes)
 
     public ulong Sequence => BinaryPrimitives.ReadUInt64BigEndian(Bytes.AsSpan(SequenceOffset));
 
-    /// <summary>Fingerprint and answer.</summary>
+    /// <summary>The request's fingerprint, followed by its encoded result.</summary>
     public ReadOnlyMemory<byte> Memory => Bytes.AsMemory(KeyBytes);
 
     public static byte[] Create(SessionId session, ulong sequence, Fingerprint content, WriteResult answer)

@@ -6,14 +6,17 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.Identity;
 
-/// <summary>The sessions of a bucket and the answers that their clients may still ask for again (Raft thesis, section 6.3).</summary>
+/// <summary>The client sessions of a bucket, and the results that their clients may still request again (Raft thesis, section 6.3).</summary>
 /// <remarks>
-/// <para>A session opens with the first command that names it, and ends <em>I</em> (idle timeout) of applied time after its last use. What makes forgetting it
-/// safe is the rule that an unknown session with creation time C may open at applied time A only if <c>-F &lt;= A - C &lt; I - F</c>, where F is the allowed clock lead.</para>
-/// <para><strong>A session that ended never opens again.</strong> (1) It opened at some A1 with <c>A1 &gt;= C - F</c>. (2) Its last use L is not before A1.
-/// (3) It ended at some A2 with <c>A2 - L &gt;= I</c>, hence <c>A2 &gt;= A1 + I &gt;= C - F + I</c>. (4) Applied time never falls, so at every later A, also
-/// <c>A - C &gt;= I - F</c>, and the rule refuses. So a late copy of one of its requests is never taken for new.</para>
-/// <para>The price: a client whose clock runs ahead of the leaders' by more than F opens no session, and a session must be used within I - F of its making.</para>
+/// <para>A session opens with the first command that refers to it. It ends when the idle timeout <em>I</em> has passed, in applied time, since its last use.
+/// Deleting it is safe because of this rule: an unknown session with creation time C may open at applied time A only if <c>-F &lt;= A - C &lt; I - F</c>, where
+/// F is the allowed clock lead.</para>
+/// <para><strong>A session that has ended never opens again.</strong> (1) It opened at some time A1 with <c>A1 &gt;= C - F</c>. (2) Its last use L is not
+/// before A1. (3) It ended at some time A2 with <c>A2 - L &gt;= I</c>, so <c>A2 &gt;= A1 + I &gt;= C - F + I</c>. (4) Applied time never decreases, so
+/// <c>A - C &gt;= I - F</c> at every later time A, and the rule rejects the session. A delayed retry of one of its requests is therefore never treated as
+/// new.</para>
+/// <para>The rule has two costs. A client whose clock is more than F ahead of the leaders' clocks cannot open a session, and a session must first be used
+/// within I - F of its creation.</para>
 /// </remarks>
 internal sealed class SessionTable(BucketLimits limits)
 {
@@ -22,14 +25,14 @@ internal sealed class SessionTable(BucketLimits limits)
     // Invariant: the same items as in _byId.
     private ByteTree<SessionByLastUse> _byLastUse = new();
 
-    // Invariant: every answer belongs to a session of _byId and lies in (answered up to, answered up to + MaxUnansweredPerSession].
+    // Invariant: every result belongs to a session in _byId, and its sequence number is in (AnsweredUpTo, AnsweredUpTo + MaxUnansweredPerSession].
     private ByteTree<SessionResultBySequence> _results = new();
 
     public int Count => _byId.Count;
 
     public int ResultCount => _results.Count;
 
-    /// <summary>Places that are kept for answers to come.</summary>
+    /// <summary>Slots reserved for pending results.</summary>
     public int Reserved { get; set; }
 
     public TreeView<SessionById> View() => _byId.View();
@@ -39,9 +42,9 @@ internal sealed class SessionTable(BucketLimits limits)
     /// <inheritdoc cref="ByteTree{TKey}.Fork"/>
     public SessionTable Fork() => new(limits) { _byId = _byId.Fork(), _byLastUse = _byLastUse.Fork(), _results = _results.Fork(), Reserved = Reserved };
 
-    /// <summary>Says what is known of a request; changes nothing.</summary>
-    /// <param name="identity">The request, of the session form.</param>
-    /// <param name="content">The fingerprint of its content; null where only the outcome is asked for.</param>
+    /// <summary>Looks up a request without changing the table.</summary>
+    /// <param name="identity">The identity of a request that belongs to a session.</param>
+    /// <param name="content">The fingerprint of the request; null for an outcome query.</param>
     /// <param name="now">The applied time at which it would be decided.</param>
     public Recollection Recall(RequestIdentity identity, Fingerprint? content, WallTime now)
     {
@@ -74,7 +77,7 @@ internal sealed class SessionTable(BucketLimits limits)
         return new Recollection(fits ? Admission.New : Admission.Throttled);
     }
 
-    /// <summary>Notes that a session was used, and forgets the answers that its client has. Does nothing for an unknown session.</summary>
+    /// <summary>Records a use of a session, and discards the results that its client has acknowledged. Does nothing for an unknown session.</summary>
     public void Touch(RequestIdentity identity, WallTime now)
     {
         if (Find(identity.Id.Session) is not { } session)
@@ -93,7 +96,7 @@ internal sealed class SessionTable(BucketLimits limits)
         AddSession(SessionItem.Create(session.Id, now, answeredUpTo));
     }
 
-    /// <summary>Keeps the answer to a request that <see cref="Recall"/> called new, and opens its session if it is unknown.</summary>
+    /// <summary>Stores the result of a request that <see cref="Recall"/> reported as new, and opens its session if it is unknown.</summary>
     public void Remember(RequestIdentity identity, Fingerprint content, WriteResult answer, WallTime now)
     {
         Open(identity, now);
@@ -101,7 +104,10 @@ internal sealed class SessionTable(BucketLimits limits)
         Invariant.Check(replaced is null, "a request is decided once");
     }
 
-    /// <summary>Opens the session of a request that <see cref="Recall"/> called new, if it is unknown. Who decides the request later can then tell whether the session has ended.</summary>
+    /// <summary>
+    /// Opens the session of a request that <see cref="Recall"/> reported as new, if the session is unknown. A later command that decides the request can then
+    /// detect whether the session has ended.
+    /// </summary>
     public void Open(RequestIdentity identity, WallTime now)
     {
         if (Find(identity.Id.Session) is null)
@@ -110,10 +116,10 @@ internal sealed class SessionTable(BucketLimits limits)
         }
     }
 
-    /// <summary>Whether the client may still ask for the answer to a request.</summary>
+    /// <summary>Whether the client may still ask for the result of a request.</summary>
     public bool Awaits(RequestId id) => Find(id.Session) is { } session && id.Sequence > session.AnsweredUpTo;
 
-    /// <summary>Ends sessions that have been idle for too long, the longest idle first, as many as one command may.</summary>
+    /// <summary>Ends sessions that have exceeded the idle timeout, longest idle first, up to the limit for one command.</summary>
     public void EndIdle(WallTime now)
     {
         for (var i = 0; i < limits.MaxSessionEndsPerCommand; i++)
@@ -129,11 +135,11 @@ internal sealed class SessionTable(BucketLimits limits)
         }
     }
 
-    /// <summary>Adds a session of a snapshot.</summary>
+    /// <summary>Adds a session from a snapshot.</summary>
     public void Restore(SessionItem session) => AddSession(session);
 
-    /// <summary>Adds an answer of a snapshot; its session was added before.</summary>
-    /// <returns>False where no session has a place for it.</returns>
+    /// <summary>Adds a result from a snapshot. Its session must have been added first.</summary>
+    /// <returns>False if the session is unknown or the sequence number is outside its window.</returns>
     public bool TryRestore(SessionResultItem result)
     {
         if (Find(result.Session) is not { } session ||
@@ -179,7 +185,7 @@ internal sealed class SessionTable(BucketLimits limits)
         SessionResultItem.WriteKey(first, session, 0);
         while (true)
         {
-            // A removal ends the cursor, so each round seeks anew.
+            // A removal invalidates the cursor, so each iteration seeks again.
             var cursor = _results.Current.Seek(first);
             if (!cursor.MoveNext())
             {

@@ -2,14 +2,17 @@ using System.Buffers.Binary;
 
 namespace OrleansStore.Buckets.Identity;
 
-/// <summary>Idempotency keys that say when they were made: UUIDs of version 7 (RFC 9562, section 5.7).</summary>
-/// <remarks>A queue may deliver a message again after hours. The bucket has forgotten its key by then, and would apply the old write over newer data.</remarks>
+/// <summary>Reads the creation time from idempotency keys that are version 7 UUIDs (RFC 9562, section 5.7).</summary>
+/// <remarks>
+/// A queue may redeliver a message after hours. The bucket has evicted its key by then, and without the creation time it would apply the old write over newer
+/// data.
+/// </remarks>
 public static class TimeBasedKey
 {
     private const int TimeBytes = 6;
     private const int Version = 7;
 
-    /// <summary>When a key was made; null where it does not say so.</summary>
+    /// <summary>Returns the creation time of a key; null if the key is not a version 7 UUID.</summary>
     public static WallTime? MadeAt(string? key)
     {
         if (!Guid.TryParseExact(key, "D", out var id) || id.Version != Version)

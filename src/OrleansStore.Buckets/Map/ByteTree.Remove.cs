@@ -1,6 +1,6 @@
 namespace OrleansStore.Buckets.Map;
 
-/// <content>Removal: nodes that become small are merged with a neighbour or share its content.</content>
+/// <content>Removal. A node that becomes too small is merged with a neighbor, or their contents are redistributed.</content>
 internal sealed partial class ByteTree<TKey>
 {
     private const int MinSlots = SortedSlots<TKey>.Capacity / 4;

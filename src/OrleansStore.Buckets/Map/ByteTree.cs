@@ -2,10 +2,12 @@ using System.Runtime.InteropServices;
 
 namespace OrleansStore.Buckets.Map;
 
-/// <summary>An ordered map of byte arrays by a key inside them: a B+tree whose nodes are changed in place until a view shares them.</summary>
+/// <summary>
+/// An ordered map of byte arrays that contain their own keys. It is a copy-on-write B+tree: nodes are modified in place until a view shares them.
+/// </summary>
 /// <remarks>
-/// <para><see cref="View"/> costs O(1): it hands out the root and begins a new <em>era</em>. A write copies the nodes of older eras on its path, once
-/// per node and era, and nothing else, so that a view never stalls a writer.</para>
+/// <para><see cref="View"/> costs O(1): it returns the root and starts a new generation, called an <em>era</em>. A write copies only the nodes of older eras on
+/// its path, each at most once per era, so a view never stalls a writer.</para>
 /// <para>Items are owned by the tree and must not change. One thread writes; views may be read by any thread.</para>
 /// </remarks>
 internal sealed partial class ByteTree<TKey>
@@ -20,25 +22,27 @@ internal sealed partial class ByteTree<TKey>
 
     public int Count { get; private set; }
 
-    /// <summary>How many nodes were copied because a view might hold them.</summary>
+    /// <summary>The number of nodes that were copied because a view might share them.</summary>
     public long CopiedNodes { get; private set; }
 
-    /// <summary>The tree as it is; valid until the next write, and costs nothing.</summary>
+    /// <summary>A free view of the current contents, valid only until the next write.</summary>
     public TreeView<TKey> Current => new(_root, Count);
 
-    /// <summary>The tree as it is, for good.</summary>
+    /// <summary>Returns an immutable view of the current contents, which stays valid after later writes.</summary>
     public TreeView<TKey> View()
     {
         _era++;
         return Current;
     }
 
-    /// <summary>A tree of its own with the same items. Costs O(1): the shared nodes belong to an older era than both trees, so a write copies them first.</summary>
+    /// <summary>
+    /// Returns an independent copy in O(1). The shared nodes belong to an older era than both trees, so either tree copies them before it writes.
+    /// </summary>
     public ByteTree<TKey> Fork() => new(View().Root, Count, _era);
 
     public byte[]? Find(ReadOnlySpan<byte> key) => Current.Find(key);
 
-    /// <summary>Inserts an item, or puts it in the place of one with an equal key.</summary>
+    /// <summary>Inserts an item, or replaces the item with the same key.</summary>
     /// <returns>The item that was replaced; null if there was none.</returns>
     public byte[]? Put(byte[] item)
     {
@@ -57,7 +61,7 @@ internal sealed partial class ByteTree<TKey>
     }
 
     /// <summary>Removes the item with this key.</summary>
-    /// <returns>The item; null if there was none, and then nothing was copied.</returns>
+    /// <returns>The removed item; null if there was none, in which case no node is copied.</returns>
     public byte[]? Remove(ReadOnlySpan<byte> key)
     {
         if (Find(key) is not { } removed)
@@ -122,8 +126,8 @@ internal sealed partial class ByteTree<TKey>
             return default;
         }
 
-        // Keys that come in ascending order fill leaf after leaf; halving would leave all of them half empty. Only at the very end of the tree:
-        // elsewhere keys that each come right behind a full leaf would make leaves of one item.
+        // Ascending keys fill one leaf after another, and splitting in half would leave every leaf half empty. So keep the leaf full, but only at the right
+        // edge of the tree. Elsewhere, keys that each land just after a full leaf would create single-item leaves.
         var keep = isRightmost && index == leaf.Slots.Count ? leaf.Slots.Count : leaf.Slots.Count / 2;
         var right = new TreeLeaf<TKey>(_era, SortedSlots<TKey>.From(leaf.Slots.Items[keep..]));
         leaf.Slots = SortedSlots<TKey>.From(leaf.Slots.Items[..keep]);
@@ -146,12 +150,12 @@ internal sealed partial class ByteTree<TKey>
         children.Insert(index + 1, split.Right!);
         separators.Insert(index, split.Separator!);
 
-        // As for leaves; the right branch gets two children so that each branch has a choice to merge.
+        // Split as for leaves, but give the right branch two children, so that each child has a sibling to merge with.
         var keep = isRightmost && index == branch.ChildCount - 1 ? children.Count - 2 : children.Count / 2;
         return Divide(ref slot, children, separators, keep);
     }
 
-    /// <summary>Makes a branch of the first <paramref name="keep"/> children in <paramref name="slot"/> and one of the rest.</summary>
+    /// <summary>Stores a branch with the first <paramref name="keep"/> children in <paramref name="slot"/>, and returns a branch with the rest.</summary>
     private Split Divide(ref TreeNode slot, List<TreeNode> children, List<byte[]> separators, int keep)
     {
         var allChildren = CollectionsMarshal.AsSpan(children);

@@ -1,6 +1,6 @@
 namespace OrleansStore.Buckets.Map;
 
-/// <summary>Where the key stands inside an item of a <see cref="ByteTree{TKey}"/>.</summary>
+/// <summary>Locates the key inside an item of a <see cref="ByteTree{TKey}"/>.</summary>
 /// <remarks>Implemented by empty structs, so that each tree is compiled for its own key and the call is inlined.</remarks>
 internal interface IItemKey
 {

@@ -5,9 +5,9 @@ namespace OrleansStore.Buckets.Map;
 
 /// <summary>Up to <see cref="Capacity"/> items in ascending order of their keys: the content of a tree node.</summary>
 /// <remarks>
-/// A search touches one item, seldom more: beside each item stands its <em>head</em>, the eight key bytes that follow what all keys of the node share,
-/// as a big-endian number (shorter keys are filled up with zeros, so equal heads decide nothing and the keys are compared). Without heads each step of the binary
-/// search would be a cache miss.
+/// A search usually dereferences only one item. Each item has a <em>head</em> stored next to it: the eight key bytes after the node's common prefix, as a
+/// big-endian number. Shorter keys are padded with zeros, so if two heads are equal, the full keys are compared. Without heads, each step of the binary search
+/// would cause a cache miss.
 /// </remarks>
 internal struct SortedSlots<TKey>
     where TKey : struct, IItemKey
@@ -40,7 +40,7 @@ internal struct SortedSlots<TKey>
 
     public readonly byte[] this[int index] => Items[index];
 
-    /// <summary>Slots that hold <paramref name="items"/>, which are sorted.</summary>
+    /// <summary>Creates slots that hold <paramref name="items"/>, which must be sorted.</summary>
     public static SortedSlots<TKey> From(ReadOnlySpan<byte[]> items)
     {
         Invariant.Check(items.Length <= Capacity, $"items={items.Length}");
@@ -51,7 +51,7 @@ internal struct SortedSlots<TKey>
         return slots;
     }
 
-    /// <summary>The same items in arrays of their own.</summary>
+    /// <summary>Returns a copy with its own arrays and the same items.</summary>
     public readonly SortedSlots<TKey> Copy() => new([.. _items], [.. _heads], _shared, _count);
 
     /// <summary>The index of the first item whose key is not below <paramref name="key"/>; <see cref="Count"/> if there is none.</summary>
@@ -92,7 +92,7 @@ internal struct SortedSlots<TKey>
         return low;
     }
 
-    /// <summary>Puts an item in place of one with the same key.</summary>
+    /// <summary>Replaces an item with one that has the same key.</summary>
     public readonly byte[] Replace(int index, byte[] item)
     {
         var replaced = _items[index];
@@ -100,7 +100,7 @@ internal struct SortedSlots<TKey>
         return replaced;
     }
 
-    /// <summary>Inserts an item where <see cref="Search"/> said its key belongs; there is room.</summary>
+    /// <summary>Inserts an item at the index returned by <see cref="Search"/>. The slots must not be full.</summary>
     public void Insert(int index, byte[] item)
     {
         Invariant.Check(_count < Capacity, $"count={_count}");
@@ -128,7 +128,7 @@ internal struct SortedSlots<TKey>
         _items.AsSpan(index + 1, _count - index).CopyTo(_items.AsSpan(index));
         _heads.AsSpan(index + 1, _count - index).CopyTo(_heads.AsSpan(index));
 
-        // The slot would keep a value of up to megabytes alive.
+        // Clear the slot, or it could keep a value of several megabytes alive.
         _items[_count] = null!;
     }
 
@@ -162,7 +162,7 @@ internal struct SortedSlots<TKey>
         Array.Resize(ref _items, size);
         Array.Resize(ref _heads, size);
 
-        // Items removed since the last time may have held the shared prefix down.
+        // Removals since the last computation may allow a longer common prefix.
         ShareLongestPrefix();
     }
 
@@ -170,12 +170,12 @@ internal struct SortedSlots<TKey>
     {
         if (_count < 2)
         {
-            // One key would share all of itself, and the next insert would take it back.
+            // A single key would be its own common prefix, and the next insert would shorten it again.
             Share([]);
             return;
         }
 
-        // The items are sorted: what the first and the last share, all share.
+        // The items are sorted, so the common prefix of the first and the last key is common to all.
         var first = TKey.Of(_items[0]);
         Share(first[..first.CommonPrefixLength(TKey.Of(_items[_count - 1]))].ToArray());
     }

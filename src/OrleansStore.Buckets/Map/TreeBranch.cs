@@ -3,7 +3,9 @@ using OrleansStore.Diagnostics;
 namespace OrleansStore.Buckets.Map;
 
 /// <summary>A node that holds children: separator <c>i</c> is above every key of child <c>i</c> and not above any key of child <c>i + 1</c>.</summary>
-/// <remarks>Separators are copies, as short as they can be: a key of an item would keep the item, and its value, alive after it was deleted.</remarks>
+/// <remarks>
+/// Separators are copies of the shortest distinguishing prefix. Referring to an item's key instead would keep the item and its value alive after deletion.
+/// </remarks>
 internal sealed class TreeBranch : TreeNode
 {
     public const int MaxChildren = SortedSlots<WholeItem>.Capacity + 1;
@@ -26,7 +28,7 @@ internal sealed class TreeBranch : TreeNode
 
     public ReadOnlySpan<byte[]> Separators => _separators.Items;
 
-    /// <summary>A branch over children and the separators between them, which are copied from the spans.</summary>
+    /// <summary>Creates a branch from children and the separators between them. Both are copied from the spans.</summary>
     public static TreeBranch From(long era, ReadOnlySpan<TreeNode> children, ReadOnlySpan<byte[]> separators)
     {
         Invariant.Check(children.Length == separators.Length + 1, $"children={children.Length} separators={separators.Length}");
@@ -44,7 +46,7 @@ internal sealed class TreeBranch : TreeNode
         return found ? index + 1 : index;
     }
 
-    /// <summary>Inserts <paramref name="right"/> after the child at <paramref name="index"/>; there is room.</summary>
+    /// <summary>Inserts <paramref name="right"/> after the child at <paramref name="index"/>. The branch must not be full.</summary>
     public void InsertAfter(int index, byte[] separator, TreeNode right)
     {
         var count = ChildCount;
@@ -58,7 +60,7 @@ internal sealed class TreeBranch : TreeNode
         _separators.Insert(index, separator);
     }
 
-    /// <summary>Puts one node in place of the children at <paramref name="index"/> and after it.</summary>
+    /// <summary>Replaces the child at <paramref name="index"/> and the next child with one node.</summary>
     public void ReplacePair(int index, TreeNode merged)
     {
         var count = ChildCount;
@@ -68,13 +70,13 @@ internal sealed class TreeBranch : TreeNode
         _separators.RemoveAt(index);
     }
 
-    /// <summary>Puts two nodes in place of the children at <paramref name="index"/> and after it.</summary>
+    /// <summary>Replaces the child at <paramref name="index"/> and the next child with two new nodes.</summary>
     public void ReplacePair(int index, TreeNode left, byte[] separator, TreeNode right)
     {
         _children[index] = left;
         _children[index + 1] = right;
 
-        // The new separator lies between the neighbours of the old one, but need not share the bytes that the node's keys share.
+        // The new separator belongs at the same position, but it may lack the node's common prefix, so it cannot be replaced in place.
         _separators.RemoveAt(index);
         _separators.Insert(index, separator);
     }

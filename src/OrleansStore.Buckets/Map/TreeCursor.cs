@@ -1,8 +1,10 @@
 namespace OrleansStore.Buckets.Map;
 
-/// <summary>Goes through items in ascending order. A cursor over a live tree ends with the tree's next write; one over a view does not.</summary>
-/// <remarks>Nodes hold no links to their neighbours, because copying one node would then mean to copy its neighbours. Instead the cursor remembers the
-/// separator that ends its leaf and goes down from the root again: once per leaf.</remarks>
+/// <summary>Enumerates items in ascending order. A write invalidates a cursor over the live tree, but not a cursor over a view.</summary>
+/// <remarks>
+/// Nodes have no sibling links, because copying one node would then require copying its siblings. Instead, the cursor remembers the separator that ends its
+/// leaf, and descends from the root again once per leaf.
+/// </remarks>
 internal struct TreeCursor<TKey>
     where TKey : struct, IItemKey
 {

@@ -3,6 +3,9 @@ namespace OrleansStore.Buckets.Map;
 /// <summary>A node of a <see cref="ByteTree{TKey}"/>.</summary>
 internal abstract class TreeNode(long era)
 {
-    /// <summary>The era of the tree in which the node was made. The tree changes nodes of its present era in place and copies older ones, which views may hold.</summary>
+    /// <summary>
+    /// The era of the tree in which the node was created. The tree modifies nodes of its current era in place, and copies older ones because views may share
+    /// them.
+    /// </summary>
     public long Era { get; } = era;
 }

@@ -14,7 +14,7 @@ internal readonly struct TreeView<TKey>
 
     public int Count { get; }
 
-    /// <summary>The root, for the checks of the tree's shape in tests.</summary>
+    /// <summary>The root, exposed so that tests can check the shape of the tree.</summary>
     public TreeNode Root => _root;
 
     /// <summary>The item with this key; null if there is none.</summary>

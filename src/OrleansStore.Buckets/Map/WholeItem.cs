@@ -1,6 +1,6 @@
 namespace OrleansStore.Buckets.Map;
 
-/// <summary>The item is its own key: the separators of branches.</summary>
+/// <summary>Uses the whole item as its key. Branches use it for their separators.</summary>
 internal readonly struct WholeItem : IItemKey
 {
     public static ReadOnlySpan<byte> Of(byte[] item) => item;
