@@ -2,24 +2,26 @@ using System.Globalization;
 
 namespace OrleansStore.Placement.Hashing;
 
-/// <summary>The 64-bit hash that places a key. It is part of the stored format: it never changes, on no machine and in no version.</summary>
+/// <summary>
+/// The 64-bit hash that assigns a key to a bucket. It is part of the stored format, so it must be identical on every machine and in every version.
+/// </summary>
 /// <remarks>
-/// SipHash-2-4 under the 16 ASCII bytes <c>OrleansStore-key</c> of
+/// The hash is SipHash-2-4, keyed with the 16 ASCII bytes <c>OrleansStore-key</c>, over this input:
 /// <code>
 /// offset  0                        8
 ///         | namespace id, u64 LE   | partition key, to the end |
 /// </code>
-/// Test vectors stand in infra/docs/design/placement.md.
+/// See infra/docs/design/placement.md for test vectors.
 /// </remarks>
-/// <param name="Value">The raw hash; its top bits name the bucket.</param>
+/// <param name="Value">The raw hash. Its top bits are the bucket number.</param>
 public readonly record struct KeyHash(ulong Value)
 {
     internal const ulong Key0 = 0x53736e61656c724fUL;
     internal const ulong Key1 = 0x79656b2d65726f74UL;
 
     /// <summary>Hashes a key. Allocates nothing.</summary>
-    /// <param name="space">The namespace that the key stands in.</param>
-    /// <param name="key">The whole key; its partition key is found here.</param>
+    /// <param name="space">The namespace of the key.</param>
+    /// <param name="key">The whole key. The method extracts its partition key.</param>
     /// <remarks>The record of a lock is placed by the lock's name, so that a write and the lock that protects it can share a bucket.</remarks>
     public static KeyHash Of(NamespaceId space, ReadOnlySpan<byte> key) => space == NamespaceId.System && LockToken.TryGetName(key, out var name)
         ? Of(NamespaceId.Default, name)
@@ -28,7 +30,7 @@ public readonly record struct KeyHash(ulong Value)
     /// <summary>The bucket that holds this hash: its top log2(<paramref name="count"/>) bits.</summary>
     public BucketId BucketOf(BucketCount count)
     {
-        // Shifted in two steps: for one bucket the shift is by 64, which the processor would take as 0.
+        // Shift in two steps. With a single bucket, the total shift is 64, which the processor would treat as 0.
         return new BucketId((uint)(Value >> 1 >> (63 - count.Log2)));
     }
 

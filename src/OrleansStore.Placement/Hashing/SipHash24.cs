@@ -4,9 +4,11 @@ using System.Numerics;
 namespace OrleansStore.Placement.Hashing;
 
 /// <summary>SipHash-2-4 with 64 bits of output (Aumasson and Bernstein, "SipHash: a fast short-input PRF", 2012). Allocates nothing.</summary>
-/// <remarks>Chosen because it is specified byte for byte, has 64 published vectors that cover every tail length, diffuses every input bit into
-/// the top output bits, which name the bucket, and is in every language's library, so that any client can compute a bucket. The keys used
-/// here are public constants: the hash spreads keys, it does not resist a caller who wants to crowd one bucket.</remarks>
+/// <remarks>
+/// SipHash was chosen for four reasons. It is specified byte for byte. Its 64 published test vectors cover every tail length. It diffuses every input bit into
+/// the top output bits, which select the bucket. Every language has a library for it, so any client can compute a bucket. The hash keys used here are public
+/// constants, so the hash spreads keys evenly but does not stop a caller from deliberately overloading one bucket.
+/// </remarks>
 internal static class SipHash24
 {
     private const int WordBytes = sizeof(ulong);
@@ -21,7 +23,9 @@ internal static class SipHash24
         return Finish(ref state, message, message.Length);
     }
 
-    /// <summary>Hashes the 8 bytes of <paramref name="firstWord"/>, little-endian, followed by <paramref name="rest"/>, without joining them in memory.</summary>
+    /// <summary>
+    /// Hashes the 8 little-endian bytes of <paramref name="firstWord"/> followed by <paramref name="rest"/>, without concatenating them in memory.
+    /// </summary>
     public static ulong Hash(ulong key0, ulong key1, ulong firstWord, ReadOnlySpan<byte> rest)
     {
         var state = new State(key0, key1);

@@ -3,9 +3,14 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Placement.Rings;
 
-/// <summary>Which datacenters hold each bucket while one goal is turned into the next. Datacenters are slots in [0, 64), sets of them bit masks.</summary>
-/// <remarks>The same problem is solved twice: first for primaries (one holder, best one that has a replica), then for replicas (several holders, the
-/// primary fixed among them).</remarks>
+/// <summary>
+/// The holders of each bucket during the transition from one placement goal to the next. Datacenters are slots in [0, 64), and sets of datacenters are bit
+/// masks.
+/// </summary>
+/// <remarks>
+/// The same problem is solved twice. The first pass assigns primaries: one holder per bucket, preferably one that already has a replica. The second pass
+/// assigns replicas: several holders per bucket, which must include the primary.
+/// </remarks>
 internal sealed class Assignment
 {
     private readonly ulong[] _held;
@@ -15,11 +20,11 @@ internal sealed class Assignment
     private readonly int[] _counts;
     private readonly int[] _originalCounts;
 
-    /// <summary>Starts from what is held now and the fixed holders. The arrays are kept, and not changed.</summary>
-    /// <param name="original">Per bucket who holds it now.</param>
-    /// <param name="preferred">Per bucket who should hold it, at equal moves, rather than the others.</param>
-    /// <param name="fixedHolders">Per bucket who must hold it.</param>
-    /// <param name="quotas">Per slot how many buckets it is to hold.</param>
+    /// <summary>Starts from the current holders and the fixed holders. The arrays are retained but not modified.</summary>
+    /// <param name="original">The current holders of each bucket.</param>
+    /// <param name="preferred">The slots to prefer for each bucket when the number of moves is equal.</param>
+    /// <param name="fixedHolders">The slots that must hold each bucket.</param>
+    /// <param name="quotas">The number of buckets that each slot should hold.</param>
     public Assignment(ulong[] original, ulong[] preferred, ulong[] fixedHolders, Quotas quotas)
     {
         _original = original;
@@ -32,37 +37,37 @@ internal sealed class Assignment
         _counts = Count(_held, quotas.Wanted.Length);
     }
 
-    /// <summary>Per slot how many buckets it is to hold.</summary>
+    /// <summary>The number of buckets that each slot should hold.</summary>
     public Quotas Quotas { get; }
 
     /// <summary>All slots.</summary>
     public ulong Everyone { get; }
 
-    /// <summary>Per bucket who holds it.</summary>
+    /// <summary>The holders of each bucket.</summary>
     public ulong[] Held => _held;
 
-    /// <summary>Per slot how many buckets it holds.</summary>
+    /// <summary>The number of buckets that each slot holds.</summary>
     public ReadOnlySpan<int> Counts => _counts;
 
     /// <summary>The number of slots.</summary>
     public int Slots => _counts.Length;
 
-    /// <summary>Who held the bucket at the start.</summary>
+    /// <summary>Returns the initial holders of a bucket.</summary>
     public ulong Original(int bucket) => _original[bucket];
 
-    /// <summary>Who should hold the bucket, at equal moves, rather than the others.</summary>
+    /// <summary>Returns the slots to prefer for a bucket when the number of moves is equal.</summary>
     public ulong Preferred(int bucket) => _preferred[bucket];
 
-    /// <summary>Who holds the bucket and may stop to.</summary>
+    /// <summary>Returns the holders that may give up a bucket.</summary>
     public ulong Givers(int bucket) => _held[bucket] & ~_fixed[bucket];
 
-    /// <summary>Who does not hold the bucket.</summary>
+    /// <summary>Returns the slots that do not hold a bucket.</summary>
     public ulong Takers(int bucket) => Everyone & ~_held[bucket];
 
-    /// <summary>How many buckets the slot holds too many; negative if it holds too few.</summary>
+    /// <summary>Returns the number of buckets that a slot holds beyond its target; negative if it holds too few.</summary>
     public int Surplus(int slot) => _counts[slot] - Quotas.Wanted[slot];
 
-    /// <summary>Makes a slot a holder.</summary>
+    /// <summary>Adds a slot to the holders of a bucket.</summary>
     public void Add(int bucket, int slot)
     {
         Invariant.Check((Takers(bucket) & (1UL << slot)) != 0, $"bucket {bucket} cannot be taken by slot {slot}");
@@ -70,7 +75,7 @@ internal sealed class Assignment
         _counts[slot]++;
     }
 
-    /// <summary>Makes a slot no holder.</summary>
+    /// <summary>Removes a slot from the holders of a bucket.</summary>
     public void Remove(int bucket, int slot)
     {
         Invariant.Check((Givers(bucket) & (1UL << slot)) != 0, $"bucket {bucket} cannot be given by slot {slot}");
@@ -78,14 +83,17 @@ internal sealed class Assignment
         _counts[slot]--;
     }
 
-    /// <summary>Has one slot take a bucket over from another.</summary>
+    /// <summary>Moves a bucket from one slot to another.</summary>
     public void Replace(int bucket, int from, int to)
     {
         Remove(bucket, from);
         Add(bucket, to);
     }
 
-    /// <summary>Whether every slot holds as many as wanted, by moves of which none was wasted and to preferred slots only. If not, there may still be no better way.</summary>
+    /// <summary>
+    /// Whether every slot has reached its target with no wasted moves, and only by moves to preferred slots. This is sufficient for optimality, but not
+    /// necessary.
+    /// </summary>
     public bool IsSurelyCheapest()
     {
         var fewestMoves = 0;
@@ -114,7 +122,7 @@ internal sealed class Assignment
         return moves == fewestMoves;
     }
 
-    /// <summary>Per slot in how many of the masks it stands.</summary>
+    /// <summary>Counts, for each slot, the masks that contain it.</summary>
     public static int[] Count(ulong[] masks, int slots)
     {
         var counts = new int[slots];

@@ -2,19 +2,21 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Placement.Rings;
 
-/// <summary>Brings the count of every datacenter within its quota with the fewest moves, also where that takes a chain: a gives to b in one bucket, b to c in
-/// another.</summary>
+/// <summary>
+/// Brings the bucket count of every datacenter within its quota with the fewest moves. This may require a chain of moves, in which a gives one bucket to b, and
+/// b gives another to c.
+/// </summary>
 /// <remarks>
-/// <para>This is minimum-cost flow by augmenting paths and cycle cancelling (Ahuja, Magnanti and Orlin, "Network Flows", chapter 9) on a graph of
-/// the datacenters: an edge from i to j for each bucket in which j may take over from i. It costs <see cref="MoveCost"/> if j did not hold the
-/// bucket at the start, minus <see cref="MoveCost"/> if i did not either, and 1 where j is not preferred, minus 1 where i is not.</para>
-/// <para>One more node, the pool, stands for the freedom within the quotas: an edge to the pool from each datacenter that may end with one bucket more, and
-/// one from the pool to each that may end with one fewer, at no cost. When no cycle has negative cost, pool included, no other placement within
+/// <para>This is minimum-cost flow by augmenting paths and cycle cancelling (Ahuja, Magnanti and Orlin, "Network Flows", chapter 9). The nodes of the graph are
+/// the datacenters. There is an edge from i to j for each bucket that j may take over from i. The cost of the edge adds <see cref="MoveCost"/> if j did not
+/// hold the bucket initially, and subtracts <see cref="MoveCost"/> if i did not. It also adds 1 if j is not preferred, and subtracts 1 if i is not.</para>
+/// <para>An extra node, the pool, represents the slack within the quotas. Each datacenter that may hold one more bucket has an edge to the pool, and each that
+/// may hold one fewer has an edge from the pool, both with zero cost. If no cycle has a negative cost, including cycles through the pool, no placement within
 /// the quotas is cheaper.</para>
 /// </remarks>
 internal sealed class AugmentingPaths
 {
-    // More than preferences can add up to on any cycle: no move is made for the sake of a preference.
+    // Exceeds the total preference cost of any cycle, so that no bucket moves only to satisfy a preference.
     private const int MoveCost = 256;
     private const int Unreachable = int.MaxValue;
 
@@ -39,7 +41,7 @@ internal sealed class AugmentingPaths
         _previousClass = new int[_pool + 1];
     }
 
-    /// <summary>Moves until each slot's count is within its quota, and the way there from the start is a cheapest one.</summary>
+    /// <summary>Moves buckets until each slot's count is within its quota, at the minimum total cost.</summary>
     /// <exception cref="InvariantViolationException">No placement is within the quotas.</exception>
     public static void Balance(Assignment assignment)
     {
@@ -51,13 +53,13 @@ internal sealed class AugmentingPaths
         var paths = new AugmentingPaths(assignment);
         while (paths.TryImproveCounts())
         {
-            // Each path brings one slot nearer to its quota and none farther from it.
+            // Each path brings one slot closer to its quota and moves no slot further from its own.
         }
 
         paths.CancelNegativeCycles();
     }
 
-    /// <summary>Shortens one excess, or if there is none one lack. Any path will do: cancelling cycles afterwards makes the whole cheapest.</summary>
+    /// <summary>Reduces one excess or, if there is none, one deficit. Any path works, because cycle cancelling later minimizes the total cost.</summary>
     private bool TryImproveCounts()
     {
         var hasExcess = Any(slot => _assignment.Counts[slot] > _max[slot]);
@@ -91,7 +93,7 @@ internal sealed class AugmentingPaths
         return false;
     }
 
-    /// <summary>Breadth first, so with the fewest exchanges.</summary>
+    /// <summary>Finds a path with the fewest exchanges by breadth-first search.</summary>
     /// <returns>The end that was reached, or -1.</returns>
     private int FindPath(Func<int, bool> isStart, Func<int, bool> isEnd)
     {
@@ -127,19 +129,19 @@ internal sealed class AugmentingPaths
         return -1;
     }
 
-    /// <summary>Each round lowers the total cost, a whole number, so the rounds end.</summary>
+    /// <summary>Cancels all negative cycles. Each round lowers the total cost, which is an integer, so the loop terminates.</summary>
     private void CancelNegativeCycles()
     {
         for (var start = FindNegativeCycle(); start >= 0; start = FindNegativeCycle())
         {
-            // As many steps back as there are nodes surely lead into the cycle.
+            // Following as many predecessor links as there are nodes is guaranteed to end inside the cycle.
             for (var step = 0; step <= _pool; step++)
             {
                 start = _previous[start];
             }
 
-            // Two edges of the cycle may use the same bucket. What an edge costs depends on who held the bucket at the start, not now, so each
-            // edge is still there, at the same cost, when its turn comes.
+            // Two edges of the cycle may use the same bucket. The cost of an edge depends on the bucket's initial holders, not its current ones, so each edge
+            // still exists at the same cost when it is applied.
             var to = start;
             do
             {
@@ -155,7 +157,7 @@ internal sealed class AugmentingPaths
     }
 
     /// <summary>Bellman-Ford from all nodes at once.</summary>
-    /// <returns>A node behind a cycle of negative cost, or -1 if there is no such cycle.</returns>
+    /// <returns>A node reachable from a negative cycle, or -1 if there is no such cycle.</returns>
     private int FindNegativeCycle()
     {
         Array.Fill(_distances, 0);
@@ -173,8 +175,8 @@ internal sealed class AugmentingPaths
         return changed;
     }
 
-    /// <summary>Shortens what paths through <paramref name="from"/> can shorten.</summary>
-    /// <returns>A node that is nearer now, or -1.</returns>
+    /// <summary>Relaxes the edges that leave <paramref name="from"/>.</summary>
+    /// <returns>A node whose distance decreased, or -1.</returns>
     private int Relax(int from)
     {
         var changed = -1;

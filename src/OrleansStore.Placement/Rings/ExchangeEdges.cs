@@ -2,7 +2,9 @@ using System.Numerics;
 
 namespace OrleansStore.Placement.Rings;
 
-/// <summary>Counts, for each pair of slots and each kind of cost, the buckets that the second may take over from the first, and finds one.</summary>
+/// <summary>
+/// Counts, for each pair of slots and each cost class, the buckets that the second slot may take over from the first, and finds such a bucket on demand.
+/// </summary>
 internal sealed class ExchangeEdges
 {
     // A class is 3 * (1 + move) + (1 + dislike), both in [-1, 1], so a lower class is a cheaper one.
@@ -11,10 +13,10 @@ internal sealed class ExchangeEdges
     private readonly Assignment _assignment;
     private readonly int _slots;
 
-    // Invariant: the number of buckets with an edge of that pair and class, as held now.
+    // Invariant: the number of buckets that currently have an edge for each pair and class.
     private readonly int[] _counts;
 
-    // Where the last search for that pair and class ended; the next starts there.
+    // The position at which the last search for each pair and class ended. The next search starts there.
     private readonly int[] _cursors;
 
     public ExchangeEdges(Assignment assignment)
@@ -29,7 +31,9 @@ internal sealed class ExchangeEdges
         }
     }
 
-    /// <summary>The cost of an edge of that class: so much for a move, 1 for a holder that is not preferred; either is negative where it is undone.</summary>
+    /// <summary>
+    /// Returns the cost of an edge class: the move cost for a move, plus 1 for a holder that is not preferred. Each term is negative if the edge undoes it.
+    /// </summary>
     public static int Cost(int edgeClass, int moveCost) => (((edgeClass / 3) - 1) * moveCost) + (edgeClass % 3) - 1;
 
     /// <summary>The cheapest class with an edge between the two; -1 if there is no edge.</summary>
@@ -39,7 +43,7 @@ internal sealed class ExchangeEdges
         return _counts.AsSpan(index, Classes).IndexOfAnyExcept(0);
     }
 
-    /// <summary>Has <paramref name="to"/> take over one bucket of that class from <paramref name="from"/>.</summary>
+    /// <summary>Moves one bucket of the given class from <paramref name="from"/> to <paramref name="to"/>.</summary>
     public void Move(int from, int to, int edgeClass)
     {
         var bucket = Find(from, to, edgeClass);

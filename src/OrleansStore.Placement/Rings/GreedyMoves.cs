@@ -2,12 +2,16 @@ using System.Numerics;
 
 namespace OrleansStore.Placement.Rings;
 
-/// <summary>The bulk of the moves: each brings one datacenter that has too few a bucket of one that has too many, so hardly any is wasted.</summary>
-/// <remarks>Receivers and donors are interleaved in proportion to what they still have to take or give. That spreads each over all the others, which
-/// keeps later changes cheap: a datacenter that leaves has shared buckets with all others alike. What is left is for <see cref="AugmentingPaths"/>.</remarks>
+/// <summary>
+/// Performs most of the moves greedily. Each move takes a bucket from a datacenter with a surplus to one with a deficit, so few moves are wasted.
+/// </summary>
+/// <remarks>
+/// Receivers and donors are interleaved in proportion to their remaining deficit or surplus. Each datacenter then shares buckets evenly with all others, which
+/// keeps later changes, such as its departure, cheap. <see cref="AugmentingPaths"/> resolves the remaining imbalance.
+/// </remarks>
 internal sealed class GreedyMoves(Assignment assignment)
 {
-    /// <summary>Takes holders away until each bucket has at most <paramref name="size"/>.</summary>
+    /// <summary>Removes holders until each bucket has at most <paramref name="size"/>.</summary>
     public void DropExtraHolders(int size)
     {
         var supply = new Proportions(assignment, sign: 1);
@@ -20,8 +24,10 @@ internal sealed class GreedyMoves(Assignment assignment)
         }
     }
 
-    /// <summary>Gives each bucket holders until it has <paramref name="size"/>, preferred ones where one of them has too few, and beyond what is wanted where
-    /// nobody has.</summary>
+    /// <summary>
+    /// Adds holders until each bucket has <paramref name="size"/>. A preferred datacenter with a deficit is chosen first. If no candidate has a deficit, one of
+    /// them exceeds its target.
+    /// </summary>
     public void FillVacancies(int size)
     {
         var demand = new Proportions(assignment, sign: -1);
@@ -35,9 +41,11 @@ internal sealed class GreedyMoves(Assignment assignment)
         }
     }
 
-    /// <summary>Lets datacenters that have too few take over buckets, each in the order it prefers: the datacenter that has the largest part of its surplus
-    /// still to give gives the bucket, and where nobody in it has a surplus the bucket is passed over.</summary>
-    /// <param name="preferredBuckets">Gives all buckets in the order in which a slot takes them.</param>
+    /// <summary>
+    /// Lets each datacenter with a deficit take over buckets in its preferred order. The donor is the holder with the largest fraction of its surplus
+    /// remaining. A bucket is skipped if none of its holders has a surplus.
+    /// </summary>
+    /// <param name="preferredBuckets">Returns all buckets in the order in which a slot takes them.</param>
     public void MoveDirectly(Func<int, int[]> preferredBuckets)
     {
         var supply = new Proportions(assignment, sign: 1);
@@ -68,7 +76,7 @@ internal sealed class GreedyMoves(Assignment assignment)
         }
     }
 
-    /// <summary>How much of what it had to give (sign 1) or to take (sign -1) at the start each slot still has to.</summary>
+    /// <summary>Tracks the remaining fraction of each slot's initial surplus (sign 1) or deficit (sign -1).</summary>
     private readonly struct Proportions
     {
         private readonly Assignment _assignment;
@@ -86,7 +94,7 @@ internal sealed class GreedyMoves(Assignment assignment)
             }
         }
 
-        /// <summary>The candidate with the largest part left, be it negative; ties go to the lower slot.</summary>
+        /// <summary>Returns the candidate with the largest remaining fraction, even if it is negative. Ties go to the lower slot.</summary>
         public int Largest(ulong candidates)
         {
             var best = -1;
@@ -102,7 +110,7 @@ internal sealed class GreedyMoves(Assignment assignment)
             return best;
         }
 
-        /// <summary>The candidate with the largest part left; -1 if none has any.</summary>
+        /// <summary>Returns the candidate with the largest remaining fraction; -1 if no fraction is positive.</summary>
         public int LargestPositive(ulong candidates) => Largest(candidates) is var best and >= 0 && Left(best) > 0 ? best : -1;
 
         private int Left(int slot) => _sign * _assignment.Surplus(slot);

@@ -2,9 +2,11 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Placement.Rings;
 
-/// <summary>How many replicas and primaries each datacenter is to have: its share rounded up or down.</summary>
-/// <remarks>Which way is chosen so that the present counts change least: a datacenter whose count already is its share rounded up or down keeps it where
-/// the sum allows. What remains goes by the largest fractional part, then by the lower number.</remarks>
+/// <summary>The number of replicas or primaries that each datacenter should have, which is its share rounded up or down.</summary>
+/// <remarks>
+/// The rounding minimizes changes to the current counts. A datacenter whose count already equals its share rounded up or down keeps that count if the total
+/// allows it. The remaining buckets are assigned by largest fractional part, then by lowest datacenter number.
+/// </remarks>
 internal sealed class Quotas
 {
     private Quotas(int[] min, int[] max, int[] wanted)
@@ -14,16 +16,18 @@ internal sealed class Quotas
         Wanted = wanted;
     }
 
-    /// <summary>Per datacenter of the goal the least it may get.</summary>
+    /// <summary>The minimum count for each datacenter of the goal.</summary>
     public int[] Min { get; }
 
-    /// <summary>Per datacenter of the goal the most it may get.</summary>
+    /// <summary>The maximum count for each datacenter of the goal.</summary>
     public int[] Max { get; }
 
-    /// <summary>Per datacenter of the goal what it is to get unless another number within the bounds saves a move; in sum all there is.</summary>
+    /// <summary>
+    /// The target count for each datacenter of the goal. The targets add up to the total. Another count within the bounds is used if it saves a move.
+    /// </summary>
     public int[] Wanted { get; }
 
-    /// <summary>Sets the quotas of primaries.</summary>
+    /// <summary>Computes the quotas of primaries.</summary>
     /// <param name="goal">The goal.</param>
     /// <param name="bucketCount">How many buckets there are.</param>
     /// <param name="current">How many primaries each datacenter of the goal has now.</param>
@@ -35,11 +39,11 @@ internal sealed class Quotas
         return new Quotas(min, max, Round(shares, min, max, current, bucketCount));
     }
 
-    /// <summary>Sets the quotas of replicas.</summary>
+    /// <summary>Computes the quotas of replicas.</summary>
     /// <param name="goal">The goal.</param>
     /// <param name="bucketCount">How many buckets there are.</param>
     /// <param name="current">How many replicas each datacenter of the goal has now.</param>
-    /// <param name="primaries">How many primaries each will have: it gets as many replicas at least.</param>
+    /// <param name="primaries">The number of primaries that each datacenter will have, which is a lower bound on its replicas.</param>
     public static Quotas OfReplicas(PlacementGoal goal, int bucketCount, ReadOnlySpan<int> current, int[] primaries)
     {
         var shares = WeightedShares.OfReplicas(goal, bucketCount);
@@ -48,7 +52,10 @@ internal sealed class Quotas
         return new Quotas(min, max, Round(shares, min, max, current, bucketCount * goal.ReplicasPerBucket));
     }
 
-    /// <summary>Rounds shares to whole numbers between the bounds that add up to <paramref name="total"/>, as near to <paramref name="current"/> as they can be.</summary>
+    /// <summary>
+    /// Rounds shares to integers within the bounds, so that they add up to <paramref name="total"/> and stay as close to <paramref name="current"/> as
+    /// possible.
+    /// </summary>
     internal static int[] Round(ReadOnlySpan<Share> shares, ReadOnlySpan<int> min, ReadOnlySpan<int> max, ReadOnlySpan<int> current, int total)
     {
         var quotas = new int[shares.Length];
@@ -78,7 +85,7 @@ internal sealed class Quotas
         var best = -1;
         for (var i = 0; i < quotas.Length; i++)
         {
-            // Shares that are not whole have one denominator, so remainders compare as they are.
+            // All fractional shares have the same denominator, so their remainders can be compared directly.
             if (quotas[i] != bound[i] && (best < 0 || sign * shares[i].Remainder > sign * shares[best].Remainder))
             {
                 best = i;
@@ -89,11 +96,15 @@ internal sealed class Quotas
         return best;
     }
 
-    /// <summary>The shares of primaries rounded up, but 0 for some datacenters that are owed less than one replica, where there would be no replica for them.</summary>
-    /// <remarks>This matters only where many datacenters have few buckets. A datacenter whose share of replicas is at least one can, rounded down, hold the
-    /// primaries it is owed rounded up (with two replicas of each bucket or more its share of replicas is at least twice that of primaries). Of the
-    /// others no more may become primary of something than there are replicas left; their shares together are no more than that, so the
-    /// primaries still fit. Those that are primary now come first, then those with the larger share.</remarks>
+    /// <summary>
+    /// Returns the shares of primaries rounded up. A datacenter whose share of replicas is below one gets 0 instead if no replica is left for it.
+    /// </summary>
+    /// <remarks>
+    /// This matters only if many datacenters share few buckets. If a datacenter's share of replicas is at least one, that share rounded down covers its share
+    /// of primaries rounded up. (With two or more replicas per bucket, its share of replicas is at least twice its share of primaries.) Among the other
+    /// datacenters, only as many can become a primary as there are replicas left. Their shares add up to no more than that number, so the primaries still fit.
+    /// Current primaries are chosen first, then the datacenters with the larger share.
+    /// </remarks>
     private static int[] MaxPrimaries(Share[] primaries, Share[] replicas, int replicaCount, ReadOnlySpan<int> current)
     {
         int[] max = [.. primaries.Select(share => share.Ceiling)];

@@ -6,12 +6,15 @@ using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Placement.Rings;
 
-/// <summary>Moves copies of a bucket that the ring has put in one region to regions that have none. Pure, and part of the stored format: first members follow from it.</summary>
+/// <summary>
+/// Moves replicas of a bucket that the ring placed in the same region to regions without a replica. The function is pure, and it is part of the stored format
+/// because it determines the initial members of a bucket.
+/// </summary>
 internal static class RegionSpread
 {
-    /// <summary>Spreads all buckets. Their primary datacenters stay.</summary>
-    /// <param name="ring">Bucket after bucket, the primary first.</param>
-    /// <param name="goal">The goal that the ring has reached.</param>
+    /// <summary>Spreads the replicas of all buckets. Primary datacenters do not change.</summary>
+    /// <param name="ring">The datacenters of each bucket in turn, with the primary first.</param>
+    /// <param name="goal">The goal for which the ring placement was computed.</param>
     public static ImmutableArray<DatacenterId> Apply(ImmutableArray<DatacenterId> ring, PlacementGoal goal)
     {
         if (goal.Datacenters.All(static datacenter => datacenter.Region == 0))
@@ -35,7 +38,7 @@ internal static class RegionSpread
         return ImmutableCollectionsMarshal.AsImmutableArray(placed);
     }
 
-    /// <summary>Gives a datacenter that must hold a bucket the place of one in its own region, if there is such a one.</summary>
+    /// <summary>Adds a datacenter that must hold a bucket by replacing a holder in the same region, if there is one.</summary>
     public static void Admit(Span<DatacenterId> own, DatacenterId datacenter, PlacementGoal goal)
     {
         if (!own.Contains(datacenter) && FindNeighbour(own, datacenter, goal) is var place and >= 0)
@@ -44,7 +47,10 @@ internal static class RegionSpread
         }
     }
 
-    /// <summary>Chooses among the datacenters of regions without a copy, by weighted rendezvous hashing: one that comes or goes changes only its own buckets.</summary>
+    /// <summary>
+    /// Chooses a datacenter from the regions without a replica by weighted rendezvous hashing, so that adding or removing a datacenter affects only its own
+    /// buckets.
+    /// </summary>
     private static DatacenterId? Draw(ReadOnlySpan<DatacenterId> own, int bucket, PlacementGoal goal)
     {
         var (found, best) = ((DatacenterId?)null, ulong.MaxValue);
@@ -62,14 +68,14 @@ internal static class RegionSpread
         return found;
     }
 
-    // -log2(hash / 2^64) with 32 binary places, linear between powers of two. Math.Log may differ between machines.
+    // Approximates -log2(hash / 2^64) with 32 fractional bits, linear between powers of two. Math.Log may give different results on different machines.
     private static ulong NegativeLog(ulong hash)
     {
         var zeros = BitOperations.LeadingZeroCount(hash | 1);
         return ((ulong)(zeros + 1) << 32) - (hash << zeros << 1 >> 32);
     }
 
-    /// <summary>The place of a datacenter, or of one in its region; -1 for none.</summary>
+    /// <summary>Returns the position of a datacenter, or of another one in its region; -1 if there is none.</summary>
     private static int FindNeighbour(ReadOnlySpan<DatacenterId> own, DatacenterId datacenter, PlacementGoal goal)
     {
         var region = RegionOf(datacenter, goal);

@@ -3,13 +3,13 @@ using System.Numerics;
 
 namespace OrleansStore.Placement.Rings;
 
-/// <summary>Who holds and who leads each bucket under one goal, and how that turns into the next. Immutable.</summary>
+/// <summary>The replicas and the primary of each bucket under one placement goal, and the transition to the next goal. Immutable.</summary>
 internal sealed class RingPlacement
 {
     private readonly BucketCount _bucketCount;
     private readonly PlacementGoal _goal;
 
-    // Per bucket, as bits: bit i is datacenter i of the goal.
+    // One bit mask per bucket, in which bit i represents datacenter i of the goal.
     private readonly ulong[] _replicas;
     private readonly ulong[] _primaries;
 
@@ -21,7 +21,10 @@ internal sealed class RingPlacement
         _primaries = primaries;
     }
 
-    /// <summary>The placement with which a topology's store was founded. It is built up one datacenter at a time, by ascending number, as if they had joined one after the other.</summary>
+    /// <summary>
+    /// Returns the initial placement of a topology's store. It is built one datacenter at a time in ascending order of their numbers, as if they had joined one
+    /// after another.
+    /// </summary>
     public static RingPlacement OfFounders(Topology topology)
     {
         var founding = topology.FoundingGoal;
@@ -35,7 +38,9 @@ internal sealed class RingPlacement
         return placement;
     }
 
-    /// <summary>Meets another goal with the fewest moves: first of primaries, then, these given, of replicas.</summary>
+    /// <summary>
+    /// Returns the placement for a new goal. It minimizes the moves of primaries first and then, with the primaries fixed, the moves of replicas.
+    /// </summary>
     public RingPlacement Next(PlacementGoal goal)
     {
         var orders = new PreferredOrders(_bucketCount, goal);
@@ -44,7 +49,9 @@ internal sealed class RingPlacement
         return new RingPlacement(_bucketCount, goal, PlaceReplicas(goal, replicas, primaries, orders), primaries);
     }
 
-    /// <summary>The datacenters of all buckets in one array: bucket after bucket, in each the primary first, then the others in ring order.</summary>
+    /// <summary>
+    /// Returns the datacenters of all buckets in one array. For each bucket in turn, it lists the primary first and then the others in ring order.
+    /// </summary>
     public ImmutableArray<DatacenterId> ToOrderedDatacenters()
     {
         var size = _goal.ReplicasPerBucket;
@@ -119,7 +126,7 @@ internal sealed class RingPlacement
         return assignment.Held;
     }
 
-    /// <summary>Turns masks over this goal's datacenters into masks over another's; datacenters that are not in that are left out.</summary>
+    /// <summary>Converts masks over this goal's datacenters to masks over another goal's, dropping datacenters that the other goal lacks.</summary>
     private ulong[] Translate(ulong[] masks, PlacementGoal goal)
     {
         var slots = _goal.Datacenters.Select(old => goal.Datacenters.Select(datacenter => datacenter.Id).ToList().IndexOf(old.Id)).ToArray();
@@ -136,7 +143,7 @@ internal sealed class RingPlacement
         return translated;
     }
 
-    /// <summary>The order in which each datacenter takes buckets, worked out when first asked for.</summary>
+    /// <summary>The order in which each datacenter takes buckets, computed on first use.</summary>
     private sealed class PreferredOrders(BucketCount bucketCount, PlacementGoal goal)
     {
         private readonly int[]?[] _orders = new int[goal.Datacenters.Length][];

@@ -1,9 +1,9 @@
 namespace OrleansStore.Placement.Rings;
 
-/// <summary>How many buckets weights entitle a datacenter to, as an exact fraction: <c>Whole + Remainder / Denominator</c>.</summary>
+/// <summary>The number of buckets that a datacenter's weight entitles it to, as an exact fraction: <c>Whole + Remainder / Denominator</c>.</summary>
 /// <param name="Whole">The share rounded down, in buckets.</param>
 /// <param name="Remainder">In [0, <paramref name="Denominator"/>).</param>
-/// <param name="Denominator">Positive; the same for all shares of one set that are not whole.</param>
+/// <param name="Denominator">A positive number that is the same for all fractional shares of one set.</param>
 internal readonly record struct Share(int Whole, long Remainder, long Denominator)
 {
     /// <summary>The least number of buckets the datacenter may get.</summary>

@@ -2,9 +2,13 @@ using OrleansStore.Placement.Hashing;
 
 namespace OrleansStore.Placement.Rings;
 
-/// <summary>The ring tokens of one datacenter. Token <c>t</c> ends the arc <c>(previous token, t]</c>; the ring is the 64-bit hash space, closed.</summary>
-/// <remarks>A bucket stands on the ring at its first hash. The token of virtual node <c>v</c> depends on the ring, the datacenter's number and <c>v</c> alone, so a change of
-/// weight adds or removes tokens and moves none.</remarks>
+/// <summary>
+/// The ring tokens of one datacenter. Token <c>t</c> ends the arc <c>(previous token, t]</c>. The ring is the 64-bit hash space, which wraps around.
+/// </summary>
+/// <remarks>
+/// A bucket's position on the ring is its first hash value. The token of virtual node <c>v</c> depends only on the ring, the datacenter's number and <c>v</c>,
+/// so a change of weight adds or removes tokens but never moves one.
+/// </remarks>
 internal sealed class VirtualNodes
 {
     /// <summary>How many virtual nodes a datacenter of average weight has.</summary>
@@ -13,25 +17,25 @@ internal sealed class VirtualNodes
     private const int Min = 64;
     private const int Max = 4096;
 
-    // The ASCII bytes "OrleansStorering": another key than that of key hashes.
+    // The ASCII bytes "OrleansStorering", so that tokens use a different hash key than record keys.
     private const ulong Key0 = KeyHash.Key0;
     private const ulong Key1 = 0x676e697265726f74UL;
 
     private readonly BucketCount _bucketCount;
     private readonly ulong[] _tokens;
 
-    /// <summary>Takes tokens as they are, the first virtual node's first.</summary>
+    /// <summary>Creates the virtual nodes from the given tokens, in node order.</summary>
     internal VirtualNodes(BucketCount bucketCount, ulong[] tokens)
     {
         _bucketCount = bucketCount;
         _tokens = tokens;
     }
 
-    /// <summary>Places the virtual nodes of a datacenter: <see cref="Average"/> times its weight by the average weight.</summary>
-    /// <param name="bucketCount">How many buckets stand on the ring.</param>
+    /// <summary>Places the virtual nodes of a datacenter. Their number is <see cref="Average"/> times its weight, divided by the average weight.</summary>
+    /// <param name="bucketCount">The number of buckets on the ring.</param>
     /// <param name="goal">The goal with all datacenters and weights.</param>
-    /// <param name="slot">Which of them.</param>
-    /// <param name="ring">Which of several rings of independent tokens.</param>
+    /// <param name="slot">The position of the datacenter in the goal.</param>
+    /// <param name="ring">The ring to use. Each ring has independent tokens.</param>
     public static VirtualNodes Of(BucketCount bucketCount, PlacementGoal goal, int slot, Ring ring)
     {
         var datacenter = goal.Datacenters[slot];
@@ -45,8 +49,10 @@ internal sealed class VirtualNodes
         return new VirtualNodes(bucketCount, tokens);
     }
 
-    /// <summary>All buckets in the order in which this datacenter takes them: every virtual node takes the bucket it stands in, then each lengthens its arc
-    /// backwards by one bucket a round until it meets the previous one.</summary>
+    /// <summary>
+    /// Returns all buckets in the order in which this datacenter takes them. Each virtual node first takes the bucket that contains its token. It then extends
+    /// its arc backwards by one bucket per round until it reaches the previous arc.
+    /// </summary>
     public int[] PreferredBuckets()
     {
         var count = _bucketCount.Value;
@@ -85,7 +91,7 @@ internal sealed class VirtualNodes
         return order;
     }
 
-    /// <summary>For each bucket how far, clockwise, the next token is from where the bucket stands; 0 where a token stands there.</summary>
+    /// <summary>Returns the clockwise distance from each bucket's position to the next token; 0 if a token is at that position.</summary>
     public ulong[] Distances()
     {
         var sorted = _tokens.Order().ToArray();
@@ -93,7 +99,7 @@ internal sealed class VirtualNodes
         var next = 0;
         for (var bucket = 0; bucket < distances.Length; bucket++)
         {
-            // Shifted in two steps: for one bucket the shift is by 64, which the processor would take as 0.
+            // Shift in two steps. With a single bucket, the total shift is 64, which the processor would treat as 0.
             var position = (ulong)bucket << (63 - _bucketCount.Log2) << 1;
             while (next < sorted.Length && sorted[next] < position)
             {

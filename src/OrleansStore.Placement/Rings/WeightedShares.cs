@@ -15,9 +15,14 @@ internal static class WeightedShares
         return [.. goal.Datacenters.Select(datacenter => Share.Of((long)datacenter.Weight * bucketCount, totalWeight))];
     }
 
-    /// <summary>One share per datacenter of <paramref name="goal"/>; they add up to bucket count times replicas per bucket, and none exceeds the bucket count.</summary>
-    /// <remarks>Water-filling: a datacenter holds at most one replica of a bucket, so one whose weight asks for more than every bucket gets every bucket, and
-    /// what it cannot take is shared by the others, again by weight. The datacenter of all primaries has every bucket whatever its weight.</remarks>
+    /// <summary>
+    /// Returns one share per datacenter of <paramref name="goal"/>. The shares add up to the bucket count times the replicas per bucket, and none exceeds the
+    /// bucket count.
+    /// </summary>
+    /// <remarks>
+    /// The algorithm is water-filling. A datacenter holds at most one replica of a bucket, so its share is capped at the bucket count, and the excess is
+    /// divided among the others by weight. A datacenter that is the primary of all buckets holds every bucket regardless of its weight.
+    /// </remarks>
     public static Share[] OfReplicas(PlacementGoal goal, int bucketCount)
     {
         var datacenters = goal.Datacenters;
@@ -32,7 +37,8 @@ internal static class WeightedShares
             }
         }
 
-        // Filling one takes more than its weight's part from the rest, so it may fill another: repeat until none is filled. At most one round per datacenter.
+        // Capping one datacenter leaves more replicas for the others, which may bring another to the cap. Repeat until nothing changes, which takes at most one
+        // round per datacenter.
         for (var hasChanged = true; hasChanged;)
         {
             hasChanged = false;
