@@ -9,8 +9,10 @@ using OrleansStore.Service.Replicas;
 
 namespace OrleansStore.Embedded;
 
-/// <summary>One datacenter on the embedded engine: one process, or a third of one, that speaks to its peers over sockets of its own.</summary>
-/// <remarks>Formation goes on in the background: <see cref="Store"/> can be asked at once, and says why it does not serve until it does.</remarks>
+/// <summary>One datacenter on the embedded engine. It connects to its peers over its own sockets, and may share its process with other datacenters.</summary>
+/// <remarks>
+/// Cluster bootstrap runs in the background. <see cref="Store"/> accepts calls immediately and, until it is ready, reports why it cannot serve them.
+/// </remarks>
 public sealed class EmbeddedDatacenter : IAsyncDisposable
 {
     private readonly StoreDatacenter _datacenter;
@@ -22,26 +24,28 @@ public sealed class EmbeddedDatacenter : IAsyncDisposable
         _credentials = credentials;
     }
 
-    /// <summary>The store, through this datacenter.</summary>
+    /// <summary>The store, as accessed through this datacenter.</summary>
     public IStoreService Store => _datacenter.Store;
 
     /// <summary>The name of this datacenter.</summary>
     public string Name => _datacenter.Name;
 
-    /// <summary>What its buckets are doing.</summary>
+    /// <summary>The activity of this datacenter's buckets.</summary>
     public BucketActivity Activity => _datacenter.Buckets.Activity;
 
-    /// <summary>Completes when the datacenter was stopped; fails where it cannot go on: the process must end.</summary>
+    /// <summary>Completes when the datacenter has stopped. It faults if the datacenter cannot continue, in which case the process must exit.</summary>
     public Task Completion => _datacenter.Completion;
 
-    /// <summary>Locks the data folder, or takes the claim on the database, opens the peer port and begins to form or rejoin the store.</summary>
-    /// <param name="options">How to run.</param>
-    /// <param name="loggers">Where to log.</param>
+    /// <summary>
+    /// Locks the data folder or acquires the ownership lease on the database, opens the peer port, and starts to bootstrap or rejoin the store.
+    /// </summary>
+    /// <param name="options">The settings of the datacenter.</param>
+    /// <param name="loggers">The logger factory.</param>
     /// <param name="time">The clocks; in production a <see cref="Datacenters.Time.SteadyTimeProvider"/>.</param>
-    /// <exception cref="ArgumentException">Options contradict themselves; the message holds all mistakes.</exception>
-    /// <exception cref="StoreException">The data folder or database is in use, belongs to another datacenter, or its store was created with other facts; or the database cannot be
-    /// reached or used.</exception>
-    /// <exception cref="CorruptionException">A file is damaged; names file and offset.</exception>
+    /// <exception cref="ArgumentException">The options are invalid. The message lists all errors.</exception>
+    /// <exception cref="StoreException">The data folder or database is in use, belongs to another datacenter, or holds a store that was created with different
+    /// settings. Also thrown if the database is unreachable or unusable.</exception>
+    /// <exception cref="CorruptionException">A file is damaged. The exception names the file and the offset.</exception>
     /// <exception cref="IOException">The folder cannot be used, or the peer port is taken.</exception>
     public static async Task<EmbeddedDatacenter> StartAsync(EmbeddedOptions options, ILoggerFactory loggers, TimeProvider time)
     {
@@ -73,21 +77,24 @@ public sealed class EmbeddedDatacenter : IAsyncDisposable
             credentials,
             loggers);
 
-        // The settings of a datacenter need not be changed when another one joins: the topology has its address.
-        PeerEndpoint FindEndpoint(Datacenter peer) => options.Peers.TryGetValue(peer.Name, out var endpoint) || PeerEndpoint.TryParse(peer.Address, out endpoint)
+        // Fall back to the address in the topology, so that a datacenter's settings need not change when another datacenter joins.
+        PeerEndpoint FindEndpoint(Datacenter peer) =>
+            options.Peers.TryGetValue(peer.Name, out var endpoint) || PeerEndpoint.TryParse(peer.Address, out endpoint)
             ? endpoint
             : throw new StoreException(ErrorCode.BadRequest, $"The store has a datacenter {peer.Name}: the peers must say where it is reached.");
     }
 
-    /// <summary>Ends cleanly: takes no new requests, hands leadership over, finishes what is in flight, closes the log so that it vouches for its own end.</summary>
-    /// <param name="patience">How long to wait for what is in flight.</param>
+    /// <summary>
+    /// Shuts down gracefully: rejects new requests, transfers leadership, finishes in-flight requests, and closes the log cleanly so that its end is recorded.
+    /// </summary>
+    /// <param name="patience">How long to wait for in-flight requests.</param>
     public async Task StopAsync(TimeSpan patience)
     {
         await _datacenter.StopAsync(patience);
         _credentials?.Dispose();
     }
 
-    /// <summary>Ends at once; requests that are in flight see an unknown outcome.</summary>
+    /// <summary>Shuts down immediately. In-flight requests get an unknown outcome.</summary>
     public async ValueTask DisposeAsync()
     {
         await _datacenter.DisposeAsync();

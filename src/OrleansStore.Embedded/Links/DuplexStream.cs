@@ -2,7 +2,7 @@ using System.IO.Pipelines;
 
 namespace OrleansStore.Embedded.Links;
 
-/// <summary>A duplex pipe as the stream that TLS wants to sit on. Asynchronous only; every write is flushed.</summary>
+/// <summary>Adapts a duplex pipe to the stream that TLS requires. Only asynchronous IO is supported, and every write is flushed.</summary>
 internal sealed class DuplexStream(IDuplexPipe pipe) : Stream
 {
     private readonly Stream _input = pipe.Input.AsStream(leaveOpen: true);
@@ -27,14 +27,15 @@ internal sealed class DuplexStream(IDuplexPipe pipe) : Stream
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         _input.ReadAsync(buffer, offset, count, cancellationToken);
 
-    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) => _output.WriteAsync(buffer, cancellationToken);
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
+        _output.WriteAsync(buffer, cancellationToken);
 
     public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         _output.WriteAsync(buffer, offset, count, cancellationToken);
 
     public override Task FlushAsync(CancellationToken cancellationToken) => _output.FlushAsync(cancellationToken);
 
-    // TLS flushes synchronously when it is disposed of; every write was flushed before.
+    // The TLS stream flushes synchronously when it is disposed. There is nothing to do, because every write was already flushed.
     public override void Flush()
     {
     }

@@ -6,15 +6,15 @@ using OrleansStore.Datacenters.Links;
 
 namespace OrleansStore.Embedded.Links;
 
-/// <summary>A TCP connection of Kestrel's socket transport, with TLS where there are credentials.</summary>
+/// <summary>A TCP connection on Kestrel's socket transport. It uses TLS if credentials are configured.</summary>
 internal sealed class SocketPeerConnection(
     ConnectionContext context, PeerCredentials? credentials, Func<SslStream, CancellationToken, Task> authenticate) : IPeerConnection
 {
-    // One TLS record holds up to 16 KiB; a read of several saves turns.
+    // A TLS record holds up to 16 KiB. Reading several records at once reduces the number of reads.
     private static readonly StreamPipeReaderOptions ReaderOptions =
         new(bufferSize: 64 << 10, minimumReadSize: 16 << 10, leaveOpen: true, useZeroByteReads: false);
 
-    // The stream outlives its writer: a connection that has sent its last word still reads.
+    // The stream outlives its writer, because a connection keeps reading after it has finished sending.
     private static readonly StreamPipeWriterOptions WriterOptions = new(leaveOpen: true);
 
     private SslStream? _tls;
@@ -61,7 +61,7 @@ internal sealed class SocketPeerConnection(
     {
         if (_tls is not null)
         {
-            // An exception keeps the writer from flushing to a stream that is gone.
+            // Completing the writer with an exception prevents it from flushing to a closed stream.
             await Input.CompleteAsync();
             await Output.CompleteAsync(new IOException("the connection is closed"));
             await _tls.DisposeAsync();

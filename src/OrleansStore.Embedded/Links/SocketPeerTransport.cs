@@ -10,15 +10,17 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Embedded.Links;
 
-/// <summary>Connections over TCP: Kestrel's socket transport in both directions, TLS where there are credentials.</summary>
-/// <remarks>It is Kestrel's transport without Kestrel's server: the peer port opens before the HTTP port and closes after it, and a process can have
-/// several.</remarks>
+/// <summary>Opens and accepts TCP connections with Kestrel's socket transport. It uses TLS if credentials are configured.</summary>
+/// <remarks>
+/// The class uses Kestrel's transport without the Kestrel server. This lets the peer port open before the HTTP port and close after it, and lets a process have
+/// several peer ports.
+/// </remarks>
 public sealed class SocketPeerTransport : IPeerTransport
 {
     private readonly IConnectionListener _listener;
     private readonly IReadOnlyDictionary<DatacenterId, PeerAddress> _peers;
 
-    // Of datacenters that joined the store later. What the settings say goes before.
+    // The addresses of datacenters that joined the store later. Configured addresses take precedence.
     private readonly ConcurrentDictionary<DatacenterId, PeerAddress> _learnt = new();
     private readonly PeerCredentials? _credentials;
     private readonly SocketConnectionContextFactory _factory;
@@ -33,15 +35,15 @@ public sealed class SocketPeerTransport : IPeerTransport
         _factory = new SocketConnectionContextFactory(new SocketConnectionFactoryOptions(), loggers.CreateLogger<SocketPeerTransport>());
     }
 
-    /// <summary>Where it listens; with the port that was given to it where 0 was asked for.</summary>
+    /// <summary>The listening endpoint. If port 0 was requested, it has the assigned port.</summary>
     public EndPoint LocalEndPoint => _listener.EndPoint;
 
-    /// <summary>Begins to listen.</summary>
-    /// <param name="listen">Where.</param>
+    /// <summary>Starts listening for peers.</summary>
+    /// <param name="listen">The endpoint to listen on.</param>
     /// <param name="peers">The other datacenters, by number.</param>
-    /// <param name="credentials">Null: no TLS. Owned by the caller.</param>
-    /// <param name="loggers">Where the socket transport logs.</param>
-    /// <exception cref="IOException">The address is in use or not ours.</exception>
+    /// <param name="credentials">The TLS credentials, owned by the caller; null disables TLS.</param>
+    /// <param name="loggers">The logger factory for the socket transport.</param>
+    /// <exception cref="IOException">The address is in use or does not belong to this machine.</exception>
     public static async Task<SocketPeerTransport> ListenAsync(
         PeerEndpoint listen, IReadOnlyDictionary<DatacenterId, PeerAddress> peers, PeerCredentials? credentials, ILoggerFactory loggers)
     {
@@ -112,7 +114,7 @@ public sealed class SocketPeerTransport : IPeerTransport
             : new SocketPeerConnection(context, _credentials, (tls, token) => tls.AuthenticateAsServerAsync(_credentials!.ForServer(), token));
     }
 
-    /// <summary>Stops to listen. Connections that stand are their owners' to close.</summary>
+    /// <summary>Stops listening. Established connections stay open until their owners close them.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
@@ -128,6 +130,9 @@ public sealed class SocketPeerTransport : IPeerTransport
             ? new IPEndPoint(ChooseAddress(await Dns.GetHostAddressesAsync(name.Host)), name.Port)
             : endpoint.ToEndPoint();
 
-    /// <summary>Chooses where to listen for a name that others know this machine by. Many machines know their own name as an address of loopback, on which nobody else would reach them: then it is every address.</summary>
+    /// <summary>
+    /// Chooses the listening address for the host name by which peers reach this machine. Many machines resolve their own name to a loopback address, which
+    /// peers cannot reach. In that case, the transport listens on all addresses.
+    /// </summary>
     internal static IPAddress ChooseAddress(IPAddress[] addresses) => Array.Find(addresses, address => !IPAddress.IsLoopback(address)) ?? IPAddress.Any;
 }
