@@ -80,8 +80,8 @@ public sealed class EmbeddedDatacenter : IAsyncDisposable
         // Fall back to the address in the topology, so that a datacenter's settings need not change when another datacenter joins.
         PeerEndpoint FindEndpoint(Datacenter peer) =>
             options.Peers.TryGetValue(peer.Name, out var endpoint) || PeerEndpoint.TryParse(peer.Address, out endpoint)
-            ? endpoint
-            : throw new StoreException(ErrorCode.BadRequest, $"The store has a datacenter {peer.Name}: the peers must say where it is reached.");
+                ? endpoint
+                : throw new StoreException(ErrorCode.BadRequest, $"The store has a datacenter {peer.Name}: the peers must say where it is reached.");
     }
 
     /// <summary>
