@@ -37,7 +37,7 @@ public sealed partial class Guard
     /// <summary>The value of the key's record is equal to, different from, less or greater than another one, byte by byte.</summary>
     /// <param name="key">The key. Where it has no record only <see cref="CompareOperator.NotEqual"/> holds.</param>
     /// <param name="op">How to compare.</param>
-    /// <param name="value">As for <see cref="ValueEquals"/>.</param>
+    /// <param name="value">As for <see cref="ValueEquals(StoreKey, ReadOnlyMemory{byte})"/>.</param>
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
     public static Guard Compare(StoreKey key, CompareOperator op, ReadOnlyMemory<byte> value)
     {
@@ -73,7 +73,7 @@ public sealed partial class Guard
     /// <summary>The value of every record of a range compares as demanded.</summary>
     /// <param name="prefix">As for <see cref="CompareRange(StoreKey, CompareField, CompareOperator, ulong)"/>.</param>
     /// <param name="op">How to compare.</param>
-    /// <param name="value">As for <see cref="ValueEquals"/>.</param>
+    /// <param name="value">As for <see cref="ValueEquals(StoreKey, ReadOnlyMemory{byte})"/>.</param>
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
     public static Guard CompareRange(StoreKey prefix, CompareOperator op, ReadOnlyMemory<byte> value)
     {
@@ -91,7 +91,7 @@ public sealed partial class Guard
 
     /// <summary>Every record of a range belongs to a lease, or to none.</summary>
     /// <param name="prefix">As for <see cref="CompareRange(StoreKey, CompareField, CompareOperator, ulong)"/>.</param>
-    /// <param name="op">As for <see cref="CompareLease"/>.</param>
+    /// <param name="op">As for <see cref="CompareLease(StoreKey, CompareOperator, LeaseId?)"/>.</param>
     /// <param name="lease">The lease; null for none.</param>
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
     public static Guard CompareRangeLease(StoreKey prefix, CompareOperator op, LeaseId? lease) =>

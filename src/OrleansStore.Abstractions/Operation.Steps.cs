@@ -37,12 +37,12 @@ public sealed partial class Operation
     }
 
     /// <summary>Counts the records of a range before the transaction changes anything.</summary>
-    /// <param name="prefix">As for <see cref="GetRange"/>.</param>
+    /// <param name="prefix">As for <see cref="GetRange(StoreKey, int)"/>.</param>
     /// <exception cref="ArgumentException"><paramref name="prefix"/> is the default value.</exception>
     public static Operation CountRange(StoreKey prefix) => new(OperationKind.GetRange, prefix);
 
     /// <summary>Removes the first records of a range, in key order; the only operation of its transaction. <see cref="StepResult.HasMore"/> says whether another transaction is needed for the rest.</summary>
-    /// <param name="prefix">As for <see cref="GetRange"/>; not in the store's own namespace.</param>
+    /// <param name="prefix">As for <see cref="GetRange(StoreKey, int)"/>; not in the store's own namespace.</param>
     /// <param name="limit">The most records, in [1, <see cref="StoreLimits.MaxRangeDeletions"/>]. Fewer are removed where they are large: see <see cref="StoreLimits.MaxRangeDeletionBytes"/>.</param>
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
     public static Operation DeleteRange(StoreKey prefix, int limit = StoreLimits.MaxRangeDeletions)

@@ -86,6 +86,10 @@ public readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
     /// <summary>Decodes the key as UTF-8; bytes that are none become U+FFFD.</summary>
     public string GetText() => Encoding.UTF8.GetString(Bytes.Span);
 
-    /// <summary>Namespace and the bytes in hexadecimal, as <c>0:6b6579</c>. For tests and tools: values of keys do not belong in logs.</summary>
-    public override string ToString() => $"{Namespace}:{Convert.ToHexStringLower(Bytes.Span)}";
+    /// <summary>Returns the key as text for display, such as <c>orders/17</c>. Different keys give different text.</summary>
+    /// <remarks>
+    /// Control characters and bytes that are not UTF-8 appear as <c>\xff</c>. A key outside of the default namespace begins with the number of its
+    /// namespace, as in <c>\#1:name</c>. A backslash that could be read as the start of either form appears as <c>\x5c</c>.
+    /// </remarks>
+    public override string ToString() => KeyDisplay.Format(this);
 }

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace OrleansStore;
 
 /// <summary>A record as a reader sees it. Immutable.</summary>
@@ -32,4 +34,7 @@ public sealed record StoreRecord
 
     /// <summary>Bits that a put gave and the store does not look at.</summary>
     public uint Flags { get; init; }
+
+    /// <summary>Decodes the value as UTF-8. Invalid bytes become U+FFFD.</summary>
+    public string GetText() => Encoding.UTF8.GetString(Value.Span);
 }

@@ -1,3 +1,6 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+
 namespace OrleansStore;
 
 /// <summary>What a watch follows. Immutable.</summary>
@@ -26,6 +29,14 @@ public sealed record WatchRequest
     /// <summary>Watches one key.</summary>
     /// <exception cref="ArgumentException">The key is the default value, which is none.</exception>
     public static WatchRequest ForKey(StoreKey key) => new(KeyRange.Of(key), key.Bytes);
+
+    /// <inheritdoc cref="ForKey(StoreKey)"/>
+    [OverloadResolutionPriority(-1)]
+    public static WatchRequest ForKey(string key) => ForKey(StoreKey.FromText(key));
+
+    /// <summary>Watches the keys that begin with the UTF-8 bytes of a text. An empty text watches all keys.</summary>
+    /// <exception cref="ArgumentException">The prefix is longer than a key can be.</exception>
+    public static WatchRequest ForPrefix(string prefix) => ForRange(NamespaceId.Default, Encoding.UTF8.GetBytes(prefix));
 
     /// <summary>Watches the keys that begin with some bytes and lie in <c>[start, end)</c>; empty means no bound.</summary>
     /// <exception cref="ArgumentException">Bytes are longer than those of a key can be.</exception>

@@ -76,7 +76,7 @@ public sealed class TransactionTests
         Assert.Equal(
             [OperationOutcome.Created, OperationOutcome.Deleted, OperationOutcome.Missing, OperationOutcome.Created], applied.Write.Operations.ToArray());
         Assert.Equal(
-            [(ChangeKind.Put, "0:62"), (ChangeKind.Delete, "0:61"), (ChangeKind.Put, "0:63")],
+            [(ChangeKind.Put, "b"), (ChangeKind.Delete, "a"), (ChangeKind.Put, "c")],
             applied.Events.ToArray().Select(change => (change.Kind, new StoreKey(change.Record.Namespace, change.Record.Key).ToString())));
         Assert.All(applied.Events.ToArray(), change => Assert.Equal((2UL, Make.At(7)), (change.Revision.Value, change.Time)));
     }
