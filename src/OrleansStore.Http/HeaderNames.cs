@@ -13,6 +13,9 @@ internal static class HeaderNames
 
     /// <summary>The lease that a record belongs to; only where it does.</summary>
     public const string Lease = "OrleansStore-Lease";
+
+    /// <summary>The flags of a record, in decimal. Absent if they are 0.</summary>
+    public const string Flags = "OrleansStore-Flags";
     public const string Timeout = "OrleansStore-Timeout";
     public const string IdempotencyKey = "Idempotency-Key";
     public const string Session = "OrleansStore-Session";

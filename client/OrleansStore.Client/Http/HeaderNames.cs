@@ -15,6 +15,7 @@ internal static class HeaderNames
 
     /// <summary>The lease that a record belongs to; only where it does.</summary>
     public const string Lease = "OrleansStore-Lease";
+    public const string Flags = "OrleansStore-Flags";
     public const string RetryAfter = "Retry-After";
     public const string TraceParent = "traceparent";
     public const string TraceState = "tracestate";

@@ -76,6 +76,11 @@ internal static class ReadHandler
             headers[HeaderNames.Lease] = new LeaseId(owner.Id).ToString();
         }
 
+        if (record.Flags != 0)
+        {
+            headers[HeaderNames.Flags] = record.Flags.ToString(CultureInfo.InvariantCulture);
+        }
+
         if (status == StatusCodes.Status304NotModified)
         {
             Reply.Start(exchange, status);

@@ -20,7 +20,12 @@ internal sealed class GetCall(StoreKey key, ReadOptions? options, int maxAnswerB
     {
         var revision = RevisionOf(response);
         var value = await AnswerBody.ReadOwnedAsync(response.Content, MaxAnswerBytes, cancellationToken).ConfigureAwait(false);
-        return new StoreItem(key, revision, value, value.Length, ContentTypeOf(response)) { ExpiresAt = ExpiryOf(response), Lease = LeaseOf(response) };
+        return new StoreItem(key, revision, value, value.Length, ContentTypeOf(response))
+        {
+            ExpiresAt = ExpiryOf(response),
+            Lease = LeaseOf(response),
+            Flags = FlagsOf(response),
+        };
     }
 
     protected override bool TryAnswer(Problem problem, out StoreItem? answer)
@@ -49,6 +54,11 @@ internal sealed class GetCall(StoreKey key, ReadOptions? options, int maxAnswerB
         !response.Headers.NonValidated.TryGetValues(HeaderNames.Lease, out var values) ? null
         : LeaseId.TryParse(values.ToString(), out var lease) ? lease
         : throw new FormatException("The answer names a lease that is none.");
+
+    private static uint FlagsOf(HttpResponseMessage response) =>
+        !response.Headers.NonValidated.TryGetValues(HeaderNames.Flags, out var values) ? 0
+        : uint.TryParse(values.ToString(), NumberStyles.None, CultureInfo.InvariantCulture, out var flags) ? flags
+        : throw new FormatException($"The header {HeaderNames.Flags} of the response is not a 32-bit number.");
 
     private static string ContentTypeOf(HttpResponseMessage response) =>
         response.Content.Headers.NonValidated.TryGetValues(HeaderNames.ContentType, out var values) ? values.ToString() : StoreItem.DefaultContentType;
