@@ -28,9 +28,18 @@ public interface IStore<T>
     /// <exception cref="FormatException">While enumerating: a value is not of this type; or whatever else the serializer throws.</exception>
     IAsyncEnumerable<StoreItem<T>> ScanAsync(ScanOptions? options = null, CancellationToken cancellationToken = default);
 
-    /// <summary>Changes one record depending on what it is: reads it, asks <paramref name="change"/>, and writes the result if the record is unchanged; else begins again.</summary>
+    /// <summary>Follows a key or a range of keys, with typed values.</summary>
+    /// <inheritdoc cref="IStore.WatchAsync"/>
+    /// <exception cref="ArgumentException">The request asks for changes without values.</exception>
+    IAsyncEnumerable<WatchEvent<T>> WatchAsync(WatchRequest request, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} cannot be watched.");
+
+    /// <summary>Reads a record, calls <paramref name="change"/>, and writes the result. If the record has changed meanwhile, it starts again.</summary>
+    /// <remarks>The record keeps its instant of expiry, its lease and its flags, unless the <see cref="Change{T}"/> sets them.</remarks>
     /// <param name="key">The key.</param>
-    /// <param name="change">Given what was read (null where there is no record), says what to make of it. Called once per round, on any thread, so it should do nothing else.</param>
+    /// <param name="change">
+    /// Gets the record, or null if there is none, and returns the change. It runs once per round on the caller's scheduler, and must be safe to repeat.
+    /// </param>
     /// <param name="options">The deadline of the update, and once more that of settling a write whose fate is not known; null for the default of each call in it.</param>
     /// <param name="cancellationToken">Ends the waiting, not a write under way.</param>
     /// <returns>What became of it. A write whose fate was not known is settled before another round begins, so the change takes effect at most once.</returns>

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using OrleansStore.Client.Typed;
@@ -46,6 +47,16 @@ public static class StoreExtensions
         return store.CommitAsync(Transaction.Of(Operation.Increment(key, by, min, max)), options, cancellationToken);
     }
 
+    /// <inheritdoc cref="IncrementAsync(IStore, StoreKey, long, long, long, WriteOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public static ValueTask<WriteOutcome> IncrementAsync(this IStore store, StoreKey key, CancellationToken cancellationToken) =>
+        store.IncrementAsync(key, by: 1, options: null, cancellationToken: cancellationToken);
+
+    /// <inheritdoc cref="IncrementAsync(IStore, StoreKey, long, long, long, WriteOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public static ValueTask<WriteOutcome> IncrementAsync(this IStore store, StoreKey key, long by, CancellationToken cancellationToken) =>
+        store.IncrementAsync(key, by, options: null, cancellationToken: cancellationToken);
+
     /// <summary>Puts a text under the key of a text, both as UTF-8.</summary>
     /// <inheritdoc cref="IStore.PutAsync"/>
     public static ValueTask<WriteOutcome> PutTextAsync(
@@ -66,24 +77,30 @@ public static class StoreExtensions
         return (await store.GetAsync(StoreKey.FromText(key), options, cancellationToken).ConfigureAwait(false))?.GetText();
     }
 
-    /// <summary>Returns a view of the store whose values are JSON.</summary>
+    /// <inheritdoc cref="PutTextAsync(IStore, string, string, WriteCondition, WriteOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public static ValueTask<WriteOutcome> PutTextAsync(this IStore store, string key, string value, CancellationToken cancellationToken) =>
+        store.PutAsync(key, value, cancellationToken);
+
+    /// <inheritdoc cref="GetTextAsync(IStore, string, ReadOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public static ValueTask<string?> GetTextAsync(this IStore store, string key, CancellationToken cancellationToken) =>
+        store.GetTextAsync(key, options: null, cancellationToken);
+
+    /// <summary>Returns a view of the store whose values are JSON. Property names are read without regard to case.</summary>
     /// <typeparam name="T">The type of the values.</typeparam>
     /// <param name="store">The store.</param>
     /// <param name="typeInfo">How they are written and read, from a source-generated context.</param>
     public static IStore<T> As<T>(this IStore store, JsonTypeInfo<T> typeInfo) => store.As(new JsonValueSerializer<T>(typeInfo));
 
-    /// <summary>Returns a view of the store whose values are JSON, written and read by reflection. Trimmed and ahead-of-time compiled programs use the overload with a <see cref="JsonTypeInfo{T}"/>.</summary>
+    /// <summary>Returns a view of the store whose values are JSON, by reflection. Property names are read without regard to case.</summary>
+    /// <remarks>Trimmed and ahead-of-time compiled programs use the overload with a <see cref="JsonTypeInfo{T}"/>.</remarks>
     /// <typeparam name="T">The type of the values.</typeparam>
     /// <param name="store">The store.</param>
     /// <param name="options">How they are written and read; do not change it afterwards. Null for the defaults.</param>
-    [RequiresUnreferencedCode("Types are read by reflection.")]
-    [RequiresDynamicCode("Types are read by reflection.")]
-    public static IStore<T> AsJson<T>(this IStore store, JsonSerializerOptions? options = null)
-    {
-        options ??= JsonSerializerOptions.Default;
-        options.MakeReadOnly(populateMissingResolver: true);
-        return store.As((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
-    }
+    [RequiresUnreferencedCode(JsonReflection.Warning)]
+    [RequiresDynamicCode(JsonReflection.Warning)]
+    public static IStore<T> AsJson<T>(this IStore store, JsonSerializerOptions? options = null) => store.As(JsonValueSerializer<T>.ByReflection(options));
 
     /// <summary>Returns a view of the store whose values are of one type.</summary>
     /// <typeparam name="T">The type of the values.</typeparam>

@@ -19,7 +19,7 @@ public sealed record StoreItem(StoreKey Key, Revision Revision, ReadOnlyMemory<b
     /// <summary>The lease that the record belongs to, and ends with; null for none.</summary>
     public LeaseId? Lease { get; init; }
 
-    /// <summary>Bits that a put gave and the store does not look at. Over HTTP only scans tell them.</summary>
+    /// <summary>The flags that the record was written with. The store does not interpret them.</summary>
     public uint Flags { get; init; }
 
     /// <summary>Decodes the value as UTF-8; bytes that are none become U+FFFD.</summary>

@@ -12,4 +12,7 @@ public sealed record StoreItem<T>(StoreKey Key, Revision Revision, T Value)
 
     /// <summary>The lease that the record belongs to, and ends with; null for none.</summary>
     public LeaseId? Lease { get; init; }
+
+    /// <inheritdoc cref="StoreItem.Flags"/>
+    public uint Flags { get; init; }
 }

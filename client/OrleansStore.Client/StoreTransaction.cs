@@ -4,7 +4,7 @@ using OrleansStore.Client.Transactions;
 
 namespace OrleansStore.Client;
 
-/// <summary>One round of <see cref="TransactExtensions.TransactAsync{T}"/>: what it reads stays as it is until all that it writes happens at once, or nothing does and the next round begins.</summary>
+/// <summary>One round of <c>TransactAsync</c>: its writes are committed together if nothing that it has read has changed.</summary>
 /// <remarks>
 /// <para>Reads go to the store at once, writes when the round has ended. Reads show the round's own writes, with <see cref="Revision.None"/>. Others may change what it has read while it runs: then what it reads next may not
 /// fit, and the round is repeated. So it does nothing that cannot be repeated.</para>
@@ -42,11 +42,12 @@ public sealed class StoreTransaction
     /// above <see cref="StoreLimits.MaxReadRecords"/> records or <see cref="StoreLimits.MaxReadBytes"/> bytes.</exception>
     public ValueTask<ImmutableArray<StoreItem>> ListAsync(StoreKey prefix, CancellationToken cancellationToken = default) => _round.ListAsync(new RoundKey(_keyspace, prefix), cancellationToken);
 
-    /// <summary>Puts a record when the round has ended. The last change of a key counts.</summary>
+    /// <summary>Creates or replaces a record when the round has ended. The last change of a key counts.</summary>
+    /// <remarks>Like every put, this drops the time to live, lease and flags of an existing record. <see cref="UpdateAsync"/> keeps them.</remarks>
     /// <param name="key">The key.</param>
     /// <param name="value">The value; not copied.</param>
     /// <param name="contentType">Printable ASCII; null for none.</param>
-    /// <param name="timeToLive">How long the record stays; null for ever.</param>
+    /// <param name="timeToLive">As <see cref="WriteOptions.TimeToLive"/>.</param>
     /// <exception cref="ArgumentException">A parameter is out of its range, or the round writes too many keys.</exception>
     public void Put(StoreKey key, ReadOnlyMemory<byte> value, string? contentType = null, TimeSpan? timeToLive = null) =>
         _round.Write(Operation.Put(key, value, contentType, timeToLive is { } time ? Expiry.After(time) : Expiry.Never).In(_keyspace));
@@ -54,6 +55,28 @@ public sealed class StoreTransaction
     /// <summary>Puts the UTF-8 bytes of a text when the round has ended.</summary>
     /// <inheritdoc cref="Put(StoreKey, ReadOnlyMemory{byte}, string?, TimeSpan?)"/>
     public void Put(StoreKey key, string value, string? contentType = "text/plain; charset=utf-8") => Put(key, Encoding.UTF8.GetBytes(value), contentType);
+
+    /// <summary>Changes the value of a record when the round has ended. The record keeps its instant of expiry, its lease and its flags.</summary>
+    /// <remarks>A missing record is created. The key counts as read; the store is not asked again if the round has already read it.</remarks>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value; not copied.</param>
+    /// <param name="contentType">Printable ASCII, or null to keep the content type of the record.</param>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <exception cref="ArgumentException">A parameter is out of its range, or the round reads or writes too many keys.</exception>
+    /// <exception cref="StoreException">The read was not served in time, or was refused.</exception>
+    public ValueTask UpdateAsync(StoreKey key, ReadOnlyMemory<byte> value, string? contentType = null, CancellationToken cancellationToken = default) =>
+        _round.UpdateAsync(new RoundKey(_keyspace, key), value, contentType, cancellationToken);
+
+    /// <summary>Adds a put or a delete to the round. Use it for a put with a lease, flags or an instant of expiry.</summary>
+    /// <param name="operation">The put or delete.</param>
+    /// <exception cref="ArgumentException">The operation is of another kind, or the round writes too many keys.</exception>
+    public void Then(Operation operation)
+    {
+        ArgumentNullException.ThrowIfNull(operation);
+        _round.Write(operation.Kind is OperationKind.Put or OperationKind.Delete
+            ? operation.In(operation.Keyspace ?? _keyspace)
+            : throw new ArgumentException($"A round takes puts and deletes, not {operation.Kind}. Read the record and compute its value.", nameof(operation)));
+    }
 
     /// <summary>Removes a record when the round has ended. A key without one is no failure.</summary>
     /// <param name="key">The key.</param>

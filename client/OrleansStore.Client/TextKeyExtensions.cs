@@ -1,12 +1,13 @@
 using System.Text;
+using static OrleansStore.Client.Arguments;
 
 namespace OrleansStore.Client;
 
 /// <summary>Texts as keys and values, both as UTF-8: <c>await store.PutAsync("greeting", "hello")</c>.</summary>
 /// <remarks>Overloads, and no conversion of text to <see cref="StoreKey"/>: with one, <c>found ? key : null</c> would be a key made of null.</remarks>
-public static class TextKeyExtensions
+public static partial class TextKeyExtensions
 {
-    private const string TextContentType = "text/plain; charset=utf-8";
+    internal const string TextContentType = "text/plain; charset=utf-8";
 
     /// <inheritdoc cref="IStore.GetAsync"/>
     public static ValueTask<StoreItem?> GetAsync(this IStore store, string key, ReadOptions? options = null, CancellationToken cancellationToken = default)
@@ -77,7 +78,7 @@ public static class TextKeyExtensions
         return store.DeleteAsync(StoreKey.FromText(key), condition, options, cancellationToken);
     }
 
-    /// <inheritdoc cref="StoreExtensions.IncrementAsync"/>
+    /// <inheritdoc cref="StoreExtensions.IncrementAsync(IStore, StoreKey, long, long, long, WriteOptions?, CancellationToken)"/>
     public static ValueTask<WriteOutcome> IncrementAsync(
         this IStore store, string key, long by = 1, long min = long.MinValue, long max = long.MaxValue, WriteOptions? options = null, CancellationToken cancellationToken = default) =>
         store.IncrementAsync(StoreKey.FromText(key), by, min, max, options, cancellationToken);
@@ -119,4 +120,43 @@ public static class TextKeyExtensions
         ArgumentNullException.ThrowIfNull(cache);
         return cache.GetAsync(StoreKey.FromText(key), options, cancellationToken);
     }
+
+    /// <inheritdoc cref="IStore.GetOutcomeAsync"/>
+    public static ValueTask<OutcomeResult> GetOutcomeAsync(
+        this IStore store, string key, RequestId requestId, OutcomeOptions? options = null, CancellationToken cancellationToken = default) =>
+        NotNull(store).GetOutcomeAsync(StoreKey.FromText(key), requestId, options, cancellationToken);
+
+    /// <summary>Reads the records whose keys begin with a text, in key order. The options must not have a prefix of their own.</summary>
+    /// <inheritdoc cref="IStore.ScanAsync"/>
+    public static IAsyncEnumerable<StoreItem> ScanAsync(
+        this IStore store, string prefix, ScanOptions? options = null, CancellationToken cancellationToken = default) =>
+        NotNull(store).ScanAsync(WithPrefix(options, prefix), cancellationToken);
+
+    /// <summary>Reads the records whose keys begin with a text, in key order. The options must not have a prefix of their own.</summary>
+    /// <inheritdoc cref="IStore{T}.ScanAsync"/>
+    public static IAsyncEnumerable<StoreItem<T>> ScanAsync<T>(
+        this IStore<T> store, string prefix, ScanOptions? options = null, CancellationToken cancellationToken = default) =>
+        NotNull(store).ScanAsync(WithPrefix(options, prefix), cancellationToken);
+
+    /// <summary>Follows one key.</summary>
+    /// <inheritdoc cref="IStore{T}.WatchAsync"/>
+    public static IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(this IStore<T> store, string key, CancellationToken cancellationToken = default) =>
+        NotNull(store).WatchAsync(WatchRequest.ForKey(key), cancellationToken);
+
+    /// <summary>Follows all keys that begin with a text.</summary>
+    /// <inheritdoc cref="IStore{T}.WatchAsync"/>
+    public static IAsyncEnumerable<WatchEvent<T>> WatchPrefixAsync<T>(this IStore<T> store, string prefix, CancellationToken cancellationToken = default) =>
+        NotNull(store).WatchAsync(WatchRequest.ForPrefix(prefix), cancellationToken);
+
+    /// <inheritdoc cref="NearCache{T}.GetAsync"/>
+    public static ValueTask<StoreItem<T>?> GetAsync<T>(
+        this NearCache<T> cache, string key, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
+        NotNull(cache).GetAsync(StoreKey.FromText(key), options, cancellationToken);
+
+    /// <inheritdoc cref="NearCache.Invalidate"/>
+    public static void Invalidate(this NearCache cache, string key) => NotNull(cache).Invalidate(StoreKey.FromText(key));
+
+    private static ScanOptions WithPrefix(ScanOptions? options, string prefix) => options is { Prefix.IsEmpty: false }
+        ? throw new ArgumentException("The prefix is given twice, as an argument and in the options. Give only one of them.", nameof(options))
+        : (options ?? new ScanOptions()) with { Prefix = Encoding.UTF8.GetBytes(NotNull(prefix)) };
 }

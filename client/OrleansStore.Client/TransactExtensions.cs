@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansStore.Client.Transactions;
 
 namespace OrleansStore.Client;
@@ -13,13 +14,16 @@ public static class TransactExtensions
     /// await store.TransactAsync(async tx =&gt;
     /// {
     ///     var (from, to) = (await tx.GetAsync(alice), await tx.GetAsync(bob));
-    ///     tx.Put(alice, $"{int.Parse(from!.GetText()) - 10}");
-    ///     tx.Put(bob, $"{int.Parse(to!.GetText()) + 10}");
+    ///     await tx.UpdateAsync(alice, $"{int.Parse(from!.GetText()) - 10}");
+    ///     await tx.UpdateAsync(bob, $"{int.Parse(to!.GetText()) + 10}");
     /// });
     /// </code></example>
     /// <typeparam name="T">The type of the result.</typeparam>
     /// <param name="store">The store.</param>
-    /// <param name="work">What is done in each round. An exception of its own ends the transaction, and nothing is written; but where others have changed what it had read, the next round begins.</param>
+    /// <param name="work">
+    /// Runs once per round, on the caller's scheduler. If it throws, nothing is written and the transaction ends, unless the records that it read
+    /// have changed meanwhile. In that case the next round begins.
+    /// </param>
     /// <param name="options">The deadline of the whole; null for the default one for each call.</param>
     /// <param name="cancellationToken">Ends the waiting, not a write that is under way.</param>
     /// <returns>What the round gave that was performed. All that it read was true at one instant, also where it wrote nothing.</returns>
@@ -32,7 +36,7 @@ public static class TransactExtensions
         return new TransactLoop<T>(store, work, options).RunAsync(cancellationToken);
     }
 
-    /// <inheritdoc cref="TransactAsync{T}"/>
+    /// <inheritdoc cref="TransactAsync{T}(IStore, Func{StoreTransaction, ValueTask{T}}, CallOptions?, CancellationToken)"/>
     public static async ValueTask TransactAsync(this IStore store, Func<StoreTransaction, ValueTask> work, CallOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(work);
@@ -45,4 +49,14 @@ public static class TransactExtensions
             options,
             cancellationToken).ConfigureAwait(false);
     }
+
+    /// <inheritdoc cref="TransactAsync{T}(IStore, Func{StoreTransaction, ValueTask{T}}, CallOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public static ValueTask<T> TransactAsync<T>(this IStore store, Func<StoreTransaction, ValueTask<T>> work, CancellationToken cancellationToken) =>
+        store.TransactAsync(work, options: null, cancellationToken);
+
+    /// <inheritdoc cref="TransactAsync{T}(IStore, Func{StoreTransaction, ValueTask{T}}, CallOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public static ValueTask TransactAsync(this IStore store, Func<StoreTransaction, ValueTask> work, CancellationToken cancellationToken) =>
+        store.TransactAsync(work, options: null, cancellationToken);
 }

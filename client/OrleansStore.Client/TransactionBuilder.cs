@@ -55,7 +55,7 @@ public sealed class TransactionBuilder
     public TransactionBuilder Get(StoreKey key) => Then(Operation.Get(key));
 
     /// <summary>Adds an increment.</summary>
-    /// <inheritdoc cref="Operation.Increment"/>
+    /// <inheritdoc cref="Operation.Increment(StoreKey, long, long, long)"/>
     public TransactionBuilder Increment(StoreKey key, long by = 1, long min = long.MinValue, long max = long.MaxValue) => Then(Operation.Increment(key, by, min, max));
 
     /// <summary>Adds a put.</summary>

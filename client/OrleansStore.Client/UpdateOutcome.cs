@@ -25,7 +25,9 @@ public abstract record UpdateOutcome<T>
     };
 
     /// <summary>The change took effect, once.</summary>
-    /// <param name="Item">The record as it was written; null where it was deleted.</param>
+    /// <param name="Item">
+    /// The record as it was written, or null if it was deleted. If the update started a new time to live, read the record to learn when it expires.
+    /// </param>
     /// <param name="Revision">The revision of the change.</param>
     public sealed record Applied(StoreItem<T>? Item, Revision Revision) : UpdateOutcome<T>;
 

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using System.Text;
 
 namespace OrleansStore.Client;
 
@@ -34,6 +36,10 @@ public readonly struct WriteCondition
     /// <summary>There is a record with exactly this value; its content type does not matter.</summary>
     /// <param name="value">At most <see cref="StoreLimits.MaxValueBytes"/>. Not copied: nobody may change the bytes before the write has ended.</param>
     public static WriteCondition ValueIs(ReadOnlyMemory<byte> value) => new(GuardKind.ValueEquals, value: value);
+
+    /// <summary>There is a record whose value is exactly the UTF-8 bytes of this text.</summary>
+    [OverloadResolutionPriority(-1)]
+    public static WriteCondition ValueIs(string value) => ValueIs(Encoding.UTF8.GetBytes(value));
 
     /// <summary>What an update of an item that was read demands: that it is still the same, or still absent.</summary>
     /// <param name="item">What was read; null where there was no record.</param>

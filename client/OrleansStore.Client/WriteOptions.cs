@@ -3,7 +3,11 @@ namespace OrleansStore.Client;
 /// <summary>How a write is sent. Immutable.</summary>
 public sealed record WriteOptions : CallOptions
 {
-    /// <summary>How long the record of <see cref="IStore.PutAsync"/> stays, counted by the store from when it is written; null for ever. In [1 ms, <see cref="StoreLimits.MaxTimeToLive"/>].</summary>
+    /// <summary>
+    /// How long the record of <see cref="IStore.PutAsync"/> lives after it is written, in [1 ms, <see cref="StoreLimits.MaxTimeToLive"/>].
+    /// Null means the default of the keyspace, or no expiry if it has none.
+    /// <see cref="System.Threading.Timeout.InfiniteTimeSpan"/> means no expiry in any keyspace.
+    /// </summary>
     /// <remarks>Each put says anew how long its record stays. The operations of a transaction say so themselves (<see cref="Operation.Expiry"/>): <see cref="IStore.CommitAsync"/> refuses this option.</remarks>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public TimeSpan? TimeToLive

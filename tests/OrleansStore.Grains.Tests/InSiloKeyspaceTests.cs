@@ -1,5 +1,4 @@
 using OrleansStore.Client;
-using OrleansStore.Client.Orleans;
 using OrleansStore.Client.Tests;
 using OrleansStore.Grains.Tests.Harness;
 
@@ -9,5 +8,5 @@ namespace OrleansStore.Grains.Tests;
 [Collection(SharedClustersCollection.Name), Trait("Category", "Integration")]
 public sealed class InSiloKeyspaceTests(SharedClusters shared) : SpanningBehaviour
 {
-    protected override IStore Store { get; } = ((GrainStore)shared.Clusters.InSilo(1)).InKeyspace(SharedClusters.Keyspace);
+    protected override IStore Store { get; } = shared.Clusters.InSilo(1).InKeyspace(SharedClusters.Keyspace);
 }

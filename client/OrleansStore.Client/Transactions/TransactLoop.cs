@@ -18,12 +18,14 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         for (var round = 1; round <= TransactExtensions.MaxRounds; round++)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (await TryRoundAsync(new TransactRound(reader), cancellationToken).ConfigureAwait(false) is (true, var result))
+
+            // The awaits of this loop return to the caller's scheduler, because the callback may use the state of a grain.
+            if (await TryRoundAsync(new TransactRound(reader), cancellationToken).ConfigureAwait(true) is (true, var result))
             {
                 return result!;
             }
 
-            await Task.Delay(FirstPause * Math.Min(round, MaxPauses) * (0.5 + Random.Shared.NextDouble()), cancellationToken).ConfigureAwait(false);
+            await Task.Delay(FirstPause * Math.Min(round, MaxPauses) * (0.5 + Random.Shared.NextDouble()), cancellationToken).ConfigureAwait(true);
         }
 
         throw new StoreException(
@@ -48,7 +50,16 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
             throw;
         }
 
-        return (round.End(isAbandoned: false) is not { } transaction || await TryCommitAsync(transaction, cancellationToken).ConfigureAwait(false), result);
+        try
+        {
+            var transaction = round.End(isAbandoned: false);
+            return (transaction is null || await TryCommitAsync(transaction, cancellationToken).ConfigureAwait(false), result);
+        }
+        catch (StoreException e) when (e.Code == ErrorCode.LeaseEnded && round.HasOnlyKeptLeases())
+        {
+            // An updated record ends with its lease, so the next round finds it missing.
+            return (false, default);
+        }
     }
 
     private async ValueTask<bool> AreUnchangedAsync(Transaction reads, Exception failure, CancellationToken cancellationToken)

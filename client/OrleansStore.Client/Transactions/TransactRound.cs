@@ -64,6 +64,29 @@ internal sealed class TransactRound(RoundReader reader)
         }
     }
 
+    /// <summary>Puts a value with the metadata of the record that this round has written or reads.</summary>
+    public async ValueTask UpdateAsync(RoundKey key, ReadOnlyMemory<byte> value, string? contentType, CancellationToken cancellationToken)
+    {
+        var item = await GetAsync(key, cancellationToken).ConfigureAwait(false);
+        lock (_gate)
+        {
+            var metadata = _written.TryGetValue(key, out var own) ? RecordMetadata.Of(own)
+                : item is null ? default
+                : RecordMetadata.Keep(item.ExpiresAt, item.Lease, item.Flags);
+            Write(metadata.Put(key.Key, value, contentType ?? item?.ContentType).In(key.Keyspace));
+        }
+    }
+
+    /// <summary>Whether each lease that the round writes is one that the record had when the round read it.</summary>
+    public bool HasOnlyKeptLeases()
+    {
+        lock (_gate)
+        {
+            return _written.All(write => write.Value.Owner is not { } owner
+                || (_gets.GetValueOrDefault(write.Key) is { IsCompletedSuccessfully: true } read && read.Result?.Lease?.Owner == owner));
+        }
+    }
+
     public void Demand(Guard guard)
     {
         lock (_gate)
@@ -103,9 +126,22 @@ internal sealed class TransactRound(RoundReader reader)
         Guard.CompareRange(prefix.Key, CompareField.Revision, CompareOperator.Less, items.Select(static item => item.Revision.Value).DefaultIfEmpty().Max() + 1).In(prefix.Keyspace),
     ];
 
-    private static StoreItem? ItemOf(Operation write) => write.Kind == OperationKind.Put
-        ? new StoreItem(write.Key, Revision.None, write.Value, write.Value.Length, write.ContentType.Length > 0 ? write.ContentType : StoreItem.DefaultContentType)
-        : null;
+    private static StoreItem? ItemOf(Operation write)
+    {
+        if (write.Kind != OperationKind.Put)
+        {
+            return null;
+        }
+
+        var metadata = RecordMetadata.Of(write);
+        var contentType = write.ContentType.Length > 0 ? write.ContentType : StoreItem.DefaultContentType;
+        return new StoreItem(write.Key, Revision.None, write.Value, write.Value.Length, contentType)
+        {
+            ExpiresAt = metadata.ExpiresAt,
+            Lease = metadata.Lease,
+            Flags = metadata.Flags,
+        };
+    }
 
     private Task<T> ReadOnce<T>(Dictionary<RoundKey, Task<T>> reads, RoundKey key, int guards, Func<RoundKey, Task<T>> read)
     {

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Runtime.CompilerServices;
 
 namespace OrleansStore.Client.Typed;
@@ -10,11 +9,11 @@ internal sealed class TypedStore<T>(IStore store, IValueSerializer<T> serializer
     public IStore Store => store;
 
     public async ValueTask<StoreItem<T>?> GetAsync(StoreKey key, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
-        Read(await store.GetAsync(key, options, cancellationToken).ConfigureAwait(false));
+        serializer.Read(await store.GetAsync(key, options, cancellationToken).ConfigureAwait(false));
 
     public ValueTask<WriteOutcome> PutAsync(
         StoreKey key, T value, WriteCondition condition = default, WriteOptions? options = null, CancellationToken cancellationToken = default) =>
-        store.PutAsync(key, Write(value), condition, serializer.ContentType, options, cancellationToken);
+        store.PutAsync(key, serializer.ToBytes(value), condition, serializer.ContentType, options, cancellationToken);
 
     public ValueTask<WriteOutcome> DeleteAsync(
         StoreKey key, WriteCondition condition = default, WriteOptions? options = null, CancellationToken cancellationToken = default) =>
@@ -25,29 +24,26 @@ internal sealed class TypedStore<T>(IStore store, IValueSerializer<T> serializer
             ? throw new ArgumentException("Typed records need their values; scan the store underneath for records without.", nameof(options))
             : ReadAllAsync(options, cancellationToken);
 
+    public IAsyncEnumerable<WatchEvent<T>> WatchAsync(WatchRequest request, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return request.IncludeValues
+            ? store.WatchAsync(request, cancellationToken).Select(untyped => new WatchEvent<T>(untyped, serializer))
+            : throw new ArgumentException("A typed watch needs values. To watch without them, use the untyped store.", nameof(request));
+    }
+
     public ValueTask<UpdateOutcome<T>> UpdateAsync(
         StoreKey key, Func<StoreItem<T>?, Change<T>> change, CallOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(change);
-        return new UpdateLoop<T>(this, key, options).RunAsync(change, cancellationToken);
+        return new UpdateLoop<T>(this, serializer, key, options).RunAsync(change, cancellationToken);
     }
 
     private async IAsyncEnumerable<StoreItem<T>> ReadAllAsync(ScanOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await foreach (var item in store.ScanAsync(options, cancellationToken).ConfigureAwait(false))
         {
-            yield return Read(item)!;
+            yield return serializer.Read(item);
         }
-    }
-
-    private StoreItem<T>? Read(StoreItem? item) =>
-        item is null ? null : new StoreItem<T>(item.Key, item.Revision, serializer.Deserialize(item.Value.Span)) { ExpiresAt = item.ExpiresAt, Lease = item.Lease };
-
-    private ReadOnlyMemory<byte> Write(T value)
-    {
-        // Not pooled: the bytes must stay as they are until the write has ended, and a cancelled one may be under way for longer.
-        var buffer = new ArrayBufferWriter<byte>();
-        serializer.Serialize(value, buffer);
-        return buffer.WrittenMemory;
     }
 }

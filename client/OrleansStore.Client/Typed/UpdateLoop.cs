@@ -1,3 +1,5 @@
+using OrleansStore.Client.Transactions;
+
 namespace OrleansStore.Client.Typed;
 
 /// <summary>Reads, changes and writes one record, again if another caller has changed it meanwhile.</summary>
@@ -6,7 +8,7 @@ namespace OrleansStore.Client.Typed;
 /// settled, which either finds that it took effect, and then the update is done, or makes sure that it never does; (3) where that cannot be told, the update ends as unknown.
 /// </remarks>
 /// <typeparam name="T">The type of the values.</typeparam>
-internal sealed class UpdateLoop<T>(IStore<T> store, StoreKey key, CallOptions? options)
+internal sealed class UpdateLoop<T>(IStore<T> store, IValueSerializer<T> serializer, StoreKey key, CallOptions? options)
 {
     private readonly RoundsDeadline _deadline = new(options?.Timeout, "The deadline of the update passed between two rounds; nothing changed.");
 
@@ -17,14 +19,15 @@ internal sealed class UpdateLoop<T>(IStore<T> store, StoreKey key, CallOptions? 
     {
         for (var round = 0; round < UpdateOutcome<T>.MaxRounds; round++)
         {
-            var item = await store.GetAsync(key, new ReadOptions { Timeout = _deadline.Remaining() }, cancellationToken).ConfigureAwait(false);
+            // The awaits of this loop return to the caller's scheduler, because the callback may use the state of a grain.
+            var item = await store.GetAsync(key, ReadOptionsOfRound(), cancellationToken).ConfigureAwait(true);
             var wanted = change(item);
             if (wanted.Kind == default || (wanted.Kind == OperationKind.Delete && item is null))
             {
                 return new UpdateOutcome<T>.Unchanged(item);
             }
 
-            if (await TryWriteAsync(item, wanted, cancellationToken).ConfigureAwait(false) is { } outcome)
+            if (await TryWriteAsync(item, wanted, cancellationToken).ConfigureAwait(true) is { } outcome)
             {
                 return outcome;
             }
@@ -39,23 +42,35 @@ internal sealed class UpdateLoop<T>(IStore<T> store, StoreKey key, CallOptions? 
             ErrorCode.Throttled, $"Others changed the record first in each of {UpdateOutcome<T>.MaxRounds} rounds; nothing changed.", isTransient: true);
     }
 
-    /// <summary>Returns what became of the update; null where another round is needed, because nothing changed and nothing will.</summary>
+    // A session reads nearby by default. A change that writes nothing has no guard that would detect a stale read.
+    private ReadOptions ReadOptionsOfRound() => new() { Consistency = ReadConsistency.Linearizable, Timeout = _deadline.Remaining(), Seen = options?.Seen };
+
+    /// <summary>Returns the outcome of the update, or null if this round has changed nothing and never will.</summary>
     private async ValueTask<UpdateOutcome<T>?> TryWriteAsync(StoreItem<T>? item, Change<T> wanted, CancellationToken cancellationToken)
     {
-        var condition = item is null ? WriteCondition.NotExists : WriteCondition.RevisionIs(item.Revision);
-        var write = new WriteOptions { Timeout = _deadline.Remaining() };
-        var outcome = wanted.Kind == OperationKind.Put
-            ? await store.PutAsync(key, wanted.Value, condition, write with { TimeToLive = wanted.TimeToLive }, cancellationToken).ConfigureAwait(false)
-            : await store.DeleteAsync(key, condition, write, cancellationToken).ConfigureAwait(false);
+        var metadata = wanted.MetadataFor(item);
+        var operation = wanted.Kind == OperationKind.Put ? metadata.Put(key, serializer.ToBytes(wanted.Value), serializer.ContentType) : Operation.Delete(key);
+        var write = new WriteOptions { Timeout = _deadline.Remaining(), Seen = options?.Seen };
+        WriteOutcome outcome;
+        try
+        {
+            outcome = await store.Store.CommitAsync(WriteCondition.Unchanged(item).Guarding(operation), write, cancellationToken).ConfigureAwait(false);
+        }
+        catch (StoreException e) when (e.Code == ErrorCode.LeaseEnded && !wanted.SetsLease)
+        {
+            // The record ends with its lease, so the next round finds it missing.
+            return null;
+        }
+
         return outcome switch
         {
-            WriteOutcome.Applied applied => Applied(wanted, applied.Revision),
+            WriteOutcome.Applied applied => Applied(wanted, metadata, applied.Revision),
             WriteOutcome.PreconditionFailed => null,
-            _ => await SettleAsync(outcome.RequestId, wanted, cancellationToken).ConfigureAwait(false),
+            _ => await SettleAsync(outcome.RequestId, wanted, metadata, cancellationToken).ConfigureAwait(false),
         };
     }
 
-    private async ValueTask<UpdateOutcome<T>?> SettleAsync(RequestId id, Change<T> wanted, CancellationToken cancellationToken)
+    private async ValueTask<UpdateOutcome<T>?> SettleAsync(RequestId id, Change<T> wanted, RecordMetadata metadata, CancellationToken cancellationToken)
     {
         try
         {
@@ -64,7 +79,7 @@ internal sealed class UpdateLoop<T>(IStore<T> store, StoreKey key, CallOptions? 
             _lostWrites++;
             return settled.Status switch
             {
-                OutcomeStatus.Applied => Applied(wanted, settled.Result!.Revision),
+                OutcomeStatus.Applied => Applied(wanted, metadata, settled.Result!.Revision),
                 OutcomeStatus.Rejected or OutcomeStatus.NeverApplied => null,
                 _ => new UpdateOutcome<T>.Unknown(id),
             };
@@ -75,6 +90,11 @@ internal sealed class UpdateLoop<T>(IStore<T> store, StoreKey key, CallOptions? 
         }
     }
 
-    private UpdateOutcome<T> Applied(Change<T> wanted, Revision revision) =>
-        new UpdateOutcome<T>.Applied(wanted.Kind == OperationKind.Put ? new StoreItem<T>(key, revision, wanted.Value) : null, revision);
+    private UpdateOutcome<T>.Applied Applied(Change<T> wanted, RecordMetadata metadata, Revision revision)
+    {
+        var written = wanted.Kind == OperationKind.Put
+            ? new StoreItem<T>(key, revision, wanted.Value) { ExpiresAt = metadata.ExpiresAt, Lease = metadata.Lease, Flags = metadata.Flags }
+            : null;
+        return new UpdateOutcome<T>.Applied(written, revision);
+    }
 }

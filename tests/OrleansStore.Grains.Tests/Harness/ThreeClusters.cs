@@ -122,6 +122,6 @@ public sealed class ThreeClusters : IAsyncDisposable
 
     private static string Name(int datacenter) => $"dc{datacenter + 1}";
 
-    private T Service<T>(int datacenter)
+    public T Service<T>(int datacenter)
         where T : notnull => ((InProcessSiloHandle)_clusters[datacenter]!.Primary!).SiloHost.Services.GetRequiredService<T>();
 }

@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using static OrleansStore.Client.Arguments;
+
+namespace OrleansStore.Client;
+
+/// <summary>Reads many keys with one call.</summary>
+public static class GetManyExtensions
+{
+    /// <summary>The most keys of one call.</summary>
+    public const int MaxKeys = 10_000;
+
+    private const int MaxConcurrentReads = 16;
+
+    /// <summary>Reads the records of many keys, up to 16 at a time.</summary>
+    /// <remarks>Each key is read on its own, so the records need not be from one instant. For a consistent view, read them in a transaction.</remarks>
+    /// <param name="store">The store.</param>
+    /// <param name="keys">At most <see cref="MaxKeys"/> keys. A key may appear more than once.</param>
+    /// <param name="options">The consistency and deadline of each read; null for the defaults.</param>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <returns>One element for each key, in the order of the keys. An element is null if its key has no record.</returns>
+    /// <exception cref="ArgumentException">There are too many keys, or one of them is invalid.</exception>
+    /// <exception cref="StoreException">A read was refused or was not served before its deadline. There is no partial result.</exception>
+    public static ValueTask<ImmutableArray<StoreItem?>> GetManyAsync(
+        this IStore store, IEnumerable<StoreKey> keys, ReadOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(store);
+        return ReadAllAsync(keys, (key, stop) => store.GetAsync(key, options, stop), cancellationToken);
+    }
+
+    /// <inheritdoc cref="GetManyAsync(IStore, IEnumerable{StoreKey}, ReadOptions?, CancellationToken)"/>
+    public static ValueTask<ImmutableArray<StoreItem<T>?>> GetManyAsync<T>(
+        this IStore<T> store, IEnumerable<StoreKey> keys, ReadOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(store);
+        return ReadAllAsync(keys, (key, stop) => store.GetAsync(key, options, stop), cancellationToken);
+    }
+
+    /// <inheritdoc cref="GetManyAsync(IStore, IEnumerable{StoreKey}, ReadOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public static ValueTask<ImmutableArray<StoreItem?>> GetManyAsync(
+        this IStore store, IEnumerable<string> keys, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
+        store.GetManyAsync(NotNull(keys).Select(StoreKey.FromText), options, cancellationToken);
+
+    /// <inheritdoc cref="GetManyAsync(IStore, IEnumerable{StoreKey}, ReadOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public static ValueTask<ImmutableArray<StoreItem<T>?>> GetManyAsync<T>(
+        this IStore<T> store, IEnumerable<string> keys, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
+        store.GetManyAsync(NotNull(keys).Select(StoreKey.FromText), options, cancellationToken);
+
+    /// <inheritdoc cref="GetManyAsync(IStore, IEnumerable{StoreKey}, ReadOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-2)]
+    public static ValueTask<ImmutableArray<StoreItem?>> GetManyAsync(this IStore store, IEnumerable<StoreKey> keys, CancellationToken cancellationToken) =>
+        store.GetManyAsync(keys, options: null, cancellationToken);
+
+    /// <inheritdoc cref="GetManyAsync(IStore, IEnumerable{StoreKey}, ReadOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-2)]
+    public static ValueTask<ImmutableArray<StoreItem?>> GetManyAsync(this IStore store, IEnumerable<string> keys, CancellationToken cancellationToken) =>
+        store.GetManyAsync(keys, options: null, cancellationToken);
+
+    /// <inheritdoc cref="GetManyAsync(IStore, IEnumerable{StoreKey}, ReadOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-2)]
+    public static ValueTask<ImmutableArray<StoreItem<T>?>> GetManyAsync<T>(
+        this IStore<T> store, IEnumerable<StoreKey> keys, CancellationToken cancellationToken) =>
+        store.GetManyAsync(keys, options: null, cancellationToken);
+
+    /// <inheritdoc cref="GetManyAsync(IStore, IEnumerable{StoreKey}, ReadOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-2)]
+    public static ValueTask<ImmutableArray<StoreItem<T>?>> GetManyAsync<T>(
+        this IStore<T> store, IEnumerable<string> keys, CancellationToken cancellationToken) =>
+        store.GetManyAsync(keys, options: null, cancellationToken);
+
+    private static async ValueTask<ImmutableArray<TItem>> ReadAllAsync<TItem>(
+        IEnumerable<StoreKey> keys, Func<StoreKey, CancellationToken, ValueTask<TItem>> read, CancellationToken cancellationToken)
+    {
+        var wanted = NotNull(keys).Take(MaxKeys + 1).ToArray();
+        if (wanted.Length > MaxKeys)
+        {
+            throw new ArgumentException($"One call reads at most {MaxKeys} keys. Split the keys, or use a scan.", nameof(keys));
+        }
+
+        var items = new TItem[wanted.Length];
+        var parallelism = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentReads, CancellationToken = cancellationToken };
+        await Parallel.ForAsync(0, wanted.Length, parallelism, async (index, stop) => items[index] = await read(wanted[index], stop).ConfigureAwait(false))
+            .ConfigureAwait(false);
+        return ImmutableCollectionsMarshal.AsImmutableArray(items);
+    }
+}

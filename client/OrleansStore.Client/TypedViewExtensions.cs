@@ -1,0 +1,64 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using OrleansStore.Client.Typed;
+
+namespace OrleansStore.Client;
+
+/// <summary>Typed values in transactions, near caches and single records. They are serialized as in <see cref="IStore{T}"/>.</summary>
+public static class TypedViewExtensions
+{
+    /// <summary>Returns a view of the round with values of one type.</summary>
+    public static StoreTransaction<T> As<T>(this StoreTransaction transaction, IValueSerializer<T> serializer)
+    {
+        ArgumentNullException.ThrowIfNull(transaction);
+        ArgumentNullException.ThrowIfNull(serializer);
+        return new StoreTransaction<T>(transaction, serializer);
+    }
+
+    /// <summary>Returns a view of the round with values read as JSON, with type information from a source-generated context.</summary>
+    public static StoreTransaction<T> As<T>(this StoreTransaction transaction, JsonTypeInfo<T> typeInfo) =>
+        transaction.As(new JsonValueSerializer<T>(typeInfo));
+
+    /// <summary>Returns a view of the round with values read as JSON, by reflection.</summary>
+    [RequiresUnreferencedCode(JsonReflection.Warning)]
+    [RequiresDynamicCode(JsonReflection.Warning)]
+    public static StoreTransaction<T> AsJson<T>(this StoreTransaction transaction, JsonSerializerOptions? options = null) =>
+        transaction.As(JsonValueSerializer<T>.ByReflection(options));
+
+    /// <summary>Returns a view of the cache with values of one type.</summary>
+    public static NearCache<T> As<T>(this NearCache cache, IValueSerializer<T> serializer)
+    {
+        ArgumentNullException.ThrowIfNull(cache);
+        ArgumentNullException.ThrowIfNull(serializer);
+        return new NearCache<T>(cache, serializer);
+    }
+
+    /// <summary>Returns a view of the cache with values read as JSON, with type information from a source-generated context.</summary>
+    public static NearCache<T> As<T>(this NearCache cache, JsonTypeInfo<T> typeInfo) =>
+        cache.As(new JsonValueSerializer<T>(typeInfo));
+
+    /// <summary>Returns a view of the cache with values read as JSON, by reflection.</summary>
+    [RequiresUnreferencedCode(JsonReflection.Warning)]
+    [RequiresDynamicCode(JsonReflection.Warning)]
+    public static NearCache<T> AsJson<T>(this NearCache cache, JsonSerializerOptions? options = null) =>
+        cache.As(JsonValueSerializer<T>.ByReflection(options));
+
+    /// <summary>Returns the record with its value of one type.</summary>
+    public static StoreItem<T> As<T>(this StoreItem item, IValueSerializer<T> serializer)
+    {
+        ArgumentNullException.ThrowIfNull(item);
+        ArgumentNullException.ThrowIfNull(serializer);
+        return serializer.Read(item);
+    }
+
+    /// <summary>Returns the record with its value read as JSON, with type information from a source-generated context.</summary>
+    public static StoreItem<T> As<T>(this StoreItem item, JsonTypeInfo<T> typeInfo) =>
+        item.As(new JsonValueSerializer<T>(typeInfo));
+
+    /// <summary>Returns the record with its value read as JSON, by reflection.</summary>
+    [RequiresUnreferencedCode(JsonReflection.Warning)]
+    [RequiresDynamicCode(JsonReflection.Warning)]
+    public static StoreItem<T> AsJson<T>(this StoreItem item, JsonSerializerOptions? options = null) =>
+        item.As(JsonValueSerializer<T>.ByReflection(options));
+}

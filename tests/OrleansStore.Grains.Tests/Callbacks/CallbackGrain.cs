@@ -1,0 +1,40 @@
+using OrleansStore.Client;
+using OrleansStore.Client.Orleans;
+using OrleansStore.Client.Tests.Support;
+using OrleansStore.Grains.Abstractions;
+
+namespace OrleansStore.Grains.Tests.Callbacks;
+
+public sealed class CallbackGrain(IStoreRouter router) : Grain, ICallbackGrain
+{
+    public async Task<int> CountRoundsInContextAsync()
+    {
+        var (key, scheduler, rounds, roundsInContext) = (this.GetPrimaryKeyString(), TaskScheduler.Current, 0, 0);
+        IStore real = new GrainStore(router, new GrainStoreOptions { Timeout = TimeSpan.FromSeconds(20) }, TimeProvider.System);
+        var store = new FaultyStore(real)
+        {
+            // Another writer comes first in two rounds out of three.
+            OnCommit = async (_, _) =>
+            {
+                if (rounds % 3 != 0)
+                {
+                    await real.IncrementAsync(key).ThrowIfNotApplied();
+                }
+
+                return null;
+            },
+        };
+
+        await store.TransactAsync(tx => tx.AsJson<int>().UpdateAsync(key, UseContext()));
+        (await store.AsJson<int>().UpdateAsync(key, _ => UseContext())).ThrowIfUnknown();
+        return roundsInContext;
+
+        int UseContext()
+        {
+            // Orleans throws if GrainFactory is used outside of the grain's context.
+            GrainFactory.GetGrain<ICallbackGrain>("other");
+            roundsInContext += TaskScheduler.Current == scheduler ? 1 : 0;
+            return ++rounds;
+        }
+    }
+}

@@ -1,0 +1,16 @@
+using OrleansStore.Client.Tests.Support;
+using OrleansStore.Grains.Tests.Harness;
+
+namespace OrleansStore.Grains.Tests.Callbacks;
+
+[Collection(SharedClustersCollection.Name), Trait("Category", "Integration")]
+public sealed class CallbackTests(SharedClusters shared)
+{
+    [Fact]
+    public async Task Callbacks_RunInTheContextOfTheGrain_InEveryRound()
+    {
+        var grain = shared.Clusters.Service<IGrainFactory>(1).GetGrain<ICallbackGrain>(TestKeys.Unique() + "callbacks");
+
+        Assert.Equal(6, await grain.CountRoundsInContextAsync());
+    }
+}

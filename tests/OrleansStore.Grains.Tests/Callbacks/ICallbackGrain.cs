@@ -1,0 +1,10 @@
+namespace OrleansStore.Grains.Tests.Callbacks;
+
+/// <summary>A grain of an application whose callbacks use the grain's context.</summary>
+[Alias("tests.callbacks")]
+public interface ICallbackGrain : IGrainWithStringKey
+{
+    /// <summary>Runs a transaction and an update of three rounds each, and returns how many rounds ran in the grain's context.</summary>
+    [Alias("count")]
+    Task<int> CountRoundsInContextAsync();
+}
