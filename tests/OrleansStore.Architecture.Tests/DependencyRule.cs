@@ -31,6 +31,7 @@ internal static class DependencyRule
         ["Samples.OrleansApp"] = ["Abstractions", "Client", "Client.Orleans", "Grains", "Grains.Abstractions"],
         ["Samples.ClusterClient"] = ["Abstractions", "Client", "Client.Orleans", "Grains.Abstractions"],
         ["Samples.QuickStart"] = ["Abstractions", "Client"],
+        ["Samples.Coordination"] = ["Abstractions", "Client"],
         ["Samples.Counter"] = ["Abstractions", "Client"],
         ["Samples.Outbox"] = ["Abstractions", "Client"],
         ["Samples.Scan"] = ["Abstractions", "Client"],

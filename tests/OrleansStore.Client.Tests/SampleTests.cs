@@ -7,15 +7,20 @@ namespace OrleansStore.Client.Tests;
 public sealed class SampleTests(RealStore real)
 {
     [Theory]
-    [InlineData("QuickStart", "written", "read: hello", "somebody was faster", "outcome: Applied")]
+    [InlineData("QuickStart", "written", "read: hello", "not written: the condition failed", "outcome: Applied")]
     [InlineData("Counter", "visits: 20")]
     [InlineData("Outbox", "order and message at revision *", "sending: order 1 was placed")]
     [InlineData("Scan", "city/athens: 6 bytes", "city/berlin: 6 bytes", "city/cairo: 5 bytes")]
-    public async Task Sample_SaysWhatItShould(string name, params string[] lines)
+    [InlineData("Coordination watch", "settings/color is red", "settings/color is green", "settings/color is gone; 0 settings are left")]
+    [InlineData("Coordination lock", "a second caller does not get the lock", "the former holder changed nothing: sent")]
+    [InlineData("Coordination lease", "services/api/1 is ready", "services/api/1 ended with its lease")]
+    [InlineData("Coordination transact", "3 payments; alice has 10, bob has 90")]
+    public async Task Sample_SaysWhatItShould(string command, params string[] lines)
     {
-        var binary = BuiltFiles.Output($"client/samples/OrleansStore.Samples.{name}");
+        var words = command.Split(' ');
+        var binary = BuiltFiles.Output($"client/samples/OrleansStore.Samples.{words[0]}");
 
-        var output = await BuiltFiles.RunAsync(BuiltFiles.Root, [binary, .. real.Addresses.Select(address => address.ToString())]);
+        var output = await BuiltFiles.RunAsync(BuiltFiles.Root, [binary, .. words[1..], .. real.Addresses.Select(address => address.ToString())]);
 
         var said = output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(lines.Length, said.Length);

@@ -6,18 +6,15 @@ namespace OrleansStore.Samples.OrleansApp;
 public sealed class CartGrain(IStore store) : Grain, ICartGrain
 {
     /// <inheritdoc/>
-    /// <inheritdoc/>
-    public async Task<int> AddAsync(string item)
+    /// <remarks>
+    /// A write that gets no answer may have happened, so repeating it could add the item twice. TransactAsync first asks the store for the outcome,
+    /// and runs the function again only if the write never happens. If the store cannot be asked, it throws with the code OutcomeUnknown.
+    /// </remarks>
+    public async Task<int> AddAsync(string item) => await store.TransactAsync(async tx =>
     {
         var key = $"cart/{this.GetPrimaryKeyString()}";
-        while (true)
-        {
-            var present = await store.GetAsync(StoreKey.FromText(key));
-            var items = present is null ? item : $"{present.GetText()},{item}";
-            if (await store.PutTextAsync(key, items, WriteCondition.Unchanged(present)) is WriteOutcome.Applied)
-            {
-                return items.Split(',').Length;
-            }
-        }
-    }
+        var items = await tx.GetAsync(key) is { } cart ? $"{cart.GetText()},{item}" : item;
+        await tx.UpdateAsync(key, items);
+        return items.Split(',').Length;
+    });
 }

@@ -1,5 +1,5 @@
 // A transactional outbox: an order and the message about it are written together, because the partition key puts them into one bucket.
-// Arguments: the addresses of the datacenters, the nearest first. Default: those of `dotnet run --project silo`.
+// Arguments: the addresses of the datacenters, the nearest first. Default: those of `ostore-server`.
 using OrleansStore;
 using OrleansStore.Client;
 
@@ -9,7 +9,7 @@ var shop = store.Namespace("samples");
 var customer = PartitionKey.FromText("customer-7");
 var (order, message) = (customer.Key("order/1"), customer.Key("outbox/1"));
 
-// Both or neither, and only if there is no such order yet.
+// Both or neither, and only if there is no such order yet. That condition also makes it safe to run this again after an unknown outcome.
 var placed = await shop.Transact()
     .When(Guard.NotExists(order))
     .Put(order, "three apples")

@@ -1,26 +1,34 @@
-// Writes and reads a record, and looks at every fate that a write can have.
-// Arguments: the addresses of the datacenters, the nearest first. Default: those of `dotnet run --project silo`.
+// Writes and reads a record, and handles every outcome that a write can have.
+// Arguments: the addresses of the datacenters, the nearest first. Default: those of `ostore-server`.
 using OrleansStore;
 using OrleansStore.Client;
 
 string[] local = ["http://127.0.0.1:5101", "http://127.0.0.1:5102", "http://127.0.0.1:5103"];
 using var store = new HttpStore(StoreClientOptions.For(args.Length > 0 ? args : local));
 
-// An id of one's own lets one ask for the write later, also from another process.
-var mine = new WriteOptions { IdempotencyKey = Guid.NewGuid().ToString() };
-var written = await store.PutTextAsync("greeting", "hello", options: mine);
-Console.WriteLine(written.Match(
-    applied => applied.DurableCopies > 0 ? "written" : "written, copies not told",
-    preconditionFailed => "not written: a condition did not hold",
-    unknown => $"nobody knows yet; ask for the outcome of {unknown.RequestId}"));
+// With an idempotency key, any process can ask for the outcome of the write later.
+var named = new WriteOptions { IdempotencyKey = Guid.NewGuid().ToString() };
+var written = await store.PutAsync("greeting", "hello", options: named);
+Console.WriteLine(await DescribeAsync("greeting", written));
 Console.WriteLine($"read: {await store.GetTextAsync("greeting")}");
 
-// Only if nobody changed it since it was read.
-var item = await store.GetAsync(StoreKey.FromText("greeting"));
-(await store.PutTextAsync("greeting", "changed meanwhile")).ThrowIfNotApplied();
-var late = await store.PutTextAsync("greeting", "too late", WriteCondition.Unchanged(item));
-Console.WriteLine(late is WriteOutcome.PreconditionFailed ? "somebody was faster" : "nobody was faster");
+// A conditional write fails if the record has changed since it was read.
+var item = await store.GetAsync("greeting");
+await store.PutAsync("greeting", "changed meanwhile").ThrowIfNotApplied();
+Console.WriteLine(await DescribeAsync("greeting", await store.PutAsync("greeting", "too late", WriteCondition.Unchanged(item))));
 
-// Did my write happen? The answer is final.
-var outcome = await store.GetOutcomeAsync(StoreKey.FromText("greeting"), written.RequestId);
-Console.WriteLine($"outcome: {outcome.Status}");
+Console.WriteLine($"outcome: {(await store.GetOutcomeAsync("greeting", written.RequestId)).Status}");
+
+async Task<string> DescribeAsync(string key, WriteOutcome outcome) => outcome switch
+{
+    WriteOutcome.Applied => "written",
+    WriteOutcome.PreconditionFailed => "not written: the condition failed",
+
+    // The outcome is unknown. Do not send the write again, because it may have happened. Ask the store: its answer is final.
+    _ => (await store.GetOutcomeAsync(key, outcome.RequestId)).Status switch
+    {
+        OutcomeStatus.Applied => "written",
+        OutcomeStatus.Rejected or OutcomeStatus.NeverApplied => "not written: it is safe to try again",
+        _ => "unknown: the store no longer remembers the request",
+    },
+};

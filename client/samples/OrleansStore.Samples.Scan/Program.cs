@@ -1,6 +1,5 @@
 // Lists the records of a prefix in the order of their keys, a page at a time.
-// Arguments: the addresses of the datacenters, the nearest first. Default: those of `dotnet run --project silo`.
-using System.Text;
+// Arguments: the addresses of the datacenters, the nearest first. Default: those of `ostore-server`.
 using OrleansStore.Client;
 
 string[] local = ["http://127.0.0.1:5101", "http://127.0.0.1:5102", "http://127.0.0.1:5103"];
@@ -13,7 +12,7 @@ foreach (var city in new[] { "athens", "berlin", "cairo" })
 }
 
 // Without values only their lengths travel.
-await foreach (var item in places.ScanAsync(ScanOptions.OfPrefix("city/") with { PageSize = 2, IncludeValues = false }))
+await foreach (var item in places.ScanAsync("city/", new ScanOptions { PageSize = 2, IncludeValues = false }))
 {
-    Console.WriteLine($"{Encoding.UTF8.GetString(item.Key.Bytes.Span)}: {item.ValueBytes} bytes");
+    Console.WriteLine($"{item.Key}: {item.ValueBytes} bytes");
 }
