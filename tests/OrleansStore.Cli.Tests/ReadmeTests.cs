@@ -21,21 +21,6 @@ public sealed partial class ReadmeTests(RealStore real)
         Assert.Contains("operations/s", output);
     }
 
-    // A holder that stands still loses its lock, and changes nothing afterwards.
-    [Fact]
-    public async Task LocksPage_GoesAsItSays()
-    {
-        if (OperatingSystem.IsWindows())
-        {
-            return;
-        }
-
-        var lines = LinesOf("infra", "docs", "locks.md");
-        Assert.True(lines.Count > 5, $"only {lines.Count} lines were found");
-        using var folder = new TestFolder();
-        await RunAsync(folder, lines);
-    }
-
     private async Task<string> RunAsync(TestFolder folder, List<(string Line, int Exit)> lines)
     {
         // A program, not a function of the shell: locks start commands that call it.

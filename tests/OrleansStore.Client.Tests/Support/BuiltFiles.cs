@@ -10,10 +10,14 @@ internal static class BuiltFiles
 
     public static string Configuration { get; } = Metadata("Configuration");
 
+    /// <summary>The C# compiler of the SDK that built the tests.</summary>
+    public static string Compiler => Metadata("Compiler");
+
     /// <summary>The output of a project.</summary>
     /// <param name="project">Its folder, relative to the root of the repository.</param>
-    public static string Output(string project) =>
-        Path.Combine([Root, project, .. OwnOutput(), Path.GetFileName(project) + ".dll"]);
+    /// <param name="assembly">The name of its assembly, if that is not the name of the folder.</param>
+    public static string Output(string project, string? assembly = null) =>
+        Path.Combine([Root, project, .. OwnOutput(), (assembly ?? Path.GetFileName(project)) + ".dll"]);
 
     /// <summary>Runs the .NET tool and returns what it wrote; anything but exit code 0 fails the test.</summary>
     public static async Task<string> RunAsync(string folder, params string[] arguments)

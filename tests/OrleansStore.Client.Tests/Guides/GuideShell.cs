@@ -1,0 +1,99 @@
+using System.Diagnostics;
+using System.Text;
+using System.Text.RegularExpressions;
+using OrleansStore.Client.Tests.Support;
+
+namespace OrleansStore.Client.Tests.Guides;
+
+/// <summary>Runs the examples of a page in order, in one shell and an empty folder. Only the ports and the two commands of the product are replaced.</summary>
+internal sealed partial class GuideShell : IDisposable
+{
+    private const string StartServer = """
+        ostore-server > server.log 2>&1 &
+        for i in 1 2 3; do
+          until curl -sf http://127.0.0.1:510$i/health/ready > /dev/null; do kill -0 $!; sleep 0.2; done
+        done
+
+        """;
+
+    private readonly TestFolder _folder = new();
+
+    // The pages use the ports 510x, 520x and 530x. Each of the three groups is moved to a free group of ten.
+    private readonly int _firstGroup = (FreePorts.Take(40) + 9) / 10;
+
+    /// <summary>Returns what each example has printed. A command that fails stops the run and fails the test.</summary>
+    public async Task<string[]> RunAsync(IReadOnlyList<GuideExample> examples)
+    {
+        var script = new StringBuilder("set -e -o pipefail\ntrap 'set +e; kill -9 $(jobs -p) 2> /dev/null; wait' EXIT\n");
+        if (!examples.Any(example => example.Code.Contains("ostore-server", StringComparison.Ordinal)))
+        {
+            script.Append(MovePorts(StartServer));
+        }
+
+        foreach (var example in examples)
+        {
+            var code = MovePorts(example.Code);
+            var commands = example.Language == "sh" ? code : $"dotnet '{await ExampleCompiler.CompileAsync(code, PathOf($"program-{example.Line}"))}'\n";
+            script.Append($"{{\n{commands}}} > '{OutputOf(example)}' 2>&1\n");
+        }
+
+        await InstallCommandsAsync();
+        await File.WriteAllTextAsync(PathOf("guide.sh"), script.ToString());
+        var failure = await RunScriptAsync();
+        var started = examples.TakeWhile(example => File.Exists(OutputOf(example))).ToList();
+        var printed = await Task.WhenAll(started.Select(example => File.ReadAllTextAsync(OutputOf(example))));
+        Assert.True(failure is null, $"The example in line {started.LastOrDefault()?.Line} {failure}:\n{printed.LastOrDefault()}\n{ReadLogs()}");
+        return printed;
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private async Task InstallCommandsAsync()
+    {
+        var server = $"dotnet '{BuiltFiles.Output("silo", "OrleansStore.Silo")}'";
+        var ports = MovePorts(" --http-port 5101 --gateway-port 5201 --silo-port 5301");
+        await InstallAsync("ostore", $"exec dotnet '{BuiltFiles.Output("client/OrleansStore.Cli", "ostore")}' \"$@\"");
+        await InstallAsync("ostore-server", $"[ $# -gt 0 ] || set --{ports}\nexec {server} \"$@\"");
+    }
+
+    private async Task InstallAsync(string name, string commands)
+    {
+        var path = Path.Combine(Directory.CreateDirectory(PathOf("tools")).FullName, name);
+        await File.WriteAllTextAsync(path, $"#!/bin/sh\n{commands}\n");
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        }
+    }
+
+    /// <summary>Returns how the script failed, or null.</summary>
+    private async Task<string?> RunScriptAsync()
+    {
+        var start = new ProcessStartInfo("bash", ["guide.sh"]) { WorkingDirectory = _folder.Path };
+        start.Environment["PATH"] = PathOf("tools") + Path.PathSeparator + start.Environment["PATH"];
+        start.Environment["OSTORE_ENDPOINTS"] = MovePorts("http://127.0.0.1:5101,http://127.0.0.1:5102,http://127.0.0.1:5103");
+        start.Environment["no_proxy"] = "127.0.0.1";
+        using var process = Process.Start(start)!;
+        try
+        {
+            await process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(4));
+            return process.ExitCode == 0 ? null : $"failed with exit code {process.ExitCode}";
+        }
+        catch (TimeoutException)
+        {
+            process.Kill(entireProcessTree: true);
+            return "did not end";
+        }
+    }
+
+    private string ReadLogs() => string.Join('\n', Directory.GetFiles(_folder.Path, "*.log").SelectMany(log => File.ReadLines(log).TakeLast(5)));
+
+    private string MovePorts(string text) => PortGroup().Replace(text, match => $"{_firstGroup + match.Value[1] - '1'}");
+
+    private string OutputOf(GuideExample example) => PathOf($"output-{example.Line}");
+
+    private string PathOf(string name) => Path.Combine(_folder.Path, name);
+
+    [GeneratedRegex(@"(?<=[: ])5[123]0(?=[123]\b|\$)")]
+    private static partial Regex PortGroup();
+}

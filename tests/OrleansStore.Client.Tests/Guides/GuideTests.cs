@@ -1,0 +1,41 @@
+using OrleansStore.Client.Tests.Support;
+
+namespace OrleansStore.Client.Tests.Guides;
+
+/// <summary>The examples of the guides run as they are written, each page on a new store, and print what the page says.</summary>
+[Collection(AloneCollection.Name)]
+public sealed class GuideTests
+{
+    [ShellTheory, Trait("Category", "Slow")]
+    [InlineData("infra/docs/getting-started.md")]
+    [InlineData("infra/docs/locks.md")]
+    [InlineData("infra/docs/leases.md")]
+    [InlineData("infra/docs/transactions.md")]
+    [InlineData("infra/docs/keyspaces.md")]
+    [InlineData("infra/docs/client.md")]
+    [InlineData("client/OrleansStore.Client/README.md")]
+    public async Task Examples_PrintWhatThePageSays(string page)
+    {
+        var examples = GuideExample.Parse((await File.ReadAllTextAsync(Path.Combine(BuiltFiles.Root, page))).ReplaceLineEndings("\n"));
+        Assert.Contains(examples, example => example.Output is not null);
+        using var shell = new GuideShell();
+
+        var printed = await shell.RunAsync(examples);
+
+        Assert.Equal(examples.Count, printed.Length);
+        Assert.All(examples.Zip(printed), run => Assert.True(run.First.Accepts(run.Second), $"The example in line {run.First.Line} printed:\n{run.Second}"));
+    }
+
+    [Theory, Trait("Category", "Unit")]
+    [InlineData("created a at revision 7\n90\n", true)]
+    [InlineData("created a at revision 7\n900\n", false)]
+    [InlineData("created b at revision 7\n90\n", false)]
+    [InlineData("created a at revision 7\nwarning\n90\n", false)]
+    [InlineData("", false)]
+    public void Output_IsAccepted_OnlyIfItMatchesThePage(string printed, bool isAccepted)
+    {
+        var example = Assert.Single(GuideExample.Parse("```sh\ntrue\n```\n\n```text\ncreated a at revision …\n90\n```\n"));
+
+        Assert.Equal(isAccepted, example.Accepts(printed));
+    }
+}
