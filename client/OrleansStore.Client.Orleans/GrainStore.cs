@@ -94,6 +94,11 @@ public sealed partial class GrainStore : IStore
         while (true)
         {
             var page = await Run(new PageCall(_router, PageCall.Request(options, start), options.MaxStaleness) { Seen = options.Seen }, options, cancellationToken);
+            if (page.IncompleteBuckets > 0)
+            {
+                options.OnHistoryGap?.Invoke(new HistoryGap(page.IncompleteBuckets, page.OldestTime));
+            }
+
             foreach (var record in page.Records)
             {
                 yield return StoreItems.Of(record);

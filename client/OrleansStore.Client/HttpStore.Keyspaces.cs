@@ -70,6 +70,24 @@ public sealed partial class HttpStore
     public async ValueTask<StoreKeyspace> MeasureKeyspaceAsync(string name, CallOptions? options = null, CancellationToken cancellationToken = default) =>
         (await RunKeyspaceCallAsync(KeyspaceCall.Measure(CheckName(name), _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(false))[0];
 
+    /// <summary>Advances the revision of every bucket of this keyspace to the Unix time in microseconds. Call it before restoring records.</summary>
+    /// <remarks>Later revisions and fencing tokens are then above all that any store has handed out. Watches continue. Repeating it is harmless.</remarks>
+    /// <param name="options">The deadline of each request; null for the default one.</param>
+    /// <param name="cancellationToken">Ends the waiting. Buckets that have advanced stay so.</param>
+    /// <returns>The lowest revision of the buckets.</returns>
+    /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/> below feature level 3; or a bucket did not answer before the deadline.</exception>
+    public async ValueTask<Revision> AdvanceRevisionsAsync(CallOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        var lowest = new Revision(ulong.MaxValue);
+        for (int? cursor = 0; cursor is { } first;)
+        {
+            (var revision, cursor) = await RunAsync(new AdvanceRevisionsCall(first, _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(false);
+            lowest = revision < lowest ? revision : lowest;
+        }
+
+        return lowest;
+    }
+
     private async ValueTask<bool> RemoveKeyspaceAsync(string name, bool isForced, CallOptions? options, CancellationToken cancellationToken)
     {
         try

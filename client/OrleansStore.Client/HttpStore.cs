@@ -92,7 +92,7 @@ public sealed partial class HttpStore : IStore, IDisposable
         WriteOptions.CheckForCommit(options);
         return _tickets.CommitAsync(options?.IdempotencyKey, options?.Timeout ?? _options.Timeout, (ticket, timeout) =>
         {
-            StoreCall<WriteOutcome> call = PutCall.TryCreate(transaction, ticket, _options.MaxAnswerBytes) ??
+            StoreCall<WriteOutcome> call = PutCall.TryCreate(transaction, ticket, _environment.Keyspace is null, _options.MaxAnswerBytes) ??
                 (StoreCall<WriteOutcome>)new TransactionCall(transaction, ticket, _options.MaxAnswerBytes);
             call.Seen = options?.Seen;
             return new CallRun<WriteOutcome>(_environment, call, timeout, cancellationToken).RunAsync();
@@ -136,9 +136,17 @@ public sealed partial class HttpStore : IStore, IDisposable
     {
         options ??= new ScanOptions();
         string? cursor = null;
+
+        // Callbacks run on the caller's scheduler.
+        var hasCallback = options.OnLostBuckets is not null || options.OnHistoryGap is not null;
         do
         {
-            var page = await RunAsync(new ScanCall(options, cursor, _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(false);
+            var page = await RunAsync(new ScanCall(options, cursor, _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(hasCallback);
+            if (page.Gap is { } gap)
+            {
+                options.OnHistoryGap?.Invoke(gap);
+            }
+
             if (page.LostBuckets > 0)
             {
                 options.OnLostBuckets?.Invoke(page.LostBuckets);

@@ -71,12 +71,17 @@ public sealed record ScanOptions : CallOptions
     /// <summary>Whether the records are read that have been deleted since <see cref="At"/> and are not there now, each as it was when it was deleted.</summary>
     public bool OnlyDeleted { get; init; }
 
+    /// <summary>Lets a scan with <see cref="OnlyDeleted"/> continue if a bucket's history begins after <see cref="At"/>.</summary>
+    /// <remarks>It is called before the records of each such page. If it is null, the scan fails with <see cref="ErrorCode.Compacted"/>.</remarks>
+    public Action<HistoryGap>? OnHistoryGap { get; init; }
+
     /// <summary>The moment that the options name.</summary>
     /// <exception cref="ArgumentException">They name none, or several.</exception>
     internal ReadMoment Moment => (At, Revision, OnlyDeleted) switch
     {
         (null, null, false) => default,
         (null, { } revision, false) => ReadMoment.At(revision),
+        ({ } time, null, true) when OnHistoryGap is not null => ReadMoment.KnownDeletedSince(ToWall(time)),
         ({ } time, null, _) => OnlyDeleted ? ReadMoment.DeletedSince(ToWall(time)) : ReadMoment.At(ToWall(time)),
         _ => throw new ArgumentException("A scan shows a time or a revision, and what was deleted since a time."),
     };

@@ -2,5 +2,12 @@ namespace OrleansStore.Client;
 
 /// <summary>What became of deleted records.</summary>
 /// <param name="Restored">How many are back or, with <see cref="UndeleteOptions.IsDryRun"/>, would be.</param>
-/// <param name="Replaced">How many were not brought back, because somebody put another record under their keys meanwhile.</param>
-public readonly record struct UndeleteOutcome(long Restored, long Replaced);
+/// <param name="Replaced">How many were not restored because another record was put under their key meanwhile.</param>
+public readonly record struct UndeleteOutcome(long Restored, long Replaced)
+{
+    /// <summary>How many were not restored because their time to live has passed or their lease has ended.</summary>
+    public long Ended { get; init; }
+
+    /// <summary>The history that was missing, with <see cref="UndeleteOptions.AllowsGaps"/>; null if all deletions were found.</summary>
+    public HistoryGap? Gap { get; init; }
+}

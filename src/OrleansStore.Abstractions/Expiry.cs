@@ -12,8 +12,15 @@ public readonly record struct Expiry
         Milliseconds = milliseconds;
     }
 
-    /// <summary>The record stays until it is deleted.</summary>
+    /// <summary>The put sets no expiry. The record stays until it is deleted, unless its keyspace has a default time to live.</summary>
     public static readonly Expiry Never;
+
+    /// <summary>The record stays until it is deleted, even if its keyspace has a default time to live.</summary>
+    /// <remarks>It equals <c>At(WallTime.Max)</c>, which every release accepts. Reads report no expiry for such a record.</remarks>
+    public static readonly Expiry Permanent = At(WallTime.Max);
+
+    /// <summary>Whether this is <see cref="Permanent"/>.</summary>
+    public bool IsPermanent => this == Permanent;
 
     /// <summary>How <see cref="Milliseconds"/> is to be read.</summary>
     public ExpiryKind Kind => _kind == default ? ExpiryKind.Never : _kind;
@@ -22,10 +29,17 @@ public readonly record struct Expiry
     public long Milliseconds { get; }
 
     /// <summary>The record ends this long after it was applied.</summary>
-    /// <param name="timeToLive">In [1 ms, <see cref="StoreLimits.MaxTimeToLive"/>]; cut to whole milliseconds.</param>
+    /// <param name="timeToLive">
+    /// In [1 ms, <see cref="StoreLimits.MaxTimeToLive"/>], cut to whole milliseconds; or <see cref="Timeout.InfiniteTimeSpan"/> for <see cref="Permanent"/>.
+    /// </param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="timeToLive"/> is out of range.</exception>
     public static Expiry After(TimeSpan timeToLive)
     {
+        if (timeToLive == Timeout.InfiniteTimeSpan)
+        {
+            return Permanent;
+        }
+
         ArgumentOutOfRangeException.ThrowIfLessThan(timeToLive, TimeSpan.FromMilliseconds(1));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(timeToLive, StoreLimits.MaxTimeToLive);
         return new Expiry(ExpiryKind.After, timeToLive.Ticks / TimeSpan.TicksPerMillisecond);

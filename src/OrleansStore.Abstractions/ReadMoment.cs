@@ -15,6 +15,9 @@ public readonly record struct ReadMoment
     /// <summary>Whether the records are shown that have been deleted since, and are not there now: each as it was when it was deleted. Those that ended by themselves are not among them.</summary>
     public bool ShowsDeleted { get; }
 
+    /// <summary>Whether a bucket whose history begins after <see cref="Time"/> returns the deleted records that it still has, instead of failing the scan.</summary>
+    public bool AllowsGaps { get; private init; }
+
     /// <summary>Whether the records are shown as they are.</summary>
     public bool IsNow => this == default;
 
@@ -30,6 +33,10 @@ public readonly record struct ReadMoment
     /// <summary>The records that have been deleted since a time.</summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="time"/> is out of range.</exception>
     public static ReadMoment DeletedSince(WallTime time) => new(default, Checked(time), showsDeleted: true);
+
+    /// <summary>The records that have been deleted since a time, as far as each bucket still has them. The reply has a <see cref="HistoryGap"/>.</summary>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="time"/> is out of range.</exception>
+    public static ReadMoment KnownDeletedSince(WallTime time) => DeletedSince(time) with { AllowsGaps = true };
 
     private static WallTime Checked(WallTime time) =>
         time.IsStorable ? time : throw new ArgumentOutOfRangeException(nameof(time), time, "There is no such time.");

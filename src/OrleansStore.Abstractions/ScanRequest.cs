@@ -82,6 +82,10 @@ public sealed class ScanRequest
     public ScanRequest At(ReadConsistency consistency) =>
         consistency == Consistency ? this : new ScanRequest(Namespace, Prefix, Start, End, Limit, MaxBytes, IncludeValues, consistency) { Moment = Moment };
 
+    /// <summary>The same request for another moment.</summary>
+    /// <param name="moment">The moment at which the records are shown.</param>
+    public ScanRequest WithMoment(ReadMoment moment) => new(Namespace, Prefix, Start, End, Limit, MaxBytes, IncludeValues, Consistency) { Moment = moment };
+
     /// <summary>The moment at which the records are shown; by default as they are. Earlier ones are read with <see cref="ReadConsistency.Linearizable"/> only.</summary>
     public ReadMoment Moment { get; init; }
 }

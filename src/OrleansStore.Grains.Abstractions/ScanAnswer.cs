@@ -26,7 +26,11 @@ public sealed class ScanAnswer
     [Id(4)]
     public Revision OldestRevision { get; init; }
 
-    /// <summary>The first time that is known in all buckets, with <see cref="ReadStatus.Compacted"/>.</summary>
+    /// <summary>The first time that is known in all buckets, with <see cref="ReadStatus.Compacted"/> or <see cref="IncompleteBuckets"/>.</summary>
     [Id(5)]
     public WallTime OldestTime { get; init; }
+
+    /// <summary>How many buckets lacked a part of the history, in a scan with <see cref="ReadMoment.AllowsGaps"/>.</summary>
+    [Id(6)]
+    public int IncompleteBuckets { get; init; }
 }

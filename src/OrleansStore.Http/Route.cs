@@ -57,6 +57,7 @@ internal sealed record Route(RouteId Id, string Template, string Methods, bool I
     private static readonly Route Operation = new(RouteId.Operation, "/v1/operations/{id}", ReadMethods, IsGuarded: false);
     private static readonly Route Keyspaces = new(RouteId.Keyspaces, "/v1/keyspaces", ReadMethods, IsGuarded: true);
     private static readonly Route Keyspace = new(RouteId.Keyspace, "/v1/keyspaces/{name}", "GET, HEAD, PUT, DELETE", IsGuarded: true);
+    private static readonly Route AdvanceRevisions = new(RouteId.AdvanceRevisions, "/v1/revisions/advance", "POST", IsGuarded: true);
     private static readonly Route Live = new(RouteId.Live, "/health/live", ReadMethods, IsGuarded: false);
     private static readonly Route Ready = new(RouteId.Ready, "/health/ready", ReadMethods, IsGuarded: false);
     private static readonly Route OkToStop = new(RouteId.OkToStop, "/health/ok-to-stop", ReadMethods, IsGuarded: false);
@@ -65,7 +66,7 @@ internal sealed record Route(RouteId Id, string Template, string Methods, bool I
     private static readonly Route Root = new(RouteId.Root, "/", ReadMethods, IsGuarded: false);
 
     /// <summary>All resources.</summary>
-    public static IReadOnlyList<Route> All { get; } = [Key, Scan, Transaction, Outcomes, Lock, LockKeepAlive, Leases, Lease, LeaseKeepAlive, LeasesKeepAlive, Watch, Status, Endpoints, Version, FinalizeVersion, Topology, DatacenterChange, Operation, Keyspaces, Keyspace, Live, Ready, OkToStop, Metrics, OpenApi, Root];
+    public static IReadOnlyList<Route> All { get; } = [Key, Scan, Transaction, Outcomes, Lock, LockKeepAlive, Leases, Lease, LeaseKeepAlive, LeasesKeepAlive, Watch, Status, Endpoints, Version, FinalizeVersion, Topology, DatacenterChange, Operation, Keyspaces, Keyspace, AdvanceRevisions, Live, Ready, OkToStop, Metrics, OpenApi, Root];
 
     /// <summary>Finds the resource that a target names. Paths are compared as they were sent, byte by byte.</summary>
     /// <param name="target">The target.</param>
@@ -121,6 +122,7 @@ internal sealed record Route(RouteId Id, string Template, string Methods, bool I
             "/v1/version/finalize" => FinalizeVersion,
             "/v1/topology" => Topology,
             "/v1/keyspaces" => Keyspaces,
+            "/v1/revisions/advance" => AdvanceRevisions,
             "/health/live" => Live,
             "/health/ready" => Ready,
             "/health/ok-to-stop" => OkToStop,

@@ -83,4 +83,7 @@ internal enum RouteId
 
     /// <summary>A keyspace.</summary>
     Keyspace = 26,
+
+    /// <summary>Advances the revisions of a keyspace.</summary>
+    AdvanceRevisions = 27,
 }

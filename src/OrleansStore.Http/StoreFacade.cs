@@ -190,6 +190,7 @@ internal sealed partial class StoreFacade : IDisposable
             (RouteId.Keyspace, "GET" or "HEAD") => KeyspaceHandler.ReadAsync(exchange),
             (RouteId.Keyspace, "PUT") => KeyspaceHandler.PutAsync(exchange),
             (RouteId.Keyspace, "DELETE") => KeyspaceHandler.DeleteAsync(exchange),
+            (RouteId.AdvanceRevisions, "POST") => RevisionsHandler.AdvanceAsync(exchange),
             (RouteId.Live, "GET" or "HEAD") => HealthHandler.LiveAsync(exchange),
             (RouteId.Ready, "GET" or "HEAD") => _health.ReadyAsync(exchange),
             (RouteId.OkToStop, "GET" or "HEAD") => StopHandler.HandleAsync(exchange),

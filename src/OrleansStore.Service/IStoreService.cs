@@ -163,6 +163,15 @@ public interface IStoreService
     /// <exception cref="StoreException">A bucket did not answer in time; transient.</exception>
     ValueTask<KeyspaceUsage> GetUsageAsync(CancellationToken cancellationToken) => throw new StoreException(ErrorCode.Unavailable, "This store does not tell.");
 
+    /// <summary>Advances the revisions of a page of this keyspace's buckets to the Unix time in microseconds. Repeating it is harmless.</summary>
+    /// <param name="firstBucket">The number of the first bucket of the page: 0, or what the previous call returned.</param>
+    /// <param name="context">The principal.</param>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <returns>The lowest revision of those buckets, and the first bucket of the next page, which is null after the last page.</returns>
+    /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/> below feature level 3; a transient error if a bucket did not advance.</exception>
+    ValueTask<(Revision Lowest, int? Next)> AdvanceRevisionsAsync(int firstBucket, RequestContext context, CancellationToken cancellationToken) =>
+        throw new StoreException(ErrorCode.NotUpgraded, "This store cannot advance its revisions.");
+
     /// <summary>Whether this datacenter may be stopped, or replaced by an empty one, now. Wakes no bucket; waits for the other datacenters for a few seconds at most.</summary>
     ValueTask<StopAdvice> AdviseStopAsync() => new(StopAdvice.Unknown("This store does not tell."));
 

@@ -19,4 +19,7 @@ public sealed record ScanReply(ReadStatus Status, ImmutableArray<StoreRecord> Re
 
     /// <summary>How many buckets the page lacks because no datacenter that has them can be reached. Above 0 only for <see cref="ReadConsistency.Uncommitted"/>: every other scan fails there.</summary>
     public int LostBuckets { get; init; }
+
+    /// <summary>The history that a scan with <see cref="ReadMoment.AllowsGaps"/> could not read; null if it read all of it.</summary>
+    public HistoryGap? Gap { get; init; }
 }

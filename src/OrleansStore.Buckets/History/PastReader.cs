@@ -10,6 +10,9 @@ namespace OrleansStore.Buckets.History;
 /// <param name="appliedTime">The time of the state.</param>
 internal readonly struct PastReader(RecordReader records, HistoryView history, Revision revision, WallTime appliedTime)
 {
+    /// <summary>The moment that stands for all deletions that the history has, however far back it reaches.</summary>
+    public static ReadMoment AllKnownDeletions => ReadMoment.DeletedSince(WallTime.Zero);
+
     /// <summary>Collects a page.</summary>
     /// <param name="request">The range, the moment, and the bounds of the page.</param>
     /// <param name="page">Receives the records, after those that it already holds.</param>
@@ -21,7 +24,8 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
         }
 
         var range = KeyRange.Of(request.Namespace, request.Prefix, request.Start, request.End);
-        if (FindRevision(request.Moment) is not { } moment || RecordsAsOf.After(records, history, moment, range) is not { } past)
+        var start = request.Moment == AllKnownDeletions ? FindOldest(range).Revision : FindRevision(request.Moment);
+        if (start is not { } moment || RecordsAsOf.After(records, history, moment, range) is not { } past)
         {
             return new PageRead(ReadStatus.Compacted, revision, null) { Oldest = FindOldest(range) };
         }
@@ -45,7 +49,7 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
     {
         if (moment.Time is not { } time)
         {
-            return moment.Revision < history.Compacted ? null : moment.Revision;
+            return moment.Revision < history.Compacted || WasSkipped(moment.Revision) ? null : moment.Revision;
         }
 
         // When the last change was made that the history does not have is not known: only that it was not later than the first one that it has.
@@ -56,6 +60,22 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
         }
 
         return found;
+    }
+
+    /// <summary>Whether a restore skipped a revision. It then belongs to the exported store, whose past is not known here.</summary>
+    private bool WasSkipped(Revision wanted)
+    {
+        var cursor = history.Start();
+        cursor.SkipChunksBelow(wanted);
+        while (wanted > history.Compacted && cursor.MoveNext())
+        {
+            if (cursor.Current.Revision >= wanted)
+            {
+                return cursor.Current.Revision > wanted;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>The first moment since which all changes of a range are known, with the records before them.</summary>

@@ -6,6 +6,12 @@ namespace OrleansStore.Buckets.Records;
 /// <summary>How many of the store's own records there are that something depends on.</summary>
 internal struct OwnRecordCounts
 {
+    /// <summary>All records of the system namespace.</summary>
+    public int Records { get; private set; }
+
+    /// <summary>The packed size of all records of the system namespace.</summary>
+    public long Bytes { get; private set; }
+
     /// <summary>Places in lines for locks.</summary>
     public int Locks { get; private set; }
 
@@ -28,6 +34,8 @@ internal struct OwnRecordCounts
             return;
         }
 
+        Records += change;
+        Bytes += change * record.Item.Length;
         if (LockRecords.IsLock(record))
         {
             Locks += change;

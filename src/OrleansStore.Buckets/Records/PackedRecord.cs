@@ -127,6 +127,9 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
         return new PackedRecord(bytes);
     }
 
+    /// <summary>The expiry that callers see. Below feature level 3, <see cref="Expiry.Permanent"/> is stored as the latest time.</summary>
+    internal WallTime? VisibleExpiry => ExpiresAt is { } end && end != WallTime.Max ? end : null;
+
     /// <summary>Copies the record into the form that readers get.</summary>
     /// <param name="includeValue">Whether the value is included; it is not copied.</param>
     public StoreRecord ToRecord(bool includeValue = true) => new()
@@ -138,7 +141,7 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
         CreateRevision = CreateRevision,
         ModifyRevision = ModifyRevision,
         Version = Version,
-        ExpiresAt = ExpiresAt,
+        ExpiresAt = VisibleExpiry,
         Owner = Owner,
         Flags = Flags,
     };

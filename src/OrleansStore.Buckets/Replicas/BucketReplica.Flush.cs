@@ -313,7 +313,7 @@ public sealed partial class BucketReplica
     {
         DurableCopies = _core.CountDurableCopies(index),
         ExpiresAt = write.Status == WriteStatus.Applied && request is WriteRequest { Transaction.Operations: [{ Kind: OperationKind.Put } put] } && (put.Expiry.Kind != ExpiryKind.Never || _state.Policy.DefaultTimeToLive > TimeSpan.Zero)
-            && _state.Records.TryGet(put.Key, out var record) && record.ModifyRevision == write.Revision ? record.ExpiresAt : null,
+            && _state.Records.TryGet(put.Key, out var record) && record.ModifyRevision == write.Revision ? record.VisibleExpiry : null,
     };
 
     private readonly record struct WriteInFlight(ulong Token, Ready? Ready, MonotonicTime Since);

@@ -27,8 +27,8 @@ public sealed partial class BucketState
         : _parts.FindUnfinished(AppliedTime);
 
     internal BucketSurvey Survey() => new(
-        RecordBytes,
-        Records.Count,
+        RecordBytes - _records.Own.Bytes,
+        Records.Count - _records.Own.Records,
         IsDetached: BucketSurvey.FindSeal(Records) is { } own
             && !_parts.Prepared.Any(prepared => Leaves(own, prepared.Part.Others)) && !_parts.FindAllUnfinished().Any(part => Leaves(own, part.Others)));
 

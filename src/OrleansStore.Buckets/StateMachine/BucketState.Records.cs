@@ -90,6 +90,12 @@ public sealed partial class BucketState
     {
         var replaces = Records.TryGet(put.Key, out var previous);
         var revision = BeginChange();
+        if (FeatureLevel >= FeatureLevels.Restore && RevisionAdvance.IsAdvance(put.Key))
+        {
+            // Records that expired with this command keep the revision before the gap.
+            revision = Revision = RevisionAdvance.Choose(revision, AppliedTime);
+        }
+
         var record = PackedRecord.Pack(
             put,
             create: replaces ? previous.CreateRevision : revision,

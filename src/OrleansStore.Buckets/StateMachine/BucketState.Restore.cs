@@ -68,7 +68,8 @@ public sealed partial class BucketState
     /// <summary>Adds the next event and shares its record with the live one where they are the same.</summary>
     internal void RestoreEvent(ChangeEvent change, Revision previous)
     {
-        Require(change.Revision == previous.Next || (change.Revision == previous && _history.Count > 0), "the history has a gap");
+        var isAdvance = FeatureLevel >= FeatureLevels.Restore && change.Revision > previous && RevisionAdvance.IsAdvance(change.StoreKey);
+        Require(isAdvance || change.Revision == previous.Next || (change.Revision == previous && _history.Count > 0), "the history has a gap");
         Require(change.Revision <= Revision, "an event is newer than the revision");
         Require(change.Time <= AppliedTime, "an event lies in the future");
         Require(change.Record.IsTombstone == (change.Kind != ChangeKind.Put), "an event does not fit its record");

@@ -43,7 +43,8 @@ public sealed partial class BucketState
 
     // A record of a lease ends with that lease, and the store's own records end by their own rules.
     private Expiry ExpiryOf(Operation put) =>
-        Policy.DefaultTimeToLive > TimeSpan.Zero && put is { Expiry.Kind: ExpiryKind.Never, Owner: null } && put.Key.Namespace != NamespaceId.System
+        put.Expiry.IsPermanent && FeatureLevel >= FeatureLevels.Restore ? Expiry.Never
+        : Policy.DefaultTimeToLive > TimeSpan.Zero && put is { Expiry.Kind: ExpiryKind.Never, Owner: null } && put.Key.Namespace != NamespaceId.System
             ? Expiry.After(Policy.DefaultTimeToLive)
             : put.Expiry;
 }

@@ -173,8 +173,12 @@ public sealed partial class BucketState
 
         var value = DecimalNumber.Format(result.Number!.Value);
         PutRecord(Records.TryGet(operation.Key, out var record)
-            ? Operation.Put(operation.Key, value, Encoding.ASCII.GetString(record.ContentType), record.ExpiresAt is { } end ? Expiry.At(end) : Expiry.Never, record.Owner, record.Flags)
+            ? Operation.Put(operation.Key, value, Encoding.ASCII.GetString(record.ContentType), KeepExpiry(record), record.Owner, record.Flags)
             : Operation.Put(operation.Key, value, NumberContentType));
         return OperationOutcome.Incremented;
     }
+
+    // Release 0.2 gives a permanent record the default time to live, and all replicas must compute the same state.
+    private Expiry KeepExpiry(PackedRecord record) =>
+        record.ExpiresAt is { } end ? Expiry.At(end) : FeatureLevel >= FeatureLevels.Restore ? Expiry.Permanent : Expiry.Never;
 }

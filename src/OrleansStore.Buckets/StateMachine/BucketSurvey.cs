@@ -4,8 +4,8 @@ using OrleansStore.Buckets.Records;
 namespace OrleansStore.Buckets.StateMachine;
 
 /// <summary>What a bucket tells of itself to a read of <see cref="Key"/>. No such record is stored.</summary>
-/// <param name="Bytes">As <see cref="BucketState.RecordBytes"/>.</param>
-/// <param name="Records">How many records it has.</param>
+/// <param name="Bytes">The part of <see cref="BucketState.RecordBytes"/> that belongs to the user's records.</param>
+/// <param name="Records">How many records of the user it has.</param>
 /// <param name="IsDetached">Whether it is sealed, and no bucket of another keyspace still needs one of its votes.</param>
 public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDetached)
 {

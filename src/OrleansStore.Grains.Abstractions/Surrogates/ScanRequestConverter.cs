@@ -15,7 +15,8 @@ internal sealed class ScanRequestConverter : IConverter<ScanRequest, ScanRequest
             surrogate.IncludeValues,
             surrogate.Consistency)
         {
-            Moment = surrogate.Time is { } time ? (surrogate.ShowsDeleted ? ReadMoment.DeletedSince(time) : ReadMoment.At(time))
+            Moment = surrogate is { AllowsGaps: true, Time: { } since } ? ReadMoment.KnownDeletedSince(since)
+                : surrogate.Time is { } time ? (surrogate.ShowsDeleted ? ReadMoment.DeletedSince(time) : ReadMoment.At(time))
                 : surrogate.Revision != 0 ? ReadMoment.At(new Revision(surrogate.Revision))
                 : default,
         };
@@ -33,5 +34,6 @@ internal sealed class ScanRequestConverter : IConverter<ScanRequest, ScanRequest
         Revision = value.Moment.Revision.Value,
         Time = value.Moment.Time,
         ShowsDeleted = value.Moment.ShowsDeleted,
+        AllowsGaps = value.Moment.AllowsGaps,
     };
 }

@@ -36,4 +36,8 @@ internal struct ScanRequestSurrogate
 
     [Id(10)]
     public bool ShowsDeleted;
+
+    // An older silo skips this field, and then fails the scan if there is a gap.
+    [Id(11)]
+    public bool AllowsGaps;
 }

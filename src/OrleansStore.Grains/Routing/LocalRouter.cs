@@ -84,7 +84,16 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
                 return new RouterAnswer<ScanAnswer> { Result = NoPage };
             }
 
-            var answer = new ScanAnswer { Status = reply.Status, Records = reply.Records, Next = reply.Next?.ToArray(), RetryAfter = reply.RetryAfter, OldestRevision = reply.Oldest.Revision, OldestTime = reply.Oldest.Time };
+            var answer = new ScanAnswer
+            {
+                Status = reply.Status,
+                Records = reply.Records,
+                Next = reply.Next?.ToArray(),
+                RetryAfter = reply.RetryAfter,
+                OldestRevision = reply.Oldest.Revision,
+                OldestTime = reply.Gap?.CompleteSince ?? reply.Oldest.Time,
+                IncompleteBuckets = reply.Gap?.Buckets ?? 0,
+            };
             return new RouterAnswer<ScanAnswer> { Result = answer, Position = context.Seen?.ToString() };
         }
         catch (Exception reason) when (AnswerTo(reason, NoPage) is { } answer)

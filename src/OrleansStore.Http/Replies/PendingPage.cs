@@ -26,6 +26,7 @@ internal sealed class PendingPage : IDisposable
         _end = _records.Length;
         Next = page.Next;
         LostBuckets = page.LostBuckets;
+        Gap = page.Gap;
         Revision = page.Revision;
         Started = now;
         budget.Return(room - _records.Sum(SizeOf));
@@ -37,6 +38,9 @@ internal sealed class PendingPage : IDisposable
 
     /// <summary>As <see cref="ScanReply.LostBuckets"/>.</summary>
     public int LostBuckets { get; }
+
+    /// <summary>As <see cref="ScanReply.Gap"/>.</summary>
+    public HistoryGap? Gap { get; }
 
     /// <summary>As <see cref="ScanReply.Revision"/>.</summary>
     public Revision Revision { get; }

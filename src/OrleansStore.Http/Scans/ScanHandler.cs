@@ -113,6 +113,12 @@ internal static class ScanHandler
             stream.Writer.WriteNumber("lostBuckets"u8, page.LostBuckets);
         }
 
+        if (page.Gap is { } gap)
+        {
+            stream.Writer.WriteNumber("incompleteBuckets"u8, gap.Buckets);
+            stream.Writer.WriteString("completeSince"u8, gap.CompleteSince.ToString());
+        }
+
         stream.Writer.WriteEndObject();
         await stream.CompleteAsync();
     }

@@ -21,9 +21,9 @@ internal static class MomentText
     {
         moment = default;
         problem = null;
-        if (deleted is not (null or "true" or "false"))
+        if (deleted is not (null or "true" or "known" or "false"))
         {
-            problem = Problem.BadRequest("deleted must be true or false.");
+            problem = Problem.BadRequest("deleted must be true, known or false.");
         }
         else if (time is not null)
         {
@@ -31,11 +31,16 @@ internal static class MomentText
             problem = revision is not null ? Problem.BadRequest("A read shows a revision or a time, not both.")
                 : !isTime ? Problem.BadRequest("at must be a time as RFC 3339 writes it, such as 2026-05-04T10:00:00Z.")
                 : null;
-            moment = problem is not null ? default : deleted == "true" ? ReadMoment.DeletedSince(parsed) : ReadMoment.At(parsed);
+            moment = problem is not null ? default : deleted switch
+            {
+                "true" => ReadMoment.DeletedSince(parsed),
+                "known" => ReadMoment.KnownDeletedSince(parsed),
+                _ => ReadMoment.At(parsed),
+            };
         }
-        else if (deleted == "true")
+        else if (deleted is "true" or "known")
         {
-            problem = Problem.BadRequest("deleted=true goes with at, which says since when.");
+            problem = Problem.BadRequest($"deleted={deleted} goes with at, which says since when.");
         }
         else if (revision is not null)
         {

@@ -5,7 +5,7 @@ namespace OrleansStore.Http.Targets;
 internal readonly struct RequestTarget
 {
     // What a keyspace has of its own. Everything else is the store's.
-    private static readonly string[] InKeyspace = ["kv", "txn", "watch", "locks", "leases", "outcomes", "status"];
+    private static readonly string[] InKeyspace = ["kv", "txn", "watch", "locks", "leases", "outcomes", "status", "revisions"];
 
     private readonly string _raw;
     private readonly int _pathStart;

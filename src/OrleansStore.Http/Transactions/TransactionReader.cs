@@ -241,7 +241,9 @@ internal sealed partial class TransactionReader(int maxValueBytes)
     {
         if (name == "ttl")
         {
-            return DurationText.TryReadTimeToLive(json.ReadText(), out var expiry) ? expiry : throw json.Error("A time of at least 1ms is expected, as 500ms, 30s, 10m, 24h or 7d.");
+            return DurationText.TryReadTimeToLive(json.ReadText(), out var expiry)
+                ? expiry
+                : throw json.Error("A time of at least 1ms is expected, as 500ms, 30s, 10m, 24h or 7d; or never.");
         }
 
         var end = json.ReadTime();

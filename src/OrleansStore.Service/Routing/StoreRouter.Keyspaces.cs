@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Placement;
+using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Policies;
 using OrleansStore.Service.Routing.Sessions;
@@ -74,6 +75,13 @@ public sealed partial class StoreRouter
     {
         ArgumentNullException.ThrowIfNull(name);
         return _status.DeleteKeyspaceAsync(name, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<(Revision Lowest, int? Next)> AdvanceRevisionsAsync(int firstBucket, RequestContext context, CancellationToken cancellationToken)
+    {
+        Demand(context.Principal, new AccessRequest(StoreAction.Write, NamespaceId.Default, ReadOnlyMemory<byte>.Empty));
+        return new RevisionAdvancer(this, _status, _time).AdvanceAsync(_map, firstBucket, cancellationToken);
     }
 
     /// <summary>Another datacenter may have told a caller already that the keyspace is there: only the others can say that it is not.</summary>

@@ -8,6 +8,9 @@ namespace OrleansStore.Client.Http.Answers;
 /// <param name="LostBuckets">How many buckets it lacks, because no datacenter that has them can be reached.</param>
 internal sealed record ScanAnswer(IReadOnlyList<StoreItem> Items, string? Next, int LostBuckets = 0)
 {
+    /// <summary>The history that a scan of deleted records could not read; null if it read all of it.</summary>
+    public HistoryGap? Gap { get; init; }
+
     /// <summary>Reads the body of an answer.</summary>
     /// <param name="body">The body; nothing of it is kept.</param>
     /// <param name="includesValues">Whether every item must have its value.</param>
@@ -19,6 +22,7 @@ internal sealed record ScanAnswer(IReadOnlyList<StoreItem> Items, string? Next, 
         string? next = null;
         var hasNext = false;
         var lostBuckets = 0;
+        HistoryGap? gap = null;
         var reader = new Utf8JsonReader(body);
         JsonFields.Open(ref reader);
         while (JsonFields.Next(ref reader))
@@ -36,6 +40,14 @@ internal sealed record ScanAnswer(IReadOnlyList<StoreItem> Items, string? Next, 
             {
                 lostBuckets = (int)JsonFields.Number(ref reader, int.MaxValue);
             }
+            else if (reader.ValueTextEquals("incompleteBuckets"u8))
+            {
+                gap = gap.GetValueOrDefault() with { Buckets = (int)JsonFields.Number(ref reader, int.MaxValue) };
+            }
+            else if (reader.ValueTextEquals("completeSince"u8))
+            {
+                gap = gap.GetValueOrDefault() with { CompleteSince = new WallTime(JsonFields.ToTime(JsonFields.Text(ref reader)).ToUnixTimeMilliseconds()) };
+            }
             else
             {
                 JsonFields.Skip(ref reader);
@@ -43,7 +55,9 @@ internal sealed record ScanAnswer(IReadOnlyList<StoreItem> Items, string? Next, 
         }
 
         // A page that does not say whether it is the last one would end a scan too early.
-        return items is not null && hasNext ? new ScanAnswer(items, next, lostBuckets) : throw new FormatException("The page lacks its items or what follows.");
+        return items is not null && hasNext
+            ? new ScanAnswer(items, next, lostBuckets) { Gap = gap }
+            : throw new FormatException("The page lacks its items or what follows.");
     }
 
     /// <summary>Reads an array of records.</summary>

@@ -52,7 +52,9 @@ internal static class KeyTarget
 
     /// <summary>The parameters for the moment that a read shows, each behind an ampersand; empty for now.</summary>
     public static string QueryOf(ReadMoment moment) =>
-        moment.IsNow ? "" : moment.Time is { } time ? $"&at={time}{(moment.ShowsDeleted ? "&deleted=true" : "")}" : $"&revision={moment.Revision}";
+        moment.IsNow ? ""
+        : moment.Time is { } time ? $"&at={time}{(moment.AllowsGaps ? "&deleted=known" : moment.ShowsDeleted ? "&deleted=true" : "")}"
+        : $"&revision={moment.Revision}";
 
     /// <summary>The percent-encoding of bytes.</summary>
     public static string Encode(ReadOnlyMemory<byte> bytes) =>

@@ -38,9 +38,15 @@ internal sealed class PutCall : WriteCall
     public override string Operation => "put";
 
     /// <summary>The call of a transaction; null where it takes more than a put with a header.</summary>
-    public static PutCall? TryCreate(Transaction transaction, WriteTicket ticket, int maxAnswerBytes)
+    public static PutCall? TryCreate(Transaction transaction, WriteTicket ticket, bool isDefaultKeyspace, int maxAnswerBytes)
     {
-        if (transaction.IsExtended || transaction.NamesKeyspaces || transaction.Operations is not [{ Kind: OperationKind.Put, Expiry.Kind: not ExpiryKind.At, Flags: 0 } put])
+        if (transaction.IsExtended || transaction.NamesKeyspaces || transaction.Operations is not [{ Kind: OperationKind.Put, Flags: 0 } put])
+        {
+            return null;
+        }
+
+        // The default keyspace has no default time to live, so a plain put is permanent there. Older releases do not accept ttl=never.
+        if (put.Expiry.Kind == ExpiryKind.At && !(put.Expiry.IsPermanent && isDefaultKeyspace))
         {
             return null;
         }

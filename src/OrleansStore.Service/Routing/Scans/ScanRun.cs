@@ -16,6 +16,7 @@ internal sealed class ScanRun(
     PlacementMap map, ScanRequest request, int parallelism, RequestClock clock, Func<BucketId, bool> isLost, Func<BucketId, ScanRequest, ValueTask<ScanPage>> readAsync)
 {
     private readonly Lock _lock = new();
+    private readonly DeletedScan? _deleted = request.Moment.ShowsDeleted ? new DeletedScan(readAsync) : null;
 
     // The first page that was not served: the scan fails with it.
     private ScanPage? _failure;
@@ -34,14 +35,16 @@ internal sealed class ScanRun(
         var all = BucketsOf(map, request);
         var buckets = request.Consistency == ReadConsistency.Uncommitted ? all.RemoveAll(bucket => isLost(bucket)) : all;
         var reply = buckets.IsEmpty ? new ScanReply(ReadStatus.Unavailable, [], null) : await RunAsync(buckets);
-        return all.Length == buckets.Length ? reply : reply with { LostBuckets = all.Length - buckets.Length };
+        return reply with { LostBuckets = all.Length - buckets.Length, Gap = _deleted?.Gap };
     }
+
+    private ValueTask<ScanPage> ReadAsync(BucketId bucket, ScanRequest page) => _deleted?.ReadAsync(bucket, page) ?? readAsync(bucket, page);
 
     private async ValueTask<ScanReply> RunAsync(ImmutableArray<BucketId> buckets)
     {
         if (buckets.Length == 1)
         {
-            var page = await readAsync(buckets[0], request);
+            var page = await ReadAsync(buckets[0], request);
             return new ScanReply(page.Status, page.Records, page.Next) { RetryAfter = page.RetryAfter, Revision = page.Revision, Oldest = page.Oldest };
         }
 
@@ -111,7 +114,7 @@ internal sealed class ScanRun(
     {
         while (TryTake(take, out var bucket, out var request))
         {
-            var page = await readAsync(bucket, request);
+            var page = await ReadAsync(bucket, request);
             lock (_lock)
             {
                 if (page.Status == ReadStatus.Found)

@@ -1,0 +1,64 @@
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Placement;
+using OrleansStore.Service.Engine;
+
+namespace OrleansStore.Service.Routing;
+
+/// <summary>Advances the revisions of a keyspace's buckets, a page of buckets at a time.</summary>
+/// <param name="carrier">Writes to a bucket.</param>
+/// <param name="status">Reports the feature level of the store.</param>
+/// <param name="time">The clock.</param>
+internal sealed class RevisionAdvancer(IErrandCarrier carrier, IStoreStatusSource status, TimeProvider time)
+{
+    private const int PageBuckets = 128;
+
+    // A new store reaches its feature level a moment after it begins to serve.
+    private static readonly TimeSpan LevelTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan LevelInterval = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>As <see cref="IStoreService.AdvanceRevisionsAsync"/>.</summary>
+    public async ValueTask<(Revision Lowest, int? Next)> AdvanceAsync(PlacementMap map, int first, CancellationToken cancellationToken)
+    {
+        var count = map.BucketCount.Value;
+        if (first < 0 || first >= count)
+        {
+            throw new StoreException(ErrorCode.BadRequest, $"There is no bucket {first}: the keyspace has {count} buckets.");
+        }
+
+        await RequireLevelAsync(cancellationToken);
+        var end = Math.Min(count, first + PageBuckets);
+        var results = await Task.WhenAll(Enumerable.Range(first, end - first).Select(number =>
+            carrier.DeliverAsync(new BucketId((uint)number) { Keyspace = map.Keyspace }, RevisionAdvance.Write, cancellationToken).AsTask()));
+
+        // A leader that has not learned the new level yet applies the write without advancing.
+        var failed = Array.FindIndex(results, static result => result.Status != WriteStatus.Applied || !RevisionAdvance.IsAdvanced(result.Revision));
+        if (failed >= 0)
+        {
+            var code = results[failed].Status switch
+            {
+                WriteStatus.DiskFull => ErrorCode.DiskFull,
+                WriteStatus.MemoryFull => ErrorCode.MemoryFull,
+                _ => ErrorCode.Unavailable,
+            };
+            throw new StoreException(code, $"Bucket {first + failed} has not advanced its revision. Repeat the request.", isTransient: true);
+        }
+
+        return (results.Min(static result => result.Revision), end < count ? end : null);
+    }
+
+    private async ValueTask RequireLevelAsync(CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        while (await status.GetVersionAsync() is { Level: < FeatureLevels.Restore } version)
+        {
+            if (version.RisesAt is not null || time.GetElapsedTime(started) > LevelTimeout)
+            {
+                throw new StoreException(
+                    ErrorCode.NotUpgraded,
+                    $"Advancing revisions needs feature level {FeatureLevels.Restore}, but the data are at level {version.Level}. Finalize the upgrade first.");
+            }
+
+            await Task.Delay(LevelInterval, time, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Datacenters.Identity;
+using OrleansStore.Embedded.Tests.Harness;
+using OrleansStore.Storage.Testing;
+using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
+
+namespace OrleansStore.Embedded.Tests.Datacenters;
+
+/// <summary>A restore advances the revisions of all buckets.</summary>
+[Trait("Category", "Simulation")]
+public sealed class RevisionAdvanceTests
+{
+    private const string Default = "default";
+
+    [Fact]
+    public void Advance_ReachesEveryBucket_PageByPage_AndSurvivesARestart()
+    {
+        using var store = new VirtualDatacenters(3, seed: 1, buckets: 256);
+        var first = Advance(store, 0);
+        var second = Advance(store, first.Next!.Value);
+        Assert.Null(second.Next);
+        Assert.Equal(ErrorCode.BadRequest, Refuse(() => Advance(store, 256)));
+
+        for (var number = 1; number <= 3; number++)
+        {
+            store.Kill(number, CrashLoss.All);
+            store.Start(number);
+        }
+
+        store.AwaitReady();
+        Assert.InRange(first.Lowest.Value, 1UL << 40, 1UL << 53);
+        Assert.All(Enumerable.Range(0, 20), i => Assert.True(Write(store, 2, Default, $"key-{i}", "1").Revision > first.Lowest));
+    }
+
+    [Fact]
+    public void Advance_IsRefused_UntilTheUpgradeIsFinalized()
+    {
+        using var store = new VirtualDatacenters(3, seed: 2, buckets: 2, program: new ProgramRelease(3, FeatureLevels.Coordination, "0.2.0"));
+        Write(store, 1, Default, "a", "1");
+        for (var number = 1; number <= 3; number++)
+        {
+            store.Upgrade(number, ProgramRelease.Current);
+            store.AwaitReady();
+        }
+
+        Assert.Equal(ErrorCode.NotUpgraded, Refuse(() => Advance(store, 0)));
+        Assert.Equal(new Revision(2), Write(store, 1, Default, "a", "2").Revision);
+
+        Call(store, 1, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(CancellationToken.None));
+        store.World.RunFor(TimeSpan.FromSeconds(2));
+        Assert.True(Advance(store, 0).Lowest < Write(store, 1, Default, "a", "3").Revision);
+    }
+
+    private static (Revision Lowest, int? Next) Advance(VirtualDatacenters store, int first) =>
+        In(store, 1, Default, (own, context) => own.AdvanceRevisionsAsync(first, context, CancellationToken.None));
+}
