@@ -1,4 +1,5 @@
 using OrleansStore.Cli.Tests.Support;
+using OrleansStore.Client;
 using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
@@ -28,4 +29,52 @@ public sealed class UndeleteTests(RealStore own) : IClassFixture<RealStore>
         Assert.Equal("v", (await _ostore.RunAsync("get", "u/a")).Ends(ExitCode.Ok).Output.TrimEnd());
         Assert.Equal("new", (await _ostore.RunAsync("get", "u/b")).Ends(ExitCode.Ok).Output.TrimEnd());
     }
+
+    [Fact]
+    public async Task Undelete_KeepsRecordsPermanent_AndListsThoseWhoseLeaseHasEnded()
+    {
+        await RunAsync("keyspace", "create", "cache", "--buckets", "1", "--default-ttl", "1h");
+        var lease = (await RunAsync("lease", "grant", "-k", "cache")).Lines[0];
+        await RunAsync("put", "c/permanent", "v", "--ttl", "never", "-k", "cache");
+        await RunAsync("put", "c/leased", "v", "--lease", lease, "-k", "cache");
+        await RunAsync("del", "--prefix", "c/", "--expect", "2", "-k", "cache");
+        await RunAsync("lease", "revoke", lease, "-k", "cache");
+
+        Assert.Contains("not restored: c/leased: its lease has ended", (await RunAsync("undelete", "c/", "-k", "cache")).Errors);
+
+        Assert.DoesNotContain("expires", Assert.Single((await RunAsync("export", "-k", "cache")).Lines));
+    }
+
+    [Fact]
+    public async Task Undelete_RestoresWhatTheHistoryStillHas_AndReportsTheGap()
+    {
+        await RunAsync("keyspace", "create", "busy", "--buckets", "2", "--history-bytes", "64KiB");
+        using var whole = own.Connect();
+        var store = whole.InKeyspace("busy");
+        for (var i = 0; i < 20; i++)
+        {
+            (await store.PutAsync(StoreKey.FromText($"b/{i}"), "v"u8.ToArray())).ThrowIfNotApplied();
+        }
+
+        await store.DeletePrefixAsync("b/"u8.ToArray());
+        for (var i = 0; i < 5; i++)
+        {
+            (await store.PutAsync(StoreKey.FromText("b/{report}"), new byte[20_000])).ThrowIfNotApplied();
+        }
+
+        (await store.PutAsync(StoreKey.FromText("b/{report}late"), "v"u8.ToArray())).ThrowIfNotApplied();
+        (await store.DeleteAsync(StoreKey.FromText("b/{report}late"))).ThrowIfNotApplied();
+        var since = DateTimeOffset.UtcNow.AddMinutes(-5);
+        var refused = await Assert.ThrowsAsync<StoreException>(() => store.UndeletePrefixAsync("b/", since, new UndeleteOptions { IsDryRun = true }).AsTask());
+        Assert.Equal(ErrorCode.Compacted, refused.Code);
+
+        var done = (await _ostore.RunAsync("undelete", "b/", "-k", "busy", "-o", "json")).Ends(ExitCode.Failed);
+
+        Assert.Equal(1, done.Json.GetProperty("incompleteBuckets").GetInt32());
+        Assert.InRange(done.Json.GetProperty("count").GetInt32(), 2, 20);
+        Assert.Contains("In 1 buckets the history reaches back to", done.Errors);
+        Assert.NotNull(await store.GetAsync(StoreKey.FromText("b/{report}late")));
+    }
+
+    private async Task<CliResult> RunAsync(params string[] arguments) => (await _ostore.RunAsync(arguments)).Ends(ExitCode.Ok);
 }

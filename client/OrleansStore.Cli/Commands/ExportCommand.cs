@@ -31,8 +31,10 @@ internal sealed class ExportCommand : CliCommand
         : base(
             runner,
             "export",
-            "Writes records as lines of JSON, in the order of their keys. There is no instant common to all: what changes meanwhile may be in it as it was or as it is.",
+            "Writes all keyspaces with their policies and records as lines of JSON; with --keyspace, only the records of that one. "
+            + "An export is not a snapshot: a record that changes meanwhile is in it with its old or its new value.",
             "ostore export backup.ndjson",
+            "ostore export orders.ndjson --keyspace orders",
             "ostore export --prefix orders/ | gzip > orders.ndjson.gz",
             "ostore export rest.ndjson --start orders/17%00 --overwrite",
             "ostore export rescued.ndjson --from-survivor --endpoints http://10.0.0.1:5101")
@@ -55,7 +57,7 @@ internal sealed class ExportCommand : CliCommand
             PageSize = ScanRequest.MaxLimit,
             Consistency = fromSurvivor ? ReadConsistency.Uncommitted : ReadConsistency.Linearizable,
         };
-        var run = new ExportRun(session.Store, options, asBase64);
+        var run = new ExportRun(await ExportPlan.CreateAsync(session, options, cancellationToken), session.StoreIn, options, asBase64);
         if (path == Input.Standard)
         {
             await RunAsync(session, run, session.Host.Output, "standard output", asBase64, cancellationToken);
@@ -77,20 +79,34 @@ internal sealed class ExportCommand : CliCommand
             await ReplaceAsync(session, run, path, asBase64, arguments.GetValue(_overwrite), keepsOld: !fromSurvivor, cancellationToken);
         }
 
-        if (!run.IsFromSurvivor)
+        TellLimits(session, run);
+        return (fromSurvivor || !run.IsFromSurvivor) && run.LostBuckets.Count == 0 && !run.Plan.LacksKeyspaces ? ExitCode.Ok : ExitCode.Unavailable;
+    }
+
+    private static void TellLimits(CliSession session, ExportRun run)
+    {
+        if (run.LeasedRecords > 0)
         {
-            return ExitCode.Ok;
+            session.Tell($"ostore: {run.LeasedRecords} records belong to leases. Leases are not exported, so an import restores these records only while "
+                + "their lease still exists in the same keyspace.");
         }
 
-        session.Tell(
-            "These are the records of a survivor, as its log has them: the last writes before the others were lost may be missing, and writes that were never acknowledged may be among them. " +
-            "To go on, start a new store and `ostore import` them there.");
-        if (run.LostBuckets > 0)
+        if (run.IsFromSurvivor)
         {
-            session.Tell($"ostore: {run.LostBuckets} buckets are not in it: no datacenter that has them can be reached.");
+            session.Tell(
+                "These are the records of a survivor, as its log has them: the last writes before the others were lost may be missing, "
+                + "and writes that were never acknowledged may be among them. To go on, start a new store and `ostore import` them there.");
         }
 
-        return fromSurvivor && run.LostBuckets == 0 ? ExitCode.Ok : ExitCode.Unavailable;
+        foreach (var (keyspace, buckets) in run.LostBuckets)
+        {
+            session.Tell($"ostore: {buckets} buckets are not in it: no datacenter that has these buckets of the keyspace {keyspace} can be reached.");
+        }
+
+        if (run.Plan.LacksKeyspaces)
+        {
+            session.Tell("ostore: No datacenter returned the list of keyspaces, so only the keyspace default was exported. Export others with --keyspace.");
+        }
     }
 
     private static async Task ReplaceAsync(CliSession session, ExportRun run, string path, bool asBase64, bool overwrite, bool keepsOld, CancellationToken cancellationToken)
@@ -109,7 +125,7 @@ internal sealed class ExportCommand : CliCommand
             file.Flush(flushToDisk: true);
         }
 
-        if (isThere && keepsOld && run.IsFromSurvivor)
+        if (isThere && keepsOld && (run.IsFromSurvivor || run.Plan.LacksKeyspaces))
         {
             // Nobody asked for such records, and the file may be a backup that has more.
             Report(session, run, partial);
@@ -152,7 +168,11 @@ internal sealed class ExportCommand : CliCommand
     private static void TellWhereToGoOn(CliSession session, ExportRun run, string name, bool asBase64)
     {
         session.Tell($"ostore: The export ended after {run.Records} records, which are in {name}.");
-        if (run.LastKey is { } last)
+        if (run.Plan.HasFrame)
+        {
+            session.Tell($"It ended in the keyspace {run.Keyspace.Name}. Export again, or export each keyspace on its own with --keyspace.");
+        }
+        else if (run.LastKey is { } last)
         {
             var next = ExportRun.After(last);
             var start = asBase64 ? Convert.ToBase64String(next) : KeyText.Encode(next);
@@ -160,7 +180,12 @@ internal sealed class ExportCommand : CliCommand
         }
     }
 
-    private static string Summary(ExportRun run) => $"exported {run.Records} records with {run.ValueBytes} bytes of values";
+    private static string Summary(ExportRun run) => $"exported {run.Records} records with {run.ValueBytes} bytes of values" + run.Plan.Keyspaces switch
+    {
+        [{ IsDefault: true }] => "",
+        [var only] => $" from the keyspace {only.Name}",
+        var all => $" from {all.Count} keyspaces",
+    };
 
     private static void Report(CliSession session, ExportRun run, string name)
     {
@@ -172,7 +197,15 @@ internal sealed class ExportCommand : CliCommand
                 json.WriteNumber("records"u8, run.Records);
                 json.WriteNumber("valueBytes"u8, run.ValueBytes);
                 json.WriteBoolean("fromSurvivor"u8, run.IsFromSurvivor);
-                json.WriteNumber("lostBuckets"u8, run.LostBuckets);
+                json.WriteNumber("lostBuckets"u8, run.LostBuckets.Values.Sum());
+                json.WriteNumber("leasedRecords"u8, run.LeasedRecords);
+                json.WriteStartArray("keyspaces"u8);
+                foreach (var keyspace in run.Plan.Keyspaces)
+                {
+                    json.WriteStringValue(keyspace.Name);
+                }
+
+                json.WriteEndArray();
             });
         }
         else

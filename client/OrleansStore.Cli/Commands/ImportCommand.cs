@@ -1,6 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
-using OrleansStore.Cli.Keys;
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Cli.Transfer;
@@ -13,129 +11,116 @@ internal sealed class ImportCommand : CliCommand
     private const int MaxCallers = 1024;
 
     private readonly Argument<string> _file = new("file") { Description = "The file to read; - for standard input." };
-    private readonly Option<int?> _skip = CountOption.CreateOptional("--skip", "Leave out this many lines from the first on: where an import ended, it says how many.", 0, int.MaxValue);
+    private readonly Option<int?> _skip = CountOption.CreateOptional(
+        "--skip", "Leave out this many lines at the start. An import that fails reports the number.", 0, int.MaxValue);
+
     private readonly Option<bool> _ifAbsent = new("--if-absent") { Description = "Leave records alone that exist." };
-    private readonly Option<int?> _expect = CountOption.CreateOptional("--expect", "End with 1 unless the file holds this many records: export told how many.", 0, int.MaxValue);
+    private readonly Option<int?> _expect = CountOption.CreateOptional(
+        "--expect", "Exit with 1 unless the file holds this many records. Export reports the number.", 0, int.MaxValue);
+
     private readonly DefaultedOption<int> _callers = CountOption.Create("--callers", "How many records are written at a time.", 16, 1, MaxCallers);
 
     private readonly DefaultedOption<ImportFormat> _format = ChoiceOf<ImportFormat>.Option(
-        "--format", "What the file holds: ndjson as export writes it, ndjson-text with plain text as values, what consul kv export or etcdctl -w json writes.", ImportFormat.Auto);
+        "--format",
+        "What the file holds: ndjson as export writes it, ndjson-text with plain text as values, what consul kv export or etcdctl -w json writes.",
+        ImportFormat.Auto);
+
+    private readonly Option<string?> _from = new("--from")
+    {
+        Description = "Import only this keyspace of an export, or this namespace of a Consul export. With --keyspace it goes to that keyspace.",
+        HelpName = "NAME",
+    };
+
+    private readonly Option<bool> _allowPartial = new("--allow-partial") { Description = "Accept a file that is only a part of an export." };
+    private readonly Option<bool> _defaultPlacement = new("--default-placement")
+    {
+        Description = "Create keyspaces without the datacenters that the file names for them.",
+    };
+
+    private readonly Option<bool> _noAdvance = new("--no-advance-revisions")
+    {
+        Description = "Do not advance revisions and fencing tokens above those of the exported store.",
+    };
 
     public ImportCommand(CommandRunner runner)
         : base(
             runner,
             "import",
-            "Writes the records of a file: of ostore export, consul kv export or etcdctl get -w json. The last line of a key wins. Where it fails it says at which line, and how to go on.",
+            "Writes the records of a file from ostore export, consul kv export or etcdctl get -w json, and creates missing keyspaces. "
+            + "If the import fails, it reports the line and how to continue.",
             "ostore import backup.ndjson",
             "ostore import backup.ndjson --skip 120000 --expect 500000",
+            "ostore import backup.ndjson --from orders --keyspace orders-copy",
             "ostore import - --if-absent < backup.ndjson",
             "ostore import consul.json --format consul")
     {
         Arguments.Add(_file);
-        Options.Add(_skip);
-        Options.Add(_ifAbsent);
-        Options.Add(_expect);
-        Options.Add(_callers);
-        Options.Add(_format);
+        foreach (var option in (Option[])[_skip, _ifAbsent, _expect, _callers, _format, _from, _allowPartial, _defaultPlacement, _noAdvance])
+        {
+            Options.Add(option);
+        }
     }
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        using var run = new ImportRun(session.Store, _callers.Read(arguments), arguments.GetValue(_skip) ?? 0, arguments.GetValue(_ifAbsent));
+        var options = ReadOptions(arguments);
+
+        // This rejects a wrong keyspace name or lock token as a usage error, before the file is read.
+        _ = session.Store;
         await using var file = Input.Open(session, arguments.GetRequiredValue(_file));
-        var input = await ImportSource.OpenAsync(file, _format.Read(arguments), cancellationToken);
-        var work = run.RunAsync(input, cancellationToken);
-        await new ProgressDisplay(session.Host).ShowAsync("importing records", total: null, () => run.Done, work);
-        var tally = await work;
-        Report(session, tally, input);
-        if (tally.Failure is { } failure)
+        var input = await OpenAsync(file, options, cancellationToken);
+        var targets = new ImportTargets(session, options);
+        using var run = new ImportRun(targets, options);
+        try
         {
-            return await ExplainAsync(session, tally, input, failure);
+            var work = run.RunAsync(input, cancellationToken);
+            await new ProgressDisplay(session.Host).ShowAsync("importing records", total: null, () => run.Done, work);
+            var tally = await work;
+            var report = new ImportReport(session, tally, input, targets);
+            report.Write();
+            return tally.Failure is { } failure ? await report.ExplainAsync(failure) : Check(session, tally, options, arguments.GetValue(_expect));
         }
-
-        if (!tally.IsComplete)
+        finally
         {
-            session.Tell($"ostore: Of {tally.Records} records not all are accounted for. This is a fault of this tool.");
-            return ExitCode.Failed;
+            await targets.Keyspaces.SetQuotasAsync();
         }
-
-        if (arguments.GetValue(_expect) is { } expected && expected != tally.Records)
-        {
-            session.Tell($"ostore: The file holds {tally.Records} records, not the {expected} that were expected. All it holds are imported.");
-            return ExitCode.Failed;
-        }
-
-        return ExitCode.Ok;
     }
 
-    private static async Task<ExitCode> ExplainAsync(CliSession session, ImportTally tally, ImportSource input, ImportFailure failure)
+    private static async Task<ImportSource> OpenAsync(Stream file, ImportOptions options, CancellationToken cancellationToken)
     {
-        var key = failure.Key is { } named ? $", {KeyText.Show(named)}" : "";
-        var explained = failure.Error switch
+        try
         {
-            StoreException error => await Failures.ExplainAsync(error, session),
-            OperationCanceledException => new Failure(ExitCode.Failed, "cancelled", "Cancelled."),
-            FormatException error => new Failure(ExitCode.Failed, "bad-line", $"This is no record: {error.Message.TrimEnd('.')}."),
-            var error => new Failure(ExitCode.Failed, "bad-line", error.Message),
-        };
-        session.Tell($"ostore: The import ended at {input.Unit} {failure.Line}{key}: {explained.Message}");
-        if (explained.Hint is not null)
-        {
-            session.Tell(explained.Hint);
+            return await ImportSource.OpenAsync(file, options, cancellationToken);
         }
-
-        session.Tell($"The first {tally.DoneLines} {input.Unit}s are done; some behind them may be. Go on with the same options and --skip {tally.DoneLines}.");
-        return explained.Exit;
+        catch (ImportFileException e)
+        {
+            throw new FailureException(new Failure(ExitCode.Failed, "bad-file", e.Message, "Nothing was imported."));
+        }
     }
 
-    private static void Report(CliSession session, ImportTally tally, ImportSource input)
+    private static ExitCode Check(CliSession session, ImportTally tally, ImportOptions options, int? expected)
     {
-        TellDoubts(session, tally, input);
-        if (session.IsJson)
+        var problem = !tally.IsComplete ? $"Of {tally.Records} records not all are accounted for. This is a fault of this tool."
+            : expected is { } count && count != tally.Records ? $"The file holds {tally.Records} records, not the {count} that were expected."
+            : options.From is { } from && tally.Records > 0 && tally[ImportOutcome.NotSelected] == tally.Records ? $"The file has no records of {from}."
+            : null;
+        if (problem is not null)
         {
-            session.WriteJson(json => WriteJson(json, tally, input));
-            return;
+            session.Tell($"ostore: {problem}");
         }
 
-        session.Output.WriteLine(
-            $"imported {tally.Written} records with {tally.ValueBytes} bytes of values" +
-            (tally.Existing > 0 ? $"; {tally.Existing} were there already" : "") +
-            (tally.Skipped > 0 ? $"; {tally.Skipped} skipped" : "") +
-            $"; read as {ChoiceOf<ImportFormat>.WordOf(input.Format)}{(input.Encoding is { } encoding ? $" in {encoding}" : "")}");
+        return problem is null ? ExitCode.Ok : ExitCode.Failed;
     }
 
-    private static void TellDoubts(CliSession session, ImportTally tally, ImportSource input)
+    private ImportOptions ReadOptions(ParseResult arguments) => new()
     {
-        if (input.Doubtful is { } key)
-        {
-            session.Tell(
-                $"ostore: Values were read as base64, but some, as that of {KeyText.Show(key)}, are then no text. If the file has plain text, import it again with --format ndjson-text.");
-        }
-
-        if (tally is { Records: 0, Failure: null })
-        {
-            session.Tell("ostore: The file holds no records.");
-        }
-
-        if (input.LeftOut.Count > 0)
-        {
-            session.Tell($"ostore: Left out, because a record here has no such thing: {string.Join(", ", input.LeftOut.Select(left => $"{left.Key} of {left.Value} records"))}.");
-        }
-    }
-
-    private static void WriteJson(Utf8JsonWriter json, ImportTally tally, ImportSource input)
-    {
-        json.WriteString("status"u8, tally.IsComplete ? "complete"u8 : "incomplete"u8);
-        json.WriteString("format"u8, ChoiceOf<ImportFormat>.WordOf(input.Format));
-        json.WriteNumber("records"u8, tally.Records);
-        json.WriteNumber("written"u8, tally.Written);
-        json.WriteNumber("existing"u8, tally.Existing);
-        json.WriteNumber("skipped"u8, tally.Skipped);
-        json.WriteNumber("valueBytes"u8, tally.ValueBytes);
-        json.WriteNumber("doneLines"u8, tally.DoneLines);
-        if (tally.Failure is { } failure)
-        {
-            json.WriteNumber("failedLine"u8, failure.Line);
-        }
-    }
+        Format = _format.Read(arguments),
+        Callers = _callers.Read(arguments),
+        Skip = arguments.GetValue(_skip) ?? 0,
+        OnlyIfAbsent = arguments.GetValue(_ifAbsent),
+        From = arguments.GetValue(_from),
+        AllowsPartial = arguments.GetValue(_allowPartial),
+        UsesDefaultPlacement = arguments.GetValue(_defaultPlacement),
+        AdvancesRevisions = !arguments.GetValue(_noAdvance),
+    };
 }

@@ -13,17 +13,17 @@ internal sealed class PutCommand : CliCommand
     private readonly Option<string?> _contentType = new("--content-type") { Description = "The content type kept with the value, printable ASCII.", HelpName = "TYPE" };
     private readonly Option<TimeSpan?> _timeToLive = new("--ttl")
     {
-        Description = "How long the record stays, as 500ms, 30s, 10m, 24h or 7d; without it for ever.",
+        Description = "How long the record stays, as 500ms, 30s, 10m, 24h or 7d, or never to keep it. Default: the keyspace's default time to live, or never.",
         HelpName = "TIME",
         CustomParser = static result =>
         {
             var text = result.Tokens[0].Value;
-            if (DurationOption.TryParse(text, out var value) && value >= TimeSpan.FromMilliseconds(1) && value <= StoreLimits.MaxTimeToLive)
+            if (DurationOption.TryParseTimeToLive(text, out var value))
             {
                 return value;
             }
 
-            result.AddError($"--ttl is '{text}'; it must be a time of at least 1ms, as 500ms, 30s, 10m, 24h or 7d.");
+            result.AddError($"--ttl is '{text}'; it must be a time of at least 1ms, as 500ms, 30s, 10m, 24h or 7d; or never.");
             return null;
         },
     };

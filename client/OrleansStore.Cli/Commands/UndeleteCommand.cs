@@ -17,7 +17,8 @@ internal sealed class UndeleteCommand : CliCommand
         : base(
             runner,
             "undelete",
-            "Brings back records that were deleted, each as it was when it was deleted: with its time to live, lease and flags, as long as the history has them. What has been put under their keys since is kept.",
+            "Restores deleted records with their time to live, lease and flags, and lists those that it cannot restore. Newer records under the same keys "
+            + "are kept. If the history of some buckets does not reach back far enough, it restores what is left and exits with 1.",
             "ostore undelete orders/ --since 5m --dry-run",
             "ostore undelete orders/ --since 5m")
     {
@@ -31,7 +32,14 @@ internal sealed class UndeleteCommand : CliCommand
         var prefix = RangeOptions.Bound(arguments.GetValue(_prefix), "The prefix", StoreLimits.MaxKeyBytes, isBase64: false);
         var isDryRun = arguments.GetValue(_dryRun);
         var done = new Counter();
-        var options = new UndeleteOptions { IsDryRun = isDryRun, Progress = done, Timeout = session.PageTimeout };
+        var options = new UndeleteOptions
+        {
+            IsDryRun = isDryRun,
+            Progress = done,
+            AllowsGaps = true,
+            OnNotRestored = (key, obstacle) => session.Tell($"not restored: {KeyText.Show(key)}: {Describe(obstacle)}"),
+            Timeout = session.PageTimeout,
+        };
         var running = session.Store.UndeletePrefixAsync(prefix, session.Host.Time.GetUtcNow() - _since.Read(arguments), options, cancellationToken).AsTask();
         try
         {
@@ -43,9 +51,25 @@ internal sealed class UndeleteCommand : CliCommand
             throw;
         }
 
-        Write(session, prefix, isDryRun, await running);
-        return ExitCode.Ok;
+        var outcome = await running;
+        Write(session, prefix, isDryRun, outcome);
+        if (outcome.Gap is not { } gap)
+        {
+            return ExitCode.Ok;
+        }
+
+        session.Tell($"ostore: In {gap.Buckets} buckets the history reaches back to {gap.CompleteSince} only. "
+            + "Records that were deleted there before that time cannot be listed or restored.");
+        session.Tell("If records are missing, import them from an export with --if-absent. A keyspace keeps more history with --history-bytes.");
+        return ExitCode.Failed;
     }
+
+    private static string Describe(UndeleteObstacle obstacle) => obstacle switch
+    {
+        UndeleteObstacle.Replaced => "the key has a newer record",
+        UndeleteObstacle.Expired => "it has expired",
+        _ => "its lease has ended",
+    };
 
     private static void Write(CliSession session, byte[] prefix, bool isDryRun, UndeleteOutcome outcome)
     {
@@ -57,6 +81,12 @@ internal sealed class UndeleteCommand : CliCommand
                 json.WriteString("prefix"u8, KeyText.Encode(prefix));
                 json.WriteNumber("count"u8, outcome.Restored);
                 json.WriteNumber("replaced"u8, outcome.Replaced);
+                json.WriteNumber("ended"u8, outcome.Ended);
+                if (outcome.Gap is { } gap)
+                {
+                    json.WriteNumber("incompleteBuckets"u8, gap.Buckets);
+                    json.WriteString("completeSince"u8, gap.CompleteSince.ToString());
+                }
             });
             return;
         }
@@ -74,12 +104,6 @@ internal sealed class UndeleteCommand : CliCommand
 
         public long Value => Interlocked.Read(ref _value);
 
-        // Several report at a time.
-        public void Report(long value)
-        {
-            for (var known = Value; value > known && Interlocked.CompareExchange(ref _value, value, known) != known; known = Value)
-            {
-            }
-        }
+        public void Report(long value) => Interlocked.Exchange(ref _value, value);
     }
 }

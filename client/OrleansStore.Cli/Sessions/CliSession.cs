@@ -46,7 +46,7 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
 
     /// <summary>The store, or the keyspace and namespace of it that were asked for. Connects when it is first used.</summary>
     /// <exception cref="ArgumentException">The addresses are none that a client takes.</exception>
-    public IStore Store => _store ??= Connect();
+    public IStore Store => _store ??= StoreIn(Keyspace);
 
     /// <summary>The store as a whole, whatever the keyspace and namespace. Connects when it is first used.</summary>
     /// <exception cref="ArgumentException">The addresses are none that a client takes.</exception>
@@ -86,9 +86,10 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
         _connection?.Dispose();
     }
 
-    private IStore Connect()
+    /// <summary>Like <see cref="Store"/>, but for the given keyspace; null stands for the default one.</summary>
+    public IStore StoreIn(string? name)
     {
-        var keyspace = Keyspace is null ? Connection : Connection.InKeyspace(Keyspace);
+        var keyspace = name is null ? Connection : Connection.InKeyspace(name);
         IStore store = Namespace is null ? keyspace : keyspace.Namespace(Namespace.Name);
 
         // A command that `ostore lock` has started: its writes stop when that one has lost the lock.

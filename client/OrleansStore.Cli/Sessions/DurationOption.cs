@@ -47,6 +47,13 @@ internal static class DurationOption
         return false;
     }
 
+    /// <summary>Reads the time to live of a record: at least 1 ms, or <c>never</c>, which becomes <see cref="Timeout.InfiniteTimeSpan"/>.</summary>
+    public static bool TryParseTimeToLive(string text, out TimeSpan value)
+    {
+        value = Timeout.InfiniteTimeSpan;
+        return text == "never" || (TryParse(text, out value) && value >= TimeSpan.FromMilliseconds(1) && value <= StoreLimits.MaxTimeToLive);
+    }
+
     /// <summary>Writes a length of time in the largest unit of which it is a whole number, at most minutes.</summary>
     public static string Show(TimeSpan time) => time.TotalMinutes >= 1 && time.TotalMinutes % 1 == 0
         ? string.Create(CultureInfo.InvariantCulture, $"{time.TotalMinutes}m")

@@ -16,6 +16,11 @@ internal static partial class TransactionJson
     /// <exception cref="UsageException">The text is none; the message says where.</exception>
     public static ParsedTransaction Read(ReadOnlyMemory<byte> text)
     {
+        if (!System.Text.Unicode.Utf8.IsValid(text.Span))
+        {
+            throw new UsageException("The transaction is not valid UTF-8. Save the file as UTF-8.");
+        }
+
         try
         {
             using var json = JsonDocument.Parse(text, Strict);
@@ -101,13 +106,14 @@ internal static partial class TransactionJson
         switch (element.TryGetProperty("put", out var put), element.TryGetProperty("delete", out var delete))
         {
             case (true, false):
-                CheckNames(put, $"{place}.put", "key", "value", "text", "contentType", "ttl", "expires", "lease", "keyspace");
+                CheckNames(put, $"{place}.put", "key", "value", "text", "contentType", "ttl", "expires", "lease", "flags", "keyspace");
                 return Operation.Put(
                     ReadKey(put, $"{place}.put"),
                     ReadValue(put, $"{place}.put"),
                     put.TryGetProperty("contentType", out _) ? ReadText(put, "contentType", $"{place}.put") : null,
                     ReadExpiry(put, $"{place}.put"),
-                    ReadLease(put, $"{place}.put"));
+                    ReadLease(put, $"{place}.put"),
+                    ReadFlags(put, $"{place}.put"));
             case (false, true):
                 CheckNames(delete, $"{place}.delete", "key", "keyspace");
                 return Operation.Delete(ReadKey(delete, $"{place}.delete"));
@@ -122,12 +128,12 @@ internal static partial class TransactionJson
         {
             case (false, false):
                 return Expiry.Never;
-            case (true, false) when DurationOption.TryParse(ReadText(put, "ttl", place), out var time) && time >= TimeSpan.FromMilliseconds(1) && time <= StoreLimits.MaxTimeToLive:
+            case (true, false) when DurationOption.TryParseTimeToLive(ReadText(put, "ttl", place), out var time):
                 return Expiry.After(time);
             case (false, true) when WallTime.TryParse(ReadText(put, "expires", place), out var end) && end > WallTime.Zero:
                 return Expiry.At(end);
             default:
-                throw Wrong(place, "it ends by one of ttl, as 30s or 10m, and expires, as 2026-01-31T12:00:00Z");
+                throw Wrong(place, "it ends by one of ttl, as 30s, 10m or never, and expires, as 2026-01-31T12:00:00Z");
         }
     }
 
@@ -136,6 +142,10 @@ internal static partial class TransactionJson
     private static RecordOwner? ReadLease(JsonElement put, string place) => !put.TryGetProperty("lease", out _) ? null
         : LeaseId.TryParse(ReadText(put, "lease", place), out var lease) ? lease.Owner
         : throw Wrong(place, "lease is no id of a lease");
+
+    private static uint ReadFlags(JsonElement put, string place) => !put.TryGetProperty("flags", out var flags) ? 0
+        : flags.ValueKind == JsonValueKind.Number && flags.TryGetUInt32(out var bits) ? bits
+        : throw Wrong(place, $"flags is not a whole number from 0 to {uint.MaxValue}");
 
     private static IEnumerable<(JsonElement Element, int Index)> Elements(JsonElement root, string name) => !root.TryGetProperty(name, out var list) ? []
         : list.ValueKind == JsonValueKind.Array ? list.EnumerateArray().Select((element, index) => (element, index))

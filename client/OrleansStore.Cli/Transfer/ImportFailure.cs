@@ -1,7 +1,11 @@
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>Why an import ended before its end.</summary>
-/// <param name="Line">The line at fault, from 1.</param>
-/// <param name="Key">Its key; null where it has none.</param>
-/// <param name="Error">What is wrong: a <see cref="StoreException"/> or a <see cref="FormatException"/>, or that somebody cancelled it.</param>
-internal sealed record ImportFailure(long Line, StoreKey? Key, Exception Error);
+/// <summary>Why an import ended early.</summary>
+/// <param name="Line">The line at which it ended, from 1.</param>
+/// <param name="Key">The key of that line; null if it has none.</param>
+/// <param name="Error">The cause.</param>
+internal sealed record ImportFailure(long Line, StoreKey? Key, Exception Error)
+{
+    /// <summary>Whether this one record is at fault: it would fail again, and the import can continue after it.</summary>
+    public bool IsRecordAtFault { get; init; }
+}

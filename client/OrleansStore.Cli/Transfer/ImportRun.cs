@@ -1,22 +1,19 @@
 using System.Threading.Channels;
-using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>Writes the records of lines, several at a time; those of one key in the order of their lines.</summary>
+/// <summary>Writes the records of a file, several at a time; those of one key in the order of their lines.</summary>
 /// <remarks>
-/// A key always goes to the same worker, and a worker writes one record after the other: so the last line of a key wins, as it would if lines were written one by one. At most
-/// <see cref="QueuedPerWorker"/> records and one more wait with each worker, whatever the length of the file. At the first failure reading ends, and each worker finishes the record it is
-/// at; the first line that then is not done is where to go on.
+/// A key always goes to the same worker, and a worker writes one record after the other, so the last line of a key wins. At most
+/// <see cref="QueuedPerWorker"/> records and one more wait with each worker, whatever the length of the file. Reading ends at the first failure.
+/// If a single record is at fault, the workers still write all earlier lines, so that the import can continue after that record.
 /// </remarks>
-internal sealed class ImportRun : IDisposable
+internal sealed class ImportRun(ImportTargets targets, ImportOptions options) : IDisposable
 {
     private const int QueuedPerWorker = 2;
 
-    private readonly IStore _store;
-    private readonly bool _onlyIfAbsent;
-    private readonly long _skip;
-    private readonly Channel<ImportLine>[] _queues;
+    private readonly Channel<ImportLine>[] _queues = [.. Enumerable.Range(0, options.Callers).Select(_ => Channel.CreateBounded<ImportLine>(QueuedPerWorker))];
+    private readonly long[] _outcomes = new long[Enum.GetValues<ImportOutcome>().Length];
     private readonly Lock _lock = new();
 
     // Cancelled by the first failure: the next line may be long in coming.
@@ -25,30 +22,14 @@ internal sealed class ImportRun : IDisposable
     private long _firstUndone = long.MaxValue;
     private long _lines;
     private long _records;
-    private long _skipped;
-    private long _written;
-    private long _existing;
     private long _valueBytes;
 
-    /// <summary>Prepares an import.</summary>
-    /// <param name="store">Where records go.</param>
-    /// <param name="workers">How many are written at a time; at least 1.</param>
-    /// <param name="skip">How many lines from the first on are left out.</param>
-    /// <param name="onlyIfAbsent">Whether records that exist are left alone.</param>
-    public ImportRun(IStore store, int workers, long skip, bool onlyIfAbsent)
-    {
-        _store = store;
-        _onlyIfAbsent = onlyIfAbsent;
-        _skip = skip;
-        _queues = [.. Enumerable.Range(0, workers).Select(_ => Channel.CreateBounded<ImportLine>(QueuedPerWorker))];
-    }
-
     /// <summary>How many records were written or left alone up to now.</summary>
-    public long Done => Interlocked.Read(ref _written) + Interlocked.Read(ref _existing);
+    public long Done => Interlocked.Read(ref _outcomes[(int)ImportOutcome.Written]) + Interlocked.Read(ref _outcomes[(int)ImportOutcome.Existing]);
 
     private bool HasFailed => Volatile.Read(ref _failure) is not null;
 
-    /// <summary>Imports all lines. What fails is told in the result.</summary>
+    /// <summary>Imports all lines. A failure is part of the result.</summary>
     /// <exception cref="IOException">The input cannot be read; what was read until then is written.</exception>
     public async Task<ImportTally> RunAsync(ImportSource input, CancellationToken cancellationToken)
     {
@@ -61,9 +42,9 @@ internal sealed class ImportRun : IDisposable
         }
         catch (OperationCanceledException) when (HasFailed)
         {
-            // A worker tells why.
+            // A worker has recorded the cause.
         }
-        catch (Exception e) when (e is FormatException or OperationCanceledException)
+        catch (Exception e) when (e is FormatException or ImportFileException or StoreException or ArgumentException or OperationCanceledException)
         {
             failure = new ImportFailure(_lines + 1, null, e);
         }
@@ -77,16 +58,19 @@ internal sealed class ImportRun : IDisposable
             await Task.WhenAll(workers);
         }
 
-        // Only now: the lines before the one at fault are still written.
+        // This failure is recorded only now, so that the lines before it are still written.
         if (failure is not null)
         {
             Fail(failure);
         }
 
-        return new ImportTally(_records, _skipped, _written, _existing, _valueBytes, Math.Min(_firstUndone - 1, _lines), _failure);
+        return new ImportTally(_records, _outcomes, _valueBytes, Math.Min(_firstUndone - 1, _lines), _failure);
     }
 
     public void Dispose() => _reading.Dispose();
+
+    private static bool IsRecordAtFault(Exception error) => error is ArgumentException
+        or StoreException { Code: ErrorCode.BadRequest or ErrorCode.KeyTooLarge or ErrorCode.ValueTooLarge or ErrorCode.LeaseLimit };
 
     private async Task ReadAsync(ImportSource input, CancellationToken cancellationToken)
     {
@@ -97,36 +81,74 @@ internal sealed class ImportRun : IDisposable
                 return;
             }
 
-            if (!line.Span.Trim(" \r\t"u8).IsEmpty)
+            if (!ImportSource.IsBlank(line.Span))
             {
                 await TakeAsync(input, _lines + 1, line, cancellationToken);
             }
 
             _lines++;
         }
+
+        if (HasFailed)
+        {
+            return;
+        }
+
+        input.RequireComplete();
+        if (input.IsEmptyExport)
+        {
+            await targets.DeclareEmptyAsync(cancellationToken);
+        }
     }
 
     private async ValueTask TakeAsync(ImportSource input, long number, ReadOnlyMemory<byte> line, CancellationToken cancellationToken)
     {
-        if (number <= _skip)
+        // The first line describes the keyspaces of all records, so --skip does not apply to it.
+        if (input.Classify(line) is { } frame)
         {
-            _skipped++;
+            await (frame.Keyspaces is { } keyspaces ? targets.DeclareAsync(keyspaces, cancellationToken) : Task.CompletedTask);
+            return;
+        }
+
+        if (number <= options.Skip)
+        {
+            Count(ImportOutcome.Skipped);
+        }
+        else if (TryParse(input, number, line) is not { } record)
+        {
+            return;
+        }
+        else if (await targets.FindAsync(record, cancellationToken) is { } target)
+        {
+            var worker = (int)((uint)record.Key.GetHashCode() % (uint)_queues.Length);
+            await _queues[worker].Writer.WriteAsync(new ImportLine(number, record, target), cancellationToken);
         }
         else
         {
-            var record = input.Parse(line);
-            var worker = (int)((uint)record.Key.GetHashCode() % (uint)_queues.Length);
-            await _queues[worker].Writer.WriteAsync(new ImportLine(number, record), cancellationToken);
+            Count(ImportOutcome.NotSelected);
         }
 
         _records++;
+    }
+
+    private TransferRecord? TryParse(ImportSource input, long number, ReadOnlyMemory<byte> line)
+    {
+        try
+        {
+            return input.Parse(line);
+        }
+        catch (FormatException e)
+        {
+            Fail(new ImportFailure(number, null, e) { IsRecordAtFault = true });
+            return null;
+        }
     }
 
     private async Task WorkAsync(ChannelReader<ImportLine> lines, CancellationToken cancellationToken)
     {
         await foreach (var line in lines.ReadAllAsync(CancellationToken.None))
         {
-            if (HasFailed)
+            if (Volatile.Read(ref _failure) is { } failure && !(failure.IsRecordAtFault && line.Number < failure.Line))
             {
                 NotDone(line.Number);
                 continue;
@@ -134,31 +156,20 @@ internal sealed class ImportRun : IDisposable
 
             try
             {
-                await WriteAsync(line.Record, cancellationToken);
+                var outcome = await line.Target.WriteAsync(line.Record, cancellationToken);
+                Interlocked.Add(ref _valueBytes, outcome == ImportOutcome.Written ? line.Record.Value.Length : 0);
+                Count(outcome);
             }
             catch (Exception e) when (e is StoreException or ArgumentException or OperationCanceledException)
             {
-                Fail(new ImportFailure(line.Number, line.Record.Key, e));
+                Fail(new ImportFailure(line.Number, line.Record.Key, e) { IsRecordAtFault = IsRecordAtFault(e) });
             }
         }
     }
 
-    private async ValueTask WriteAsync(TransferRecord record, CancellationToken cancellationToken)
-    {
-        var put = Operation.Put(record.Key, record.Value, record.ContentType, record.Expiry);
-        var outcome = await _store.CommitAsync(new Transaction(_onlyIfAbsent ? [Guard.NotExists(record.Key)] : [], [put], StoreLimits.MaxValueBytes), cancellationToken: cancellationToken);
-        if (outcome is WriteOutcome.PreconditionFailed)
-        {
-            Interlocked.Increment(ref _existing);
-            return;
-        }
+    private void Count(ImportOutcome outcome) => Interlocked.Increment(ref _outcomes[(int)outcome]);
 
-        outcome.ThrowIfNotApplied();
-        Interlocked.Add(ref _valueBytes, record.Value.Length);
-        Interlocked.Increment(ref _written);
-    }
-
-    /// <summary>Ends the import. Of several failures the one of the first line is told.</summary>
+    /// <summary>Ends the import. Of several failures, that of the earliest line is reported.</summary>
     private void Fail(ImportFailure failure)
     {
         lock (_lock)

@@ -3,18 +3,25 @@ using System.Text.Json;
 
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>The file of an import: takes it apart into records, and remembers what there is to say of them.</summary>
+/// <summary>The file of an import: splits it into records, and checks that it is complete.</summary>
 internal sealed class ImportSource
 {
     private static readonly string[] EtcdMembers = ["header", "kvs", "count", "more"];
 
     private readonly Stream _text;
-    private readonly SortedDictionary<string, long> _leftOut = new(StringComparer.Ordinal);
+    private readonly ImportOptions _options;
+    private long _records;
+    private bool _hasFrame;
 
-    // With --format the caller has said how values are encoded.
-    private readonly bool _isNamed;
+    // The number of records before the first line of the export that is being read; null after its last line.
+    private long? _frameStart;
 
-    private ImportSource(Stream text, ImportFormat format, bool isNamed, string? encoding) => (_text, Format, _isNamed, Encoding) = (text, format, isNamed, encoding);
+    private ImportSource(TextInput text, ImportOptions options)
+    {
+        (_text, _options, Encoding) = (text.Stream, options, text.Encoding);
+        Format = options.Format == ImportFormat.Auto ? FormatOf(text.Beginning.Span) ?? ImportFormat.Ndjson : options.Format;
+        Foreign = new ForeignExport(Format, options.From);
+    }
 
     /// <summary>What is read; never <see cref="ImportFormat.Auto"/>.</summary>
     public ImportFormat Format { get; }
@@ -25,48 +32,139 @@ internal sealed class ImportSource
     /// <summary>What parts of the file are counted in: lines, or the records of one text.</summary>
     public string Unit => IsLines ? "line" : "record";
 
-    /// <summary>What other stores keep beside a value and this one does not, and in how many records it was left out.</summary>
-    public IReadOnlyDictionary<string, long> LeftOut => _leftOut;
+    /// <summary>The reader for records of Consul and etcd.</summary>
+    public ForeignExport Foreign { get; }
 
-    /// <summary>The key of the first record whose value is plain text to look at and no text as base64; null where there is none.</summary>
+    /// <summary>The key of the first record whose value looks like plain text and is no text when read as base64; null if there is none.</summary>
     public StoreKey? Doubtful { get; private set; }
+
+    /// <summary>Whether the file is what an export of one empty keyspace writes. Valid after the end of the file.</summary>
+    public bool IsEmptyExport => Format == ImportFormat.Ndjson && _records == 0 && !_hasFrame;
 
     private bool IsLines => Format is ImportFormat.Ndjson or ImportFormat.NdjsonText;
 
-    /// <summary>Opens a file.</summary>
-    /// <param name="input">Its bytes; left open.</param>
-    /// <param name="format">What it holds.</param>
-    /// <param name="cancellationToken">Ends the reading.</param>
-    public static async Task<ImportSource> OpenAsync(Stream input, ImportFormat format, CancellationToken cancellationToken)
+    /// <summary>Opens a file, which is left open. An export of Consul or etcd is checked as a whole first, unless it comes through a pipe.</summary>
+    /// <exception cref="ImportFileException">The file is compressed, partial or ambiguous.</exception>
+    public static async Task<ImportSource> OpenAsync(Stream input, ImportOptions options, CancellationToken cancellationToken)
     {
-        var text = await TextInput.OpenAsync(input, beginning => FormatOf(beginning.Span) is not null, cancellationToken);
-        return new ImportSource(text.Stream, format == ImportFormat.Auto ? FormatOf(text.Beginning.Span) ?? ImportFormat.Ndjson : format, format != ImportFormat.Auto, text.Encoding);
+        long? start = input.CanSeek ? input.Position : null;
+        var source = await OpenTextAsync(input, options, cancellationToken);
+        if (source.IsLines || start is not { } position)
+        {
+            return source;
+        }
+
+        await source.CheckAsync(cancellationToken);
+        input.Position = position;
+        return await OpenTextAsync(input, options, cancellationToken);
     }
 
-    /// <summary>Reads the parts of the file, in their order; some may be empty.</summary>
-    /// <exception cref="FormatException">While enumerating: what follows cannot be taken apart.</exception>
+    public static bool IsBlank(ReadOnlySpan<byte> part) => part.Length <= TransferRecord.MaxLineBytes && part.Trim(" \r\t"u8).IsEmpty;
+
+    /// <summary>Reads the parts of the file, in their order; some may be blank.</summary>
+    /// <exception cref="FormatException">While enumerating: the rest of the file cannot be split into parts.</exception>
     public IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(CancellationToken cancellationToken) => Format switch
     {
-        ImportFormat.Consul => JsonArrayReader.ReadAsync(_text, null, TransferRecord.MaxLineBytes, cancellationToken),
-        ImportFormat.Etcd => JsonArrayReader.ReadAsync(_text, "kvs", TransferRecord.MaxLineBytes, cancellationToken),
+        ImportFormat.Consul => JsonArrayReader.ReadAsync(_text, null, TransferRecord.MaxLineBytes, null, cancellationToken),
+        ImportFormat.Etcd => JsonArrayReader.ReadAsync(_text, "kvs", TransferRecord.MaxLineBytes, Foreign.ReadMember, cancellationToken),
         _ => LineReader.ReadAsync(_text, TransferRecord.MaxLineBytes, cancellationToken),
     };
 
+    /// <summary>Counts a part. Called once for each part that is not blank, including skipped ones.</summary>
+    /// <returns>The first or last line of an export, or null if the part is to be a record.</returns>
+    /// <exception cref="ImportFileException">Records are missing between the first and the last line.</exception>
+    public ExportFrame? Classify(ReadOnlyMemory<byte> part)
+    {
+        if (ExportFrame.TryRead(part) is not { } frame)
+        {
+            _records++;
+            return null;
+        }
+
+        if (frame.Keyspaces is not null)
+        {
+            RequireLastLine();
+            (_hasFrame, _frameStart) = (true, _records);
+            return frame;
+        }
+
+        var found = _records - (_frameStart ?? 0);
+        _frameStart = null;
+        return found == frame.Records || _options.AllowsPartial
+            ? frame
+            : throw new ImportFileException(
+                $"The export wrote {frame.Records} records, but the file holds {found}. If it was edited on purpose, add --allow-partial.");
+    }
+
     /// <summary>Reads the record of a part.</summary>
     /// <exception cref="FormatException">It is none; the message says why, as part of a sentence.</exception>
+    /// <exception cref="ImportFileException">It conflicts with an earlier record.</exception>
     public TransferRecord Parse(ReadOnlyMemory<byte> part)
     {
+        if (part.Length > TransferRecord.MaxLineBytes)
+        {
+            throw new FormatException($"it has more than {TransferRecord.MaxLineBytes} bytes");
+        }
+
         if (!IsLines)
         {
-            return ForeignRecord.Parse(part, Format, LeaveOut);
+            return Foreign.Parse(part);
         }
 
         var record = TransferRecord.Parse(part, valuesAreText: Format == ImportFormat.NdjsonText, out var isDoubtful);
-        Doubtful ??= isDoubtful && !_isNamed ? record.Key : null;
+
+        // With --format the caller has said how values are encoded.
+        Doubtful ??= isDoubtful && _options.Format == ImportFormat.Auto ? record.Key : null;
         return record;
     }
 
-    private void LeaveOut(string name) => _leftOut[name] = _leftOut.GetValueOrDefault(name) + 1;
+    /// <summary>Checks that the file is a whole export. Called after its end.</summary>
+    /// <exception cref="ImportFileException">It is partial.</exception>
+    public void RequireComplete()
+    {
+        RequireLastLine();
+        if (!_options.AllowsPartial)
+        {
+            Foreign.RequireComplete(_records);
+        }
+    }
+
+    private static async Task<ImportSource> OpenTextAsync(Stream input, ImportOptions options, CancellationToken cancellationToken)
+    {
+        var text = await TextInput.OpenAsync(input, beginning => FormatOf(beginning.Span) is not null, cancellationToken);
+        return text.Beginning.Span is [0x1F, 0x8B, ..]
+            ? throw new ImportFileException("The file is compressed with gzip. Import it with: gunzip -c FILE | ostore import -")
+            : new ImportSource(text, options);
+    }
+
+    private void RequireLastLine()
+    {
+        if (_frameStart is { } start && !_options.AllowsPartial)
+        {
+            throw new ImportFileException(
+                $"The export is truncated: it ends after {_records - start} records, without its last line. If that is intended, add --allow-partial.");
+        }
+    }
+
+    private async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await foreach (var part in ReadAsync(cancellationToken))
+            {
+                if (Classify(part) is null && _records > _options.Skip)
+                {
+                    Parse(part);
+                }
+            }
+
+            RequireComplete();
+        }
+        catch (FormatException)
+        {
+            // The import stops at the same place, and reports the error with the number of the record.
+        }
+    }
 
     /// <summary>What the beginning of a text shows; null where more is needed.</summary>
     private static ImportFormat? FormatOf(ReadOnlySpan<byte> beginning)

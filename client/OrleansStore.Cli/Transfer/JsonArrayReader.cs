@@ -8,6 +8,7 @@ internal sealed class JsonArrayReader
 {
     private readonly string? _member;
     private readonly int _maxElementBytes;
+    private readonly Action<string, JsonElement>? _onOtherMember;
     private byte[] _buffer = new byte[64 * 1024];
     private int _start;
     private int _end;
@@ -15,7 +16,8 @@ internal sealed class JsonArrayReader
     private JsonReaderState _state;
     private Place _place = Place.Before;
 
-    private JsonArrayReader(string? member, int maxElementBytes) => (_member, _maxElementBytes) = (member, maxElementBytes);
+    private JsonArrayReader(string? member, int maxElementBytes, Action<string, JsonElement>? onOtherMember) =>
+        (_member, _maxElementBytes, _onOtherMember) = (member, maxElementBytes, onOtherMember);
 
     private enum Place
     {
@@ -29,12 +31,13 @@ internal sealed class JsonArrayReader
     /// <param name="stream">The text, in UTF-8; left open.</param>
     /// <param name="member">The member of the root that is the array; null where the root is. One that is missing is an empty array.</param>
     /// <param name="maxElementBytes">The longest element.</param>
+    /// <param name="onOtherMember">Receives every other member of the root; null to ignore them.</param>
     /// <param name="cancellationToken">Ends the reading.</param>
     /// <exception cref="FormatException">While enumerating: it is no such text, it ends too early, or an element is longer.</exception>
     public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(
-        Stream stream, string? member, int maxElementBytes, [EnumeratorCancellation] CancellationToken cancellationToken)
+        Stream stream, string? member, int maxElementBytes, Action<string, JsonElement>? onOtherMember, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var reader = new JsonArrayReader(member, maxElementBytes);
+        var reader = new JsonArrayReader(member, maxElementBytes, onOtherMember);
         while (reader._place != Place.End)
         {
             if (reader.TryNext(out var element))
@@ -76,7 +79,7 @@ internal sealed class JsonArrayReader
 
             return false;
         }
-        catch (JsonException e)
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             throw new FormatException($"it is not JSON, or not all of it ({e.Message})", e);
         }
@@ -118,8 +121,20 @@ internal sealed class JsonArrayReader
                 element = start..(int)reader.BytesConsumed;
                 return true;
             default:
-                return reader.TrySkip();
+                return reader.TokenType != JsonTokenType.PropertyName || TryReadOtherMember(ref reader);
         }
+    }
+
+    private bool TryReadOtherMember(ref Utf8JsonReader reader)
+    {
+        var name = reader.GetString()!;
+        if (!reader.Read() || !JsonElement.TryParseValue(ref reader, out var value))
+        {
+            return false;
+        }
+
+        _onOtherMember?.Invoke(name, value.Value);
+        return true;
     }
 
     private bool TryFindMember(ref Utf8JsonReader reader)
@@ -132,7 +147,7 @@ internal sealed class JsonArrayReader
                 _place = Place.Behind;
                 return true;
             case JsonTokenType.PropertyName when !reader.ValueTextEquals(_member):
-                return reader.TrySkip();
+                return TryReadOtherMember(ref reader);
             case JsonTokenType.PropertyName:
                 if (!reader.Read())
                 {

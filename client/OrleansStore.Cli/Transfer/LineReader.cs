@@ -9,13 +9,13 @@ internal static class LineReader
 {
     /// <summary>Reads lines without their ends; the last one need not have an end.</summary>
     /// <param name="stream">The stream; left open.</param>
-    /// <param name="maxLineBytes">The longest line.</param>
+    /// <param name="maxLineBytes">The longest line. Of a longer line only a beginning is returned, which is longer than this.</param>
     /// <param name="cancellationToken">Ends the reading.</param>
-    /// <exception cref="FormatException">While enumerating: a line is longer.</exception>
     public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(
         Stream stream, int maxLineBytes, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var reader = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: 64 * 1024, leaveOpen: true));
+        var isDiscarding = false;
         while (true)
         {
             // A read of standard input, once begun, does not look at its token.
@@ -23,15 +23,22 @@ internal static class LineReader
             var rest = part.Buffer;
             while (rest.PositionOf((byte)'\n') is { } end)
             {
-                yield return rest.Slice(0, end).ToArray();
+                if (!isDiscarding)
+                {
+                    yield return rest.Slice(0, end).ToArray();
+                }
+
+                isDiscarding = false;
                 rest = rest.Slice(rest.GetPosition(1, end));
             }
 
-            if (rest.Length > maxLineBytes)
+            if (!isDiscarding && rest.Length > maxLineBytes)
             {
-                throw new FormatException($"it has more than {maxLineBytes} bytes");
+                yield return rest.ToArray();
+                isDiscarding = true;
             }
 
+            rest = isDiscarding ? rest.Slice(rest.End) : rest;
             if (part.IsCompleted)
             {
                 if (!rest.IsEmpty)

@@ -29,6 +29,16 @@ internal sealed record TextInput(Stream Stream, ReadOnlyMemory<byte> Beginning, 
         return new TextInput(new PrefixedStream(WithoutMark(beginning), text), WithoutMark(beginning), encoding?.WebName.ToUpperInvariant());
     }
 
+    /// <summary>Checks a part of a text. A file in a legacy code page has no mark, so it is noticed only here.</summary>
+    /// <exception cref="FormatException">It is not valid UTF-8; the message is part of a sentence.</exception>
+    public static void RequireUtf8(ReadOnlySpan<byte> part)
+    {
+        if (!System.Text.Unicode.Utf8.IsValid(part))
+        {
+            throw new FormatException("it is not valid UTF-8; save the file as UTF-8");
+        }
+    }
+
     private static async Task<ReadOnlyMemory<byte>> PeekAsync(Stream stream, Func<ReadOnlyMemory<byte>, bool> isEnough, CancellationToken cancellationToken)
     {
         var buffer = new byte[MostPeeked];

@@ -8,22 +8,45 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>A record as one line of JSON: <c>{"key" or "keyBase64","revision","contentType","expires"?,"value" or "text"}</c>, the value in base64. Revisions are told and not taken back: a store gives its own.</summary>
+/// <summary>
+/// A record as one line of JSON: <c>{"keyspace"?,"key" or "keyBase64","revision","contentType","expires"?,"lease"?,"flags"?,"value" or "text"}</c>.
+/// The value is in base64.
+/// </summary>
 /// <param name="Key">The key.</param>
 /// <param name="Value">The value.</param>
 /// <param name="ContentType">The content type; null for none.</param>
-/// <param name="Expiry">When the record ends.</param>
-internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, string? ContentType, Expiry Expiry = default)
+internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, string? ContentType)
 {
     /// <summary>The longest line that is taken: the longest value in base64, the longest key with every byte escaped, and some room.</summary>
     public const int MaxLineBytes = (4 * ((StoreLimits.MaxValueBytes / 3) + 1)) + (3 * StoreLimits.MaxKeyBytes) + 4096;
 
-    private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };
+    public static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };
 
-    /// <summary>Writes a record; the line is not ended.</summary>
-    public static void Write(Utf8JsonWriter json, StoreItem item, bool asBase64)
+    /// <summary>The keyspace or Consul namespace that the record comes from.</summary>
+    public string Source { get; init; } = StoreKeyspace.DefaultName;
+
+    /// <summary>Whether another product exported the record. Its <see cref="Source"/> then names no keyspace.</summary>
+    public bool IsForeign { get; init; }
+
+    /// <summary>The revision in the store that exported the record; null if <c>ostore export</c> did not write the line.</summary>
+    public Revision? Revision { get; init; }
+
+    /// <summary>When the record expires; null for never.</summary>
+    public WallTime? ExpiresAt { get; init; }
+
+    public LeaseId? Lease { get; init; }
+
+    public uint Flags { get; init; }
+
+    /// <summary>Writes a record without ending the line. The keyspace is null if the line is not to name one.</summary>
+    public static void Write(Utf8JsonWriter json, StoreItem item, string? keyspace, bool asBase64)
     {
         json.WriteStartObject();
+        if (keyspace is not null)
+        {
+            json.WriteString("keyspace"u8, keyspace);
+        }
+
         if (asBase64)
         {
             json.WriteBase64String("keyBase64"u8, item.Key.Bytes.Span);
@@ -40,6 +63,16 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
             json.WriteString("expires"u8, ItemJson.ShowTime(end));
         }
 
+        if (item.Lease is { } lease)
+        {
+            json.WriteString("lease"u8, lease.ToString());
+        }
+
+        if (item.Flags != 0)
+        {
+            json.WriteNumber("flags"u8, item.Flags);
+        }
+
         json.WriteBase64String("value"u8, item.Value.Span);
         json.WriteEndObject();
     }
@@ -47,10 +80,11 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
     /// <summary>Reads a line. Nothing of it is kept.</summary>
     /// <param name="line">The line.</param>
     /// <param name="valuesAreText">Whether the member <c>value</c> is plain text instead of base64.</param>
-    /// <param name="isDoubtful">Whether the value could be plain text that happens to be base64: this tool did not write the line, and what it is taken for is no text.</param>
+    /// <param name="isDoubtful">Whether the value could be plain text that happens to be valid base64, in a line that this tool did not write.</param>
     /// <exception cref="FormatException">It is no record; the message says why, as part of a sentence.</exception>
     public static TransferRecord Parse(ReadOnlyMemory<byte> line, bool valuesAreText, out bool isDoubtful)
     {
+        TextInput.RequireUtf8(line.Span);
         try
         {
             using var json = JsonDocument.Parse(line, Strict);
@@ -77,7 +111,7 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
         foreach (var member in json.EnumerateObject())
         {
             // Refuse what is not understood: ignoring it would lose data.
-            if (member.Name is not ("key" or "keyBase64" or "revision" or "contentType" or "expires" or "value" or "text"))
+            if (member.Name is not ("keyspace" or "key" or "keyBase64" or "revision" or "contentType" or "expires" or "lease" or "flags" or "value" or "text"))
             {
                 throw new FormatException($"'{member.Name}' is no member of a record");
             }
@@ -90,14 +124,26 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
             _ => throw new FormatException("it has no key, or two"),
         };
         var value = ReadValue(json, valuesAreText);
-        isDoubtful = !valuesAreText && !json.TryGetProperty("revision", out _) && Text(json, "value") is { } written && LooksLikeText(written) && !Utf8.IsValid(value);
+        var revision = Number(json, "revision", ulong.MaxValue);
+        isDoubtful = !valuesAreText && revision is null && Text(json, "value") is { } written && LooksLikeText(written) && !Utf8.IsValid(value);
         var contentType = Text(json, "contentType");
-        return new TransferRecord(key, value, contentType == StoreItem.DefaultContentType ? null : contentType, ReadExpiry(json));
+        return new TransferRecord(key, value, contentType == StoreItem.DefaultContentType ? null : contentType)
+        {
+            Source = Text(json, "keyspace") ?? StoreKeyspace.DefaultName,
+            Revision = revision is { } number ? new Revision(number) : null,
+            ExpiresAt = ReadExpiry(json),
+            Lease = ReadLease(json),
+            Flags = (uint)(Number(json, "flags", uint.MaxValue) ?? 0),
+        };
     }
 
-    private static Expiry ReadExpiry(JsonElement json) => Text(json, "expires") is not { } text ? Expiry.Never
-        : WallTime.TryParse(text, out var end) && end > WallTime.Zero ? Expiry.At(end)
-        : throw new FormatException($"it ends at '{text}', which is no time");
+    private static WallTime? ReadExpiry(JsonElement json) => Text(json, "expires") is not { } text ? null
+        : WallTime.TryParse(text, out var end) && end > WallTime.Zero ? end
+        : throw new FormatException($"its expires, '{text}', is not a time such as 2026-01-31T12:00:00Z");
+
+    private static LeaseId? ReadLease(JsonElement json) => Text(json, "lease") is not { } text ? null
+        : LeaseId.TryParse(text, out var lease) ? lease
+        : throw new FormatException($"its lease, '{text}', is not the id of a lease");
 
     private static byte[] ReadValue(JsonElement json, bool valuesAreText)
     {
@@ -121,7 +167,15 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
     // Bytes that are no text mostly need padding, or one of the other characters.
     private static bool LooksLikeText(string value) => value.Length > 0 && value.All(char.IsAsciiLetterOrDigit);
 
-    private static string? Text(JsonElement json, string name) => !json.TryGetProperty(name, out var text) ? null
+    // Tools such as jq write null for a member that a record does not have.
+    private static JsonElement? Member(JsonElement json, string name) =>
+        json.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? value : null;
+
+    private static string? Text(JsonElement json, string name) => Member(json, name) is not { } text ? null
         : text.ValueKind == JsonValueKind.String ? text.GetString()
         : throw new FormatException($"its {name} is no text");
+
+    private static ulong? Number(JsonElement json, string name, ulong max) => Member(json, name) is not { } value ? null
+        : JsonNumbers.TryRead(value, out var number) && number <= max ? number
+        : throw new FormatException($"its {name}, {value.GetRawText()}, is not a whole number from 0 to {max}");
 }

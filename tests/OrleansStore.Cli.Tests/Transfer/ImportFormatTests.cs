@@ -28,7 +28,7 @@ public sealed class ImportFormatTests(RealStore real)
 
         Assert.Contains("imported 2 records", imported.Output);
         Assert.Contains("read as consul", imported.Output);
-        Assert.Contains("flags of 1 records", imported.Errors);
+        Assert.Contains("\"flags\":42", (await _ostore.RunAsync("export", "--prefix", $"{prefix}empty")).Output);
         Assert.Equal("5", (await _ostore.RunAsync("get", $"{prefix}redis/100%25")).Output);
         Assert.Empty((await _ostore.RunAsync("get", $"{prefix}empty")).Ends(ExitCode.Ok).Bytes);
     }
@@ -92,6 +92,46 @@ public sealed class ImportFormatTests(RealStore real)
         Assert.Contains(part, failed.Errors);
     }
 
+    [Theory]
+    [InlineData("""{"header":{},"kvs":[{"key":"KEY","value":"MQ=="}],"more":true,"count":6}""", "\"more\":true and holds 1 of 6")]
+    [InlineData("""{"more":true,"kvs":[{"key":"KEY","value":"MQ=="}]}""", "partial")]
+    [InlineData("""{"header":{},"kvs":[{"key":"KEY","value":"MQ=="}],"count":"2"}""", "holds 1 of 2")]
+    [InlineData("""{"header":{},"count":6}""", "holds 0 of 6")]
+    [InlineData("""{"header":{},"kvs":[{"key":"KEY"},{"key":"eg=="}],"count":2}""", "--keys-only")]
+    [InlineData("""{"kvs":[{"key":"KEY","value":"MQ=="}],"kvs":[]}""", "repeated")]
+    [InlineData("""{"kvs":[{"key":"KEY","value":"MQ=="},{"key":"KEY","value":"Mg=="}]}""", "appears twice")]
+    [InlineData("""[{"key":"TEXT","value":"MQ=="},{"key":"TEXT","value":"Mg==","namespace":"b"}]""", "namespaces default and b")]
+    [InlineData("""[{"Key":"TEXT","Value":"","Namespace":"a"},{"Key":"TEXT","Value":"","Namespace":"a","Partition":"p"}]""", "namespaces a and p/a")]
+    public async Task Import_WritesNothing_OfAPartialOrAmbiguousFile(string text, string cause)
+    {
+        var key = TestKeys.Unique();
+        var file = text.Replace("KEY", Base64(key), StringComparison.Ordinal).Replace("TEXT", key, StringComparison.Ordinal);
+
+        var failed = (await ImportAsync(Encoding.UTF8.GetBytes(file))).Ends(ExitCode.Failed);
+
+        Assert.Contains(cause, failed.Errors);
+        Assert.DoesNotContain("--skip", failed.Errors);
+        (await _ostore.RunAsync("get", key)).Ends(ExitCode.NotFound);
+    }
+
+    [Fact]
+    public async Task Import_TakesOneConsulNamespace_WithFrom()
+    {
+        var key = TestKeys.Unique();
+        var file = Encoding.UTF8.GetBytes($$"""[{"key":"{{key}}","value":"MQ==","namespace":"a"},{"key":"{{key}}","value":"Mg==","namespace":"b"}]""");
+
+        Assert.Contains("Left out 1 records of b", (await ImportAsync(file, "--from", "a")).Ends(ExitCode.Ok).Errors);
+        Assert.Contains("no records of c", (await ImportAsync(file, "--from", "c")).Ends(ExitCode.Failed).Errors);
+        Assert.Equal("1", (await _ostore.RunAsync("get", key)).Output);
+    }
+
+    [Fact]
+    public async Task Import_NamesTheEncoding_OfAFileThatItCannotRead()
+    {
+        Assert.Contains("gunzip", (await ImportAsync([0x1F, 0x8B, 8, 0, 0])).Ends(ExitCode.Failed).Errors);
+        Assert.Contains("UTF-8", (await ImportAsync(Encoding.Latin1.GetBytes("""{"key":"a","text":"größer"}"""))).Ends(ExitCode.Failed).Errors);
+    }
+
     // What arrives in pieces is put together, whatever the pieces are.
     [Theory]
     [InlineData(1)]
@@ -103,7 +143,7 @@ public sealed class ImportFormatTests(RealStore real)
         var text = Encoding.UTF8.GetBytes($$"""{"header":{"kvs":[1]},"kvs":[{{string.Join(" , ", items)}}],"more":false}  """);
 
         List<string> found = [];
-        await foreach (var item in JsonArrayReader.ReadAsync(new PieceStream(text, pieceBytes), "kvs", 10_000, default))
+        await foreach (var item in JsonArrayReader.ReadAsync(new PieceStream(text, pieceBytes), "kvs", 10_000, null, default))
         {
             found.Add(Encoding.UTF8.GetString(item.Span));
         }
@@ -116,7 +156,7 @@ public sealed class ImportFormatTests(RealStore real)
     {
         var text = Encoding.UTF8.GetBytes($"[\"{new string('x', 1_000_000)}\"]");
 
-        var e = await Assert.ThrowsAsync<FormatException>(async () => await JsonArrayReader.ReadAsync(new MemoryStream(text), null, 100_000, default).GetAsyncEnumerator().MoveNextAsync());
+        var e = await Assert.ThrowsAsync<FormatException>(async () => await JsonArrayReader.ReadAsync(new MemoryStream(text), null, 100_000, null, default).GetAsyncEnumerator().MoveNextAsync());
 
         Assert.Contains("more than 100000 bytes", e.Message);
     }

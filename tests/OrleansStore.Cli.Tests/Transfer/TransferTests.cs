@@ -133,9 +133,26 @@ public sealed class TransferTests(RealStore real)
 
         Assert.Contains("at line 3", failed.Errors);
         Assert.Contains(part, failed.Errors);
-        Assert.Contains("--skip 2", failed.Errors);
+        Assert.Contains("--skip 3", failed.Errors);
         Assert.Equal("2", (await _ostore.RunAsync("get", $"{prefix}/b")).Output);
         (await _ostore.RunAsync("get", $"{prefix}/c")).Ends(ExitCode.NotFound);
+    }
+
+    // The first value is too large for the store, the second for a line.
+    [Theory]
+    [InlineData(1_100_000)]
+    [InlineData(5_000_000)]
+    public async Task Import_GetsPastABadRecord_WithTheAdvisedSkip(int valueBytes)
+    {
+        var prefix = TestKeys.Unique();
+        var lines = string.Concat(Enumerable.Range(1, 80).Select(i => Line($"{prefix}{i}", new string('x', i == 60 ? valueBytes : 1))));
+
+        var failed = await ImportAsync(lines);
+        Assert.NotEqual((int)ExitCode.Ok, failed.Exit);
+        Assert.Contains("--skip 60.", failed.Errors);
+        (await ImportAsync(lines, "--skip", "60")).Ends(ExitCode.Ok);
+
+        Assert.Equal(79, (await _ostore.RunAsync("scan", "--prefix", prefix, "--keys-only")).Lines.Length);
     }
 
     [Fact]

@@ -1,0 +1,80 @@
+using System.Text.Json;
+
+namespace OrleansStore.Cli.Transfer;
+
+/// <summary>
+/// The first or the last line of an export of several keyspaces: <c>{"export":{"version":1,"keyspaces":[…]}}</c> and <c>{"end":{"records":N}}</c>.
+/// An export of one keyspace has neither.
+/// </summary>
+/// <param name="Keyspaces">The keyspaces of the first line, or null for the last line.</param>
+/// <param name="Records">The number of records that the last line states.</param>
+internal sealed record ExportFrame(IReadOnlyList<KeyspaceDefinition>? Keyspaces, long Records)
+{
+    private const int Version = 1;
+
+    public static void WriteFirst(Utf8JsonWriter json, IEnumerable<KeyspaceDefinition> keyspaces)
+    {
+        json.WriteStartObject();
+        json.WriteStartObject("export"u8);
+        json.WriteNumber("version"u8, Version);
+        json.WriteStartArray("keyspaces"u8);
+        foreach (var keyspace in keyspaces)
+        {
+            keyspace.Write(json);
+        }
+
+        json.WriteEndArray();
+        json.WriteEndObject();
+        json.WriteEndObject();
+    }
+
+    public static void WriteLast(Utf8JsonWriter json, long records)
+    {
+        json.WriteStartObject();
+        json.WriteStartObject("end"u8);
+        json.WriteNumber("records"u8, records);
+        json.WriteEndObject();
+        json.WriteEndObject();
+    }
+
+    /// <summary>Reads a line.</summary>
+    /// <returns>Null if the line is neither the first nor the last line of an export.</returns>
+    /// <exception cref="ImportFileException">It is such a line, but it is damaged or comes from a later release.</exception>
+    public static ExportFrame? TryRead(ReadOnlyMemory<byte> line)
+    {
+        if (!BeginsLikeFrame(line.Span))
+        {
+            return null;
+        }
+
+        try
+        {
+            using var json = JsonDocument.Parse(line, TransferRecord.Strict);
+            var member = json.RootElement.EnumerateObject().Single();
+            return member.Name == "end" ? new ExportFrame(null, member.Value.GetProperty("records").GetInt64()) : ReadFirst(member.Value);
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException or KeyNotFoundException)
+        {
+            throw new ImportFileException($"The line that describes the export cannot be read: {e.Message.TrimEnd('.')}.", e);
+        }
+    }
+
+    private static ExportFrame ReadFirst(JsonElement export) => export.GetProperty("version").GetInt32() is var version and not Version
+        ? throw new ImportFileException($"The export has format version {version}, but this release reads version {Version}. Use a later release of ostore.")
+        : new ExportFrame([.. export.GetProperty("keyspaces").EnumerateArray().Select(KeyspaceDefinition.Read)], 0);
+
+    private static bool BeginsLikeFrame(ReadOnlySpan<byte> line)
+    {
+        try
+        {
+            var reader = new Utf8JsonReader(line);
+            return reader.Read() && reader.Read() && reader.TokenType == JsonTokenType.PropertyName
+                && (reader.ValueTextEquals("export"u8) || reader.ValueTextEquals("end"u8));
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            // The line is then parsed as a record, which reports the error.
+            return false;
+        }
+    }
+}

@@ -1,0 +1,28 @@
+namespace OrleansStore.Cli.Transfer;
+
+/// <summary>The options of <c>ostore import</c>.</summary>
+internal sealed record ImportOptions
+{
+    public ImportFormat Format { get; init; } = ImportFormat.Auto;
+
+    /// <summary>How many records are written at a time; at least 1.</summary>
+    public int Callers { get; init; } = 1;
+
+    /// <summary>How many lines at the start of the file are left out.</summary>
+    public long Skip { get; init; }
+
+    /// <summary>Whether existing records are left alone.</summary>
+    public bool OnlyIfAbsent { get; init; }
+
+    /// <summary>The only keyspace or Consul namespace of the file that is imported; null for all.</summary>
+    public string? From { get; init; }
+
+    /// <summary>Whether a file that is only a part of an export is accepted.</summary>
+    public bool AllowsPartial { get; init; }
+
+    /// <summary>Whether keyspaces are created without the settings that name datacenters.</summary>
+    public bool UsesDefaultPlacement { get; init; }
+
+    /// <summary>Whether the revisions of a keyspace are advanced before exported records are written to it.</summary>
+    public bool AdvancesRevisions { get; init; } = true;
+}

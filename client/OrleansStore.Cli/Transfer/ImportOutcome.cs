@@ -1,0 +1,22 @@
+namespace OrleansStore.Cli.Transfer;
+
+/// <summary>What an import did with a record.</summary>
+internal enum ImportOutcome
+{
+    Written = 0,
+
+    /// <summary>The key has a record, which was left alone.</summary>
+    Existing = 1,
+
+    /// <summary>The record is on a line that <c>--skip</c> leaves out.</summary>
+    Skipped = 2,
+
+    /// <summary>The record belongs to a keyspace that was not selected.</summary>
+    NotSelected = 3,
+
+    /// <summary>The record expired after the export.</summary>
+    Expired = 4,
+
+    /// <summary>The lease of the record does not exist in the target keyspace.</summary>
+    LeaseEnded = 5,
+}

@@ -1,0 +1,144 @@
+using System.Text.Json;
+using OrleansStore.Cli.Keys;
+using OrleansStore.Cli.Sessions;
+
+namespace OrleansStore.Cli.Transfer;
+
+/// <summary>Reports what an import wrote, what it left out, and how to continue after a failure.</summary>
+internal sealed class ImportReport(CliSession session, ImportTally tally, ImportSource input, ImportTargets targets)
+{
+    private string Format => ChoiceOf<ImportFormat>.WordOf(input.Format);
+
+    /// <summary>Writes the result to standard output, and everything that was left out to standard error.</summary>
+    public void Write()
+    {
+        foreach (var message in FindMessages())
+        {
+            session.Tell($"ostore: {message}");
+        }
+
+        if (session.IsJson)
+        {
+            session.WriteJson(WriteJson);
+            return;
+        }
+
+        session.Output.WriteLine(
+            $"imported {tally[ImportOutcome.Written]} records with {tally.ValueBytes} bytes of values"
+            + (tally[ImportOutcome.Existing] > 0 ? $"; {tally[ImportOutcome.Existing]} were there already" : "")
+            + (tally[ImportOutcome.Skipped] > 0 ? $"; {tally[ImportOutcome.Skipped]} skipped" : "")
+            + (targets.Keyspaces.Created.Any() ? $"; created the keyspaces {string.Join(", ", targets.Keyspaces.Created)}" : "")
+            + (targets.AdvancedTo is { } revision ? $"; revisions continue from {revision}" : "")
+            + $"; read as {Format}{(input.Encoding is { } encoding ? $" in {encoding}" : "")}");
+    }
+
+    /// <summary>Explains a failure and returns its exit code.</summary>
+    public async Task<ExitCode> ExplainAsync(ImportFailure failure)
+    {
+        if (failure.Error is ImportFileException)
+        {
+            session.Tell($"ostore: {failure.Error.Message}");
+            session.Tell($"{tally[ImportOutcome.Written]} records were imported before this was found.");
+            return ExitCode.Failed;
+        }
+
+        var explained = failure.Error switch
+        {
+            StoreException error => await Failures.ExplainAsync(error, session),
+            OperationCanceledException => new Failure(ExitCode.Failed, "cancelled", "Cancelled."),
+            FormatException error => new Failure(ExitCode.Failed, "bad-line", $"This is no record: {error.Message.TrimEnd('.')}."),
+            var error => new Failure(ExitCode.Failed, "bad-line", error.Message),
+        };
+        session.Tell($"ostore: The import ended at {input.Unit} {failure.Line}{(failure.Key is { } key ? $", {KeyText.Show(key)}" : "")}: {explained.Message}");
+        if (explained.Hint is not null)
+        {
+            session.Tell(explained.Hint);
+        }
+
+        session.Tell($"The first {tally.DoneLines} {input.Unit}s are done, and some later ones may be. {AdviceFor(failure)}");
+        return explained.Exit;
+    }
+
+    private string AdviceFor(ImportFailure failure) =>
+        failure.IsRecordAtFault && tally.DoneLines == failure.Line - 1
+            ? $"Correct {input.Unit} {failure.Line} and import the file again, or leave it out: use the same options and --skip {failure.Line}."
+        : failure is { IsRecordAtFault: false, Error: FormatException } ? "The rest of the file cannot be read. Correct the file or export it again."
+        : $"To continue, use the same options and --skip {tally.DoneLines}.";
+
+    private IEnumerable<string> FindMessages()
+    {
+        if (input.Doubtful is { } key)
+        {
+            yield return $"Values were read as base64, but some, as that of {KeyText.Show(key)}, are then no text. "
+                + "If the file has plain text, import it again with --format ndjson-text.";
+        }
+
+        if (tally is { Records: 0, Failure: null })
+        {
+            yield return "The file holds no records.";
+        }
+
+        if (tally[ImportOutcome.NotSelected] is > 0 and var others)
+        {
+            yield return $"Left out {others} records of {string.Join(", ", targets.NotSelected)}, which --from or --keyspace did not select.";
+        }
+
+        if (tally[ImportOutcome.Expired] is > 0 and var expired)
+        {
+            yield return $"Left out {expired} records that have expired.";
+        }
+
+        if (tally[ImportOutcome.LeaseEnded] is > 0 and var leased)
+        {
+            yield return $"Left out {leased} records whose lease has ended or belongs to another keyspace or store. Their owners must write them again.";
+        }
+
+        if (input.Foreign.WithFlags > 0)
+        {
+            yield return $"Kept the flags of {input.Foreign.WithFlags} records. A later put replaces them.";
+        }
+
+        if (input.Foreign.LeftOut is { Count: > 0 } members)
+        {
+            var hadLease = members.Keys.Any(static name => name.ToLowerInvariant() is "lease" or "session");
+            yield return $"Left out, because a record here cannot hold it: {string.Join(", ", members.Select(left => $"{left.Key} of {left.Value} records"))}."
+                + (hadLease ? " Records that had a lease or a session are now permanent." : "");
+        }
+
+        if (targets.CouldNotAdvance)
+        {
+            yield return "Revisions and fencing tokens were not advanced, so they may be lower than those of the exported store. "
+                + "Advancing them needs feature level 3: upgrade all datacenters, run `ostore upgrade finalize`, and import again with --if-absent.";
+        }
+    }
+
+    private void WriteJson(Utf8JsonWriter json)
+    {
+        json.WriteString("status"u8, tally.IsComplete ? "complete"u8 : "incomplete"u8);
+        json.WriteString("format"u8, Format);
+        json.WriteNumber("records"u8, tally.Records);
+        foreach (var outcome in Enum.GetValues<ImportOutcome>())
+        {
+            json.WriteNumber(JsonNamingPolicy.CamelCase.ConvertName(outcome.ToString()), tally[outcome]);
+        }
+
+        json.WriteNumber("valueBytes"u8, tally.ValueBytes);
+        json.WriteNumber("doneLines"u8, tally.DoneLines);
+        json.WriteStartArray("createdKeyspaces"u8);
+        foreach (var name in targets.Keyspaces.Created)
+        {
+            json.WriteStringValue(name);
+        }
+
+        json.WriteEndArray();
+        if (targets.AdvancedTo is { } revision)
+        {
+            json.WriteNumber("advancedTo"u8, revision.Value);
+        }
+
+        if (tally.Failure is { } failure)
+        {
+            json.WriteNumber("failedLine"u8, failure.Line);
+        }
+    }
+}

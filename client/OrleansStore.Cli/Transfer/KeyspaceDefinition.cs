@@ -1,0 +1,128 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using OrleansStore.Cli.Status;
+using OrleansStore.Client;
+using OrleansStore.Client.Http.Answers;
+
+namespace OrleansStore.Cli.Transfer;
+
+/// <summary>A keyspace in an export: everything that is needed to create it again. The JSON members are those of the HTTP interface.</summary>
+/// <param name="Name">The name of the keyspace.</param>
+internal sealed record KeyspaceDefinition(string Name)
+{
+    private const string Ring = "ring";
+    private const string FollowCallers = "follow-callers";
+
+    /// <summary>The keyspace <c>default</c>. It has no policy, and its buckets are a setting of the store.</summary>
+    public static KeyspaceDefinition Default { get; } = new(StoreKeyspace.DefaultName);
+
+    /// <summary>The number of buckets, or null for the default.</summary>
+    public int? Buckets { get; init; }
+
+    /// <summary>The primary datacenter, <c>follow-callers</c>, or null if the ring spreads the leaders.</summary>
+    public string? Primary { get; init; }
+
+    public KeyspacePolicy Policy { get; init; } = new();
+
+    /// <summary>Whether the keyspace had no records when the export began.</summary>
+    public bool IsEmpty { get; init; }
+
+    public bool IsDefault => Name == StoreKeyspace.DefaultName;
+
+    /// <summary>The datacenters that the definition names.</summary>
+    public IEnumerable<string> Datacenters =>
+        new[] { Primary == FollowCallers ? null : Primary, Policy.Witness }.OfType<string>()
+            .Concat(Policy.Synchronous ?? []).Concat(Policy.Asynchronous ?? []).Distinct();
+
+    public static KeyspaceDefinition Of(StoreKeyspace keyspace) => keyspace.Name == StoreKeyspace.DefaultName
+        ? Default
+        : new(keyspace.Name) { Buckets = keyspace.Buckets, Primary = keyspace.FollowsCallers ? FollowCallers : keyspace.Primary, Policy = keyspace.Policy };
+
+    /// <summary>Converts an entry of a datacenter's status, which has the policy as text: <c>synchronous=dc1,dc2 default-ttl=30s</c>.</summary>
+    /// <exception cref="FormatException">The policy has a setting that this release does not know.</exception>
+    public static KeyspaceDefinition Of(KeyspaceView view)
+    {
+        var json = new JsonObject { ["name"] = view.Name, ["buckets"] = view.Buckets, ["primary"] = view.FollowsCallers ? FollowCallers : view.Primary };
+        foreach (var setting in view.Policy.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            var (name, value) = setting.Split('=', 2) is [var left, var right] ? (left, right) : (setting, string.Empty);
+            var member = string.Concat(name.Split('-').Select(static (word, i) => i == 0 ? word : CultureInfo.InvariantCulture.TextInfo.ToTitleCase(word)));
+            json[member] = member switch
+            {
+                "synchronous" or "asynchronous" => new JsonArray([.. value.Split(',').Select(static each => (JsonNode)each)]),
+                "historyBytes" or "quotaBytes" or "quotaRequests" => (JsonNode)long.Parse(value, CultureInfo.InvariantCulture),
+                _ => (JsonNode)value,
+            };
+        }
+
+        using var document = JsonDocument.Parse(json.ToJsonString());
+        return Read(document.RootElement);
+    }
+
+    /// <exception cref="FormatException">A member is unknown or has a wrong value.</exception>
+    /// <exception cref="InvalidOperationException">A member has the wrong JSON type.</exception>
+    public static KeyspaceDefinition Read(JsonElement json)
+    {
+        var definition = new KeyspaceDefinition(string.Empty);
+        foreach (var member in json.EnumerateObject())
+        {
+            definition = member.Name switch
+            {
+                "name" => definition with { Name = Text(member.Value) },
+                "buckets" => definition with { Buckets = member.Value.GetInt32() },
+                "primary" => definition with { Primary = Text(member.Value) is var primary and not Ring ? primary : null },
+                "empty" => definition with { IsEmpty = member.Value.GetBoolean() },
+                _ => definition with { Policy = ReadSetting(member, definition.Policy) },
+            };
+        }
+
+        return definition.Name.Length > 0 ? definition : throw new FormatException("a keyspace has no name");
+    }
+
+    public void Write(Utf8JsonWriter json)
+    {
+        json.WriteStartObject();
+        json.WriteString("name"u8, Name);
+        if (Buckets is { } buckets)
+        {
+            json.WriteNumber("buckets"u8, buckets);
+            json.WriteString("primary"u8, Primary ?? Ring);
+        }
+
+        Policy.WriteTo(json);
+        if (IsEmpty)
+        {
+            json.WriteBoolean("empty"u8, true);
+        }
+
+        json.WriteEndObject();
+    }
+
+    /// <summary>Returns the definition without the settings that name datacenters.</summary>
+    public KeyspaceDefinition WithoutPlacement() => this with
+    {
+        Primary = Primary == FollowCallers ? Primary : null,
+        Policy = Policy with { Synchronous = null, Asynchronous = null, Witness = null },
+    };
+
+    /// <summary>Describes the settings for a message.</summary>
+    public string Describe() => $"buckets={Buckets} primary={Primary ?? Ring} {Policy}".TrimEnd();
+
+    private static KeyspacePolicy ReadSetting(JsonProperty member, KeyspacePolicy policy) => member.Name switch
+    {
+        "synchronous" => policy with { Synchronous = [.. member.Value.EnumerateArray().Select(Text)] },
+        "asynchronous" => policy with { Asynchronous = [.. member.Value.EnumerateArray().Select(Text)] },
+        "witness" => policy with { Witness = Text(member.Value) },
+        "acknowledge" when member.Value.ValueEquals("all-sync") => policy with { Acknowledge = Acknowledgement.AllSynchronous },
+        "acknowledge" when member.Value.ValueEquals("quorum") => policy,
+        "defaultTtl" => policy with { DefaultTimeToLive = JsonFields.ToLength(Text(member.Value)) },
+        "history" => policy with { History = JsonFields.ToLength(Text(member.Value)) },
+        "historyBytes" => policy with { HistoryBytes = member.Value.GetInt64() },
+        "quotaBytes" => policy with { QuotaBytes = member.Value.GetInt64() },
+        "quotaRequests" => policy with { QuotaRequests = member.Value.GetInt32() },
+        _ => throw new FormatException($"the keyspace setting {member} is not known"),
+    };
+
+    private static string Text(JsonElement json) => json.GetString() ?? throw new FormatException("a keyspace setting is null");
+}
