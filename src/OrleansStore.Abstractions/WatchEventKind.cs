@@ -15,9 +15,10 @@ public enum WatchEventKind : byte
     /// <summary>Everything up to the event's token has been delivered.</summary>
     Progress = 4,
 
-    /// <summary>Changes were missed: the history does not reach back to them. The last event of the watch.</summary>
+    /// <summary>The watch cannot continue from its position: the history no longer reaches back to it, or the store was restored. The last event.</summary>
     Compacted = 5,
 
     /// <summary>This datacenter cannot prove any more that nothing is missed, or it stops. The last event of the watch; another datacenter goes on from the last token.</summary>
+    /// <remarks>The .NET clients resume by themselves, and deliver this event only with <see cref="WatchRequest.ReportOutages"/>.</remarks>
     Unavailable = 6,
 }

@@ -26,6 +26,13 @@ public sealed record WatchRequest
     /// <summary>Whether each change comes with the record before it. The records that are there first (<see cref="Initial"/>) have none.</summary>
     public bool IncludePrevious { get; init; }
 
+    /// <summary>Whether a client reports that no datacenter has served the watch for the length of its timeout.</summary>
+    /// <remarks>
+    /// The report is one <see cref="WatchEventKind.Unavailable"/> event. The client keeps trying and misses nothing. The next event shows that the watch
+    /// has resumed; it is <see cref="WatchEventKind.Progress"/> unless the initial records start again.
+    /// </remarks>
+    public bool ReportOutages { get; init; }
+
     /// <summary>Watches one key.</summary>
     /// <exception cref="ArgumentException">The key is the default value, which is none.</exception>
     public static WatchRequest ForKey(StoreKey key) => new(KeyRange.Of(key), key.Bytes);

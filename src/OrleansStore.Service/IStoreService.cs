@@ -84,6 +84,8 @@ public interface IStoreService
     /// <para>The first event is <see cref="WatchEventKind.Open"/>: whatever is acknowledged after it, through any datacenter, is told. Changes of a bucket come in order, each once, and all that a revision
     /// changed in one event. Nothing is missed silently: the watch ends with <see cref="WatchEventKind.Compacted"/> or <see cref="WatchEventKind.Unavailable"/>. It goes on from any token, through any
     /// datacenter.</para>
+    /// <para>A token from before a restore, or from a deleted keyspace, gets <see cref="WatchEventKind.Compacted"/>. If the keyspace is deleted during the
+    /// watch, the enumeration throws <see cref="StoreException"/> with <see cref="ErrorCode.KeyspaceNotFound"/>.</para>
     /// <para>Thrown before the first event: <see cref="StoreException"/> with <see cref="ErrorCode.BadRequest"/> for a token that is none or belongs to another store or watch, with
     /// <see cref="ErrorCode.Throttled"/> for too many watches, with <see cref="ErrorCode.Unavailable"/> where nothing can be proved here now.</para>
     /// </remarks>

@@ -15,6 +15,9 @@ internal sealed class HistoryLog
     // How many events the first revision has; 0 where they were not counted yet.
     private int _firstLength;
 
+    // The part of Bytes that is previous records.
+    private long _previousBytes;
+
     public HistoryLog() => _first = _last = new HistoryChunk(_era);
 
     public int Count { get; private set; }
@@ -23,6 +26,9 @@ internal sealed class HistoryLog
 
     /// <summary>Events up to this revision were dropped; those of all later ones are here.</summary>
     public Revision Compacted { get; private set; }
+
+    /// <summary>Receives the events that are dropped; null if they are discarded.</summary>
+    public EvictedChanges? Evicted { get; set; }
 
     /// <summary>The history as it is; valid until the next change.</summary>
     public HistoryView Current => new(_first, _offset, Count, Compacted);
@@ -44,6 +50,7 @@ internal sealed class HistoryLog
         _last.Add(change);
         Count++;
         Bytes += change.SizeBytes;
+        _previousBytes += change.Previous.Bytes.Length;
     }
 
     /// <summary>Drops the oldest revisions until the bounds hold.</summary>
@@ -59,6 +66,15 @@ internal sealed class HistoryLog
     public void TrimBefore(WallTime time)
     {
         while (Count > 0 && _first[_offset].Time <= time && FindSecond() is { } second && second <= time)
+        {
+            DropRevision();
+        }
+    }
+
+    /// <summary>Drops the revisions before a time, and then the oldest ones until the bytes without previous records are within a limit.</summary>
+    public void TrimWritten(WallTime time, long maxBytes)
+    {
+        while (Count > 0 && (_first[_offset].Time < time || Bytes - _previousBytes > maxBytes))
         {
             DropRevision();
         }
@@ -112,6 +128,8 @@ internal sealed class HistoryLog
     {
         Count--;
         Bytes -= _first[_offset].SizeBytes;
+        _previousBytes -= _first[_offset].Previous.Bytes.Length;
+        Evicted?.Add(_first[_offset]);
 
         // The event's value goes now, not with its chunk: a chunk of large ones would hold a multiple of what the history may have.
         if (_first.Era == _era)

@@ -22,6 +22,12 @@ public sealed partial class BucketReplica
         }
     }
 
+    /// <summary>Starts or continues keeping <see cref="EvictedChanges"/>, and drops those that have expired.</summary>
+    internal void KeepEvictedChanges(WallTime now) => (_state.Evicted ??= new EvictedChanges(_state.CompactedRevision)).Trim(now);
+
+    /// <summary>Stops keeping <see cref="EvictedChanges"/>.</summary>
+    internal void DiscardEvictedChanges() => _state.Evicted = null;
+
     /// <summary>Reads the history of what is applied here. Reading it does not keep the group awake.</summary>
     public HistoryAnswer ReadHistory(HistoryRequest request)
     {
@@ -33,7 +39,7 @@ public sealed partial class BucketReplica
         }
 
         var changes = ImmutableArray.CreateBuilder<RevisionChanges>();
-        var (through, oldest) = (_state.Revision, _state.CompactedRevision.Next);
+        var (through, oldest) = (_state.Revision, (_state.Evicted?.Current.Compacted ?? _state.CompactedRevision).Next);
         if (request.From != Revision.None && request.From <= _state.Revision)
         {
             if (request.From < oldest)
@@ -55,7 +61,15 @@ public sealed partial class BucketReplica
         while (next <= _state.Revision)
         {
             page.Clear();
-            var end = _state.ReadHistory(next, HistoryPageEvents, page).Next;
+            var end = next <= _state.CompactedRevision && _state.Evicted is { } evicted
+                ? evicted.Current.Read(next, HistoryPageEvents, page).Next
+                : _state.ReadHistory(next, HistoryPageEvents, page).Next;
+            if (page.Count == 0)
+            {
+                // The revision has jumped, and no change followed.
+                break;
+            }
+
             for (var i = 0; i < page.Count;)
             {
                 var revision = page[i].Revision;

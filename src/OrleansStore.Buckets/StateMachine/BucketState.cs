@@ -75,6 +75,13 @@ public sealed partial class BucketState
     /// who watch have read it.</summary>
     private long MaxHistoryBytes => Policy.HistoryBytes > 0 ? Policy.HistoryBytes : FeatureLevel >= FeatureLevels.Coordination ? 4 * Limits.MaxHistoryBytes : Limits.MaxHistoryBytes;
 
+    /// <summary>Receives the changes that the history drops. It is not part of the replicated state.</summary>
+    internal EvictedChanges? Evicted
+    {
+        get => _history.Evicted;
+        set => _history.Evicted = value;
+    }
+
     internal long CopiedNodes => _records.CopiedNodes;
 
     /// <summary>Creates the state of a bucket to which no command was applied.</summary>

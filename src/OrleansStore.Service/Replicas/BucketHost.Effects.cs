@@ -21,6 +21,7 @@ internal sealed partial class BucketHost
         }
 
         replica.IsFollowed = _followers.Count > 0 || (_followedAt is { } at && _silo.Now - at < FollowerReturn);
+        KeepChangesForFollowers(replica);
 
         if (_batch is not null && !replica.HasWork && !replica.CanDeactivate)
         {

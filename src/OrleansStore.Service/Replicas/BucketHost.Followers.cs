@@ -1,3 +1,4 @@
+using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Replicas;
@@ -16,6 +17,7 @@ internal sealed partial class BucketHost
     // The revision at which the replica left memory last; null where it was never there, or others may have written since.
     private Revision? _leftAt;
     private MonotonicTime? _followedAt;
+    private MonotonicTime? _historyReadAt;
     private long _followersDueAt = long.MaxValue;
 
     /// <summary>When the time of the first who waits is up.</summary>
@@ -40,6 +42,8 @@ internal sealed partial class BucketHost
             return;
         }
 
+        _historyReadAt = _silo.Now;
+
         // Where silos share the datacenter, the next one to have the bucket would not know who waits here.
         _asleepSince = _silo.Gate.IsShared && _asleepSince is not null ? _silo.Now : _asleepSince;
         if (!HoldsClaim || replica.State.IsHollow)
@@ -53,6 +57,19 @@ internal sealed partial class BucketHost
         else
         {
             input.Reply(new BucketReply(0) { History = replica.ReadHistory(request) });
+        }
+    }
+
+    /// <summary>Keeps changes that do not fit into the history while a feed waits for them, or is expected to return.</summary>
+    private void KeepChangesForFollowers(BucketReplica replica)
+    {
+        if (_followers.Count > 0 || (_historyReadAt is { } at && _silo.Now - at < EvictedChanges.Lifetime))
+        {
+            replica.KeepEvictedChanges(_silo.Wall);
+        }
+        else
+        {
+            replica.DiscardEvictedChanges();
         }
     }
 
@@ -83,7 +100,7 @@ internal sealed partial class BucketHost
             {
                 var follower = _followers[i];
                 _followers.RemoveAt(i);
-                _followedAt = _silo.Now;
+                _followedAt = _historyReadAt = _silo.Now;
                 follower.Reply(new BucketReply(0) { History = replica.ReadHistory(request) });
             }
         }

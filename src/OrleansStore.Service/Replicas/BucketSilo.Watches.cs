@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Claims;
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Watches;
 
@@ -23,6 +24,10 @@ public sealed partial class BucketSilo : IWatchedBuckets
     TimeProvider IWatchedBuckets.Time => _environment.Time;
 
     int IWatchedBuckets.MaxWatches => Options.MaxWatches;
+
+    bool IWatchedBuckets.UsesTimedTokens => Members.FeatureFloor > FeatureLevels.Coordination;
+
+    bool IWatchedBuckets.IsDeleted(BucketId bucket) => IsGone(bucket);
 
     bool IWatchedBuckets.IsNear(BucketId bucket) => SourceOf(bucket) == Local && Gate.IsHere(bucket);
 

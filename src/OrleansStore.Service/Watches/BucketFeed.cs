@@ -21,6 +21,7 @@ internal sealed class BucketFeed(BucketId bucket)
 
     // Invariant: _recent holds exactly the revisions in (_before, Through].
     private Revision _before;
+    private WallTime _latestTime;
     private int _changes;
     private long _bytes;
     private (MonotonicTime AskedAt, LogIndex End)? _awaited;
@@ -30,6 +31,18 @@ internal sealed class BucketFeed(BucketId bucket)
 
     /// <summary>The last revision that was read.</summary>
     public Revision Through { get; private set; }
+
+    /// <summary>No revision up to <see cref="Through"/> was applied later than this.</summary>
+    public WallTime LatestTime
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _latestTime;
+            }
+        }
+    }
 
     /// <summary>The last log entry that the replica had applied when it answered last.</summary>
     public LogIndex Applied { get; private set; }
@@ -97,25 +110,36 @@ internal sealed class BucketFeed(BucketId bucket)
     }
 
     /// <summary>Takes in what the replica has answered. What was known already, as after the answers of two replicas, is passed over.</summary>
-    public void Take(HistoryAnswer answer)
+    /// <param name="answer">The answer to a request that started no later than the revision after <see cref="Through"/>.</param>
+    /// <param name="skippedTime">If the answer leaves out revisions, a time that is not before any of theirs.</param>
+    public void Take(HistoryAnswer answer, WallTime skippedTime)
     {
         lock (_gate)
         {
-            if (!IsStarted || answer.Status == HistoryAnswerStatus.Compacted)
-            {
-                Skip(answer.Through);
-            }
-
+            _latestTime = skippedTime > _latestTime ? skippedTime : _latestTime;
             foreach (var revision in answer.Changes)
             {
-                if (revision.Revision == Through.Next)
+                if (revision.Revision > Through)
                 {
+                    // An import makes the revision jump.
+                    Skip(new Revision(revision.Revision.Value - 1));
                     Add(revision);
                 }
             }
 
+            Skip(answer.Through);
+
             // Only now: a proof speaks of what the watches can read.
-            Applied = Through >= answer.Through && answer.Applied > Applied ? answer.Applied : Applied;
+            Applied = answer.Applied > Applied ? answer.Applied : Applied;
+        }
+    }
+
+    /// <summary>When a revision was applied; null if the feed does not hold it.</summary>
+    public WallTime? FindTime(Revision revision)
+    {
+        lock (_gate)
+        {
+            return _recent.GetValueOrDefault(revision)?.Time;
         }
     }
 
@@ -255,6 +279,7 @@ internal sealed class BucketFeed(BucketId bucket)
     {
         _recent.Add(revision.Revision, revision);
         Through = revision.Revision;
+        _latestTime = revision.Time > _latestTime ? revision.Time : _latestTime;
         _changes += revision.Changes.Length;
         _bytes += revision.CountBytes();
         while (_changes > MaxChanges || _bytes > MaxBytes)

@@ -20,6 +20,12 @@ internal interface IWatchedBuckets
     /// <summary>The most watches at a time.</summary>
     int MaxWatches { get; }
 
+    /// <summary>Whether every datacenter can read version 2 tokens.</summary>
+    bool UsesTimedTokens { get; }
+
+    /// <summary>Whether the keyspace of a bucket was deleted, or is being deleted.</summary>
+    bool IsDeleted(BucketId bucket);
+
     /// <summary>Whether the replica that is read is in this process: then no answer gets lost.</summary>
     bool IsNear(BucketId bucket);
 

@@ -78,7 +78,8 @@ internal sealed class RunningFeed(BucketFeed feed, IWatchedBuckets buckets, Canc
             return false;
         }
 
-        feed.Take(answer);
+        var skips = request.From == Revision.None || answer.Status == HistoryAnswerStatus.Compacted;
+        feed.Take(answer, skips ? await RevisionTimes.FindBoundAsync(buckets, feed.Bucket, answer.Through, cancellationToken) : WallTime.Zero);
         return true;
     }
 }

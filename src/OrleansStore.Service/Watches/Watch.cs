@@ -13,6 +13,9 @@ internal sealed class Watch
     private WatchEvent? _end;
     private bool _isProgressDue;
 
+    // Invariant: no revision up to those in _told was applied later than this.
+    private WallTime _latestTime;
+
     /// <param name="range">The keys.</param>
     /// <param name="store">The store.</param>
     /// <param name="feeds">The feeds of its buckets, in order.</param>
@@ -32,6 +35,12 @@ internal sealed class Watch
     public ImmutableArray<BucketFeed> Feeds { get; }
 
     public WatchCursor[] Cursors { get; }
+
+    /// <summary>Whether tokens hold a time; see <see cref="ResumePoint.Time"/>.</summary>
+    public required Func<bool> UsesTimedTokens { get; init; }
+
+    /// <summary>The error that takes the place of <see cref="End"/> if no datacenter can resume the watch.</summary>
+    public StoreException? Failure { get; private set; }
 
     /// <summary>Why the watch ends; null while it goes on.</summary>
     public WatchEvent? End
@@ -64,6 +73,16 @@ internal sealed class Watch
             Signal();
         }
     }
+
+    /// <summary>Ends the watch for good.</summary>
+    public void Fail(StoreException failure)
+    {
+        Failure = failure;
+        Finish(new WatchEvent(WatchEventKind.Unavailable) { Detail = failure.Message });
+    }
+
+    /// <summary>Records the time of a revision that the next token may cover.</summary>
+    public void NoteTime(WallTime time) => _latestTime = time > _latestTime ? time : _latestTime;
 
     /// <summary>Has the watch say how far it is, where that has changed. Most watches rest, and are left alone.</summary>
     public void CallForProgress()
@@ -123,7 +142,7 @@ internal sealed class Watch
     public string Tell(int place, Revision revision)
     {
         _told[place] = revision;
-        return WatchToken.Encode(_store, Feeds[0].Bucket, _told);
+        return EncodeToken();
     }
 
     /// <summary>Looks how far all buckets have come.</summary>
@@ -137,9 +156,10 @@ internal sealed class Watch
             var position = Feeds[i].PositionOf(Cursors[i]);
             hasMoved |= position > _told[i];
             _told[i] = position > _told[i] ? position : _told[i];
+            NoteTime(Feeds[i].LatestTime);
         }
 
-        token = WatchToken.Encode(_store, Feeds[0].Bucket, _told);
+        token = EncodeToken();
         return hasMoved;
     }
 
@@ -151,9 +171,12 @@ internal sealed class Watch
             if (i != place && Feeds[i].PositionOf(Cursors[i]) is var position && position > _told[i])
             {
                 _told[i] = position;
+                NoteTime(Feeds[i].LatestTime);
             }
         }
     }
+
+    private string EncodeToken() => WatchToken.Encode(_store, Feeds[0].Bucket, _told, UsesTimedTokens() ? _latestTime : null);
 
     // The reader may be writing what it has told: then this is late or early by one call.
     private bool HasMoved()

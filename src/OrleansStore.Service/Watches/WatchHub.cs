@@ -57,14 +57,27 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
             throw new StoreException(ErrorCode.BadRequest, $"The keys are in {bucketIds.Length} buckets; at most {WatchToken.MaxBuckets} can be watched together. Watch one key, or a prefix with a whole {{partition key}}.");
         }
 
-        var positions = request.From is { } token ? WatchToken.Decode(token, buckets.StoreId, bucketIds) : null;
-        var watch = await OpenAsync(request.Range, bucketIds, isFresh: positions is null && request.Initial, cancellationToken);
+        var point = request.From is { } token ? ReadToken(token) : null;
+        var isOfDeletedKeyspace = point is not null && buckets.IsDeleted(point.First);
+        point = isOfDeletedKeyspace ? null : point?.For(bucketIds);
+        var watch = await OpenAsync(request.Range, bucketIds, point, isFresh: request.From is null && request.Initial, cancellationToken);
         try
         {
+            var (positions, end) = point is null
+                ? (null, isOfDeletedKeyspace ? ResumeCheck.DeletedKeyspace(bucketIds[0]) : null)
+                : await new ResumeCheck(buckets, watch.Feeds).RunAsync(point, cancellationToken);
+            if (end is not null)
+            {
+                // The token is repeated, so a caller that ignores the end and reconnects gets the same answer.
+                yield return new WatchEvent(WatchEventKind.Open) { Token = request.From };
+                yield return end;
+                yield break;
+            }
+
             var reader = new WatchReader(watch, buckets, request.IncludeValues);
             await foreach (var told in reader.ReadAsync(positions, request.Initial, cancellationToken))
             {
-                yield return told;
+                yield return told.Kind == WatchEventKind.Unavailable && watch.Failure is { } failure ? throw failure : told;
             }
         }
         finally
@@ -88,30 +101,29 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
 
     private static WatchEvent Stopping() => new(WatchEventKind.Unavailable) { Detail = "This datacenter stops." };
 
-    private async ValueTask<Watch> OpenAsync(KeyRange range, ImmutableArray<BucketId> bucketIds, bool isFresh, CancellationToken cancellationToken)
+    private static StoreException KeyspaceDeleted() => new(ErrorCode.KeyspaceNotFound, "The keyspace of this watch was deleted, with all its records.");
+
+    // A datacenter that is still starting does not know the id of the store, and would take every token for that of another store.
+    private ResumePoint ReadToken(string token) => buckets.StoreId == StoreId.None
+        ? throw new StoreException(ErrorCode.Unavailable, "The storage of this datacenter is not open yet.", isTransient: true)
+        : WatchToken.Decode(token, buckets.StoreId);
+
+    private async ValueTask<Watch> OpenAsync(
+        KeyRange range, ImmutableArray<BucketId> bucketIds, ResumePoint? point, bool isFresh, CancellationToken cancellationToken)
     {
-        var watch = new Watch(range, buckets.StoreId, Begin(bucketIds));
+        var feeds = Begin(bucketIds);
         try
         {
             // The answer begins when every bucket's position is known, and nothing before it is missing.
             // A list has all that was acknowledged before it was asked for, too: its caller may have written some of it.
             var began = buckets.Now;
-            var end = began + OpenPatience;
-            if (isFresh)
+            await AwaitProofAsync(feeds, isFresh ? began : null, began + OpenPatience, cancellationToken);
+            if (point is not null && ResumeCheck.NeedsCurrentFeeds(point, feeds))
             {
-                LookSoon(began);
+                await AwaitProofAsync(feeds, began, began + OpenPatience, cancellationToken);
             }
 
-            while (FindMissing(watch.Feeds, isFresh ? began : null) is { } missing)
-            {
-                if (buckets.Now >= end || _stop.IsCancellationRequested)
-                {
-                    throw new StoreException(ErrorCode.Unavailable, $"This datacenter cannot prove that the watch misses nothing: too few datacenters have answered for bucket {missing}.", isTransient: true);
-                }
-
-                await Task.Delay(FirstLookInterval / 2, buckets.Time, cancellationToken);
-            }
-
+            var watch = new Watch(range, buckets.StoreId, feeds) { UsesTimedTokens = () => buckets.UsesTimedTokens };
             lock (_gate)
             {
                 _watches.Add(watch);
@@ -126,9 +138,40 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         }
         catch
         {
-            Close(watch);
+            Release(feeds);
             throw;
         }
+    }
+
+    /// <summary>Waits until the feeds are proven to have missed nothing.</summary>
+    /// <param name="feeds">The feeds.</param>
+    /// <param name="since">The proof must cover everything that was acknowledged before this; null if any valid proof will do.</param>
+    /// <param name="deadline">When to give up.</param>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    private async ValueTask AwaitProofAsync(ImmutableArray<BucketFeed> feeds, MonotonicTime? since, MonotonicTime deadline, CancellationToken cancellationToken)
+    {
+        if (since is { } wanted)
+        {
+            LookSoon(wanted);
+        }
+
+        while (!buckets.IsDeleted(feeds[0].Bucket))
+        {
+            if (FindMissing(feeds, since) is not { } missing)
+            {
+                return;
+            }
+
+            if (buckets.Now >= deadline || _stop.IsCancellationRequested)
+            {
+                var reason = $"This datacenter cannot prove that the watch misses nothing: too few datacenters have answered for bucket {missing}.";
+                throw new StoreException(ErrorCode.Unavailable, reason, isTransient: true);
+            }
+
+            await Task.Delay(FirstLookInterval / 2, buckets.Time, cancellationToken);
+        }
+
+        throw KeyspaceDeleted();
     }
 
     /// <summary>Finds the feeds of some buckets, and starts those that do not run.</summary>
@@ -215,7 +258,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     {
         lock (_gate)
         {
-            (_wantedProof, _hurriesUntil) = (wanted, buckets.Now + OpenPatience);
+            (_wantedProof, _hurriesUntil) = (wanted > _wantedProof ? wanted : _wantedProof, buckets.Now + OpenPatience);
             _pause?.Cancel();
         }
     }
@@ -242,13 +285,26 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         foreach (var cursor in watch.Cursors)
         {
             watch.Feeds[cursor.Place].Detach(cursor);
-            watch.Feeds[cursor.Place].Release(buckets.Now);
+        }
+
+        lock (_gate)
+        {
+            _watches.Remove(watch);
+        }
+
+        Release(watch.Feeds);
+    }
+
+    private void Release(ImmutableArray<BucketFeed> feeds)
+    {
+        foreach (var feed in feeds)
+        {
+            feed.Release(buckets.Now);
         }
 
         lock (_gate)
         {
             _count--;
-            _watches.Remove(watch);
         }
     }
 
@@ -309,17 +365,21 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
             // Storage cannot be asked now, or is being closed. That proves nothing, and counts as such.
         }
 
-        if (Array.Exists(feeds, running => !IsProven(running.Feed)))
+        if (Array.Exists(feeds, running => !IsProven(running.Feed) || buckets.IsDeleted(running.Feed.Bucket)))
         {
-            EndUnproven();
+            EndStaleWatches();
         }
     }
 
-    private void EndUnproven()
+    private void EndStaleWatches()
     {
         foreach (var watch in ListWatches())
         {
-            if (FindMissing(watch.Feeds) is { } missing)
+            if (buckets.IsDeleted(watch.Feeds[0].Bucket))
+            {
+                watch.Fail(KeyspaceDeleted());
+            }
+            else if (FindMissing(watch.Feeds) is { } missing)
             {
                 watch.Finish(new WatchEvent(WatchEventKind.Unavailable)
                 {

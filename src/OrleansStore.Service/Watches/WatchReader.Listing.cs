@@ -86,6 +86,11 @@ internal sealed partial class WatchReader
             start = next;
         }
 
+        if (seen > feed.Through)
+        {
+            watch.NoteTime(await RevisionTimes.FindBoundAsync(buckets, feed.Bucket, seen, cancellationToken));
+        }
+
         cursor.Next = seen.Next;
         feed.Attach(cursor);
     }

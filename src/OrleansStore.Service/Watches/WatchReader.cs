@@ -136,7 +136,10 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
                 yield return Tell(feed, cursor, found);
             }
 
-            feed.Advance(cursor, answer.Through);
+            // The replica may be ahead of the feed. A token must not cover revisions whose time neither the feed nor this watch has seen.
+            var known = feed.Through;
+            known = !answer.Changes.IsEmpty && answer.Changes[^1].Revision > known ? answer.Changes[^1].Revision : known;
+            feed.Advance(cursor, answer.Through < known ? answer.Through : known);
         }
     }
 
@@ -163,6 +166,7 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
                 watch.AdvanceOthers(cursor.Place);
             }
 
+            watch.NoteTime(found.Time);
             token = watch.Tell(cursor.Place, found.Revision);
         }
 

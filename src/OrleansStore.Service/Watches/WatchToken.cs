@@ -1,55 +1,73 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.Buffers.Text;
-using System.Collections.Immutable;
 using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Service.Watches;
 
-/// <summary>Where a watch goes on: the revision of each of its buckets up to which everything was told.</summary>
+/// <summary>Encodes the position of a watch: for each of its buckets, the revision up to which all changes were delivered.</summary>
 /// <remarks>
 /// <code>
-/// base64url of: version 1 = 1 | store 16 | first bucket v | buckets v | for each: revision v, a 0 is followed by v: how many more 0 follow | check 4
+/// base64url; little-endian; v = varint
+/// version 1   1 | store 16 | first bucket v | buckets v | revisions | check 4
+/// version 2   2 | store 16 | first bucket v | buckets v | time v | width 1 | positions | check 4
+/// positions   width 0: base v | revisions, each but 0 less the base
+///             else:    the low "width" bytes of each revision | hash of the whole revisions 8
+/// revisions   for each bucket: revision v; a 0 is followed by v, the number of further zeros
 /// </code>
-/// The check is the FNV-1a hash of all before it: a token that was cut or changed must not become another place.
+/// The check is the FNV-1a hash of all bytes before it, so a damaged token is refused and never names another position.
+/// <see cref="ResumePoint"/> explains the time and the truncated revisions.
 /// </remarks>
 internal static class WatchToken
 {
-    /// <summary>The most buckets of a watch: with more, the token would not fit into a header.</summary>
+    /// <summary>The most buckets of a watch.</summary>
     public const int MaxBuckets = 2048;
 
-    private const byte Version = 1;
-    private const int CheckBytes = sizeof(uint);
+    /// <summary>The most characters of a version 2 token. Proxies commonly allow 8 KB for a request line or a header.</summary>
+    public const int MaxLength = 5_600;
 
-    public static string Encode(StoreId store, BucketId first, ReadOnlySpan<Revision> positions)
+    private const byte FirstVersion = 1;
+    private const byte Version = 2;
+    private const int CheckBytes = sizeof(uint);
+    private const int MaxPositionBytes = 2 * MaxBuckets;
+
+    /// <summary>Writes a token.</summary>
+    /// <param name="store">The store.</param>
+    /// <param name="first">The first of the consecutive buckets.</param>
+    /// <param name="positions">The position of each bucket.</param>
+    /// <param name="time">As <see cref="ResumePoint.Time"/>. Null selects version 1, which older releases can read.</param>
+    public static string Encode(StoreId store, BucketId first, ReadOnlySpan<Revision> positions, WallTime? time)
     {
-        var output = new ArrayBufferWriter<byte>(64 + (4 * positions.Length));
+        var offset = time is null ? 0 : FindBase(positions);
         var counter = default(WireWriter);
-        Write(ref counter, store, first, positions);
+        WriteRevisions(ref counter, positions, offset);
+        var width = time is null || counter.Length <= MaxPositionBytes ? 0 : Math.Min(MaxPositionBytes / positions.Length, sizeof(ulong));
+
+        var output = new ArrayBufferWriter<byte>(64 + (4 * positions.Length));
+        counter = default;
+        Write(ref counter, store, first, positions, time, width, offset);
         counter.TryReserve(output, out var writer);
-        Write(ref writer, store, first, positions);
+        Write(ref writer, store, first, positions, time, width, offset);
         writer.Commit(output);
-        BitConverter.TryWriteBytes(output.GetSpan(CheckBytes), Check(output.WrittenSpan));
+        var check = Check(output.WrittenSpan);
+        BinaryPrimitives.WriteUInt32LittleEndian(output.GetSpan(CheckBytes), check);
         output.Advance(CheckBytes);
         return Base64Url.EncodeToString(output.WrittenSpan);
     }
 
-    /// <summary>Reads a token for a watch.</summary>
-    /// <param name="text">The token.</param>
-    /// <param name="store">The store.</param>
-    /// <param name="buckets">The buckets of the watch.</param>
-    /// <returns>The position of each bucket.</returns>
-    /// <exception cref="StoreException">It is no token, or one of another store or watch.</exception>
-    public static Revision[] Decode(string text, StoreId store, ImmutableArray<BucketId> buckets)
+    /// <summary>Reads a token of either version.</summary>
+    /// <exception cref="StoreException">The text is not a token, or belongs to another store.</exception>
+    public static ResumePoint Decode(string text, StoreId store)
     {
         try
         {
             var bytes = Base64Url.IsValid(text) ? Base64Url.DecodeFromChars(text) : [];
-            if (bytes.Length <= CheckBytes || BitConverter.ToUInt32(bytes.AsSpan()[^CheckBytes..]) != Check(bytes.AsSpan()[..^CheckBytes]))
+            if (bytes.Length <= CheckBytes || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan()[^CheckBytes..]) != Check(bytes.AsSpan()[..^CheckBytes]))
             {
-                throw Refuse("This is no token of a watch, or a part of it is missing.");
+                throw Refuse("This is not a watch token, or a part of it is missing.");
             }
 
-            return Read(bytes.AsSpan()[..^CheckBytes], store, buckets);
+            return Read(bytes.AsSpan()[..^CheckBytes], store);
         }
         catch (Exception reason) when (reason is CorruptionException or UnknownPayloadException)
         {
@@ -57,50 +75,125 @@ internal static class WatchToken
         }
     }
 
-    private static Revision[] Read(ReadOnlySpan<byte> bytes, StoreId store, ImmutableArray<BucketId> buckets)
+    private static ResumePoint Read(ReadOnlySpan<byte> bytes, StoreId store)
     {
         var reader = new WireReader(bytes);
-        _ = reader.Enum("version", Version);
+        var version = reader.Enum("version", Version);
         if (new StoreId(reader.Fixed128("store")) != store)
         {
-            // Invariant: a restored store has another id. Its revisions say nothing of what the token has seen.
-            throw Refuse("The token comes from another store, or from before this one was restored. Begin anew.");
+            throw Refuse("The token comes from another store, for example from the one whose export was imported here. Start a new watch without it.");
         }
 
-        var first = reader.Varint("first bucket");
+        var packed = reader.Varint("first bucket");
+        reader.Require(BucketId.TryUnpack(packed, out var first), "first bucket", packed);
         var positions = new Revision[reader.Count("buckets", 1, MaxBuckets)];
-        for (var i = 0; i < positions.Length; i++)
+        WallTime? time = version == FirstVersion ? null : new WallTime((long)reader.Varint("time", 0, long.MaxValue));
+        var width = version == FirstVersion ? 0 : reader.Count("width", 0, sizeof(ulong));
+        var hash = 0UL;
+        if (width == 0)
         {
-            positions[i] = new Revision(reader.Varint("revision"));
-            i += positions[i] == Revision.None ? reader.Count("zeros", 0, positions.Length - 1 - i) : 0;
+            var offset = version == FirstVersion ? 0 : reader.Varint("base", 0, long.MaxValue);
+            ReadRevisions(ref reader, positions, offset);
+        }
+        else
+        {
+            ReadLowBytes(ref reader, positions, width);
+            hash = reader.Fixed64("hash");
         }
 
         reader.RequireEnd();
-        if (buckets[0].Packed < first || buckets[^1].Packed >= first + (uint)positions.Length)
-        {
-            throw Refuse("The token comes from a watch of other keys.");
-        }
-
-        return positions.AsSpan((int)(buckets[0].Packed - first), buckets.Length).ToArray();
+        return new ResumePoint(first, positions, time) { Width = width, Hash = hash };
     }
 
-    private static void Write(ref WireWriter writer, StoreId store, BucketId first, ReadOnlySpan<Revision> positions)
+    private static void ReadRevisions(ref WireReader reader, Revision[] positions, ulong offset)
     {
-        writer.Byte(Version);
+        for (var i = 0; i < positions.Length; i++)
+        {
+            if (reader.Varint("revision", 0, long.MaxValue) is > 0 and var value)
+            {
+                positions[i] = new Revision(value + offset);
+            }
+            else
+            {
+                i += reader.Count("zeros", 0, positions.Length - 1 - i);
+            }
+        }
+    }
+
+    private static void ReadLowBytes(ref WireReader reader, Revision[] positions, int width)
+    {
+        for (var i = 0; i < positions.Length; i++)
+        {
+            var value = 0UL;
+            for (var shift = 0; shift < 8 * width; shift += 8)
+            {
+                value |= (ulong)reader.Byte("revision") << shift;
+            }
+
+            positions[i] = new Revision(value);
+        }
+    }
+
+    private static void Write(ref WireWriter writer, StoreId store, BucketId first, ReadOnlySpan<Revision> positions, WallTime? time, int width, ulong offset)
+    {
+        writer.Byte(time is null ? FirstVersion : Version);
         writer.Fixed128(store.Value);
         writer.Varint(first.Packed);
         writer.Varint((uint)positions.Length);
-        for (var i = 0; i < positions.Length; i++)
+        if (time is null)
         {
-            writer.Varint(positions[i].Value);
-            if (positions[i] == Revision.None)
+            WriteRevisions(ref writer, positions, 0);
+            return;
+        }
+
+        writer.Varint((ulong)time.Value.UnixMilliseconds);
+        writer.Byte((byte)width);
+        if (width == 0)
+        {
+            writer.Varint(offset);
+            WriteRevisions(ref writer, positions, offset);
+            return;
+        }
+
+        foreach (var position in positions)
+        {
+            for (var shift = 0; shift < 8 * width; shift += 8)
             {
-                var rest = positions[(i + 1)..].IndexOfAnyExcept(Revision.None);
-                var zeros = rest < 0 ? positions.Length - i - 1 : rest;
-                writer.Varint((uint)zeros);
-                i += zeros;
+                writer.Byte(unchecked((byte)(position.Value >> shift)));
             }
         }
+
+        writer.Fixed64(ResumePoint.HashOf(positions));
+    }
+
+    private static void WriteRevisions(ref WireWriter writer, ReadOnlySpan<Revision> positions, ulong offset)
+    {
+        for (var i = 0; i < positions.Length; i++)
+        {
+            if (positions[i] != Revision.None)
+            {
+                writer.Varint(positions[i].Value - offset);
+                continue;
+            }
+
+            var rest = positions[(i + 1)..].IndexOfAnyExcept(Revision.None);
+            var zeros = rest < 0 ? positions.Length - i - 1 : rest;
+            writer.Varint(0);
+            writer.Varint((uint)zeros);
+            i += zeros;
+        }
+    }
+
+    /// <summary>One less than the smallest revision above 0. After an import, revisions are large but close to each other.</summary>
+    private static ulong FindBase(ReadOnlySpan<Revision> positions)
+    {
+        var smallest = ulong.MaxValue;
+        foreach (var position in positions)
+        {
+            smallest = position == Revision.None ? smallest : Math.Min(smallest, position.Value);
+        }
+
+        return smallest == ulong.MaxValue ? 0 : smallest - 1;
     }
 
     private static uint Check(ReadOnlySpan<byte> bytes)

@@ -126,6 +126,8 @@ public sealed class WatchTests : IDisposable
             Put(1, "a", large);
         }
 
+        // Watched replicas keep evicted changes for a while.
+        _store.World.RunFor(TimeSpan.FromMinutes(2));
         watcher.Connect(3);
         RunUntil(() => watcher.Events[^1].Kind == WatchEventKind.Compacted);
         Assert.True(watcher.Events[^1].Oldest > new Revision(2));

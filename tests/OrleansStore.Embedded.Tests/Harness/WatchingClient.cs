@@ -3,7 +3,7 @@ using System.Security.Claims;
 namespace OrleansStore.Embedded.Tests.Harness;
 
 /// <summary>A caller that watches through one datacenter after the other, always from the last token it has: where a watch ends, or its datacenter dies, it goes on at the next.</summary>
-internal sealed class WatchingClient(VirtualDatacenters store, WatchRequest request, int datacenter)
+internal sealed class WatchingClient(VirtualDatacenters store, WatchRequest request, int datacenter, string? keyspace = null)
 {
     private readonly List<WatchEvent> _events = [];
     private int _datacenter = datacenter;
@@ -70,7 +70,8 @@ internal sealed class WatchingClient(VirtualDatacenters store, WatchRequest requ
         var from = Token is null ? request : request with { From = Token };
         _watching = store.ProcessOf(number).Start(async () =>
         {
-            await foreach (var told in source.WatchAsync(from, new ClaimsPrincipal(), stop.Token))
+            var opened = keyspace is null ? source : await source.OpenKeyspaceAsync(keyspace, stop.Token);
+            await foreach (var told in opened.WatchAsync(from, new ClaimsPrincipal(), stop.Token))
             {
                 if (Connections != connection)
                 {

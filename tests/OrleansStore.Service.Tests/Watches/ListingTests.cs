@@ -14,7 +14,7 @@ public sealed class ListingTests
     public async Task Changes_AreToldOnce_WhenTheNextReplicaIsBehind()
     {
         var buckets = new LaggingBuckets();
-        var watch = new Watch(new KeyRange(NamespaceId.Default), new StoreId(1), [new BucketFeed(new BucketId(0))]);
+        var watch = new Watch(new KeyRange(NamespaceId.Default), new StoreId(1), [new BucketFeed(new BucketId(0))]) { UsesTimedTokens = static () => true };
         var told = new List<Revision>();
         await foreach (var each in new WatchReader(watch, buckets, includeValues: true).ReadAsync(positions: null, isInitial: true, CancellationToken.None))
         {
@@ -27,8 +27,9 @@ public sealed class ListingTests
         }
 
         Assert.Equal([new Revision(6), new Revision(7)], told);
-        Assert.All(buckets.Asked, from => Assert.Equal(new Revision(6), from));
-        Assert.Equal(3, buckets.Asked.Count);
+
+        // The last request looks up the time of the listed revision for the token.
+        Assert.Equal([6UL, 6UL, 6UL, 7UL], buckets.Asked.Select(from => from.Value));
     }
 
     private sealed class LaggingBuckets : IWatchedBuckets
@@ -46,6 +47,10 @@ public sealed class ListingTests
         public TimeProvider Time => TimeProvider.System;
 
         public int MaxWatches => 1;
+
+        public bool UsesTimedTokens => true;
+
+        public bool IsDeleted(BucketId bucket) => false;
 
         public bool IsNear(BucketId bucket) => true;
 

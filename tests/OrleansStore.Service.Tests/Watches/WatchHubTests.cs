@@ -69,6 +69,10 @@ public sealed class WatchHubTests
             _waiting = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 
+        public bool UsesTimedTokens => true;
+
+        public bool IsDeleted(BucketId bucket) => false;
+
         public bool IsNear(BucketId bucket) => true;
 
         public void Run(Func<Task> work) => Task.Run(async () =>

@@ -1,0 +1,27 @@
+namespace OrleansStore.Buckets.History;
+
+/// <summary>Keeps the changes that the size limits push out of a history early, until the watches have had time to read them.</summary>
+/// <remarks>
+/// One write can be larger than the whole history. Without this buffer it would end every watch of its bucket. The buffer is not replicated, is not part
+/// of snapshots and exists only while the replica is watched, so only watches may read it.
+/// </remarks>
+internal sealed class EvictedChanges
+{
+    /// <summary>How long after a change it is kept.</summary>
+    public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
+
+    /// <summary>The most bytes of new records. Previous records do not count: they were in memory already, and one revision can delete any amount.</summary>
+    public const long MaxBytes = 32 * 1024 * 1024;
+
+    private readonly HistoryLog _log = new();
+
+    /// <param name="compacted">The last revision that the history has dropped so far.</param>
+    public EvictedChanges(Revision compacted) => _log.RestoreCompacted(compacted);
+
+    /// <summary>The changes that directly precede those of the history.</summary>
+    public HistoryView Current => _log.Current;
+
+    public void Add(ChangeEvent change) => _log.Append(change);
+
+    public void Trim(WallTime now) => _log.TrimWritten(now + -Lifetime, MaxBytes);
+}
