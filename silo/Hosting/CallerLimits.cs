@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Http;
 using OrleansStore.Http.Listening;
+using OrleansStore.Silo.Settings;
 
 namespace OrleansStore.Silo.Hosting;
 
@@ -14,13 +15,14 @@ internal sealed class CallerLimits : IDisposable
     private const int LeastDescriptors = 256;
     private const int LeastDescriptorsOnOrleans = 300;
 
-    private CallerLimits(int descriptors, long? memoryLimit, int datacenters, ILoggerFactory loggers, TimeProvider time)
+    private CallerLimits(int descriptors, SiloSettings settings, ILoggerFactory loggers, TimeProvider time)
     {
         var (http, gateways, highest) = Share(descriptors);
         Http = new ConnectionLimit("http", http, time, loggers) { HighestDescriptor = highest };
         Gateways = new ConnectionLimit("gateway", gateways, time, loggers);
         Accepted = new AcceptBound(highest + ((descriptors - highest) / 4));
-        Facade = HttpFacadeOptions.ForMemory(Math.Min(memoryLimit ?? long.MaxValue, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes), datacenters);
+        var memory = Math.Min(settings.MemoryLimitBytes ?? long.MaxValue, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        Facade = HttpFacadeOptions.ForMemory(memory, settings.Datacenters.Count) with { CorsOrigins = settings.CorsOrigins };
         Descriptors = new DescriptorWatch(descriptors, highest, DescriptorLimit.FindFree, Http.MakeRoom, time);
     }
 
@@ -40,17 +42,15 @@ internal sealed class CallerLimits : IDisposable
     public HttpFacadeOptions Facade { get; }
 
     /// <summary>Reads what the process has, and divides it.</summary>
-    /// <param name="datacenters">How many datacenters it runs.</param>
-    /// <param name="isOnOrleans">Whether on the Orleans engine.</param>
-    /// <param name="memoryLimit">What it may use of the memory that the system grants; null for all.</param>
+    /// <param name="settings">The settings of the process.</param>
     /// <param name="loggers">Where refusals are told.</param>
     /// <param name="time">Says how long connections are idle.</param>
     /// <exception cref="ArgumentException">The process may open too few files to run.</exception>
-    public static CallerLimits Create(int datacenters, bool isOnOrleans, long? memoryLimit, ILoggerFactory loggers, TimeProvider time)
+    public static CallerLimits Create(SiloSettings settings, ILoggerFactory loggers, TimeProvider time)
     {
-        var (descriptors, least) = (DescriptorLimit.Raise(), isOnOrleans ? LeastDescriptorsOnOrleans : LeastDescriptors);
+        var (descriptors, least) = (DescriptorLimit.Raise(), settings.Datacenters[0] is OrleansSettings ? LeastDescriptorsOnOrleans : LeastDescriptors);
         return descriptors >= least
-            ? new CallerLimits(descriptors, memoryLimit, datacenters, loggers, time)
+            ? new CallerLimits(descriptors, settings, loggers, time)
             : throw new ArgumentException($"This process may have {descriptors} files and connections open, and needs {least}, better 1,024 or more. Raise the limit (ulimit -n).");
     }
 

@@ -26,7 +26,7 @@ internal static class SiloProcess
         {
             var time = new SteadyTimeProvider(new BootTimeProvider());
             var announcer = new ReadyAnnouncer(output, loggers, time, settings.Datacenters.Count, settings.DataDirectory);
-            using var callers = CallerLimits.Create(settings.Datacenters.Count, settings.Datacenters[0] is OrleansSettings, settings.MemoryLimitBytes, loggers, time);
+            using var callers = CallerLimits.Create(settings, loggers, time);
             await StartAsync(settings.Datacenters.Select(datacenter => Task.Run(() => StartOneAsync(datacenter))), hosts);
 
             isStarting = false;

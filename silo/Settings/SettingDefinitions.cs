@@ -30,6 +30,8 @@ internal static class SettingDefinitions
         "DiskReserve", "SIZE|PERCENT", "Free space below which writes but deletes are refused, such as 2GB or 10%. Default: 5%, at least 256MiB and at most 4GiB, on small volumes 25%.");
     public static readonly SettingDefinition MemoryLimit = new("MemoryLimit", "SIZE", "What the process may use for records and all else, such as 512M or 8G; from 70 % on writes that make the store larger are refused. Default: the container's limit, or the machine's memory.");
     public static readonly SettingDefinition CopyRate = new("CopyRate", "SIZE", "How much of buckets a datacenter of this process copies to others in a second, such as 20M; at least 1M. Less spares callers while buckets move. Default: up to 256M on each link.");
+    public static readonly SettingDefinition CorsOrigins = new(
+        "CorsOrigins", "ORIGIN,…", "The web origins whose pages may read and write from a browser, such as https://app.example.com, or *. Default: none.");
     public static readonly SettingDefinition Config = new("Config", "FILE", "A file of settings in the form of appsettings.json, which counts more than that one.");
     public static readonly SettingDefinition LogFormat = new("LogFormat", "FORMAT", "text, or json for an object on each line. Default: text.");
     public static readonly SettingDefinition LogLevel = new("LogLevel", "LEVEL", "The least level logged: trace, debug, information, warning, error, critical or none. Default: information.");
@@ -38,6 +40,6 @@ internal static class SettingDefinitions
     public static readonly IReadOnlyList<SettingDefinition> All =
     [
         Data, HttpPort, PeerPort, Datacenter, Http, PublicHttp, Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority, InsecurePeers, Engine, SiloPort, GatewayPort,
-        Advertise, Remotes, Clustering, Storage, Postgres, DiskReserve, MemoryLimit, CopyRate, LogLevel, LogFormat, Config,
+        Advertise, Remotes, Clustering, Storage, Postgres, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, LogLevel, LogFormat, Config,
     ];
 }

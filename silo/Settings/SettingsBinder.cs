@@ -66,7 +66,12 @@ internal sealed class SettingsBinder
             CheckTogether(embedded.Engine);
         }
 
-        return new SiloSettings(datacenters, level, _facts.Buckets.MemoryLimitBytes) { LogFormat = format, DataDirectory = _facts.Postgres is null ? _facts.DataDirectory : null };
+        return new SiloSettings(datacenters, level, _facts.Buckets.MemoryLimitBytes)
+        {
+            LogFormat = format,
+            DataDirectory = _facts.Postgres is null ? _facts.DataDirectory : null,
+            CorsOrigins = _values.WebOrigins(SettingDefinitions.CorsOrigins) ?? [],
+        };
     }
 
     /// <summary>Reads where the data are kept.</summary>

@@ -11,6 +11,9 @@ internal sealed record SiloSettings(IReadOnlyList<DatacenterSettings> Datacenter
     /// <summary>How the log is written.</summary>
     public LogFormat LogFormat { get; init; } = LogFormat.Text;
 
+    /// <summary>The web origins whose pages may call the store.</summary>
+    public IReadOnlyList<string> CorsOrigins { get; init; } = [];
+
     /// <summary>The folder that holds a folder for each datacenter; null where the data are in databases.</summary>
     public string? DataDirectory { get; init; }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using OrleansStore.Datacenters.Links;
+using OrleansStore.Http;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Silo.Settings;
@@ -58,6 +59,14 @@ internal sealed class ValueReader(RawSettings raw)
         "must be an http or https address without path, such as https://dc1.example.com",
         text => Uri.TryCreate(text, UriKind.Absolute, out var address) && (address.Scheme == Uri.UriSchemeHttp || address.Scheme == Uri.UriSchemeHttps) && address.Host.Length is > 0 and <= 255
             && address.PathAndQuery == "/" && address.Fragment.Length == 0 && address.UserInfo.Length == 0 ? address : null);
+
+    /// <summary>The origins of web pages, separated by commas.</summary>
+    public string[]? WebOrigins(SettingDefinition definition) => Read(
+        definition,
+        "must be *, or http or https addresses without a path, separated by commas, such as https://app.example.com,http://localhost:3000",
+        static text => text.Split(',', StringSplitOptions.TrimEntries) is var origins && new HttpFacadeOptions { CorsOrigins = origins }.FindErrors().Count == 0
+            ? origins
+            : null);
 
     /// <summary>Where to serve HTTP; port 0 is any free one.</summary>
     public IPEndPoint? Address(SettingDefinition definition) => Read(

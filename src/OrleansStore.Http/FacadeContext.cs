@@ -20,6 +20,9 @@ internal sealed record FacadeContext(IStoreService Store, HttpFacadeOptions Opti
     /// <summary>The memory for answers that were not taken yet.</summary>
     public AnswerBudget Answers { get; } = new(Options.MaxBufferedAnswerBytes, Time);
 
+    /// <summary>Which pages of other origins may call the store; null if none may.</summary>
+    public CrossOriginPolicy? Cors { get; } = Options.CorsOrigins.Count > 0 ? new(Options.CorsOrigins) : null;
+
     /// <summary>The places for requests in the store.</summary>
     public RequestGate Requests { get; } = new(Options.MaxConcurrentRequests);
 

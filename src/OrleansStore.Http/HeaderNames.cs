@@ -19,6 +19,9 @@ internal static class HeaderNames
     public const string Timeout = "OrleansStore-Timeout";
     public const string IdempotencyKey = "Idempotency-Key";
     public const string Session = "OrleansStore-Session";
+
+    /// <summary>The longest time in milliseconds for which a watch may send nothing. The answer repeats the header if the server honours it.</summary>
+    public const string Heartbeat = "OrleansStore-Heartbeat";
     public const string LastEventId = "Last-Event-ID";
     public const string FetchSite = "Sec-Fetch-Site";
 }

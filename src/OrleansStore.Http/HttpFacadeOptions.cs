@@ -52,6 +52,9 @@ public sealed record HttpFacadeOptions
     /// <summary>The label combinations shown of one metric; what exceeds them is counted in one series with the label <c>overflow</c>. In [1, 100,000]. Default 1,000.</summary>
     public int MaxSeriesPerMetric { get; init; } = 1000;
 
+    /// <summary>The origins whose pages may read and write from a browser, such as <c>https://app.example.com</c>, or <c>*</c>. Default: none.</summary>
+    public IReadOnlyList<string> CorsOrigins { get; init; } = [];
+
     /// <summary>The defaults, with less room for bodies and answers where the process has little memory.</summary>
     /// <param name="memoryBytes">What the process may use, such as <see cref="GCMemoryInfo.TotalAvailableMemoryBytes"/>.</param>
     /// <param name="facades">How many facades share it.</param>
@@ -84,6 +87,8 @@ public sealed record HttpFacadeOptions
         CheckTime(nameof(DrainTimeout), DrainTimeout, TimeSpan.Zero, TimeSpan.FromMinutes(1));
         CheckTime(nameof(StalledAnswerTimeout), StalledAnswerTimeout, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
         CheckTime(nameof(RetryDelay), RetryDelay, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
+        errors.AddRange(CorsOrigins.Where(static origin => !CrossOriginPolicy.IsOrigin(origin)).Select(static origin =>
+            $"{nameof(CorsOrigins)} has '{origin}'; an origin is * or an http or https address without a path, such as https://app.example.com."));
 
         // A limit that no request can use up to its end is a mistake of the configuration.
         var smallestJson = (4L * MaxValueBytes / 3) + (16 * 1024);

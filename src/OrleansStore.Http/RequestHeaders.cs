@@ -121,9 +121,9 @@ internal static class RequestHeaders
         }
 
         string? site = exchange.Headers[HeaderNames.FetchSite];
-        return site is null or "none" or "same-origin"
+        return site is null or "none" or "same-origin" || exchange.Facade.Cors?.Allows(exchange.Http) == true
             ? null
-            : new Problem(ProblemTypes.Forbidden, "A page of another site may not change anything here.");
+            : new Problem(ProblemTypes.Forbidden, "A page of another site may not change anything here, unless --cors-origins names it.");
     }
 
     /// <summary>Takes one pair of enclosing quotes off an idempotency key: they are how a structured header writes a string (RFC 9651, section 3.3.3), not part of it.</summary>

@@ -79,7 +79,16 @@ internal sealed partial class StoreFacade : IDisposable
         connection?.Begin();
         try
         {
-            await (exchange.Route.IsGuarded && _context.Requests.IsFull ? RefuseAsync(exchange) : AnswerAsync(exchange));
+            if (_context.Cors?.Apply(exchange.Http) == true)
+            {
+                await UnreadBody.LeaveAsync(exchange, _context.Options.DrainLimitBytes);
+                Reply.Start(exchange, StatusCodes.Status204NoContent);
+            }
+            else
+            {
+                await (exchange.Route.IsGuarded && _context.Requests.IsFull ? RefuseAsync(exchange) : AnswerAsync(exchange));
+            }
+
             await UnreadBody.FinishAsync(exchange);
         }
         catch (Exception e) when (e is OperationCanceledException or IOException && exchange.IsAbandoned)
@@ -99,8 +108,11 @@ internal sealed partial class StoreFacade : IDisposable
     private Task RefuseAsync(Exchange exchange)
     {
         _context.Requests.CountRefused();
-        return Reply.ProblemAsync(exchange, Problem.Throttled(RequestGate.Refusal));
+        return FailAsync(exchange, Problem.Throttled(RequestGate.Refusal));
     }
+
+    private static Task FailAsync(Exchange exchange, Problem problem) =>
+        EventStreamRetry.Applies(exchange, problem) ? EventStreamRetry.SendAsync(exchange, problem) : Reply.ProblemAsync(exchange, problem);
 
     private async Task AnswerAsync(Exchange exchange)
     {
@@ -117,7 +129,7 @@ internal sealed partial class StoreFacade : IDisposable
         }
 
         exchange.Response.Clear();
-        await Reply.ProblemAsync(exchange, problem);
+        await FailAsync(exchange, problem);
     }
 
     private Task RouteAsync(Exchange exchange)

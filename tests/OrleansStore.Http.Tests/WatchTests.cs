@@ -73,15 +73,80 @@ public sealed class WatchTests
         Assert.True(Assert.Single(_requests).IncludePrevious);
     }
 
-    [Fact]
-    public async Task Browser_GetsAPageThatWatchesTheSameAddress()
+    [Theory]
+    [InlineData("Sec-Fetch-Mode", "navigate")]
+    [InlineData("Upgrade-Insecure-Requests", "1")]
+    public async Task Browser_GetsAPageThatWatchesTheSameAddress(string header, string value)
     {
         await using var host = await StartAsync();
-        var reply = await host.GetAsync("/v1/watch?prefix=a", ("Accept", "text/html,application/xhtml+xml,*/*;q=0.8"));
+        var reply = await host.GetAsync("/v1/watch?prefix=a", ("Accept", "text/html,application/xhtml+xml,*/*;q=0.8"), (header, value));
         Assert.Equal((200, "text/html; charset=utf-8"), (reply.Status, reply.Header("Content-Type")));
         Assert.Contains("new EventSource(location.href)", reply.Text, StringComparison.Ordinal);
         Assert.Contains("default-src 'none'", reply.Header("Content-Security-Policy"), StringComparison.Ordinal);
         Assert.Empty(_requests);
+    }
+
+    [Theory]
+    [InlineData("User-Agent", "Java/17")]
+    [InlineData("Sec-Fetch-Mode", "cors")]
+    public async Task Program_GetsEvents_AlthoughItAcceptsHtml(string header, string value)
+    {
+        await using var host = await StartAsync();
+        _events.Writer.Complete();
+        var reply = await host.GetAsync("/v1/watch", ("Accept", "text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2"), (header, value));
+        Assert.Equal("text/event-stream", reply.Header("Content-Type"));
+    }
+
+    [Theory]
+    [InlineData("text/event-stream", "event: failed\ndata: {\"code\":\"keyspace-not-found\",\"detail\":\"deleted\"}\n\n")]
+    [InlineData("application/x-ndjson", "{\"event\":\"failed\",\"code\":\"keyspace-not-found\",\"detail\":\"deleted\"}\n")]
+    public async Task Stream_EndsWithTheReason_WhenTheWatchFails(string accept, string end)
+    {
+        await using var host = await StartAsync(Change);
+        _events.Writer.Complete(new StoreException(ErrorCode.KeyspaceNotFound, "deleted"));
+        Assert.EndsWith(end, (await host.GetAsync("/v1/watch", ("Accept", accept))).Text, StringComparison.Ordinal);
+        Assert.Empty(host.Complaints);
+    }
+
+    [Fact]
+    public async Task Poll_ReturnsItsChanges_BeforeItReportsAFailure()
+    {
+        await using var host = await StartAsync(Change);
+        _events.Writer.Complete(new StoreException(ErrorCode.KeyspaceNotFound, "deleted"));
+        Assert.EndsWith("\"next\":\"t1\"}\n", (await host.GetAsync("/v1/watch?wait=50s")).Text, StringComparison.Ordinal);
+        (await host.GetAsync("/v1/watch?wait=50s&from=t1")).AssertProblem(404, "keyspace-not-found");
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.Unavailable, "unavailable")]
+    [InlineData(ErrorCode.Throttled, "throttled")]
+    public async Task EventSource_IsAskedToRetry_WhenTheWatchCannotBeginNow(ErrorCode code, string name)
+    {
+        await using var host = await TestHost.StartAsync(new MemoryStore { Watch = (_, _) => throw new StoreException(code, "not now", isTransient: true) });
+
+        var reply = await host.GetAsync("/v1/watch", ("Accept", "text/event-stream"), ("Last-Event-ID", "AQID"));
+
+        Assert.Equal((200, "text/event-stream"), (reply.Status, reply.Header("Content-Type")));
+        Assert.Equal($"id: AQID\nretry: 1000\nevent: unavailable\ndata: {{\"code\":\"{name}\",\"detail\":\"not now\"}}\n\n", reply.Text);
+        (await host.GetAsync("/v1/watch", ("Accept", "application/x-ndjson"))).AssertProblem(503, name);
+        (await host.GetAsync("/v1/watch?wait=1s", ("Accept", "text/event-stream"))).AssertProblem(503, name);
+        (await host.GetAsync("/v1/watch?values=2", ("Accept", "text/event-stream"))).AssertProblem(400, "bad-request");
+    }
+
+    [Fact]
+    public async Task Heartbeats_AreEmptyLines_AndAreConfirmed()
+    {
+        await using var host = await StartAsync(new HastyTime());
+        using var request = new HttpRequestMessage(HttpMethod.Get, "/v1/watch");
+        request.Headers.Add("Accept", "application/x-ndjson");
+        request.Headers.Add("OrleansStore-Heartbeat", "3000");
+        using var response = await host.Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+        using var reader = new StreamReader(await response.Content.ReadAsStreamAsync());
+
+        Assert.Equal(["3000"], response.Headers.GetValues("OrleansStore-Heartbeat"));
+        Assert.Contains("open", await reader.ReadLineAsync(), StringComparison.Ordinal);
+        Assert.Equal(("", ""), (await reader.ReadLineAsync(), await reader.ReadLineAsync()));
+        (await host.GetAsync("/v1/watch", ("OrleansStore-Heartbeat", "999"))).AssertProblem(400, "bad-request");
     }
 
     [Fact]

@@ -35,6 +35,14 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    public void CorsOrigins_AreAList_AndAreValidated()
+    {
+        Assert.Empty(Reading.Settings("").CorsOrigins);
+        Assert.Equal(["https://a.example", "http://localhost:3000"], Reading.Settings("--cors-origins https://a.example,http://localhost:3000").CorsOrigins);
+        Assert.Contains("without a path", Reading.Complaint("--cors-origins https://a.example,b.example"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Ports_AreShifted_WhenTheFirstOfARangeIsGiven()
     {
         var settings = Reading.Settings("--http-port 8001 --peer-port=9001");

@@ -10,8 +10,6 @@ namespace OrleansStore.Http.Watches;
 /// <param name="stopping">Set when the process begins to stop: watches end then, in order.</param>
 internal sealed class WatchHandler(CancellationToken stopping)
 {
-    private const string Events = "text/event-stream";
-    private const string Lines = "application/x-ndjson";
     private const int MaxPageBytes = 256 * 1024;
 
     private static readonly TimeSpan KeepAliveInterval = TimeSpan.FromSeconds(15);
@@ -27,7 +25,7 @@ internal sealed class WatchHandler(CancellationToken stopping)
             return;
         }
 
-        if (query.Wait is null && Accepts(exchange, "text/html"))
+        if (query.Wait is null && WatchFormat.IsNavigation(exchange.Headers))
         {
             await WatchPage.SendAsync(exchange);
             return;
@@ -43,21 +41,8 @@ internal sealed class WatchHandler(CancellationToken stopping)
                 throw new StoreException(ErrorCode.Unavailable, "The watch ended before it began.", isTransient: true);
             }
 
-            await (query.Wait is { } wait ? PollAsync(exchange, events, wait, end) : StreamAsync(exchange, events, end));
+            await (query.Wait is { } wait ? PollAsync(exchange, events, wait, end) : StreamAsync(exchange, events, query.Heartbeat, end));
         }
-    }
-
-    private static bool Accepts(Exchange exchange, string type)
-    {
-        foreach (var line in exchange.Headers.Accept)
-        {
-            if (line?.Contains(type, StringComparison.OrdinalIgnoreCase) == true)
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 
     /// <summary>Waits for the end of a step that nobody needs any more: until then the events cannot be disposed of.</summary>
@@ -74,19 +59,24 @@ internal sealed class WatchHandler(CancellationToken stopping)
         }
     }
 
-    private async Task StreamAsync(Exchange exchange, IAsyncEnumerator<WatchEvent> events, CancellationTokenSource end)
+    private async Task StreamAsync(Exchange exchange, IAsyncEnumerator<WatchEvent> events, TimeSpan? heartbeat, CancellationTokenSource end)
     {
-        var isLines = Accepts(exchange, Lines);
+        var isLines = WatchFormat.Accepts(exchange.Headers, WatchFormat.Lines);
         var response = Reply.Start(exchange, StatusCodes.Status200OK);
-        response.ContentType = isLines ? Lines : Events;
+        response.ContentType = isLines ? WatchFormat.Lines : WatchFormat.Events;
+        if (heartbeat is not null)
+        {
+            response.Headers[HeaderNames.Heartbeat] = exchange.Headers[HeaderNames.Heartbeat];
+        }
 
         // Proxies that gather answers would hold events back.
         response.Headers["X-Accel-Buffering"] = "no";
-        var stream = new WatchStream(exchange, _json, isLines);
+        var stream = new WatchStream(exchange, _json, isLines) { RepeatsToken = heartbeat is null };
         var pending = Task.FromResult(true);
         try
         {
-            using var alive = new PeriodicTimer(KeepAliveInterval, exchange.Facade.Time);
+            // The first tick after an event sends nothing, so a stream is silent for up to two periods.
+            using var alive = new PeriodicTimer(heartbeat / 2 ?? KeepAliveInterval, exchange.Facade.Time);
             var tick = alive.WaitForNextTickAsync(CancellationToken.None).AsTask();
             while (await pending)
             {
@@ -102,6 +92,10 @@ internal sealed class WatchHandler(CancellationToken stopping)
         catch (OperationCanceledException) when (stopping.IsCancellationRequested && !exchange.IsAbandoned)
         {
             await stream.SendAsync(Stopping, CancellationToken.None);
+        }
+        catch (StoreException failure)
+        {
+            await stream.FailAsync(ProblemDetails.Of(failure, isWrite: false));
         }
         finally
         {
@@ -138,6 +132,10 @@ internal sealed class WatchHandler(CancellationToken stopping)
             catch (OperationCanceledException) when (!exchange.IsAbandoned)
             {
                 // The time is over, or the process stops: the next request goes on from the token.
+            }
+            catch (StoreException) when (page.Count > 0)
+            {
+                // The caller gets these changes first. The next request meets the same failure.
             }
         }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Targets;
 
@@ -7,8 +8,12 @@ namespace OrleansStore.Http.Watches;
 /// <summary>The query of a watch.</summary>
 /// <param name="Request">What is watched.</param>
 /// <param name="Wait">How long a long poll waits; null for a stream.</param>
-internal readonly record struct WatchQuery(WatchRequest Request, TimeSpan? Wait)
+/// <param name="Heartbeat">How long a stream may be silent; null for the default.</param>
+internal readonly record struct WatchQuery(WatchRequest Request, TimeSpan? Wait, TimeSpan? Heartbeat)
 {
+    private const int MinHeartbeatMilliseconds = 1_000;
+    private const int MaxHeartbeatMilliseconds = 30_000;
+
     // A bound may be what follows the longest key.
     private const int MaxBoundBytes = StoreLimits.MaxKeyBytes + 1;
 
@@ -28,8 +33,10 @@ internal readonly record struct WatchQuery(WatchRequest Request, TimeSpan? Wait)
 
         var (isInitial, hasValues, hasPrevious) = (FlagOf(parameters[5], false), FlagOf(parameters[6], true), FlagOf(parameters[7], false));
         var waitProblem = ReadWait(parameters[8], exchange.Facade.Options.MaxTimeout, out var wait);
+        var heartbeatProblem = ReadHeartbeat(exchange.Headers[HeaderNames.Heartbeat], out var heartbeat);
         problem = ReadKeys(parameters, out var request)
             ?? waitProblem
+            ?? heartbeatProblem
             ?? (isInitial is null ? Problem.BadRequest("initial must be true or false.") : null)
             ?? (hasValues is null ? Problem.BadRequest("values must be true or false.") : null)
             ?? (hasPrevious is null ? Problem.BadRequest("previous must be true or false.") : null)
@@ -41,7 +48,8 @@ internal readonly record struct WatchQuery(WatchRequest Request, TimeSpan? Wait)
 
         var last = exchange.Headers[HeaderNames.LastEventId];
         var from = last.Count > 0 && last[0] is { Length: > 0 } id ? id : parameters[4] is { Length: > 0 } token ? token : null;
-        watch = new WatchQuery(request! with { From = from, Initial = isInitial == true, IncludeValues = hasValues == true, IncludePrevious = hasPrevious == true }, wait);
+        request = request! with { From = from, Initial = isInitial == true, IncludeValues = hasValues == true, IncludePrevious = hasPrevious == true };
+        watch = new WatchQuery(request, wait, heartbeat);
         return true;
     }
 
@@ -87,6 +95,16 @@ internal readonly record struct WatchQuery(WatchRequest Request, TimeSpan? Wait)
 
         wait = length;
         return null;
+    }
+
+    private static Problem? ReadHeartbeat(string? text, out TimeSpan? heartbeat)
+    {
+        var isValid = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds)
+            && milliseconds is >= MinHeartbeatMilliseconds and <= MaxHeartbeatMilliseconds;
+        heartbeat = isValid ? TimeSpan.FromMilliseconds(milliseconds) : null;
+        return isValid || text is null
+            ? null
+            : Problem.BadRequest($"{HeaderNames.Heartbeat} must be a number of milliseconds from {MinHeartbeatMilliseconds} to {MaxHeartbeatMilliseconds}.");
     }
 
     private static bool? FlagOf(string? text, bool otherwise) => text switch

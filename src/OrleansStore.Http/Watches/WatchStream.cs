@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
+using System.Text.Json;
+using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
 
 namespace OrleansStore.Http.Watches;
@@ -11,40 +13,57 @@ namespace OrleansStore.Http.Watches;
 /// <param name="isLines">Whether each event is a line of JSON, and not a server-sent event.</param>
 internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLines)
 {
+    private const int RetriesPerKeepAlive = 10;
+
     private static readonly TimeSpan RoomRetryDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly PacedOutput _output = new(exchange);
     private string? _token;
     private bool _isQuiet;
 
+    /// <summary>Whether the keep-alive of a stream of lines is a progress event. Frequent heartbeats are empty lines, because tokens can be long.</summary>
+    public bool RepeatsToken { get; init; }
+
     /// <summary>Sends an event.</summary>
     public async ValueTask SendAsync(WatchEvent told, CancellationToken cancellationToken)
     {
         _isQuiet = false;
-        _token = told.Token ?? _token;
         var bytes = told.Changes?.CountBytes() ?? 0;
         if (bytes <= PacedOutput.PieceBytes)
         {
-            await _output.WriteAsync(Write(told));
+            await WriteAsync(told);
             return;
         }
 
         // Large values wait for room, and hold it until the caller has taken them.
         var answers = exchange.Facade.Answers;
         var room = Math.Min(3 * bytes, exchange.Facade.Options.MaxBufferedAnswerBytes / 2);
-        while (answers.Take(room, room) == 0)
+        for (var tries = 1; answers.Take(room, room) == 0; tries++)
         {
+            if (tries % RetriesPerKeepAlive == 0)
+            {
+                await KeepAliveAsync();
+            }
+
             await Task.Delay(RoomRetryDelay, exchange.Facade.Time, cancellationToken);
         }
 
         try
         {
-            await _output.WriteAsync(Write(told));
+            await WriteAsync(told);
         }
         finally
         {
             answers.Return(room);
         }
+    }
+
+    /// <summary>Sends the last event of a watch that no datacenter can resume.</summary>
+    public ValueTask FailAsync(Problem problem)
+    {
+        var members = $"\"code\":\"{problem.Type.Code}\",\"detail\":\"{JsonEncodedText.Encode(problem.Detail)}\"";
+        var text = isLines ? $"{{\"event\":\"failed\",{members}}}\n" : $"event: failed\ndata: {{{members}}}\n\n";
+        return _output.WriteAsync(Encoding.UTF8.GetBytes(text));
     }
 
     /// <summary>Shows that the connection lives, where nothing was sent since the last call.</summary>
@@ -56,13 +75,20 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
             await _output.FlushAsync();
         }
 
-        _isQuiet = true;
+        _isQuiet = !_isQuiet || RepeatsToken;
+    }
+
+    private ValueTask WriteAsync(WatchEvent change)
+    {
+        // A keep-alive may repeat the token only after its event was sent.
+        _token = change.Token ?? _token;
+        return _output.WriteAsync(Write(change));
     }
 
     // It allocates nothing: a process with thousands of idle watches is to come to rest, and give back memory.
     private void WriteSign(PipeWriter output)
     {
-        if (isLines && _token is not null)
+        if (isLines && RepeatsToken && _token is not null)
         {
             output.Write("{\"event\":\"progress\",\"token\":\""u8);
             Encoding.ASCII.GetBytes(_token, output);
@@ -90,6 +116,11 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
             output.Write("id: "u8);
             Encoding.ASCII.GetBytes(token, output);
             output.Write("\n"u8);
+        }
+
+        if (told.Kind == WatchEventKind.Unavailable)
+        {
+            Encoding.ASCII.GetBytes(EventStreamRetry.RetryLine(exchange.Facade.Options.RetryDelay), output);
         }
 
         output.Write("event: "u8);
