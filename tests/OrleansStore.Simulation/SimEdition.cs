@@ -59,4 +59,7 @@ internal enum SimEdition
 
     /// <summary>Also runs whose whole work is in a keyspace whose policy changes, and transactions over keyspaces of which one is deleted.</summary>
     Policies = 19,
+
+    /// <summary>Also watches of the keyspaces that are deleted and created again.</summary>
+    WatchedKeyspaces = 20,
 }

@@ -22,9 +22,11 @@ internal sealed partial class SimTenant(SimCluster cluster) : SimUser(cluster)
     private readonly List<long>[] _possible = [.. Enumerable.Range(0, KeyCount).Select(static _ => new List<long>())];
     private long _lastNumber;
     private KeyspaceId _id;
+    private SimKeyspaceWatcher? _watcher;
 
     protected override async Task WorkAsync()
     {
+        _watcher = Cluster.Edition >= SimEdition.WatchedKeyspaces ? new SimKeyspaceWatcher(Cluster, Scheduler, Name) : null;
         while (!IsStopped)
         {
             await Cluster.World.Delay(Cluster.World.Milliseconds(2_000), Scheduler);
@@ -56,6 +58,7 @@ internal sealed partial class SimTenant(SimCluster cluster) : SimUser(cluster)
         for (var steps = 10 + Next(40); steps > 0 && !IsStopped; steps--)
         {
             await Cluster.World.Delay(Cluster.World.Milliseconds(200), Scheduler);
+            await (_watcher?.EnsureWatchingAsync(_id) ?? Task.CompletedTask);
             last = await FindAsync() ?? last;
             if (last is not null)
             {
@@ -70,6 +73,8 @@ internal sealed partial class SimTenant(SimCluster cluster) : SimUser(cluster)
         {
             await CheckGoneAsync(last);
         }
+
+        await (_watcher?.CheckEndsAsync(_id) ?? Task.CompletedTask);
     }
 
     /// <summary>The keyspace as some datacenter has it; null where that has not heard of it.</summary>

@@ -23,7 +23,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         "lease over", "lease of a dead client", "leased put Applied", "leased put LeaseEnded", "lease described",
         "topology changed", "datacenter drained", "all buckets moved",
         "read of all accounts Applied", "transfer Applied", "wide count Applied", "wide transaction Applied", "wide transaction PreconditionFailed", "wide transaction sent again", "wide outcome Applied", "wide outcome NeverApplied",
-        "keyspace created", "keyspace deleted", "put in a keyspace Applied", "read in a keyspace",
+        "keyspace created", "keyspace deleted", "put in a keyspace Applied", "read in a keyspace", "watch ended with its keyspace",
         "policy changed", "asynchronous datacenter", "replica without records", "transaction over keyspaces Applied",
     ];
 
@@ -170,7 +170,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         }
     }
 
-    private static SimCluster Run(ulong seed, Action<SimCluster>? faultsEnded = null) => Run(seed, SimEdition.Policies, nameof(Store_KeepsItsPromises_WhenEverythingFails), faultsEnded);
+    private static SimCluster Run(ulong seed, Action<SimCluster>? faultsEnded = null) => Run(seed, SimEdition.WatchedKeyspaces, nameof(Store_KeepsItsPromises_WhenEverythingFails), faultsEnded);
 
     private static SimCluster Run(ulong seed, SimEdition edition, string replay, Action<SimCluster>? faultsEnded = null)
     {

@@ -41,6 +41,11 @@ internal static class VerifyReport
                 : $"{report.Watches.Watches} watches, which went on elsewhere when their datacenter failed, were told of {report.Watches.Changes:N0} changes");
         }
 
+        if (report.Watches.EndsChecked is { } ends)
+        {
+            output.WriteLine($"The end of watches was checked after {ends}");
+        }
+
         if (report.Holders is not { Locks: 0, Leases: 0, LeftOut: null })
         {
             output.WriteLine(report.Holders.LeftOut is { } reason

@@ -1,6 +1,7 @@
 using OrleansStore.Client;
 using OrleansStore.Verification.Nemesis.Checks;
 using OrleansStore.Verification.Nemesis.Faults;
+using OrleansStore.Verification.Nemesis.Processes;
 using OrleansStore.Verification.Nemesis.Reports;
 using OrleansStore.Verification.Nemesis.Statistics;
 using OrleansStore.Verification.Nemesis.Workload;
@@ -155,6 +156,7 @@ public sealed class NemesisRun
         var verdict = await CheckAsync([.. everybody.Select(client => client.Log)], finalFrom).ConfigureAwait(false);
         var statistics = new FaultStatistics(_injector!.Windows, worked, client => client % stores.Count);
         var impacts = statistics.Summarize(logs);
+        var watched = await CheckWatchEndsAsync(watches.Check([.. everybody.Select(client => client.Log)]), cancellationToken).ConfigureAwait(false);
 
         // Last of all: also a process that ends while nobody asks it anything does so by itself.
         _notRecovered.AddRange(_target.FindComplaints());
@@ -168,7 +170,7 @@ public sealed class NemesisRun
             MeasuredMaximum = maximum,
             Worked = worked,
             History = verdict,
-            Watches = watches.Check([.. everybody.Select(client => client.Log)]),
+            Watches = watched,
             Holders = holders.Check(),
             Contradictions = [.. everybody.SelectMany(client => client.Contradictions)],
             Refusals = [.. everybody.SelectMany(client => client.Refusals)],
@@ -181,6 +183,19 @@ public sealed class NemesisRun
             Operations = LatencyStatistics.ByKind(logs, worked),
             WasStopped = cancellationToken.IsCancellationRequested,
         };
+    }
+
+    /// <summary>Adds the checks that delete a keyspace and restore the store. They need a healthy cluster of the tool's own.</summary>
+    private async Task<WatchVerdict> CheckWatchEndsAsync(WatchVerdict verdict, CancellationToken cancellationToken)
+    {
+        if (_target is not OwnCluster cluster || verdict.LeftOut is not null || _notRecovered.Count > 0 || cancellationToken.IsCancellationRequested)
+        {
+            return verdict;
+        }
+
+        var restores = _planned.Contains(FaultKind.Kill) || _planned.Contains(FaultKind.AllKilled);
+        var violations = await new WatchEndCheck(cluster, _options, _clock).RunAsync(restores).ConfigureAwait(false);
+        return verdict with { Violations = [.. verdict.Violations, .. violations], EndsChecked = restores ? "a deleted keyspace and a restore" : "a deleted keyspace" };
     }
 
     private async Task InjectAsync(ReadinessProbe probe, ServiceProbe service, SplitMix64 random, CancellationToken cancellationToken)

@@ -9,6 +9,9 @@ public sealed record WatchVerdict(int Watches, long Changes, IReadOnlyList<strin
     /// <summary>Why nobody watched; null where somebody did.</summary>
     public string? LeftOut { get; init; }
 
+    /// <summary>The events after which watches had to end with the reason, in words; null if that was not checked.</summary>
+    internal string? EndsChecked { get; init; }
+
     /// <summary>Of a run without watches.</summary>
     public static WatchVerdict None { get; } = new(0, 0, []);
 }

@@ -204,6 +204,37 @@ public sealed class OwnCluster : IStartedCluster
         }
     }
 
+    /// <summary>Kills all processes, copies their data folders, and starts them again. It does not wait for them to be ready.</summary>
+    internal Task CopyDataAsync() => WhileAllAreDownAsync(static (data, copy) => ReplaceFolder(copy, with: data));
+
+    /// <summary>Kills all processes and starts them on the copies of <see cref="CopyDataAsync"/>. It does not wait for them to be ready.</summary>
+    internal Task RestoreDataAsync() => WhileAllAreDownAsync(static (data, copy) => ReplaceFolder(data, with: copy));
+
+    private static void ReplaceFolder(string folder, string with)
+    {
+        if (Directory.Exists(folder))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+
+        foreach (var directory in Directory.GetDirectories(with, "*", SearchOption.AllDirectories).Prepend(with))
+        {
+            var target = Directory.CreateDirectory(Path.Combine(folder, Path.GetRelativePath(with, directory))).FullName;
+            Array.ForEach(Directory.GetFiles(directory), file => File.Copy(file, Path.Combine(target, Path.GetFileName(file))));
+        }
+    }
+
+    private async Task WhileAllAreDownAsync(Action<string, string> useDataAndCopy)
+    {
+        await Task.WhenAll(Enumerable.Range(0, Size).Select(KillAsync)).ConfigureAwait(false);
+        for (var i = 0; i < Size; i++)
+        {
+            useDataAndCopy(Path.Combine(DataOf(i), $"dc{i + 1}"), Path.Combine(_options.Folder, "copy", $"dc{i + 1}"));
+        }
+
+        await RestartEndedAsync().ConfigureAwait(false);
+    }
+
     private async Task PrepareDiskAsync()
     {
         Directory.CreateDirectory(_options.Folder);
