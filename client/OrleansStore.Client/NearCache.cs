@@ -26,7 +26,7 @@ public sealed class NearCache : IAsyncDisposable
     private NearCache(IStore store, NearCacheOptions options)
     {
         (_store, _options, _table) = (store, options, new CacheTable(options));
-        _watched = WatchRequest.ForRange(NamespaceId.Default, Encoding.UTF8.GetBytes(options.Prefix)) with { IncludeValues = false };
+        _watched = WatchRequest.ForRange(NamespaceId.Default, Encoding.UTF8.GetBytes(options.Prefix)) with { IncludeValues = false, ReportOutages = true };
         _watching = WatchAsync();
     }
 
@@ -39,7 +39,11 @@ public sealed class NearCache : IAsyncDisposable
     /// <summary>About how much memory the records take.</summary>
     public long Bytes => _table.Bytes;
 
-    /// <summary>Why the watch has ended; null while it runs. The cache is empty meanwhile, passes all reads on, and tries another watch every second.</summary>
+    /// <summary>Why the watch is not running; null while it runs.</summary>
+    /// <remarks>
+    /// If the watch has ended, the cache is empty, passes all reads on, and starts another watch every second. If no datacenter serves the watch
+    /// (<see cref="ErrorCode.Unavailable"/>), the cache keeps its records up to <see cref="NearCacheOptions.MaxAge"/>, and the watch resumes later.
+    /// </remarks>
     public StoreException? WatchFailure { get; private set; }
 
     /// <summary>Makes a cache and waits until its watch has begun.</summary>
@@ -170,10 +174,12 @@ public sealed class NearCache : IAsyncDisposable
 
     private void Take(WatchEvent told)
     {
+        WatchFailure = told.Kind == WatchEventKind.Unavailable
+            ? new StoreException(ErrorCode.Unavailable, told.Detail ?? "No datacenter serves the watch now.", isTransient: true)
+            : null;
         if (told.Kind == WatchEventKind.Open)
         {
             _table.Reset(isOpen: true);
-            WatchFailure = null;
             _opened.TrySetResult();
         }
 

@@ -5,6 +5,7 @@ namespace OrleansStore.Client;
 internal sealed class WatchProgress(WatchRequest request)
 {
     private int _failures;
+    private bool _isOutageReported;
 
     /// <summary>Where the next datacenter goes on; null for the beginning.</summary>
     public string? Token { get; private set; } = request.From;
@@ -12,27 +13,50 @@ internal sealed class WatchProgress(WatchRequest request)
     /// <summary>Whether the caller was told anything: until then the watch may fail.</summary>
     public bool HasBegun { get; private set; }
 
+    /// <summary>The reason that the last datacenter gave for ending the watch; null if it gave none.</summary>
+    public string? EndReason { get; private set; }
+
     /// <summary>Takes in an event.</summary>
-    /// <param name="told">The event; null where the datacenter ended the watch without a word.</param>
-    /// <returns>Whether the caller is told; null where another datacenter has to go on.</returns>
-    /// <exception cref="StoreException"><see cref="ErrorCode.Compacted"/>: changes were missed.</exception>
-    public bool? Take(WatchEvent? told)
+    /// <param name="received">The event; null if the datacenter ended the watch without one.</param>
+    /// <param name="deliver">The event for the caller; null if there is none.</param>
+    /// <returns>False if another datacenter has to continue.</returns>
+    /// <exception cref="StoreException"><see cref="ErrorCode.Compacted"/>: the watch cannot continue from its position.</exception>
+    public bool Take(WatchEvent? received, out WatchEvent? deliver)
     {
-        if (told is null or { Kind: WatchEventKind.Unavailable })
+        deliver = null;
+        if (received is null or { Kind: WatchEventKind.Unavailable })
         {
-            Token = told?.Token ?? Token;
+            (Token, EndReason) = (received?.Token ?? Token, received?.Detail);
+            return false;
+        }
+
+        if (received.Kind == WatchEventKind.Compacted)
+        {
+            throw new StoreException(ErrorCode.Compacted, received.Detail ?? "Changes were missed: the history does not reach back to them.");
+        }
+
+        // A resumed watch is not a new one. A watch whose initial list broke off starts again, and the caller must know that.
+        var isResumed = received.Kind == WatchEventKind.Open && HasBegun && Token is not null;
+        deliver = isResumed ? _isOutageReported ? received with { Kind = WatchEventKind.Progress } : null
+            : IsHeartbeat(received) ? null
+            : received;
+        (HasBegun, _failures, _isOutageReported, Token) = (true, 0, false, received.Token ?? Token);
+        return true;
+    }
+
+    /// <summary>Whether an event only shows that the datacenter is alive.</summary>
+    public bool IsHeartbeat(WatchEvent received) => received.Kind == WatchEventKind.Progress && (received.Token ?? Token) == Token;
+
+    /// <summary>Makes the event that reports an outage, once for each outage, if the caller has asked for it.</summary>
+    public WatchEvent? ReportOutage(string? reason)
+    {
+        if (!request.ReportOutages || _isOutageReported)
+        {
             return null;
         }
 
-        if (told.Kind == WatchEventKind.Compacted)
-        {
-            throw new StoreException(ErrorCode.Compacted, told.Detail ?? "Changes were missed: the history does not reach back to them.");
-        }
-
-        // A watch that goes on is no new one. One whose list broke off begins anew, and says so.
-        var isResumed = told.Kind == WatchEventKind.Open && HasBegun && Token is not null;
-        (HasBegun, _failures, Token) = (true, 0, told.Token ?? Token);
-        return !isResumed;
+        _isOutageReported = true;
+        return new WatchEvent(WatchEventKind.Unavailable) { Token = Token, Detail = $"No datacenter serves the watch now. {reason}".TrimEnd() };
     }
 
     /// <summary>How long to wait before the next datacenter is asked: twice as long each time that nothing came.</summary>

@@ -32,6 +32,31 @@ public sealed class KeyspacesTests(RealStore real) : IDisposable
     }
 
     [Fact]
+    public async Task WatchAndNearCache_LearnThatTheirKeyspaceWasDeleted()
+    {
+        using var guard = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        await _store.CreateKeyspaceAsync(_name, new KeyspaceOptions { Buckets = 1 });
+        var keyspace = _store.InKeyspace(_name);
+        (await keyspace.PutAsync("a", "1")).ThrowIfNotApplied();
+        await using var cache = await NearCache.OpenAsync(keyspace);
+        Assert.NotNull(await cache.GetAsync(StoreKey.FromText("a")));
+        await using var events = keyspace.WatchAsync(WatchRequest.ForKey(StoreKey.FromText("a")), guard.Token).GetAsyncEnumerator(guard.Token);
+        Assert.True(await events.MoveNextAsync());
+
+        await _store.DeleteKeyspaceAsync(_name);
+
+        var failure = await Assert.ThrowsAsync<StoreException>(async () =>
+        {
+            while (await events.MoveNextAsync())
+            {
+                Assert.Equal(WatchEventKind.Progress, events.Current.Kind);
+            }
+        });
+        Assert.Equal(ErrorCode.KeyspaceNotFound, failure.Code);
+        await Until.TrueAsync("the cache is empty", () => cache is { Bytes: 0, WatchFailure: not null });
+    }
+
+    [Fact]
     public async Task Create_IsRefused_WhenItCannotBe()
     {
         await _store.CreateKeyspaceAsync(_name, new KeyspaceOptions { Buckets = 1 });

@@ -41,8 +41,22 @@ internal sealed class WatchCommand : CliCommand
     {
         var request = ReadRange(arguments) with { Initial = arguments.GetValue(_initial), IncludePrevious = arguments.GetValue(_previous), From = arguments.GetValue(_from) };
         var left = arguments.GetValue(_count) ?? int.MaxValue;
-        await foreach (var told in session.Store.WatchAsync(request, cancellationToken))
+        var isInterrupted = false;
+        await foreach (var told in session.Store.WatchAsync(request with { ReportOutages = true }, cancellationToken))
         {
+            if (told.Kind == WatchEventKind.Unavailable)
+            {
+                session.Tell($"{told.Detail} Still trying; changes are delayed until then.");
+                isInterrupted = true;
+                continue;
+            }
+
+            if (isInterrupted)
+            {
+                session.Tell("The watch has resumed.");
+                isInterrupted = false;
+            }
+
             if (session.IsJson)
             {
                 session.WriteJson(json => Write(json, told));

@@ -83,7 +83,7 @@ internal static class Failures
         ErrorCode.ValueTooLarge => "A store takes values of up to 1 MiB unless it is configured otherwise.",
         ErrorCode.IdempotencyMismatch => "Another write used this --idempotency-key. The same write under the same key is harmless; a new write needs a new key.",
         ErrorCode.RequestExpired => "What became of the write under this id can no longer be told, or was settled as never applied. A new write needs a new --idempotency-key.",
-        ErrorCode.Compacted => "It is too long ago. Name a later time or revision; a watch begins anew with --initial and without --from.",
+        ErrorCode.Compacted => "For a read, name a later time or revision. For a watch, start again with --initial and without --from.",
         ErrorCode.Throttled => "The store takes no more for now; nothing changed. Try again, more slowly, or with a longer --timeout.",
         ErrorCode.DiskFull => "A datacenter is short of disk space; nothing changed. Reads still work.",
         ErrorCode.MemoryFull => "Delete records, or give the datacenters more memory (--memory-limit of the silo, or a larger machine). Reads and deletes still work.",

@@ -3,64 +3,99 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
-/// <summary>Watches through routers: where one cannot go on, or its silo dies, the next does from the last token.</summary>
+/// <summary>Watches through routers: if one cannot continue, or its silo dies or freezes, the next resumes from the last token.</summary>
 internal sealed class GrainWatch(IStoreRouter router, CallSettings settings, WatchRequest request)
 {
-    private readonly WatchProgress _progress = new(request);
+    // A silo sends a heartbeat every 2 s.
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(5);
 
-    /// <exception cref="StoreException">The store refuses the watch, or cannot begin it in time, or changes were missed: <see cref="ErrorCode.Compacted"/>.</exception>
+    // A silo answers within 5 s, even if it cannot serve the watch.
+    private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(7);
+
+    // Until the cluster notices a frozen silo, the next grain may be placed on it again.
+    private static readonly TimeSpan FirstResumeTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly WatchProgress _progress = new(request);
+    private TimeSpan _openTimeout = OpenTimeout;
+    private long _servedAt;
+    private string? _lastFault;
+
+    /// <exception cref="StoreException">The store refuses the watch, it cannot begin in time, or it cannot continue from its position.</exception>
     public async IAsyncEnumerable<WatchEvent> RunAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var began = settings.Time.GetTimestamp();
+        _servedAt = settings.Time.GetTimestamp();
         while (true)
         {
-            var events = router.WatchAsync(request with { From = _progress.Token }, cancellationToken).GetAsyncEnumerator(cancellationToken);
-            await using (events)
+            var stream = new GrainWatchStream(router, request with { From = _progress.Token }, settings.Time, cancellationToken) { Timeout = _openTimeout };
+            await using (stream)
             {
-                while (await NextAsync(events, cancellationToken) is { } told)
+                while (await NextAsync(stream, cancellationToken) is { } told)
                 {
                     yield return told;
                 }
             }
 
-            if (!_progress.HasBegun && settings.Time.GetElapsedTime(began) >= settings.Options.Timeout)
+            _openTimeout = stream.IsOpen ? FirstResumeTimeout : TimeSpan.FromTicks(Math.Min(_openTimeout.Ticks * 3 / 2, OpenTimeout.Ticks));
+            _servedAt = stream.IsOpen ? settings.Time.GetTimestamp() : _servedAt;
+            if (settings.Time.GetElapsedTime(_servedAt) >= settings.Options.Timeout)
             {
-                throw new StoreException(ErrorCode.Unavailable, "The store cannot be watched now.", isTransient: true);
+                if (!_progress.HasBegun)
+                {
+                    throw new StoreException(ErrorCode.Unavailable, $"The store cannot be watched now. {_lastFault}".TrimEnd(), isTransient: true);
+                }
+
+                if (_progress.ReportOutage(_lastFault) is { } outage)
+                {
+                    yield return outage;
+                }
             }
 
-            await Task.Delay(_progress.NextPause(settings.Options.InitialBackoff, settings.Options.MaxBackoff, settings.Random.NextFraction()), settings.Time, cancellationToken);
+            var pause = _progress.NextPause(settings.Options.InitialBackoff, settings.Options.MaxBackoff, settings.Random.NextFraction());
+            await Task.Delay(pause, settings.Time, cancellationToken);
         }
     }
 
-    /// <returns>Null where another router has to go on.</returns>
-    private async ValueTask<WatchEvent?> NextAsync(IAsyncEnumerator<RouterAnswer<WatchEvent>> events, CancellationToken cancellationToken)
+    /// <returns>Null if another router has to continue.</returns>
+    private async ValueTask<WatchEvent?> NextAsync(GrainWatchStream stream, CancellationToken cancellationToken)
     {
         while (true)
         {
-            RouterAnswer<WatchEvent> answer;
+            RouterAnswer<WatchEvent>? answer;
             try
             {
-                if (!await events.MoveNextAsync())
-                {
-                    return null;
-                }
-
-                answer = events.Current;
+                answer = await stream.ReadAsync();
             }
-            catch (Exception) when (!cancellationToken.IsCancellationRequested)
+            catch (Exception reason) when (!cancellationToken.IsCancellationRequested)
             {
-                // Whatever it is, also a bug on the way or in the silo: what was told so far stands, and the token says where to go on.
+                // Orleans reports a lost silo with many exception types. The events so far are valid, and the token says where to resume.
+                _lastFault = reason.Message;
                 return null;
             }
 
-            if (answer.Result is not { } told)
+            if (answer is { Result: null })
             {
                 throw new StoreException(answer.Refusal ?? ErrorCode.BadRequest, answer.Detail ?? "The store refuses the request.");
             }
 
-            if (_progress.Take(told) is var isTold and not false)
+            if (answer?.Result is { Kind: WatchEventKind.Open })
             {
-                return isTold is null ? null : told;
+                // Older silos, and the router of this process, send no heartbeats.
+                stream.Timeout = Timeout.InfiniteTimeSpan;
+            }
+            else if (answer?.Result is { } received && _progress.IsHeartbeat(received))
+            {
+                stream.Timeout = MaxSilence;
+            }
+
+            if (!_progress.Take(answer?.Result, out var deliver))
+            {
+                _lastFault = _progress.EndReason;
+                return null;
+            }
+
+            if (deliver is not null)
+            {
+                return deliver;
             }
         }
     }

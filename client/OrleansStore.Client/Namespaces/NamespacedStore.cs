@@ -69,7 +69,15 @@ internal sealed partial class NamespacedStore(IStore store, StoreNamespace space
             ? WatchRequest.ForKey(space.Qualify(new StoreKey(range.Namespace, range.Start)))
             : WatchRequest.ForRange(
                 range.Namespace, Bound(request.Prefix, StoreLimits.MaxKeyBytes), Bound(range.Start, StoreLimits.MaxKeyBytes + 1), range.End.IsEmpty ? default : Bound(range.End, StoreLimits.MaxKeyBytes + 1));
-        await foreach (var told in store.WatchAsync(qualified with { From = request.From, Initial = request.Initial, IncludeValues = request.IncludeValues, IncludePrevious = request.IncludePrevious }, cancellationToken).ConfigureAwait(false))
+        qualified = qualified with
+        {
+            From = request.From,
+            Initial = request.Initial,
+            IncludeValues = request.IncludeValues,
+            IncludePrevious = request.IncludePrevious,
+            ReportOutages = request.ReportOutages,
+        };
+        await foreach (var told in store.WatchAsync(qualified, cancellationToken).ConfigureAwait(false))
         {
             if (told.Changes is not { } changes)
             {

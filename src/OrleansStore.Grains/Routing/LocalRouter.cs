@@ -153,11 +153,25 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
 
         await using (events)
         {
-            do
+            for (var answer = AnswerOf(events.Current); answer is not null; answer = await NextAsync(events))
             {
-                yield return new RouterAnswer<WatchEvent> { Result = events.Current, Bucket = events.Current.Bucket };
+                yield return answer;
             }
-            while (await events.MoveNextAsync());
+        }
+    }
+
+    private static RouterAnswer<WatchEvent> AnswerOf(WatchEvent change) => new() { Result = change, Bucket = change.Bucket };
+
+    /// <returns>The next event, or the refusal that ends the watch for good; null at the end.</returns>
+    private static async ValueTask<RouterAnswer<WatchEvent>?> NextAsync(IAsyncEnumerator<WatchEvent> events)
+    {
+        try
+        {
+            return await events.MoveNextAsync() ? AnswerOf(events.Current) : null;
+        }
+        catch (StoreException reason)
+        {
+            return AnswerTo(reason, new WatchEvent(WatchEventKind.Unavailable) { Detail = reason.Message });
         }
     }
 

@@ -10,7 +10,7 @@ internal sealed record ScriptedReply
     public byte[] Bytes { get; private init; } = [];
 
     /// <summary>Whether the connection is reset after the bytes.</summary>
-    public bool ThenResets { get; private init; }
+    public bool ThenResets { get; init; }
 
     /// <summary>What to wait for before the bytes are sent.</summary>
     public Task After { get; init; } = Task.CompletedTask;

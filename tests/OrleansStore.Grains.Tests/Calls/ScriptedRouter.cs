@@ -14,6 +14,12 @@ internal sealed class ScriptedRouter(params Func<object>[] answers) : IStoreRout
     /// <summary>How long each call was given.</summary>
     public List<TimeSpan> Timeouts { get; } = [];
 
+    /// <summary>Answers watches.</summary>
+    public Func<WatchRequest, CancellationToken, IAsyncEnumerable<RouterAnswer<WatchEvent>>>? Watch { get; init; }
+
+    public IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync(WatchRequest request, CancellationToken cancellationToken) =>
+        Watch!(request, cancellationToken);
+
     public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, TimeSpan timeout) => Next<ReadResult>(timeout);
 
     public ValueTask<RouterAnswer<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, TimeSpan timeout)

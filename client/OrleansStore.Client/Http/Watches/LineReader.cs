@@ -3,7 +3,9 @@ namespace OrleansStore.Client.Http.Watches;
 /// <summary>Reads lines of bytes from a stream.</summary>
 /// <param name="stream">Not owned.</param>
 /// <param name="maxBytes">The longest line that is taken.</param>
-internal sealed class LineReader(Stream stream, int maxBytes)
+/// <param name="timers">Limits each read from the stream.</param>
+/// <param name="maxSilence">How long the stream may deliver no byte. A long line on a slow connection may take longer.</param>
+internal sealed class LineReader(Stream stream, int maxBytes, TimerPool timers, TimeSpan maxSilence)
 {
     private byte[] _buffer = new byte[4096];
     private int _start;
@@ -14,7 +16,8 @@ internal sealed class LineReader(Stream stream, int maxBytes)
 
     /// <summary>Reads the next line.</summary>
     /// <returns>The line without its line feed, valid until the next call; null at the end of the stream.</returns>
-    /// <exception cref="IOException">The line is longer than it may be, or the stream broke.</exception>
+    /// <exception cref="StoreException">The line is too long.</exception>
+    /// <exception cref="IOException">The stream broke; so for <see cref="OperationCanceledException"/> if it was silent for too long.</exception>
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -30,7 +33,8 @@ internal sealed class LineReader(Stream stream, int maxBytes)
 
             _searched = _end - _start;
             MakeRoom();
-            var read = await stream.ReadAsync(_buffer.AsMemory(_end), cancellationToken).ConfigureAwait(false);
+            using var timer = timers.Start(maxSilence, cancellationToken);
+            var read = await stream.ReadAsync(_buffer.AsMemory(_end), timer.Token).ConfigureAwait(false);
             if (read == 0)
             {
                 return null;
@@ -50,7 +54,9 @@ internal sealed class LineReader(Stream stream, int maxBytes)
         var length = _end - _start;
         if (length >= maxBytes)
         {
-            throw new IOException($"A line of the answer has more than {maxBytes} bytes.");
+            throw new StoreException(
+                ErrorCode.ValueTooLarge,
+                $"An event of the watch has more than {maxBytes} bytes. Raise {nameof(StoreClientOptions.MaxAnswerBytes)}, or watch without previous values.");
         }
 
         var target = _start > _buffer.Length / 2 ? _buffer : new byte[Math.Min(2L * _buffer.Length, maxBytes)];

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
@@ -7,59 +8,74 @@ namespace OrleansStore.Client.Http.Watches;
 /// <summary>One watch at one datacenter.</summary>
 internal sealed class WatchConnection : IDisposable
 {
-    // The store sends something every 15 s.
-    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(40);
+    private const string MediaType = "application/x-ndjson";
+    private const string HeartbeatHeader = "OrleansStore-Heartbeat";
+    private const string HeartbeatMilliseconds = "3000";
+
+    // A datacenter that misses two heartbeats is taken for frozen.
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(6);
+
+    // An older release ignores the header, and is silent for up to 30 s.
+    private static readonly TimeSpan MaxSilenceWithoutHeartbeats = TimeSpan.FromSeconds(40);
 
     private readonly HttpResponseMessage _response;
     private readonly LineReader _lines;
-    private readonly TimerPool _timers;
 
-    private WatchConnection(HttpResponseMessage response, Stream stream, CallEnvironment environment) =>
-        (_response, _lines, _timers) = (response, new LineReader(stream, environment.Options.MaxAnswerBytes), environment.Timers);
+    private WatchConnection(HttpResponseMessage response, Stream stream, CallEnvironment environment)
+    {
+        var silence = response.Headers.Contains(HeartbeatHeader) ? MaxSilence : MaxSilenceWithoutHeartbeats;
+        (_response, _lines) = (response, new LineReader(stream, environment.Options.MaxAnswerBytes, environment.Timers, silence));
+    }
 
     /// <summary>Begins to watch.</summary>
-    /// <exception cref="StoreException">The store refuses the watch (not transient), or this datacenter cannot serve it now.</exception>
-    /// <exception cref="HttpRequestException">The datacenter cannot be reached; so for <see cref="IOException"/> and <see cref="OperationCanceledException"/>.</exception>
-    public static async ValueTask<WatchConnection> OpenAsync(CallEnvironment environment, Endpoint endpoint, WatchRequest request, string? token, CancellationToken cancellationToken)
+    /// <returns>The connection, or why this endpoint does not serve the watch. That fault is transient unless a proxy has refused the request.</returns>
+    /// <exception cref="StoreException">The store refuses the watch, and every datacenter would.</exception>
+    /// <exception cref="HttpRequestException">The datacenter cannot be reached; so for <see cref="IOException"/> and a timeout.</exception>
+    public static async ValueTask<(WatchConnection? Connection, StoreException? Fault)> OpenAsync(
+        CallEnvironment environment, Endpoint endpoint, WatchRequest request, string? token, CancellationToken cancellationToken)
     {
         using var message = new HttpRequestMessage(HttpMethod.Get, endpoint.In(environment.Keyspace).Address(WatchTarget.Of(request, token)));
-        message.Headers.TryAddWithoutValidation("Accept", "application/x-ndjson");
+        message.Headers.TryAddWithoutValidation("Accept", MediaType);
+        message.Headers.TryAddWithoutValidation(HeartbeatHeader, HeartbeatMilliseconds);
 
         // A datacenter that proves first that nothing is missed takes a moment longer than one that reads.
         using var timer = environment.Timers.Start(environment.Options.AttemptTimeout + environment.Options.Timeout, cancellationToken);
         var response = await environment.Watches.SendAsync(message, timer.Token).ConfigureAwait(false);
+        WatchConnection? connection = null;
         try
         {
-            if (response.IsSuccessStatusCode)
+            if (response.IsSuccessStatusCode && response.Content.Headers.ContentType?.MediaType == MediaType)
             {
-                return new WatchConnection(response, await response.Content.ReadAsStreamAsync(timer.Token).ConfigureAwait(false), environment);
+                connection = new WatchConnection(response, await response.Content.ReadAsStreamAsync(timer.Token).ConfigureAwait(false), environment);
+                return (connection, null);
             }
 
-            using var body = await AnswerBody.ReadPooledAsync(response.Content, 64 * 1024, timer.Token).ConfigureAwait(false);
-            throw Problem.TryRead(body.Span) is { } problem
-                ? new StoreException(problem.Code, problem.Detail, problem.Code is ErrorCode.Unavailable or ErrorCode.Throttled)
-                : new StoreException(ErrorCode.Unavailable, $"{endpoint.Origin} answered {(int)response.StatusCode} in a way that is not a store's.", isTransient: true);
+            if (await ReadProblemAsync(response, timer.Token).ConfigureAwait(false) is not { } problem)
+            {
+                return (null, DescribeForeignAnswer(endpoint, response.StatusCode));
+            }
+
+            return problem.Code is ErrorCode.Unavailable or ErrorCode.Throttled
+                ? (null, new StoreException(problem.Code, problem.Detail, isTransient: true))
+                : throw new StoreException(problem.Code, problem.Detail);
         }
-        catch
+        finally
         {
-            response.Dispose();
-            throw;
+            if (connection is null)
+            {
+                response.Dispose();
+            }
         }
     }
 
     /// <summary>Reads the next event.</summary>
-    /// <returns>Null where the watch has ended.</returns>
-    /// <exception cref="IOException">The connection broke, or brings what is no event; so for <see cref="OperationCanceledException"/> where nothing came for too long.</exception>
+    /// <returns>Null at the end of the stream.</returns>
+    /// <exception cref="StoreException">The watch has failed for good, or an event cannot be read. Resuming would lead to the same event.</exception>
+    /// <exception cref="IOException">The connection broke; so for <see cref="OperationCanceledException"/> if it was silent for too long.</exception>
     public async ValueTask<WatchEvent?> ReadAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        while (await _lines.ReadAsync(cancellationToken).ConfigureAwait(false) is { } line)
         {
-            using var timer = _timers.Start(Silence, cancellationToken);
-            if (await _lines.ReadAsync(timer.Token).ConfigureAwait(false) is not { } line)
-            {
-                return null;
-            }
-
             try
             {
                 if (line.Length > 0 && WatchLine.Read(line.Span) is { } told)
@@ -69,10 +85,36 @@ internal sealed class WatchConnection : IDisposable
             }
             catch (Exception e) when (e is FormatException or JsonException or InvalidOperationException)
             {
-                throw new IOException("The store sent what is no event of a watch.", e);
+                throw new StoreException(ErrorCode.UnsupportedFormat, $"The watch has received a line that is not an event: {e.Message}", innerException: e);
             }
         }
+
+        return null;
     }
 
     public void Dispose() => _response.Dispose();
+
+    // The pages of proxies are not read: they can have any size.
+    private static async ValueTask<Problem?> ReadProblemAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    {
+        if (response.IsSuccessStatusCode || response.Content.Headers.ContentType?.MediaType == "text/html")
+        {
+            return null;
+        }
+
+        using var body = await AnswerBody.ReadPooledAsync(response.Content, 64 * 1024, cancellationToken).ConfigureAwait(false);
+        return Problem.TryRead(body.Span);
+    }
+
+    private static StoreException DescribeForeignAnswer(Endpoint endpoint, HttpStatusCode status)
+    {
+        var answered = $"{endpoint.Origin} answered the watch with status {(int)status}, and the answer does not come from the store.";
+        return (int)status switch
+        {
+            >= 500 or 408 or 425 or 429 => new StoreException(ErrorCode.Unavailable, answered, isTransient: true),
+            401 or 403 or 407 => new StoreException(ErrorCode.Forbidden, $"{answered} Check the credentials for the proxy."),
+            414 or 431 => new StoreException(ErrorCode.BadRequest, $"{answered} Let the proxy accept longer request lines."),
+            _ => new StoreException(ErrorCode.BadRequest, $"{answered} Check the address, and the proxy in front of the store."),
+        };
+    }
 }

@@ -14,10 +14,11 @@ internal static class WatchLine
     /// <returns>Null for an event that this release does not know.</returns>
     /// <exception cref="FormatException">The line is no event.</exception>
     /// <exception cref="JsonException">The line is not JSON.</exception>
+    /// <exception cref="StoreException">The line says that the watch has failed for good.</exception>
     public static WatchEvent? Read(ReadOnlySpan<byte> line)
     {
         var reader = new Utf8JsonReader(line);
-        string? name = null, token = null, detail = null;
+        string? name = null, token = null, detail = null, code = null;
         var (bucket, revision, oldest, time) = (default(BucketId), Revision.None, Revision.None, WallTime.Zero);
         ImmutableArray<RecordChange> changes = [];
         JsonFields.Open(ref reader);
@@ -51,6 +52,10 @@ internal static class WatchLine
             {
                 detail = JsonFields.Text(ref reader);
             }
+            else if (reader.ValueTextEquals("code"u8))
+            {
+                code = JsonFields.Text(ref reader);
+            }
             else if (reader.ValueTextEquals("changes"u8))
             {
                 changes = ReadChanges(ref reader);
@@ -59,6 +64,11 @@ internal static class WatchLine
             {
                 JsonFields.Skip(ref reader);
             }
+        }
+
+        if (name == "failed")
+        {
+            throw new StoreException(ProblemCodes.Parse(code) ?? ErrorCode.BadRequest, detail ?? "The store has ended the watch.");
         }
 
         return KindOf(name) is { } kind

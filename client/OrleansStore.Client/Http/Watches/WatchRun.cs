@@ -3,17 +3,22 @@ using OrleansStore.Client.Http.Endpoints;
 
 namespace OrleansStore.Client.Http.Watches;
 
-/// <summary>Watches through one datacenter after the other: where one cannot go on, the next does from the last token.</summary>
+/// <summary>Watches through one datacenter after the other: if one cannot continue, the next resumes from the last token.</summary>
 internal sealed class WatchRun(CallEnvironment environment, WatchRequest request)
 {
-    private CallRoute _route = new(environment.Endpoints);
-    private EndpointList _endpoints = environment.Endpoints.Current;
     private readonly WatchProgress _progress = new(request);
 
-    /// <exception cref="StoreException">The store refuses the watch, or cannot begin it in time, or changes were missed: <see cref="ErrorCode.Compacted"/>.</exception>
+    // The endpoints that were tried since the watch was last served.
+    private readonly HashSet<Endpoint> _tried = [];
+    private CallRoute _route = new(environment.Endpoints);
+    private EndpointList _endpoints = environment.Endpoints.Current;
+    private TimeSpan _servedAt;
+    private TimeSpan? _refusedSince;
+
+    /// <exception cref="StoreException">The store or a proxy refuses the watch, it cannot begin in time, or it cannot continue from its position.</exception>
     public async IAsyncEnumerable<WatchEvent> RunAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var began = environment.Endpoints.Now;
+        _servedAt = environment.Endpoints.Now;
         while (true)
         {
             if (_endpoints != environment.Endpoints.Current)
@@ -33,32 +38,54 @@ internal sealed class WatchRun(CallEnvironment environment, WatchRequest request
                         yield return told;
                     }
                 }
+
+                (_servedAt, _refusedSince) = (environment.Endpoints.Now, null);
+                _tried.Clear();
             }
-            else if (!_progress.HasBegun && environment.Endpoints.Now - began >= environment.Options.Timeout)
+            else if (Judge(endpoint, fault!) is { } outage)
             {
-                throw fault!;
+                yield return outage;
             }
 
             _route.Failed(endpoint, environment.Endpoints.Now);
             var options = environment.Options;
-            await Task.Delay(_progress.NextPause(options.InitialBackoff, options.MaxBackoff, environment.Random.NextFraction()), environment.Time, cancellationToken).ConfigureAwait(false);
+            var pause = _progress.NextPause(options.InitialBackoff, options.MaxBackoff, environment.Random.NextFraction());
+            await Task.Delay(pause, environment.Time, cancellationToken).ConfigureAwait(false);
         }
     }
 
+    private static bool IsBroken(Exception exception, CancellationToken cancellationToken) =>
+        TransportFailure.Is(exception) || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested);
+
+    /// <summary>Decides what follows from a failed attempt to open the watch.</summary>
+    /// <returns>The event that reports an outage, if one is due.</returns>
+    /// <exception cref="StoreException">The watch has not begun in time, or a refusal has lasted.</exception>
+    private WatchEvent? Judge(Endpoint endpoint, StoreException fault)
+    {
+        var (now, timeout) = (environment.Endpoints.Now, environment.Options.Timeout);
+        _refusedSince ??= fault.IsTransient ? null : now;
+        _tried.Add(endpoint);
+
+        // One frozen datacenter uses up the whole timeout, so the others get their turn first. The route may pass over one that failed recently.
+        var isEveryEndpointTried = _tried.Count >= _route.Count || now - _servedAt >= timeout * 2 * _route.Count;
+        if (now - _servedAt < timeout || !isEveryEndpointTried)
+        {
+            return null;
+        }
+
+        return !_progress.HasBegun || (!fault.IsTransient && now - _refusedSince >= timeout) ? throw fault : _progress.ReportOutage(fault.Message);
+    }
+
+    /// <returns>The connection, or a fault. A fault that is not transient is a refusal by a proxy, which another endpoint may not repeat.</returns>
     private async ValueTask<(WatchConnection? Connection, StoreException? Fault)> OpenAsync(Endpoint endpoint, CancellationToken cancellationToken)
     {
         var isProbe = endpoint.Health.Enter(environment.Endpoints.Now);
         var blame = Blame.Undecided;
         try
         {
-            var connection = await WatchConnection.OpenAsync(environment, endpoint, request, _progress.Token, cancellationToken).ConfigureAwait(false);
-            blame = Blame.None;
-            return (connection, null);
-        }
-        catch (StoreException fault) when (fault.IsTransient)
-        {
-            blame = Blame.Slow;
-            return (null, fault);
+            var opened = await WatchConnection.OpenAsync(environment, endpoint, request, _progress.Token, cancellationToken).ConfigureAwait(false);
+            blame = opened.Connection is null ? Blame.Slow : Blame.None;
+            return opened;
         }
         catch (Exception e) when (IsBroken(e, cancellationToken))
         {
@@ -71,15 +98,15 @@ internal sealed class WatchRun(CallEnvironment environment, WatchRequest request
         }
     }
 
-    /// <returns>Null where another datacenter has to go on.</returns>
+    /// <returns>Null if another datacenter has to continue.</returns>
     private async ValueTask<WatchEvent?> ReadAsync(WatchConnection connection, Endpoint endpoint, CancellationToken cancellationToken)
     {
         while (true)
         {
-            WatchEvent? told;
+            WatchEvent? received;
             try
             {
-                told = await connection.ReadAsync(cancellationToken).ConfigureAwait(false);
+                received = await connection.ReadAsync(cancellationToken).ConfigureAwait(false);
             }
             catch (Exception e) when (IsBroken(e, cancellationToken))
             {
@@ -87,13 +114,10 @@ internal sealed class WatchRun(CallEnvironment environment, WatchRequest request
                 return null;
             }
 
-            if (_progress.Take(told) is var isTold and not false)
+            if (!_progress.Take(received, out var deliver) || deliver is not null)
             {
-                return isTold is null ? null : told;
+                return deliver;
             }
         }
     }
-
-    private static bool IsBroken(Exception exception, CancellationToken cancellationToken) =>
-        TransportFailure.Is(exception) || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 }
