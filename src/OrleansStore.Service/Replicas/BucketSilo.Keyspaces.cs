@@ -24,6 +24,24 @@ public sealed partial class BucketSilo
         return answers.Where(static answer => answer.Value.Report is not null).Select(static answer => (answer.Key, answer.Value.Report!.Epoch)).Append((Local, Messenger.Epoch)).ToDictionary();
     }
 
+    /// <summary>Starts to delete what shared storage still holds of deleted keyspaces. Only one of the silos that share it should call this.</summary>
+    /// <param name="epoch">The topology that all those silos follow. Nothing is deleted if this silo follows another one.</param>
+    /// <exception cref="StoreException">The storage cannot be reached.</exception>
+    public async Task EraseDeletedKeyspacesAsync(Epoch epoch)
+    {
+        if (_storage is not { } storage || Placement.Topology.LastKeyspace.Value == 0)
+        {
+            return;
+        }
+
+        await storage.RefreshAsync(Stopping);
+        var deleted = ListStoredBuckets().Where(IsGone).ToList();
+        if (Placement.Topology.Epoch == epoch)
+        {
+            deleted.ForEach(bucket => StartErasing(bucket, host: null));
+        }
+    }
+
     /// <summary>The replica of a datacenter that takes part in founding a bucket, if the datacenter does.</summary>
     internal ReplicaId FounderOf(BucketId bucket, DatacenterId datacenter) => Placement.KeyspaceOf(bucket) is { } keyspace ? keyspace.FounderOf(datacenter) : Members.Founding(datacenter);
 
@@ -67,12 +85,20 @@ public sealed partial class BucketSilo
 
     private void EraseLater(BucketId bucket, BucketHost? host)
     {
-        // Silos that share a database hold the claims of its buckets in turn: there nobody can tell whose task it would be. Only the memory is given back.
+        // Other silos may still have the bucket open in a shared database. One of them deletes it later, in EraseDeletedKeyspacesAsync.
         if (Gate.IsShared)
         {
             host?.Post(new HostInput.Leave(new TaskCompletionSource()));
         }
-        else if (_erasures.TryAdd(bucket, new Erasure(default)))
+        else
+        {
+            StartErasing(bucket, host);
+        }
+    }
+
+    private void StartErasing(BucketId bucket, BucketHost? host)
+    {
+        if (_erasures.TryAdd(bucket, new Erasure(default)))
         {
             RunInTurns(() => EraseAsync(bucket, host));
         }
@@ -98,7 +124,7 @@ public sealed partial class BucketSilo
         }
         catch (Exception reason) when (IsPassing(reason))
         {
-            // The silo ends, or its storage has failed.
+            // The silo is stopping, its storage has failed, or another silo has opened the bucket. The next start or sweep finishes the removal.
         }
         finally
         {
@@ -108,7 +134,17 @@ public sealed partial class BucketSilo
 
     private async Task<bool> TryEraseAsync(IReplicaStorage storage, BucketId bucket)
     {
-        var opened = await storage.OpenAsync(bucket, Stopping);
+        OpenedReplica opened;
+        try
+        {
+            opened = await storage.OpenAsync(bucket, Stopping);
+        }
+        catch (StoreException reason) when (reason.IsTransient)
+        {
+            // The database is unavailable. The caller tries again.
+            return false;
+        }
+
         var erasure = _erasures[bucket] = new Erasure(opened.Log.Writer);
         try
         {
