@@ -27,7 +27,7 @@ internal static class SiloProcess
             var time = new SteadyTimeProvider(new BootTimeProvider());
             var announcer = new ReadyAnnouncer(output, loggers, time, settings.Datacenters.Count, settings.DataDirectory);
             using var callers = CallerLimits.Create(settings, loggers, time);
-            await StartAsync(settings.Datacenters.Select(datacenter => Task.Run(() => StartOneAsync(datacenter))), hosts);
+            await StartAsync(settings.Datacenters.Select(datacenter => Task.Run(() => StartOneAsync(datacenter, StartRetry.FirstStartLimit))), hosts);
 
             isStarting = false;
             using var memory = new IdleMemory(() => hosts.OfType<DatacenterHost>().Select(static host => host.Activity), time);
@@ -37,13 +37,14 @@ internal static class SiloProcess
                 var i = Array.IndexOf(hosts, outdated);
                 hosts[i] = null;
                 await outdated.DisposeAsync();
-                hosts[i] = await StartOneAsync(settings.Datacenters[i]);
+                hosts[i] = await StartOneAsync(settings.Datacenters[i], limit: null);
             }
 
             await StopAsync([.. hosts.OfType<DatacenterHost>()], () => Volatile.Write(ref isEnding, true));
             return ExitCode.Stopped;
 
-            Task<DatacenterHost> StartOneAsync(DatacenterSettings datacenter) => DatacenterHost.StartAsync(datacenter, RequestPatience, callers, loggers, time);
+            Task<DatacenterHost?> StartOneAsync(DatacenterSettings datacenter, TimeSpan? limit) => new StartRetry(signals.Requested, loggers, time)
+                .RunAsync(() => DatacenterHost.StartAsync(datacenter, RequestPatience, callers, loggers, time), limit);
         }
         catch (Exception exception)
         {
@@ -61,7 +62,7 @@ internal static class SiloProcess
     /// <summary>Waits for all datacenters, which start at the same time.</summary>
     /// <param name="starts">Their starts, in order.</param>
     /// <param name="hosts">Takes those that have started, also where another one fails: they are to be stopped.</param>
-    private static async Task StartAsync(IEnumerable<Task<DatacenterHost>> starts, DatacenterHost?[] hosts)
+    private static async Task StartAsync(IEnumerable<Task<DatacenterHost?>> starts, DatacenterHost?[] hosts)
     {
         var all = starts.ToArray();
         await Task.WhenAll(all).ContinueWith(static _ => { }, TaskScheduler.Default);
