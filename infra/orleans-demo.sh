@@ -1,31 +1,23 @@
 #!/usr/bin/env bash
 # Three datacenters of two silos each on this machine, on the Orleans engine, each datacenter on a PostgreSQL cluster of its own. Ctrl-C stops everything; nothing is left behind.
 #
-#   infra/orleans-demo.sh --orleans-sql DIR [--configuration Debug|Release] [--seconds N]
+#   infra/orleans-demo.sh [--configuration Debug|Release] [--seconds N]
 #
-# DIR holds Orleans' own scripts for PostgreSQL, PostgreSQL-Main.sql and PostgreSQL-Clustering.sql, or the folders in which they lie. They are part of Orleans' source, not of its
-# packages: take src/AdoNet of https://github.com/dotnet/orleans at the tag v10.4.2.
 # With --seconds it ends by itself after that time.
 set -euo pipefail
 
 die() { echo "$*" >&2; exit 2; }
 
-where="Orleans' scripts for PostgreSQL come with its source, not with its packages: git clone --depth 1 --branch v10.4.2 https://github.com/dotnet/orleans, then --orleans-sql orleans/src/AdoNet"
-orleans_sql='' configuration=Release seconds=
+configuration=Release seconds=
 while [ $# -gt 0 ]; do
   case $1 in
-    --orleans-sql) orleans_sql=${2:?$1 needs a folder}; shift 2 ;;
+    --orleans-sql) echo "$1 is ignored: ostore schema apply creates the clustering tables." >&2; : "${2:?$1 needs a folder}"; shift 2 ;;
     --configuration) configuration=${2:?$1 needs Debug or Release}; shift 2 ;;
     --seconds) seconds=${2:?$1 needs a number}; shift 2 ;;
     --help | -h) sed -n '2,/^set /{s/^# \{0,1\}//;/^set /d;p}' "$0"; exit 0 ;;
     *) die "$1 is no option of this script; see --help." ;;
   esac
 done
-[ -n "$orleans_sql" ] || die "--orleans-sql is missing. $where"
-[ -d "$orleans_sql" ] || die "--orleans-sql $orleans_sql is no folder. $where"
-main_sql=$(find "$orleans_sql" -name PostgreSQL-Main.sql -print -quit)
-clustering_sql=$(find "$orleans_sql" -name PostgreSQL-Clustering.sql -print -quit)
-[ -n "$main_sql" ] && [ -n "$clustering_sql" ] || die "$orleans_sql holds no PostgreSQL-Main.sql or no PostgreSQL-Clustering.sql. $where"
 
 root=$(cd "$(dirname "$0")/.." && pwd)
 binary=$root/silo/bin/$configuration/net10.0/OrleansStore.Silo.dll
@@ -91,8 +83,7 @@ for dc in 1 2 3; do
   done
   "$bin/psql" "${admin[@]}" -d postgres -c "CREATE DATABASE store_dc$dc" >/dev/null
   dotnet "$tool" schema apply --postgres "Host=127.0.0.1;Port=$port;Database=store_dc$dc;Username=postgres" >/dev/null
-  PGOPTIONS=--client-min-messages=warning "$bin/psql" "${admin[@]}" -d "store_dc$dc" -f "$main_sql" -f "$clustering_sql" >/dev/null
-  "$bin/psql" "${admin[@]}" -d "store_dc$dc" -c 'CREATE ROLE store LOGIN IN ROLE orleansstore_runtime' -c 'GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO store' >/dev/null
+  "$bin/psql" "${admin[@]}" -d "store_dc$dc" -c 'CREATE ROLE store LOGIN IN ROLE orleansstore_runtime' >/dev/null
 done
 
 for i in 0 1 2 3 4 5; do

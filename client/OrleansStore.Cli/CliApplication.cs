@@ -97,6 +97,7 @@ internal static class CliApplication
             new BenchCommand(runner),
             new VerifyCommand(runner),
             new SchemaCommand(runner),
+            new DatabaseCommand(runner),
             new CompletionCommand(runner),
         };
         globals.AddTo(root);

@@ -36,9 +36,10 @@ internal sealed class OrleansEngine(OrleansDatacenter datacenter) : IDatacenterE
             throw new StoreException(
                 ErrorCode.StorageFailed,
                 reason.SqlState == UndefinedTable
-                    ? "The database has no tables for Orleans' clustering. Run PostgreSQL-Main.sql and PostgreSQL-Clustering.sql there, which stand in the source of Orleans, version 10.4."
+                    ? "The database has no tables for Orleans clustering. Create them: ostore schema apply --postgres \"…\""
                     : $"Orleans' clustering cannot use the database: {reason.Message}",
-                innerException: reason);
+                reason.IsTransient,
+                reason);
         }
     }
 

@@ -293,6 +293,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         _uplink.TopologyChanged += (_, _) => FollowTopology();
         _uplink.MembersChanged += (_, _) => _silo.OnMembersChanged();
         _silo.MemberForgot += OnMemberForgot;
+        _home.OnStarted(_stop.Token);
         _uplink.Start(_silo);
         _serving = ServeAsync();
         Completion = CompleteAsync();

@@ -29,7 +29,7 @@ internal sealed class MemoryDatabase(Func<TimeSpan> now)
     }
 
     /// <summary>Which database it says to be; a test that puts another one in its place changes it.</summary>
-    public DatabaseOrigin? Origin { get; set; } = new DatabaseOrigin(1, 1, 1, IsSynchronous: false);
+    public DatabaseOrigin? Origin { get; set; } = new DatabaseOrigin(1, 1, 1);
 
     /// <summary>Another database with the same content, as a copy or a standby has it. Claims are not copied: those who held them are not there.</summary>
     public MemoryDatabase Clone()

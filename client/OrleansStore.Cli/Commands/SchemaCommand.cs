@@ -7,47 +7,49 @@ namespace OrleansStore.Cli.Commands;
 /// <summary><c>ostore schema</c>: the tables that stores on PostgreSQL need.</summary>
 internal sealed class SchemaCommand : CliCommand
 {
-    private const string ConnectionVariable = "OSTORE_POSTGRES";
-
     private readonly Argument<SchemaAction> _action = ChoiceOf<SchemaAction>.Argument("action", "Apply what is missing, or only tell which version there is.");
 
-    private readonly Option<string?> _postgres = new("--postgres")
-    {
-        Description = $"The connection string of the database; {PostgresConnectionText.DatacenterPlaceholder} in it stands for the name of a datacenter. Else {ConnectionVariable}. To apply, its login must own the database.",
-        HelpName = "CONNECTION",
-    };
+    private readonly DatabaseSelection _databases = new();
 
-    private readonly Option<string?> _datacenters = new("--datacenters")
+    private readonly Option<bool> _noClustering = new("--no-clustering")
     {
-        Description = $"The names that take the place of {PostgresConnectionText.DatacenterPlaceholder}, one after the other.",
-        HelpName = "NAME,NAME",
+        Description = "With apply: do not create the tables for Orleans clustering, which only datacenters with several silos need.",
     };
 
     public SchemaCommand(CommandRunner runner)
         : base(
             runner,
             "schema",
-            "Sets up the database of a store on PostgreSQL. Applying twice changes nothing. With status the exit code is 1 where a database has not the version of this release.",
+            "Sets up the database of a store on PostgreSQL, including the tables for Orleans clustering. To apply, the login must own the database. "
+            + "Applying twice changes nothing. The exit code of status is 1 if a database does not have the version of this release.",
             "ostore schema apply --postgres 'Host=127.0.0.1;Database=store;Username=postgres'",
             "ostore schema apply --postgres 'Host=db;Database=store_{datacenter};Username=postgres' --datacenters dc1,dc2,dc3",
             "ostore schema status --postgres 'Host=127.0.0.1;Database=store;Username=postgres' --output json")
     {
         Arguments.Add(_action);
-        Options.Add(_postgres);
-        Options.Add(_datacenters);
+        _databases.AddTo(this);
+        Options.Add(_noClustering);
     }
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var mustApply = arguments.GetValue(_action) == SchemaAction.Apply;
+        var skipsClustering = arguments.GetValue(_noClustering);
+        if (skipsClustering && !mustApply)
+        {
+            throw new UsageException("--no-clustering can only be used with apply.");
+        }
+
         var exit = ExitCode.Ok;
-        foreach (var (name, connectionString) in Databases(arguments, session.Host))
+        foreach (var (name, connectionString) in _databases.Read(arguments, session.Host))
         {
             try
             {
                 var applied = mustApply ? await PostgresSchema.ApplyAsync(connectionString, cancellationToken) : [];
                 var version = await PostgresSchema.ReadVersionAsync(connectionString, cancellationToken);
-                Tell(session, name, version, applied);
+                var isClusteringNew = mustApply && !skipsClustering && await ClusteringSchema.ApplyAsync(connectionString, cancellationToken);
+                var hasClustering = await ClusteringSchema.ExistsAsync(connectionString, cancellationToken);
+                Tell(session, name, version, applied, hasClustering, isClusteringNew);
                 exit = version == PostgresSchema.Version ? exit : ExitCode.Failed;
             }
             catch (StoreException e)
@@ -61,26 +63,7 @@ internal sealed class SchemaCommand : CliCommand
         return exit;
     }
 
-    private List<(string Name, string ConnectionString)> Databases(ParseResult arguments, CliHost host)
-    {
-        var text = arguments.GetValue(_postgres) ?? host.Variable(ConnectionVariable)
-            ?? throw new UsageException($"Which database? Name it with --postgres, or in {ConnectionVariable}.");
-        var names = arguments.GetValue(_datacenters)?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
-        var isPerDatacenter = text.Contains(PostgresConnectionText.DatacenterPlaceholder, StringComparison.Ordinal);
-        if (isPerDatacenter != names.Length > 0)
-        {
-            throw new UsageException($"--datacenters and {PostgresConnectionText.DatacenterPlaceholder} in the connection string belong together.");
-        }
-
-        if (PostgresConnectionText.FindMistake(text) is { } mistake)
-        {
-            throw new UsageException($"The connection string is not right: {mistake}.");
-        }
-
-        return isPerDatacenter ? [.. names.Select(name => (name, PostgresConnectionText.For(text, name)))] : [("database", text)];
-    }
-
-    private static void Tell(CliSession session, string name, int version, IReadOnlyList<int> applied)
+    private static void Tell(CliSession session, string name, int version, IReadOnlyList<int> applied, bool hasClustering, bool isClusteringNew)
     {
         if (session.IsJson)
         {
@@ -96,13 +79,15 @@ internal sealed class SchemaCommand : CliCommand
                 }
 
                 json.WriteEndArray();
+                json.WriteBoolean("clustering"u8, hasClustering);
             });
             return;
         }
 
         var what = version == 0 ? "no schema" : $"version {version}";
         var state = applied.Count > 0 ? ", applied now" : version == PostgresSchema.Version ? ", up to date" : $", this release needs {PostgresSchema.Version}";
-        session.Output.WriteLine($"{name}: {what}{state}");
+        var clustering = isClusteringNew ? "; tables for Orleans clustering created" : hasClustering ? string.Empty : "; no tables for Orleans clustering";
+        session.Output.WriteLine($"{name}: {what}{state}{clustering}");
     }
 
     private enum SchemaAction

@@ -16,12 +16,17 @@ internal sealed partial class PostgresDatacenterHome : IDatacenterHome
     private readonly DatabaseHome _home;
     private readonly bool _isExclusive;
     private readonly ILogger _logger;
+    private readonly OutageRetry _retry;
     private DatabaseReplicaStorage? _storage;
+    private LinkHolding? _links;
 
-    private PostgresDatacenterHome(DatabaseHome home, bool isShared, ILogger logger)
+    private PostgresDatacenterHome(DatabaseHome home, bool isShared, DatacenterEnvironment environment)
     {
-        (_home, _isExclusive, _logger) = (home, !isShared, logger);
-        Formation = new DatabaseFormationHome(home, isShared);
+        (_home, _isExclusive, _logger) = (home, !isShared, environment.Logger);
+        _retry = new OutageRetry(home.Name, environment.Time, environment.Logger);
+
+        // Silos that share a database retry in SharedUplink, which also lets another silo take over the links.
+        Formation = new DatabaseFormationHome(home, isShared, isShared ? null : _retry);
     }
 
     public IFormationHome Formation { get; }
@@ -47,35 +52,49 @@ internal sealed partial class PostgresDatacenterHome : IDatacenterHome
         return new PostgresDatacenterHome(
             await PostgresHome.OpenAsync(database, environment.TurnScheduler, environment.Time, environment.Random, environment.Logger, CancellationToken.None),
             isShared,
-            environment.Logger);
+            environment);
     }
 
     /// <summary>Tries to make this silo the one of several that holds the links, and may form the store.</summary>
     /// <returns>Null where another one does.</returns>
-    public ValueTask<LinkHolding?> TryHoldLinksAsync(CancellationToken cancellationToken) => _home.TryHoldLinksAsync(cancellationToken);
+    public async ValueTask<LinkHolding?> TryHoldLinksAsync(CancellationToken cancellationToken) => _links = await _home.TryHoldLinksAsync(cancellationToken);
+
+    public void OnStarted(CancellationToken stopping) => _retry.Enable(stopping);
 
     public async ValueTask<IReplicaStorage> OpenStorageAsync(ILogCompletions completions) =>
-        _storage = await DatabaseReplicaStorage.OpenAsync(_home, completions);
+        _storage = await _retry.RunAsync(() => DatabaseReplicaStorage.OpenAsync(_home, completions));
 
-    /// <summary>Notes that everything is in the database: a copy of it that has this note lacks nothing, if nobody knows of a later start.</summary>
+    /// <summary>Records a clean stop: a copy of the database that has this note holds everything that was acknowledged in this start.</summary>
+    /// <remarks>
+    /// In a shared database the silo that held the links writes the note, although other silos may still run. They cannot acknowledge anything until
+    /// one of them holds the links, and that silo first begins a new start, which removes the note.
+    /// </remarks>
     private async ValueTask CloseAsync(DatabaseReplicaStorage storage)
     {
-        // Where others share the database they go on writing.
-        if (!_isExclusive || storage.Failure is not { Code: ErrorCode.Closed })
+        var heldLinks = _isExclusive || _links is { IsOver: false };
+        if (!heldLinks || storage.Failure is not { Code: ErrorCode.Closed })
         {
+            return;
+        }
+
+        if (storage.Impediment is { } outage)
+        {
+            LogNotNoted(_logger, _home.Name, outage);
             return;
         }
 
         try
         {
-            if (await Formation.ReadHistoryAsync() is { IsOutdated: false } history)
+            // A database that is in doubt must not get the note: the next start would take it as proof that nothing is missing.
+            var formation = new DatabaseFormationHome(_home, !_isExclusive, retry: null);
+            if (await formation.FindDoubtAsync() is null && await formation.ReadHistoryAsync() is { IsOutdated: false } history)
             {
-                await Formation.WriteHistoryAsync(history.ToClosed());
+                await formation.WriteHistoryAsync(history.ToClosed());
             }
         }
         catch (StoreException reason)
         {
-            // The note only lets a datacenter whose database is moved later start without asking the others.
+            // Without the note, a datacenter whose database is moved later copies its data from the others again.
             LogNotNoted(_logger, _home.Name, reason.Message);
         }
     }

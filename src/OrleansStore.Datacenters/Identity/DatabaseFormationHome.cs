@@ -6,7 +6,8 @@ namespace OrleansStore.Datacenters.Identity;
 /// <summary>Formation in a database: record and identity are one row, which only the silo that holds the claim replaces.</summary>
 /// <param name="home">The database.</param>
 /// <param name="isShared">Whether several silos use it.</param>
-internal sealed class DatabaseFormationHome(DatabaseHome home, bool isShared) : IFormationHome
+/// <param name="retry">Repeats calls while the database is unavailable; null to pass such failures on.</param>
+internal sealed class DatabaseFormationHome(DatabaseHome home, bool isShared, OutageRetry? retry) : IFormationHome
 {
     public string RecordPath => $"the formation record in {home.Name}";
 
@@ -14,23 +15,35 @@ internal sealed class DatabaseFormationHome(DatabaseHome home, bool isShared) : 
 
     public StoreIdentity? Identity => home.Identity;
 
-    public async ValueTask<FormationRecord?> ReadAsync() => await home.ReadRecordAsync() is { } bytes ? FormationRecord.Decode(RecordPath, bytes) : null;
+    public async ValueTask<FormationRecord?> ReadAsync() =>
+        await QueryAsync(home.ReadRecordAsync) is { } bytes ? FormationRecord.Decode(RecordPath, bytes) : null;
 
-    public ValueTask WriteAsync(FormationRecord record) => home.WriteRecordAsync(record.Encode(isReadByOne: !isShared));
+    public ValueTask WriteAsync(FormationRecord record) => ExecuteAsync(() => home.WriteRecordAsync(record.Encode(isReadByOne: !isShared)));
 
-    public ValueTask InitializeAsync(StoreIdentity identity) => home.InitializeAsync(identity);
+    public ValueTask InitializeAsync(StoreIdentity identity) => ExecuteAsync(() => home.InitializeAsync(identity));
 
-    public ValueTask<string?> FindDoubtAsync() => home.FindDoubtAsync();
+    public ValueTask<string?> FindDoubtAsync() => QueryAsync(home.FindDoubtAsync);
 
     public void ClearDoubt() => home.ClearDoubt();
 
-    public async ValueTask<HomeHistory?> ReadHistoryAsync() => await home.ReadHistoryAsync() is { } bytes ? HomeHistory.Decode($"the history in {home.Name}", bytes) : null;
+    public ValueTask<bool> IsAcceptedAsync() => QueryAsync(home.IsAcceptedAsync);
 
-    public ValueTask WriteHistoryAsync(HomeHistory history) => home.WriteHistoryAsync(history.Encode(), isOutdated: history.IsOutdated);
+    public async ValueTask<HomeHistory?> ReadHistoryAsync() =>
+        await QueryAsync(home.ReadHistoryAsync) is { } bytes ? HomeHistory.Decode($"the history in {home.Name}", bytes) : null;
+
+    public ValueTask WriteHistoryAsync(HomeHistory history) => ExecuteAsync(() => home.WriteHistoryAsync(history.Encode(), isOutdated: history.IsOutdated));
 
     public async ValueTask<string> StartAnewAsync(FormationRecord next)
     {
-        await home.WipeAsync(next.Encode());
+        await ExecuteAsync(() => home.WipeAsync(next.Encode()));
         return $"they were deleted from {home.Name}; the other datacenters have all of it, and later";
     }
+
+    private ValueTask<T> QueryAsync<T>(Func<ValueTask<T>> query) => retry is null ? query() : retry.RunAsync(query);
+
+    private async ValueTask ExecuteAsync(Func<ValueTask> write) => await QueryAsync(async () =>
+    {
+        await write();
+        return true;
+    });
 }

@@ -65,9 +65,11 @@ internal static class HistoryComparison
             return false;
         }
 
-        var (replicas, missing) = (topology.Goal.ReplicasPerBucket, topology.Datacenters.Count(datacenter => datacenter.Id != own) - BitOperations.PopCount(all));
-        return replicas - 1 - missing >= (replicas / 2) + 1;
+        return HasMajorityWithout(topology, topology.Datacenters.Count(datacenter => datacenter.Id != own) - BitOperations.PopCount(all));
     }
+
+    /// <summary>Whether every bucket keeps a majority without this datacenter and the given number of its peers.</summary>
+    public static bool HasMajorityWithout(Topology topology, int peers) => topology.Goal.ReplicasPerBucket - 1 - peers > topology.Goal.ReplicasPerBucket / 2;
 
     /// <summary>The bit of a datacenter in <see cref="PeerHistory.Compared"/>: the same whichever topology each side knows.</summary>
     public static ulong BitOf(DatacenterId datacenter) => 1UL << ((datacenter.Value - 1) % Topology.MaxDatacenters);

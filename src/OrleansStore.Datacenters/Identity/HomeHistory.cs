@@ -83,6 +83,9 @@ internal sealed class HomeHistory
     /// <summary>Notes that the data were put back.</summary>
     public HomeHistory ToOutdated() => new(Incarnation, _starts, Remembered, OutdatedFlag);
 
+    /// <summary>Clears the flags and forgets the marks of the other datacenters, whose data may have been restored as well.</summary>
+    public HomeHistory ToAccepted() => new(Incarnation, _starts, [], flags: 0);
+
     /// <summary>Notes that the data are closed.</summary>
     public HomeHistory ToClosed() => new(Incarnation, _starts, Remembered, (byte)(_flags | ClosedFlag));
 

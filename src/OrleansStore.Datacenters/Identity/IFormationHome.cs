@@ -35,6 +35,10 @@ internal interface IFormationHome
     /// <summary>Notes that nothing is lacking; durable with the next history.</summary>
     void ClearDoubt();
 
+    /// <summary>Whether an operator has accepted the data as they are since the last history was written.</summary>
+    /// <exception cref="StoreException">The home cannot be reached.</exception>
+    ValueTask<bool> IsAcceptedAsync() => new(false);
+
     /// <summary>Reads the history; null where there is none.</summary>
     /// <exception cref="CorruptionException">It is damaged.</exception>
     /// <exception cref="StoreException">Its format is newer, or the home cannot be reached.</exception>

@@ -12,6 +12,10 @@ public sealed partial class StoreFormation
     // What each connected peer remembers of this datacenter, found in the own history.
     private readonly Dictionary<DatacenterId, HistoryMark> _confirmed = [];
 
+    // Connected peers that were silent at some time while this datacenter doubted its data. A peer that continues a moment earlier stays in
+    // the set, so that datacenters in the same situation reach the same verdict.
+    private readonly HashSet<DatacenterId> _silentPeers = [];
+
     // Peers whose replicas were found to lack what they had acknowledged.
     private readonly List<Founder> _forgetful = [];
 
@@ -46,6 +50,11 @@ public sealed partial class StoreFormation
     {
         ArgumentNullException.ThrowIfNull(peer);
         _told[peer.Datacenter] = history;
+        if (history.IsSilent && _doubt is not null)
+        {
+            _silentPeers.Add(peer.Datacenter);
+        }
+
         Step();
     }
 
@@ -112,19 +121,25 @@ public sealed partial class StoreFormation
             stored = null;
         }
 
-        if (stored is { IsOutdated: true })
+        if (stored is not null && await _home.IsAcceptedAsync())
+        {
+            LogAcceptedByOperator(_logger, _own.Name);
+            _home.ClearDoubt();
+            stored = stored.ToAccepted();
+        }
+        else if (stored is { IsOutdated: true })
         {
             _history = stored;
             _waitsFor = OutdatedText;
             return;
         }
-
-        // Looked for now: the home may have been opened long ago, and its server have failed over since.
-        if (stored is not null && await _home.FindDoubtAsync() is { } doubt)
+        else if (stored is not null && await _home.FindDoubtAsync() is { } doubt)
         {
+            // The check is repeated here because the server may have failed over since the home was opened.
             if (!HistoryComparison.IsHarmless(Topology))
             {
-                await DoubtAsync(stored, doubt);
+                LogDoubt(_logger, _own.Name, _home.RecordPath, doubt);
+                (_history, _doubt, _waitsFor) = (stored, doubt, $"all other datacenters must say first whether they know of a later time, because {doubt}");
                 return;
             }
 
@@ -135,21 +150,6 @@ public sealed partial class StoreFormation
         var next = stored is null ? HomeHistory.Create(_record.Incarnation, _random.NextUInt64()) : stored.Begin(_random.NextUInt64());
         await _home.WriteHistoryAsync(next);
         _history = next;
-    }
-
-    private async ValueTask DoubtAsync(HomeHistory stored, string doubt)
-    {
-        LogDoubt(_logger, _own.Name, _home.RecordPath, doubt);
-        if (stored.IsClosed)
-        {
-            // Everything before is here. Whether there was anything after, the others know, all of them together: any of them may have taken part in it.
-            (_history, _doubt, _waitsFor) = (stored, doubt, $"all other datacenters must say first whether they know of a later time, because {doubt}");
-            return;
-        }
-
-        _history = stored.ToOutdated();
-        _waitsFor = OutdatedText;
-        await _home.WriteHistoryAsync(_history);
     }
 
     private static string OutdatedText =>
@@ -195,6 +195,12 @@ public sealed partial class StoreFormation
         }
 
         // All of it is decided before anything is awaited: peers come and go meanwhile.
+        var verdict = _doubt is null ? DoubtVerdict.Wait : DoubtDecider.Decide(history.IsClosed, _own.Datacenter, Topology, _heard, _told, _silentPeers.Count);
+        if (verdict == DoubtVerdict.JoinAnew)
+        {
+            return await TurnOutdatedAsync($"its database has no record of a clean stop and may lack the last writes, because {_doubt}");
+        }
+
         var isNews = TakeConfirmed();
         var next = HistoryComparison.Learn(history, _heard, _told);
         var forgetful = _forgetful.ToArray();
@@ -204,7 +210,7 @@ public sealed partial class StoreFormation
         }
 
         _forgetful.Clear();
-        var isCleared = _doubt is not null && _confirmed.Count == _peers.Count;
+        var isCleared = verdict is DoubtVerdict.Continue or DoubtVerdict.ContinueWithWarning;
         if (isCleared)
         {
             _home.ClearDoubt();
@@ -236,7 +242,15 @@ public sealed partial class StoreFormation
         if (isCleared)
         {
             _doubt = null;
-            LogCleared(_logger, _own.Name);
+            if (verdict == DoubtVerdict.Continue)
+            {
+                LogCleared(_logger, _own.Name);
+            }
+            else
+            {
+                LogContinuesUnproven(_logger, _own.Name);
+            }
+
             Publish();
         }
         else if (isNews)

@@ -10,17 +10,29 @@ public sealed partial class StoreFormation
     [LoggerMessage(EventId = 6102, Message = "{Own}: {Step} store {StoreId}")]
     private static partial void LogStep(ILogger logger, LogLevel level, string own, FormationStep step, StoreId storeId);
 
-    [LoggerMessage(6104, LogLevel.Error, "{Own} was put back to an earlier time: {Reason}. It has forgotten votes and writes that it acknowledged, takes no part in the store, and joins it anew as soon as the others can take it in. If every datacenter was restored, each to another time, none can: then import an export, or stop all and remove history.bin from every data folder (see infra/docs/design/datacenters.md)")]
+    [LoggerMessage(6104, LogLevel.Error, "{Own} was put back to an earlier time: {Reason}. It takes no part in the store, and joins it anew as soon as "
+        + "the other datacenters can take it in. They cannot if most of them were restored too. In that case import an export, or stop all datacenters "
+        + "and either run `ostore database accept` on every database or remove history.bin from every data folder (see infra/docs/postgres.md)")]
     private static partial void LogOutdated(ILogger logger, string own, string reason);
 
     [LoggerMessage(6105, LogLevel.Warning, "{Own} joins the store anew; what incarnation {Incarnation} held is older than what the others have: {End}")]
     private static partial void LogJoinsAnew(ILogger logger, string own, ulong incarnation, string end);
 
-    [LoggerMessage(6106, LogLevel.Warning, "{Own}: {Home} may have forgotten writes that it had confirmed: {Doubt}")]
+    [LoggerMessage(6106, LogLevel.Warning, "{Own}: {Home} may have forgotten writes that it had confirmed: {Doubt}. The datacenter waits for all others. "
+        + "If one of them is lost for good, see `ostore database accept` in infra/docs/postgres.md")]
     private static partial void LogDoubt(ILogger logger, string own, string home, string doubt);
 
     [LoggerMessage(6107, LogLevel.Information, "{Own} has its latest data: no other datacenter has seen a later state")]
     private static partial void LogCleared(ILogger logger, string own);
+
+    [LoggerMessage(6112, LogLevel.Warning, "{Own} continues with its database: no datacenter remembers a later state, and too few have trusted data to "
+        + "replace it. The database has no record of a clean stop. Nothing is lost after pg_upgrade or any other complete copy. After a restore or a "
+        + "failover to a lagging standby, acknowledged writes may be missing")]
+    private static partial void LogContinuesUnproven(ILogger logger, string own);
+
+    [LoggerMessage(6113, LogLevel.Warning, "{Own} uses its database as it is, because an operator ran `ostore database accept`. "
+        + "Acknowledged writes may be missing")]
+    private static partial void LogAcceptedByOperator(ILogger logger, string own);
 
     [LoggerMessage(6108, LogLevel.Warning, "{Own} goes on with data that were put back to an earlier time: {Reason}. No bucket has more than two replicas, so the other one, if there is one, has everything")]
     private static partial void LogAccepted(ILogger logger, string own, string reason);

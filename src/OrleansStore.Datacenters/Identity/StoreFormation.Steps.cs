@@ -91,6 +91,13 @@ public sealed partial class StoreFormation
                 LogNoRoom(_logger, _own.Name, exception.Message);
             }
         }
+        catch (OperationCanceledException stopped)
+        {
+            // The datacenter was stopped while a step waited for its database. No further step runs.
+            _failure = stopped;
+            _joinCompleted?.TrySetCanceled(stopped.CancellationToken);
+            return;
+        }
         catch (Exception exception)
         {
             // What the folder holds now is not known, or it must not be used any more: only a new start can go on. Nothing more is decided, and no link is up from here on.

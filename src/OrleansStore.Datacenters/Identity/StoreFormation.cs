@@ -200,6 +200,7 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
         _told.Remove(peer);
         _releases.Remove(peer);
         _confirmed.Remove(peer);
+        _silentPeers.Remove(peer);
         Step();
     }
 

@@ -190,6 +190,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
     {
         var (nextRead, nextDue) = (_time.GetTimestamp(), _time.GetTimestamp());
         var members = _cluster.Members;
+        var sweep = new KeyspaceSweep(_buckets!, _time);
         try
         {
             while (!_stop.IsCancellationRequested)
@@ -213,6 +214,11 @@ internal sealed partial class SharedUplink : IDatacenterUplink
                         // What a silo that is gone had seen of its buckets is seen anew where they wake.
                         _buckets!.OnMembersChanged();
                     }
+                }
+
+                if (_sole is not null && _formed.Task.IsCompletedSuccessfully)
+                {
+                    await TryAsync(sweep.RunIfDueAsync);
                 }
 
                 // The floor of the data rises only when no silo is left that could not open them.
@@ -338,6 +344,11 @@ internal sealed partial class SharedUplink : IDatacenterUplink
                 : false;
         }
 
+        if (!_formed.Task.IsCompleted && await IsInDoubtAsync())
+        {
+            return false;
+        }
+
         // The phase is a part of what the book says of this datacenter: its buckets compare what they hold once it has joined.
         var isChanged = _record is not { } before || before.Phase != record.Phase || !before.Known.AsSpan().SequenceEqual(record.Known.AsSpan());
         _record = record;
@@ -350,6 +361,9 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         _formed.TrySetResult(record.ToIdentity());
         return isChanged;
     }
+
+    /// <summary>Whether the silo that holds the links has yet to decide if the database may be used. No silo opens it until then.</summary>
+    private async Task<bool> IsInDoubtAsync() => _sole is { } sole ? !sole.Formed.IsCompletedSuccessfully : await _home.Formation.FindDoubtAsync() is not null;
 
     /// <summary>Goes over to a topology that the silo with the links has written, unless it is known here.</summary>
     private void Follow(Topology next)

@@ -1,13 +1,15 @@
+using Microsoft.Extensions.Logging;
 using OrleansStore.Storage.Folders;
 
 namespace OrleansStore.Storage.Databases;
 
 /// <summary>The database of one datacenter, claimed for this silo: what a locked data folder is on files. Knows whose data it is.</summary>
 /// <remarks>The claim is renewed from the opening to the disposal. A database that was wiped holds no record and no identity, and so becomes a new incarnation.</remarks>
-public sealed class DatabaseHome : IAsyncDisposable
+public sealed partial class DatabaseHome : IAsyncDisposable
 {
     private const string HistoryText = "history";
     private const string OriginText = "origin";
+    private const string AcceptedText = "accepted";
 
     // Under which possession of the claim this silo may replace the record; null where it may not.
     private volatile LinkHolding? _links;
@@ -63,6 +65,7 @@ public sealed class DatabaseHome : IAsyncDisposable
                 throw new CorruptionException(environment.Database.Name, 0, "the identity of the store whose buckets it holds", "none");
             }
 
+            await LogMissingChecksAsync(environment, cancellationToken);
             return new DatabaseHome(environment, claim, identity, identity is null ? null : await CompareOriginsAsync(environment));
         }
         catch
@@ -173,6 +176,30 @@ public sealed class DatabaseHome : IAsyncDisposable
     /// <summary>Notes that nothing was forgotten; durable with the next history.</summary>
     public void ClearDoubt() => Doubt = null;
 
+    /// <summary>Records that an operator accepts the data as they are. The note lasts until the next history is written.</summary>
+    /// <exception cref="InvalidOperationException">The database was not initialised.</exception>
+    /// <exception cref="StoreException">As <see cref="WriteRecordAsync"/>.</exception>
+    internal async ValueTask AcceptAsync()
+    {
+        var identity = Identity ?? throw new InvalidOperationException($"{Name} was not initialised.");
+        var origin = await Environment.RetryAsync(Environment.Database.ReadOriginAsync, CancellationToken.None);
+        List<(string, string)> texts = [(AcceptedText, origin?.ToString() ?? string.Empty)];
+        foreach (var name in (string[])[HistoryText, OriginText])
+        {
+            if (await ReadTextAsync(Environment, name) is { } text)
+            {
+                texts.Add((name, text));
+            }
+        }
+
+        await WriteAsync(new HomeRow(null, StoreFile.Encode(identity, [.. texts])));
+    }
+
+    /// <summary>Whether an operator has accepted this database. The acceptance does not extend to copies of it or to later timelines.</summary>
+    /// <exception cref="StoreException">The database cannot be reached.</exception>
+    internal async ValueTask<bool> IsAcceptedAsync() =>
+        await ReadTextAsync(Environment, AcceptedText) is not null && await CompareOriginsAsync(Environment, AcceptedText) is null;
+
     /// <summary>Deletes all data, so that the datacenter joins its store anew. On completion that is durable.</summary>
     /// <exception cref="StoreException">As <see cref="WriteRecordAsync"/>; or <see cref="ErrorCode.DataFolderInUse"/>: a silo still has buckets open, and nothing was deleted.</exception>
     public ValueTask WipeAsync() => WipeAsync(record: null);
@@ -221,12 +248,31 @@ public sealed class DatabaseHome : IAsyncDisposable
 
     private StoreException ClaimLost() => new(ErrorCode.WriterFenced, $"The claim on {Name} was lost; nothing was written.");
 
-    private static async ValueTask<string?> CompareOriginsAsync(DatabaseEnvironment environment) => DatabaseOrigin.FindDoubt(
-        DatabaseOrigin.Parse(await ReadTextAsync(environment, OriginText)), await environment.RetryAsync(environment.Database.ReadOriginAsync, CancellationToken.None));
+    private static async ValueTask<string?> CompareOriginsAsync(DatabaseEnvironment environment, string recorded = OriginText) => DatabaseOrigin.FindDoubt(
+        DatabaseOrigin.Parse(await ReadTextAsync(environment, recorded)),
+        await environment.RetryAsync(environment.Database.ReadOriginAsync, CancellationToken.None));
+
+    private static async ValueTask LogMissingChecksAsync(DatabaseEnvironment environment, CancellationToken cancellationToken)
+    {
+        var origin = await environment.RetryAsync(environment.Database.ReadOriginAsync, cancellationToken) ?? default;
+        if (origin.System == DatabaseOrigin.Unknown)
+        {
+            LogCheckUnavailable(environment.Logger, environment.Database.Name, "system identifier", "a move to another server");
+        }
+
+        if (origin.Timeline == DatabaseOrigin.Unknown)
+        {
+            LogCheckUnavailable(environment.Logger, environment.Database.Name, "timeline", "a failover or point-in-time restore");
+        }
+    }
 
     private static async ValueTask<string?> ReadTextAsync(DatabaseEnvironment environment, string name) =>
         (await environment.RetryAsync(environment.Database.ReadHomeAsync, CancellationToken.None)).Identity is { } bytes ? StoreFile.FindText(bytes, name) : null;
 
     private static StoreIdentity? Decode(DatabaseEnvironment environment, in HomeRow row) =>
         row.Identity is { } bytes ? StoreFile.Decode(environment.Database.Name, bytes) : null;
+
+    [LoggerMessage(24, LogLevel.Warning, "The server of {Database} does not report its {Fact}, so the check for {Change} is unavailable. "
+        + "Lost writes are still detected if another datacenter remembers a later state")]
+    private static partial void LogCheckUnavailable(ILogger logger, string database, string fact, string change);
 }

@@ -2,27 +2,31 @@ using System.Globalization;
 
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>Which database this is, and which of its histories: what tells a copy, or a server that went back in time, from the database that was written to.</summary>
-/// <param name="System">The identifier of the server's data; copies of the whole server keep it.</param>
-/// <param name="Database">The number of the database in it; a copy made within the server has another one.</param>
-/// <param name="Timeline">Rises whenever a standby takes over, or the server is restored to a time.</param>
-/// <param name="IsSynchronous">Whether a standby had every commit before it was confirmed.</param>
-internal readonly record struct DatabaseOrigin(long System, long Database, int Timeline, bool IsSynchronous)
+/// <summary>Identifies a database and its timeline. A change shows that it is a copy, or that its server failed over or was restored.</summary>
+/// <param name="System">The system identifier of the server, or <see cref="Unknown"/>. Physical copies keep it; <c>pg_upgrade</c> changes it.</param>
+/// <param name="Database">The oid of the database. A copy within the same server has another one.</param>
+/// <param name="Timeline">The timeline of the server, or <see cref="Unknown"/>. It rises with every failover and point-in-time restore.</param>
+internal readonly record struct DatabaseOrigin(long System, long Database, int Timeline)
 {
-    /// <summary>Reads what <see cref="ToString"/> gave; null for another text.</summary>
+    /// <summary>The value of a part that the server does not report.</summary>
+    public const int Unknown = 0;
+
+    /// <summary>Parses the result of <see cref="ToString"/>; returns null for any other text.</summary>
     public static DatabaseOrigin? Parse(string? text)
     {
         var parts = text?.Split('/') ?? [];
-        return parts.Length == 4 && long.TryParse(parts[0], CultureInfo.InvariantCulture, out var system) && long.TryParse(parts[1], CultureInfo.InvariantCulture, out var database)
+        return parts.Length == 4
+            && long.TryParse(parts[0], CultureInfo.InvariantCulture, out var system)
+            && long.TryParse(parts[1], CultureInfo.InvariantCulture, out var database)
             && int.TryParse(parts[2], CultureInfo.InvariantCulture, out var timeline)
-            ? new DatabaseOrigin(system, database, timeline, parts[3] == "synchronous")
+            ? new DatabaseOrigin(system, database, timeline)
             : null;
     }
 
-    /// <summary>Why a database may lack commits that it had confirmed.</summary>
-    /// <param name="before">As it was when it was last written to.</param>
-    /// <param name="now">As it is now.</param>
-    /// <returns>Null where nothing speaks for it.</returns>
+    /// <summary>Explains why a database may lack commits that it had confirmed.</summary>
+    /// <param name="before">The origin at the last write.</param>
+    /// <param name="now">The current origin.</param>
+    /// <returns>Null if no part that is known in both origins has changed.</returns>
     public static string? FindDoubt(DatabaseOrigin? before, DatabaseOrigin? now)
     {
         if (before is not { } old || now is not { } present)
@@ -30,12 +34,19 @@ internal readonly record struct DatabaseOrigin(long System, long Database, int T
             return null;
         }
 
-        return (old.System, old.Database) != (present.System, present.Database)
-            ? $"it is a copy: database {present.Database} of server {present.System}, made of database {old.Database} of server {old.System}"
-            : present.Timeline == old.Timeline || (present.Timeline > old.Timeline && old.IsSynchronous) ? null
-            : $"its server went from timeline {old.Timeline} to {present.Timeline}, without a synchronous standby: it failed over, or was restored";
+        if (old.Database != present.Database || HasChanged(old.System, present.System))
+        {
+            return $"it is a copy: database {present.Database} of server {present.System}, made of database {old.Database} of server {old.System}";
+        }
+
+        // A synchronous standby is no excuse: a point-in-time restore and the promotion of another, lagging standby look the same.
+        return HasChanged(old.Timeline, present.Timeline)
+            ? $"its server went from timeline {old.Timeline} to {present.Timeline}: it failed over, or was restored"
+            : null;
     }
 
-    /// <inheritdoc/>
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{System}/{Database}/{Timeline}/{(IsSynchronous ? "synchronous" : "alone")}");
+    /// <summary>Returns the stored form. Release 0.2 requires the fourth part, and doubts every new timeline if it is "alone".</summary>
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{System}/{Database}/{Timeline}/alone");
+
+    private static bool HasChanged(long before, long now) => before != now && before != Unknown && now != Unknown;
 }

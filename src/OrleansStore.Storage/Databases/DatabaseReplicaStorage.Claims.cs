@@ -60,6 +60,12 @@ public sealed partial class DatabaseReplicaStorage
                 Fence(writer.Key);
             }
         }
+
+        // A process that has written nothing has no flush to look for. But a copy that lacks its exclusive claim is older than its start.
+        if (_environment.Options.IsExclusive && _log.LastConfirmed is null && await _home.FindDoubtAsync() is { } doubt)
+        {
+            _log.Poison(new StoreException(ErrorCode.DataOutdated, $"{_home.Name} went back to a time before this process started, and {doubt}."));
+        }
     }
 
     async ValueTask IClaimHolder.PollAsync(ClaimTerm term, CancellationToken cancellationToken)

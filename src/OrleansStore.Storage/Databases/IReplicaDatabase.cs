@@ -17,7 +17,7 @@ internal interface IReplicaDatabase : IAsyncDisposable
     /// <exception cref="StoreException">Not transient: <see cref="ErrorCode.UnsupportedFormat"/>, where the schema is missing, older or newer; or a setting would lose what was acknowledged.</exception>
     ValueTask CheckAsync(CancellationToken cancellationToken);
 
-    /// <summary>Reads which database this is; null where the server does not tell.</summary>
+    /// <summary>Reads which database this is; null if the server does not report it.</summary>
     ValueTask<DatabaseOrigin?> ReadOriginAsync(CancellationToken cancellationToken);
 
     /// <summary>Forgets all data: every bucket keeps a new writer epoch and nothing else, and the home is empty. As a whole or not at all; it may take long.</summary>

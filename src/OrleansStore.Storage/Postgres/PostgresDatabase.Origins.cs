@@ -10,26 +10,8 @@ internal sealed partial class PostgresDatabase
     // The whole of a large store is deleted in one transaction.
     private const int WipeSeconds = 3600;
 
-    public async ValueTask<DatabaseOrigin?> ReadOriginAsync(CancellationToken cancellationToken)
-    {
-        // The timeline that is written to stands in the name of its log file; what the control file says of it may be that of the last checkpoint.
-        const string origin = """
-            SELECT s.system_identifier, d.oid::bigint, ('x' || substr(pg_walfile_name(pg_current_wal_insert_lsn()), 1, 8))::bit(32)::int,
-                current_setting('synchronous_standby_names') <> '' AND current_setting('synchronous_commit') IN ('on', 'remote_apply')
-            FROM pg_control_system() s, pg_database d WHERE d.datname = current_database()
-            """;
-        try
-        {
-            var rows = await QueryAsync(
-                origin, [], static reader => new DatabaseOrigin(reader.GetInt64(0), reader.GetInt64(1), reader.GetInt32(2), reader.GetBoolean(3)), cancellationToken);
-            return rows.Count > 0 ? rows[0] : null;
-        }
-        catch (StoreException reason) when (reason is { IsTransient: false, InnerException: PostgresException })
-        {
-            // Some services keep these functions for themselves. What the other datacenters remember still tells.
-            return null;
-        }
-    }
+    public async ValueTask<DatabaseOrigin?> ReadOriginAsync(CancellationToken cancellationToken) =>
+        await PoolAsync(connection => PostgresOriginReader.ReadAsync(connection, Name, cancellationToken), cancellationToken);
 
     public async ValueTask<FlushTrace?> FindFlushAsync(BucketId bucket, bool isForClaim, CancellationToken cancellationToken)
     {

@@ -14,6 +14,11 @@ internal static class PostgresErrors
     /// <summary>Whether an exception comes from the database; whatever else is thrown is a bug of ours.</summary>
     public static bool IsKnown(Exception exception) => exception is NpgsqlException or SocketException or IOException or TimeoutException;
 
+    /// <summary>Whether an error of an optional system function means that the server does not offer it, so that a retry is pointless.</summary>
+    /// <remarks>Amazon Aurora reports SQLSTATE 55000 for the WAL functions. For other statements that state is temporary.</remarks>
+    public static bool IsUnsupported(PostgresException error) =>
+        error.SqlState == PostgresErrorCodes.ObjectNotInPrerequisiteState || (error.SqlState.Length == 5 && !MayHeal(error.SqlState));
+
     /// <summary>Translates an error.</summary>
     /// <param name="exception">What was thrown.</param>
     /// <param name="database">Which database it was, without secrets.</param>

@@ -82,19 +82,19 @@ public static class PostgresSchema
         return typeof(PostgresSchema).Assembly.GetManifestResourceNames().Single(name => name.StartsWith(prefix, StringComparison.Ordinal));
     }
 
-    private static async Task<object?> ScalarAsync(NpgsqlConnection connection, string text, CancellationToken cancellationToken)
+    internal static async Task<object?> ScalarAsync(NpgsqlConnection connection, string text, CancellationToken cancellationToken)
     {
         await using var command = new NpgsqlCommand(text, connection);
         return await command.ExecuteScalarAsync(cancellationToken);
     }
 
-    private static async Task ExecuteAsync(NpgsqlConnection connection, string text, CancellationToken cancellationToken)
+    internal static async Task ExecuteAsync(NpgsqlConnection connection, string text, CancellationToken cancellationToken)
     {
         await using var command = new NpgsqlCommand(text, connection);
         await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
-    private static async Task<T> RunAsync<T>(string connectionString, Func<NpgsqlConnection, Task<T>> call, CancellationToken cancellationToken)
+    internal static async Task<T> RunAsync<T>(string connectionString, Func<NpgsqlConnection, Task<T>> call, CancellationToken cancellationToken)
     {
         // Not pooled: the process that applies a schema ends afterwards.
         var builder = new NpgsqlConnectionStringBuilder(connectionString) { Pooling = false };

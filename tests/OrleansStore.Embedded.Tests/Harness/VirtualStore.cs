@@ -2,6 +2,7 @@ using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Embedded.Testing;
 using OrleansStore.Placement;
+using OrleansStore.Storage.Databases;
 using OrleansStore.Storage.Folders;
 using OrleansStore.Storage.Testing;
 
@@ -98,9 +99,12 @@ internal sealed class VirtualStore : IDisposable
 
     private async Task RunAsync(Node node, VirtualProcess process, SplitMix64 random, Topology topology)
     {
-        var folder = await DataFolder.OpenAsync(node.Disk, $"data/dc{node.Number}");
-        node.Formation = await StoreFormation.OpenAsync(
-            new FolderFormationHome(node.Disk, folder), topology, Identities.Dc(node.Number), random.Fork(), node.Logger, process.Time, node.Program);
+        var retry = new OutageRetry("the database", process.Time, node.Logger);
+        IFormationHome home = node.Database is null
+            ? new FolderFormationHome(node.Disk, await DataFolder.OpenAsync(node.Disk, $"data/dc{node.Number}"))
+            : new DatabaseFormationHome(await OpenDatabaseAsync(node, process, random.Fork()), isShared: false, retry);
+        node.Formation = await StoreFormation.OpenAsync(home, topology, Identities.Dc(node.Number), random.Fork(), node.Logger, process.Time, node.Program);
+        retry.Enable(CancellationToken.None);
         var peers = topology.Datacenters.Where(datacenter => datacenter.Id != Identities.Dc(node.Number)).Select(datacenter => new PeerName(datacenter.Id, datacenter.Name)).ToArray();
         var environment = new LinkEnvironment(process.Scheduler, process.Time, random, node.Logger);
         node.Links = new PeerLinks(peers, Network.Listen(Identities.Dc(node.Number), process), node.Formation, new LinkOptions(), environment);
@@ -109,11 +113,26 @@ internal sealed class VirtualStore : IDisposable
         await node.Formation.Formed;
     }
 
+    private static async Task<DatabaseHome> OpenDatabaseAsync(Node node, VirtualProcess process, IRandomSource random)
+    {
+        node.Connection = new MemoryDatabaseClient(node.Database!, static () => ValueTask.CompletedTask);
+        var options = new DatabaseOptions { Owner = $"dc{node.Number}", IsExclusive = true };
+        var environment = new DatabaseEnvironment(node.Connection, options, process.Scheduler, process.Time, random, node.Logger);
+        return node.Home = await DatabaseHome.OpenAsync(environment, CancellationToken.None);
+    }
+
     public sealed class Node(int number, MemoryDisk disk)
     {
         public int Number => number;
 
         public MemoryDisk Disk { get; set; } = disk;
+
+        /// <summary>The database that the next start uses instead of the disk; null for none.</summary>
+        public MemoryDatabase? Database { get; set; }
+
+        public MemoryDatabaseClient? Connection { get; set; }
+
+        public DatabaseHome? Home { get; set; }
 
         /// <summary>The program that the next start runs.</summary>
         public ProgramRelease Program { get; set; } = ProgramRelease.Current;

@@ -10,11 +10,6 @@ internal sealed class PairProcesses : IAsyncDisposable
     public const int Datacenters = 3;
     public const int Silos = 2;
 
-    /// <summary>The variable that names the folder of Orleans' scripts for PostgreSQL: they are not part of its packages, nor of this project.</summary>
-    public const string ScriptsVariable = "ORLEANS_SQL";
-
-    private static readonly string[] Scripts = ["PostgreSQL-Main.sql", "PostgreSQL-Clustering.sql"];
-
     private readonly TestFolder _folder = new();
     private readonly PostgresServer[] _servers = new PostgresServer[Datacenters];
     private readonly string[] _databases = new string[Datacenters];
@@ -25,11 +20,6 @@ internal sealed class PairProcesses : IAsyncDisposable
 
     private PairProcesses() =>
         Clients = [.. Enumerable.Range(0, Datacenters * Silos).Select(i => new StoreClient(new Uri($"http://127.0.0.1:{_httpPort + i}")))];
-
-    /// <summary>Why tests cannot start these processes here; null where they can.</summary>
-    public static string? Absence =>
-        PostgresBinaries.Absence ?? (Scripts.All(script => FindScript(script) is not null) ? null
-            : $"{ScriptsVariable} does not name a folder with {string.Join(" and ", Scripts)}: they stand in the source of Orleans, version 10.4.");
 
     /// <summary>A client per silo.</summary>
     public IReadOnlyList<StoreClient> Clients { get; }
@@ -102,20 +92,7 @@ internal sealed class PairProcesses : IAsyncDisposable
     {
         var server = _servers[datacenter] = await PostgresServer.StartAsync();
         _databases[datacenter] = await server.CreateStoreAsync();
-        var builder = new NpgsqlConnectionStringBuilder(_databases[datacenter]);
-        foreach (var script in Scripts)
-        {
-            await server.ExecuteAsync(builder.Database!, await File.ReadAllTextAsync(FindScript(script)!));
-        }
-
-        await server.ExecuteAsync(builder.Database!, $"GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO {builder.Username}");
     }
-
-    // Either all in one folder, or as they lie in the source.
-    private static string? FindScript(string name) =>
-        Environment.GetEnvironmentVariable(ScriptsVariable) is { Length: > 0 } folder && Directory.Exists(folder)
-            ? Directory.EnumerateFiles(folder, name, SearchOption.AllDirectories).FirstOrDefault()
-            : null;
 
     private static string Name(int datacenter) => $"dc{datacenter + 1}";
 }

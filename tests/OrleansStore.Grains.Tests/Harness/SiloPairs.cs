@@ -79,6 +79,24 @@ public sealed class SiloPairs : IAsyncDisposable
         await Task.WhenAll(Enumerable.Range(0, Silos).Select(silo => StartSiloAsync(datacenter, silo)));
     }
 
+    /// <summary>Replaces the database of a datacenter with a copy, as a dump and restore does. Its silos must be stopped.</summary>
+    public async Task MoveToCopyAsync(int datacenter)
+    {
+        var database = new NpgsqlConnectionStringBuilder(_databases[datacenter]);
+        await _servers[datacenter].ExecuteAsync("postgres", $"CREATE DATABASE {database.Database}_copy TEMPLATE {database.Database}");
+        database.Database += "_copy";
+        _databases[datacenter] = database.ConnectionString;
+    }
+
+    /// <summary>Counts the log entries, snapshots and replicas with state that a datacenter stores outside the default keyspace.</summary>
+    public async Task<long> CountKeyspaceRowsAsync(int datacenter) => (long)(await ExecuteAsync(datacenter, """
+        SELECT count(*) FROM (
+            SELECT bucket FROM orleansstore.log_entry
+            UNION ALL SELECT bucket FROM orleansstore.snapshot
+            UNION ALL SELECT bucket FROM orleansstore.replica WHERE term > 0) stored
+        WHERE bucket >> 40 > 0
+        """))!;
+
     /// <summary>The formation record of a datacenter, as text.</summary>
     public async Task<string> ReadRecordAsync(int datacenter) => (string)(await ExecuteAsync(datacenter, "SELECT encode(record, 'hex') FROM orleansstore.home"))!;
 

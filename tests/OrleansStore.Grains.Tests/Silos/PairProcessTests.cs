@@ -1,6 +1,8 @@
 using System.Diagnostics;
+using System.Net;
 using OrleansStore.Grains.Tests.Harness;
 using OrleansStore.Integration.Harness;
+using OrleansStore.Storage.Testing.Postgres;
 using Xunit.Abstractions;
 
 namespace OrleansStore.Grains.Tests.Silos;
@@ -15,7 +17,7 @@ public sealed class PairProcessTests(ITestOutputHelper output)
     // Commonly granted between SIGTERM and SIGKILL.
     private static readonly TimeSpan ServiceManagerPatience = TimeSpan.FromSeconds(10);
 
-    [PairProcessFact]
+    [PostgresFact, Trait("Category", "Long")]
     public async Task Silo_OfThePrimaryDatacenter_MayBeKilled_WhetherOrNotItHoldsTheLinks()
     {
         await using var processes = await PairProcesses.StartAsync();
@@ -40,7 +42,7 @@ public sealed class PairProcessTests(ITestOutputHelper output)
         }
     }
 
-    [PairProcessFact]
+    [PostgresFact, Trait("Category", "Long")]
     public async Task Silo_EndsInTime_WhenItsDatabaseIsGone()
     {
         await using var processes = await PairProcesses.StartAsync();
@@ -54,17 +56,36 @@ public sealed class PairProcessTests(ITestOutputHelper output)
         }
     }
 
-    [PairProcessFact]
-    public async Task Silo_SaysWhatToDo_WhenItsSchemaIsOld()
+    [PostgresFact, Trait("Category", "Long")]
+    public async Task Silo_WaitsForItsDatabase_WhenItStartsDuringAnOutage()
     {
         await using var processes = await PairProcesses.StartAsync();
+        await processes.Server(0).StopAsync();
         await processes[0].KillAsync();
-        await processes.ExecuteAsync(0, "DELETE FROM orleansstore.schema_version WHERE version > 1");
 
         processes.Start(0);
+        await Until.TrueAsync("the silo tries again", () => processes[0].Errors.Contains("cannot start yet", StringComparison.Ordinal));
+        await processes.Server(0).StartAgainAsync();
 
-        Assert.Equal(1, await processes[0].ExitAsync());
-        Assert.Contains("ostore schema apply", processes[0].Errors, StringComparison.Ordinal);
-        Assert.DoesNotContain("Unhandled exception", processes[0].Errors, StringComparison.Ordinal);
+        await Until.TrueAsync("the silo is ready", () => processes[0].Output.Contains("ready: ", StringComparison.Ordinal), seconds: 120);
+    }
+
+    [PostgresFact]
+    public async Task Silos_RunOnTheAppliedSchema_AndSayWhatToDo_WhenAPartIsMissing()
+    {
+        await using var processes = await PairProcesses.StartAsync();
+        Assert.Equal(HttpStatusCode.Created, (await processes.Clients[0].SendAsync("PUT", "/v1/kv/shared", "42")).Status);
+        Assert.Equal("42", (await processes.Clients[1].SendAsync("GET", "/v1/kv/shared")).Body);
+        await processes[0].KillAsync();
+
+        foreach (var damage in (string[])["DELETE FROM orleansstore.schema_version WHERE version > 1", "DROP TABLE orleansquery"])
+        {
+            await processes.ExecuteAsync(0, damage);
+            processes.Start(0);
+
+            Assert.Equal(1, await processes[0].ExitAsync());
+            Assert.Contains("ostore schema apply", processes[0].Errors, StringComparison.Ordinal);
+            Assert.DoesNotContain("Unhandled exception", processes[0].Errors, StringComparison.Ordinal);
+        }
     }
 }

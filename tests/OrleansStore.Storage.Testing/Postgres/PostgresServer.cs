@@ -154,6 +154,7 @@ public sealed class PostgresServer : IAsyncDisposable
     {
         await ExecuteAsync("postgres", $"CREATE DATABASE {Template}");
         await PostgresSchema.ApplyAsync(ConnectionString(Template, "postgres"), CancellationToken.None);
+        await ClusteringSchema.ApplyAsync(ConnectionString(Template, "postgres"), CancellationToken.None);
         await ExecuteAsync("postgres", $"CREATE ROLE {RuntimeLogin} LOGIN IN ROLE orleansstore_runtime");
     }
 

@@ -1,5 +1,7 @@
 using Npgsql;
 using OrleansStore.Storage.Databases;
+using OrleansStore.Storage.Postgres;
+using OrleansStore.Storage.Testing;
 using OrleansStore.Storage.Testing.Postgres;
 using OrleansStore.Storage.Tests.Contract;
 using static OrleansStore.Storage.Tests.Postgres.Polling;
@@ -34,6 +36,67 @@ public sealed class PostgresStepBackTests(PostgresFixture fixture)
     }
 
     [PostgresFact, Trait("Category", "Integration")]
+    public async Task Database_Opens_WhenTheServerRefusesItsWalFunctions()
+    {
+        // Object not in prerequisite state (Amazon Aurora), feature not supported, insufficient privilege, undefined function.
+        foreach (var state in (string[])["55000", "0A000", "42501", "42883"])
+        {
+            var database = await fixture.Server.CreateStoreAsync();
+            var name = new NpgsqlConnectionStringBuilder(database).Database!;
+            await fixture.Server.ExecuteAsync(name, $"""
+                CREATE FUNCTION public.pg_current_wal_insert_lsn() RETURNS pg_lsn LANGUAGE plpgsql
+                    AS $$ BEGIN RAISE EXCEPTION 'not available' USING ERRCODE = '{state}'; END $$;
+                ALTER DATABASE {name} SET search_path = public, pg_catalog
+                """);
+
+            await using var home = await PostgresProcess.OpenHomeAsync(database, Short);
+            var origin = (await home.Environment.Database.ReadOriginAsync(CancellationToken.None))!.Value;
+
+            Assert.Equal(DatabaseOrigin.Unknown, origin.Timeline);
+            Assert.NotEqual(DatabaseOrigin.Unknown, origin.System);
+        }
+    }
+
+    [PostgresFact, Trait("Category", "Integration")]
+    public async Task Acceptance_HoldsUntilTheNextHistory_AndNotForACopy()
+    {
+        var database = new NpgsqlConnectionStringBuilder(await fixture.Server.CreateStoreAsync());
+        var empty = await Assert.ThrowsAsync<StoreException>(() => AcceptAsync(database));
+        Assert.Contains("holds no store", empty.Message, StringComparison.Ordinal);
+        await (await PostgresProcess.StartAsync(database.ConnectionString, Short)).DisposeAsync();
+        await ReopenAsync(database, null);
+
+        Assert.Equal(new PostgresAcceptance(StorageHost.Identity.Datacenter, null), await AcceptAsync(database));
+
+        var copy = new NpgsqlConnectionStringBuilder(database.ConnectionString) { Database = database.Database + "_copy" };
+        await fixture.Server.ExecuteAsync("postgres", $"CREATE DATABASE {copy.Database} TEMPLATE {database.Database}");
+        await using (var copied = await PostgresProcess.OpenHomeAsync(copy.ConnectionString, Short))
+        {
+            Assert.False(await copied.IsAcceptedAsync());
+            Assert.NotNull(copied.Doubt);
+        }
+
+        await using var home = await PostgresProcess.OpenHomeAsync(database.ConnectionString, Short);
+        Assert.True(await home.IsAcceptedAsync());
+        Assert.Equal(History, await home.ReadHistoryAsync());
+        await home.WriteHistoryAsync(History, isOutdated: false);
+        Assert.False(await home.IsAcceptedAsync());
+    }
+
+    [PostgresFact, Trait("Category", "Slow")]
+    public async Task Acceptance_IsRefused_WhileASiloRuns()
+    {
+        var database = new NpgsqlConnectionStringBuilder(await fixture.Server.CreateStoreAsync());
+        var shared = new DatabaseOptions { Owner = "a running silo", ClaimDuration = TimeSpan.FromMinutes(1) };
+        await using var process = await PostgresProcess.StartAsync(database.ConnectionString, shared);
+
+        var refusal = await Assert.ThrowsAsync<StoreException>(() => AcceptAsync(database));
+
+        Assert.Equal(ErrorCode.DataFolderInUse, refusal.Code);
+        Assert.Contains("a running silo", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [PostgresFact, Trait("Category", "Integration")]
     public async Task Storage_Fails_WhenTheServerLacksItsLastFlush()
     {
         var database = await fixture.Server.CreateStoreAsync();
@@ -48,6 +111,25 @@ public sealed class PostgresStepBackTests(PostgresFixture fixture)
         await UntilAsync(() => process.Storage.Failure is not null);
         Assert.Equal(ErrorCode.DataOutdated, process.Storage.Failure!.Code);
         Assert.False(opened.Claim.IsHeldAt(new MonotonicTime(TimeProvider.System.GetElapsedTime(0).Ticks)));
+    }
+
+    [PostgresFact, Trait("Category", "Integration")]
+    public async Task IdleStorage_Fails_WhenTheServerIsRestoredToATimeBeforeItsStart()
+    {
+        var database = new NpgsqlConnectionStringBuilder(await fixture.Server.CreateStoreAsync());
+        await fixture.Server.ExecuteAsync(database.Database!, $"{ReportTimeline(1)}; ALTER DATABASE {database.Database} SET search_path = public, pg_catalog");
+        await (await PostgresProcess.StartAsync(database.ConnectionString, Short)).DisposeAsync();
+        await ReopenAsync(database, null);
+        await using var process = await PostgresProcess.StartAsync(database.ConnectionString, Short);
+
+        await fixture.Server.ExecuteAsync(database.Database!, $"{ReportTimeline(2)}; DELETE FROM orleansstore.claim");
+
+        await UntilAsync(() => process.Storage.Failure is not null);
+        Assert.Equal(ErrorCode.DataOutdated, process.Storage.Failure!.Code);
+        Assert.Contains("from timeline 1 to 2", process.Storage.Failure.Message, StringComparison.Ordinal);
+
+        static string ReportTimeline(int timeline) =>
+            $"CREATE OR REPLACE FUNCTION public.pg_walfile_name(pg_lsn) RETURNS text LANGUAGE sql AS $$ SELECT '{timeline:X8}0000000000000001' $$";
     }
 
     [PostgresFact, Trait("Category", "Integration")]
@@ -107,6 +189,9 @@ public sealed class PostgresStepBackTests(PostgresFixture fixture)
             Assert.Null((await process.Completions.WaitAsync(log.Writer, 1)).Failure);
         }
     }
+
+    private static Task<PostgresAcceptance> AcceptAsync(NpgsqlConnectionStringBuilder database) =>
+        PostgresAcceptance.RecordAsync(database.ConnectionString, TimeProvider.System, new SplitMix64(1), CancellationToken.None);
 
     private static async Task ReopenAsync(NpgsqlConnectionStringBuilder database, string? doubt, bool clears = false)
     {
