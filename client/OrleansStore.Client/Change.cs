@@ -3,7 +3,7 @@ using OrleansStore.Client.Transactions;
 
 namespace OrleansStore.Client;
 
-/// <summary>What <see cref="IStore{T}.UpdateAsync"/> does with a record. The default value is <see cref="None"/>.</summary>
+/// <summary>The change that <see cref="IStore{T}.UpdateAsync"/> makes to a record. The default value is <see cref="None"/>.</summary>
 /// <typeparam name="T">The type of the values.</typeparam>
 [SuppressMessage("Design", "CA1000:Do not declare static members on generic types", Justification = "A lambda returns Change<T>.Delete without an argument.")]
 public readonly struct Change<T>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using OrleansStore.Client.Caches;
 
@@ -70,6 +71,10 @@ public sealed class NearCache : IAsyncDisposable
             throw;
         }
     }
+
+    /// <inheritdoc cref="OpenAsync(IStore, NearCacheOptions?, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public static ValueTask<NearCache> OpenAsync(IStore store, CancellationToken cancellationToken) => OpenAsync(store, options: null, cancellationToken);
 
     /// <summary>Reads a record. Callers who miss the same key at the same time share one request.</summary>
     /// <param name="key">The key.</param>

@@ -41,7 +41,8 @@ public abstract partial class StoreBehaviour
 
         var after = (await Store.GetAsync(Key("kept")))!;
         Assert.NotNull(before.ExpiresAt);
-        Assert.Equal(("2", before.ExpiresAt, lease, SomeFlags, "application/json"), (after.GetText(), after.ExpiresAt, after.Lease, after.Flags, after.ContentType));
+        Assert.Equal(("2", "application/json"), (after.GetText(), after.ContentType));
+        Assert.Equal((before.ExpiresAt, lease, SomeFlags), (after.ExpiresAt, after.Lease, after.Flags));
         await Store.RevokeLeaseAsync(lease);
         await Until.TrueAsync("the record has ended with its lease", async () => await Store.GetAsync(Key("kept")) is null);
     }

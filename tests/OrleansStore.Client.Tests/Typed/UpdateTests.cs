@@ -146,6 +146,18 @@ public sealed class UpdateTests : IDisposable
         Assert.Null(await _counters.GetAsync(_key));
     }
 
+    // A session reads nearby, and an update that changes nothing has no guard that would detect a stale read.
+    [Fact]
+    public async Task Update_ReadsLinearizably_InASession()
+    {
+        List<ReadConsistency?> requested = [];
+        _faulty.OnGet = options => requested.Add(options?.Consistency);
+
+        (await _faulty.StartSession().As(TestJson.Default.Counter).UpdateAsync(_key, _ => Change<Counter>.None)).ThrowIfUnknown();
+
+        Assert.Equal([ReadConsistency.Linearizable], requested);
+    }
+
     [Fact]
     public async Task Condition_TakesAnItemThatWasRead()
     {
