@@ -136,12 +136,9 @@ public sealed partial class HttpStore : IStore, IDisposable
     {
         options ??= new ScanOptions();
         string? cursor = null;
-
-        // Callbacks run on the caller's scheduler.
-        var hasCallback = options.OnLostBuckets is not null || options.OnHistoryGap is not null;
         do
         {
-            var page = await RunAsync(new ScanCall(options, cursor, _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(hasCallback);
+            var page = await RunAsync(new ScanCall(options, cursor, _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(options.HasCallback);
             if (page.Gap is { } gap)
             {
                 options.OnHistoryGap?.Invoke(gap);

@@ -90,6 +90,9 @@ public sealed record ScanOptions : CallOptions
     /// other scan fails there, as does this one over grains.</summary>
     public Action<int>? OnLostBuckets { get; init; }
 
+    /// <summary>Whether the scan has a callback. If so, it must continue on the caller's scheduler after each page.</summary>
+    internal bool HasCallback => OnLostBuckets is not null || OnHistoryGap is not null;
+
     /// <summary>All keys that begin with the UTF-8 bytes of a text.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The text is too long.</exception>
     public static ScanOptions OfPrefix(string prefix) => new() { Prefix = Encoding.UTF8.GetBytes(prefix) };

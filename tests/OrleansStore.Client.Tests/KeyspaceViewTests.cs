@@ -39,4 +39,21 @@ public sealed class KeyspaceViewTests(RealStore real) : IAsyncLifetime
         Assert.NotEmpty(session.Position.ToString());
         Assert.Same(store.InKeyspace(_keyspace), store.InKeyspace("other").InKeyspace(_keyspace));
     }
+
+    [Fact]
+    public async Task Update_KeepsARecordPermanent_AndGivesANewOneTheDefaultTimeToLive()
+    {
+        var store = _store.InKeyspace(_keyspace);
+        await store.PutAsync("old", "1", options: new() { TimeToLive = Timeout.InfiniteTimeSpan }).ThrowIfNotApplied();
+
+        (await store.AsJson<int>().UpdateAsync("old", _ => 2)).ThrowIfUnknown();
+        (await store.AsJson<int>().UpdateAsync("new", _ => 2)).ThrowIfUnknown();
+        await _store.TransactAsync(async tx =>
+        {
+            await tx.In(_keyspace).UpdateAsync("old", "3");
+            await tx.In(_keyspace).UpdateAsync("newer", "3");
+        });
+
+        Assert.Equal([false, true, true], (await store.GetManyAsync(["old", "new", "newer"])).Select(item => item!.ExpiresAt is not null));
+    }
 }

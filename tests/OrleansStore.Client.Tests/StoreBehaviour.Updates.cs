@@ -56,11 +56,13 @@ public abstract partial class StoreBehaviour
         var longer = await ApplyAsync(Change<int>.Put(2, TimeSpan.FromDays(2)));
         var detached = await ApplyAsync(Change<int>.Put(3).WithLease(null));
         var flagged = await ApplyAsync(Change<int>.Put(4).WithFlags(7));
+        var permanent = await ApplyAsync(Change<int>.Put(5, Timeout.InfiniteTimeSpan));
 
         Assert.True(longer.ExpiresAt > before.ExpiresAt + TimeSpan.FromDays(1));
         Assert.Equal((lease, SomeFlags), (longer.Lease, longer.Flags));
         Assert.Equal((longer.ExpiresAt, null, SomeFlags), detached);
         Assert.Equal((longer.ExpiresAt, null, 7u), flagged);
+        Assert.Equal((null, null, 7u), permanent);
         await Store.RevokeLeaseAsync(lease);
 
         async Task<(DateTimeOffset? ExpiresAt, LeaseId? Lease, uint Flags)> ApplyAsync(Change<int> change)

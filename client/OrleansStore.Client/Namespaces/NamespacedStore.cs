@@ -48,7 +48,7 @@ internal sealed partial class NamespacedStore(IStore store, StoreNamespace space
             Start = options.Start.IsEmpty ? default : Bound(options.Start, StoreLimits.MaxKeyBytes + 1),
             End = options.End.IsEmpty ? default : Bound(options.End, StoreLimits.MaxKeyBytes + 1),
         };
-        await foreach (var item in store.ScanAsync(qualified, cancellationToken).ConfigureAwait(false))
+        await foreach (var item in store.ScanAsync(qualified, cancellationToken).ConfigureAwait(options.HasCallback))
         {
             // The prefix alone is a key outside of the namespace, whose keys have at least one byte of their own.
             if (item.Key.Bytes.Length > space.Prefix.Length)
