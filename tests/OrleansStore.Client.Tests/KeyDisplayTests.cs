@@ -6,7 +6,7 @@ public sealed class KeyDisplayTests
     [Theory]
     [InlineData("orders/17")]
     [InlineData("{ä}/100% 🙂")]
-    [InlineData(@"C:\xyz\new")]
+    [InlineData(@"dir\xyz\new")]
     [InlineData("0:6b")]
     public void TextKey_PrintsAsItIs(string text) => Assert.Equal(text, $"{StoreKey.FromText(text)}");
 
