@@ -4,33 +4,47 @@ namespace OrleansStore.Client;
 internal static class LeaderCampaign
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaxFailurePause = TimeSpan.FromSeconds(5);
 
+    private enum TermEnd
+    {
+        Finished = 1,
+        LockLost = 2,
+        StoreFailed = 3,
+    }
+
+    // Every await before the work keeps the caller's context, so that the work starts on the caller's scheduler in every term.
     public static async Task RunAsync(
         IStore store, string name, Func<StoreLock, CancellationToken, Task> work, LockOptions? options, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(work);
+        var key = StoreKey.FromText(name);
+        var pause = RetryPause;
         while (true)
         {
-            var held = await ElectAsync(store, name, options, cancellationToken).ConfigureAwait(false);
-            await using var release = held.ConfigureAwait(false);
-            using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, held.HandleLostToken);
-            try
+            var held = await ElectAsync(store, key, options, onOutage: null, cancellationToken).ConfigureAwait(continueOnCapturedContext: true);
+            var clock = LockExtensions.SourceOf(store).LockClock;
+            var electedAt = clock.GetTimestamp();
+            var end = await RunTermAsync(held, work, cancellationToken).ConfigureAwait(continueOnCapturedContext: true);
+            if (end == TermEnd.Finished)
             {
-                await work(held, end.Token).ConfigureAwait(false);
-                if (!held.IsLost || cancellationToken.IsCancellationRequested)
-                {
-                    return;
-                }
+                return;
             }
-            catch (Exception e) when (e is OperationCanceledException or StoreException { Code: ErrorCode.LockLost }
-                && held.HandleLostToken.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+
+            if (end == TermEnd.StoreFailed)
             {
-                // The lock was lost: campaign for the next term.
+                // Back off, so that work that keeps failing does not flood the store with elections. A long term starts the backoff again.
+                pause = clock.GetElapsedTime(electedAt) > MaxFailurePause ? RetryPause : pause;
+                await Task.Delay(pause, clock, cancellationToken).ConfigureAwait(continueOnCapturedContext: true);
+                pause = pause * 2 < MaxFailurePause ? pause * 2 : MaxFailurePause;
             }
         }
     }
 
-    private static async ValueTask<StoreLock> ElectAsync(IStore store, string name, LockOptions? options, CancellationToken cancellationToken)
+    /// <summary>Waits for the lock through any outage of the store, and calls <paramref name="onOutage"/> for each failed attempt.</summary>
+    /// <exception cref="StoreException">The store refused the request for good, or <see cref="LockOptions.Wait"/> has passed.</exception>
+    public static async Task<StoreLock> ElectAsync(
+        IStore store, StoreKey name, LockOptions? options, Action<StoreException>? onOutage, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -38,10 +52,36 @@ internal static class LeaderCampaign
             {
                 return await store.AcquireLockAsync(name, options, cancellationToken).ConfigureAwait(false);
             }
-            catch (StoreException e) when (e.IsTransient)
+            catch (StoreException e) when (IsTemporary(e))
             {
+                onOutage?.Invoke(e);
                 await Task.Delay(RetryPause, LockExtensions.SourceOf(store).LockClock, cancellationToken).ConfigureAwait(false);
             }
+        }
+    }
+
+    // An unknown outcome is not marked as transient, because the write must not simply be repeated. It is still a symptom of an outage.
+    private static bool IsTemporary(StoreException error) => error.IsTransient || error.Code == ErrorCode.OutcomeUnknown;
+
+    private static async Task<TermEnd> RunTermAsync(StoreLock held, Func<StoreLock, CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        await using var release = held.ConfigureAwait(false);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, held.HandleLostToken);
+        try
+        {
+            await work(held, end.Token).ConfigureAwait(false);
+
+            // Work may return normally when its token is cancelled.
+            return held.IsLost && !cancellationToken.IsCancellationRequested ? TermEnd.LockLost : TermEnd.Finished;
+        }
+        catch (Exception e) when (e is OperationCanceledException or StoreException { Code: ErrorCode.LockLost }
+            && held.HandleLostToken.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            return TermEnd.LockLost;
+        }
+        catch (StoreException e) when (IsTemporary(e))
+        {
+            return TermEnd.StoreFailed;
         }
     }
 }
