@@ -60,7 +60,14 @@ internal static class CliApplication
             parsed = CreateRoot(host).Parse(["--help"], Parsing);
         }
 
-        if (parsed.Action is ParseErrorAction)
+        // The parser accepts anything beside --version, and an unknown command beside --help.
+        if (parsed.Action is VersionAction && parsed.CommandResult.Command is not RootCommand)
+        {
+            await host.Error.WriteLineAsync($"ostore: --version cannot be combined with a command, so {parsed.CommandResult.Command.Name} was not run.");
+            return (int)ExitCode.Usage;
+        }
+
+        if (parsed.Action is ParseErrorAction || parsed is { CommandResult.Command: RootCommand, UnmatchedTokens.Count: > 0 })
         {
             return await RefuseAsync(parsed, host);
         }
@@ -159,7 +166,8 @@ internal static class CliApplication
         return (int)failure.Exit;
     }
 
-    private static string Suggest(string typed, IEnumerable<string> words) => Spelling.FindClosest(typed, words) is { } word ? $" Did you mean {word}?" : "";
+    private static string Suggest(string typed, IEnumerable<string> words) =>
+        Spelling.FindClosest(typed, words) is { } word && word != typed ? $" Did you mean {word}?" : "";
 
     private static string SuggestOption(ParseResult parsed, string message) =>
         parsed.Tokens.Select(token => token.Value).FirstOrDefault(token => token.StartsWith("--", StringComparison.Ordinal) && message.Contains($"'{token}'", StringComparison.Ordinal)) is { } option

@@ -1,5 +1,5 @@
 using Microsoft.Win32.SafeHandles;
-using OrleansStore.Cli.Rendering;
+using OrleansStore.Cli.Processes;
 
 namespace OrleansStore.Cli;
 
@@ -33,6 +33,12 @@ internal sealed class CliHost
     /// <summary>Reads an environment variable; null where it is not set.</summary>
     public Func<string, string?> Variable { get; init; } = static _ => null;
 
+    /// <summary>The arguments as the operating system passed them, or null if they did not come from the operating system.</summary>
+    public IReadOnlyList<byte[]>? RawArguments { get; init; }
+
+    /// <summary>Called with true before a command starts under a lock, and with false after it has ended.</summary>
+    public Action<bool> OnCommandRunning { get; init; } = static _ => { };
+
     /// <summary>Called before the first connection of a benchmark over plain HTTP: sets the process up for many connections with little work for each.</summary>
     public Action PrepareForLoad { get; init; } = static () => { };
 
@@ -43,27 +49,36 @@ internal sealed class CliHost
     public TimeSpan ProbeTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The host that a process is.</summary>
-    public static CliHost OfProcess() => new()
+    public static CliHost OfProcess(IReadOnlyList<string> arguments, StopSignals signals) => new()
     {
-        Input = Console.OpenStandardInput(),
-        Output = OpenOutput(),
-        Error = new MessageWriter(Console.Error),
+        Input = StandardDescriptors.IsInherited(StandardDescriptors.Input) ? Console.OpenStandardInput() : new ClosedStream("Standard input"),
+        Output = StandardDescriptors.IsInherited(StandardDescriptors.Output) ? OpenOutput() : new ClosedStream("Standard output"),
+        Error = MessageWriter.ForStandardError(),
+        RawArguments = ProcessText.ReadArguments(arguments),
+        OnCommandRunning = signals.OnCommandRunning,
         IsInputTerminal = !Console.IsInputRedirected,
         IsInputRedirected = Console.IsInputRedirected,
         IsOutputTerminal = !Console.IsOutputRedirected,
         IsErrorTerminal = !Console.IsErrorRedirected,
-        Variable = Environment.GetEnvironmentVariable,
+        Variable = ReadVariable,
         PrepareForLoad = CompleteSocketsInline,
     };
+
+    private static string? ReadVariable(string name)
+    {
+        var value = Environment.GetEnvironmentVariable(name);
+        return value is not null && ProcessText.FindInvalidVariables().Contains(name)
+            ? throw new UsageException($"The environment variable {name} is not valid UTF-8.")
+            : value;
+    }
 
     // The console's own stream takes a write into a broken pipe for done, and a command would go on for nobody; a file stream throws. But in a file that one would keep a position of its own, and
     // overwrite what other commands write there.
     private static Stream OpenOutput()
     {
-        const int standardOutput = 1;
         if (!OperatingSystem.IsWindows() && Console.IsOutputRedirected)
         {
-            var output = new FileStream(new SafeFileHandle(standardOutput, ownsHandle: false), FileAccess.Write, bufferSize: 0);
+            var output = new FileStream(new SafeFileHandle(StandardDescriptors.Output, ownsHandle: false), FileAccess.Write, bufferSize: 0);
             if (!output.CanSeek)
             {
                 return output;

@@ -1,15 +1,10 @@
-using System.Runtime.InteropServices;
 using OrleansStore.Cli;
+using OrleansStore.Cli.Supervision;
 
-using var stop = new CancellationTokenSource();
-using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
-using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
-using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
-return await CliApplication.RunAsync(args, CliHost.OfProcess(), stop.Token);
-
-// The first signal ends what is going on, with a word about it; the second one ends the process as signals do. A terminal that closes may send its signal twice, and means it once.
-void Stop(PosixSignalContext signal)
+if (args is [Supervisor.Argument, var requests, var reports])
 {
-    signal.Cancel = !stop.IsCancellationRequested || signal.Signal == PosixSignal.SIGHUP;
-    stop.Cancel();
+    return Supervisor.Run(requests, reports);
 }
+
+using var signals = new StopSignals();
+return await CliApplication.RunAsync(args, CliHost.OfProcess(args, signals), signals.Token);

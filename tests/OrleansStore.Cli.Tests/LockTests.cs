@@ -16,7 +16,8 @@ public sealed class LockTests(RealStore real)
     {
         (await LockAsync("sh", "-c", "exit 7")).Ends((ExitCode)7);
         (await LockAsync("true")).Ends(ExitCode.Ok);
-        (await LockAsync("no-such-program")).Ends(ExitCode.Failed);
+        (await LockAsync("no-such-program")).Ends((ExitCode)127);
+        (await LockAsync("sh", "-c", "kill -KILL $$")).Ends((ExitCode)137);
     }
 
     [Fact]

@@ -83,6 +83,16 @@ internal sealed class BenchOptions
             throw new UsageException($"--ratio is {ratio}; it must be from 0 to 1.");
         }
 
+        if (arguments.GetValue(_mix) != BenchMix.Mixed)
+        {
+            arguments.Refuse("except in `ostore bench mixed`", _ratio);
+        }
+
+        if (session.Proxy.IsNeeded && arguments.GetValue(_driver) == BenchDriverKind.Wire)
+        {
+            throw new UsageException("--driver wire cannot send headers, a login or certificates. Use --driver client.");
+        }
+
         var connections = arguments.GetValue(_connections);
         var callers = connections is not null && !_callers.IsGiven(arguments) ? connections.Value : _callers.Read(arguments);
         if (connections > callers)

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using OrleansStore.Cli.Processes;
 using OrleansStore.Cli.Sessions;
 
 namespace OrleansStore.Cli.Commands;
@@ -10,12 +12,34 @@ internal abstract class CliCommand : Command
         : base(name, description)
     {
         Examples = examples;
-        SetAction((parsed, cancellationToken) => runner.RunAsync(parsed, RunAsync, cancellationToken));
+        SetAction((parsed, cancellationToken) => runner.RunAsync(parsed, CheckAndRunAsync, cancellationToken));
     }
 
     /// <summary>Lines as they would be typed into a shell; each parses.</summary>
     public IReadOnlyList<string> Examples { get; }
 
+    /// <summary>The names of the global options that cannot affect this command. Wrapper scripts pass them to every command, so they only cause a notice.</summary>
+    protected virtual IEnumerable<string> UnusedGlobalOptions => [];
+
+    /// <summary>Counts the last arguments that this command passes on to another program as bytes. They need not be UTF-8.</summary>
+    public virtual int CountPassedThrough(ParseResult arguments) => 0;
+
     /// <summary>Does what the arguments say. What it throws, <see cref="CommandRunner"/> tells.</summary>
     protected abstract Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken);
+
+    private Task<ExitCode> CheckAndRunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        if (ProcessText.FindInvalidArgument(session.Host.RawArguments?.SkipLast(CountPassedThrough(arguments)) ?? []) is { } invalid)
+        {
+            throw new UsageException($"{invalid} Percent-encode such bytes in a key, and pass such a value with --file or on standard input.");
+        }
+
+        MisspeltOptions.Refuse(arguments);
+        foreach (var name in UnusedGlobalOptions.Where(name => arguments.GetResult(name) is OptionResult { Implicit: false }))
+        {
+            session.Tell($"ostore: {name} does not apply to `ostore {Name}` and is not used.");
+        }
+
+        return RunAsync(session, arguments, cancellationToken);
+    }
 }

@@ -44,6 +44,8 @@ internal sealed class CompletionCommand : CliCommand
             "ostore completion zsh >> ~/.zshrc",
             "ostore completion pwsh >> $PROFILE") => Arguments.Add(_shell);
 
+    protected override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace", "--output"];
+
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         await session.Output.WriteLineAsync(arguments.GetValue(_shell) switch

@@ -45,6 +45,11 @@ internal sealed class GetCommand : CliCommand
     {
         // Who says what it has seen may be answered by any datacenter.
         var maxStaleness = _staleness.Read(arguments);
+        if (maxStaleness is not null && arguments.GetValue(_eventual))
+        {
+            throw new UsageException("--eventual accepts a record of any age, and --max-stale limits its age. Give only one of them.");
+        }
+
         var consistency = arguments.GetValue(_eventual) || (_after.IsGiven(arguments) && maxStaleness is null) ? ReadConsistency.Eventual
             : maxStaleness is null ? ReadConsistency.Linearizable
             : ReadConsistency.Bounded;
@@ -56,6 +61,7 @@ internal sealed class GetCommand : CliCommand
                 throw new UsageException("A key and a --prefix are given; give only one of them.");
             }
 
+            arguments.Refuse("with --prefix, because each bucket counts its own revisions; use `ostore scan --at TIME`", _revision);
             var range = new ScanOptions
             {
                 Prefix = RangeOptions.Bound(prefix, "--prefix", StoreLimits.MaxKeyBytes, _key.IsBase64(arguments)),

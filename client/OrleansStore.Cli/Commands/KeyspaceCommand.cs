@@ -41,6 +41,8 @@ internal sealed class KeyspaceCommand : CliCommand
         }
     }
 
+    protected override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
+
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var (action, name, buckets, primary) = (arguments.GetRequiredValue(_action), arguments.GetValue(_name), arguments.GetValue(_buckets), arguments.GetValue(_primary));
@@ -67,6 +69,11 @@ internal sealed class KeyspaceCommand : CliCommand
         if (name is null)
         {
             throw new UsageException($"Which keyspace? ostore keyspace {ChoiceOf<KeyspaceAction>.WordOf(action)} NAME");
+        }
+
+        if (action == KeyspaceAction.Delete && session.Namespace is not null)
+        {
+            throw new UsageException($"delete would remove all of keyspace {name}, not only a namespace. `ostore del --prefix ''` empties a namespace.");
         }
 
         if (action == KeyspaceAction.Delete)

@@ -52,7 +52,7 @@ internal sealed class ScanCommand : CliCommand
         }
 
         var (consistency, maxStaleness) = (_consistency.Read(arguments), _staleness.Read(arguments));
-        if (maxStaleness is not null && consistency is ReadConsistency.Eventual or ReadConsistency.Uncommitted)
+        if (maxStaleness is not null && _consistency.IsGiven(arguments) && consistency != ReadConsistency.Bounded)
         {
             throw new UsageException("--max-stale goes with --consistency bounded only.");
         }

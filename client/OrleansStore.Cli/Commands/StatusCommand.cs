@@ -30,6 +30,8 @@ internal sealed class StatusCommand : CliCommand
         Options.Add(_count);
     }
 
+    protected override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];
+
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         using var client = new StatusClient(session.Endpoints, session.Timeout, session.Host.Time, session.Proxy, session.Keyspace);
@@ -40,6 +42,7 @@ internal sealed class StatusCommand : CliCommand
             return ExitCode.Ok;
         }
 
+        arguments.Refuse("without --watch", _interval, _count);
         var found = await client.AskAllAsync(cancellationToken);
         CheckAnswers(found);
         Write(session, found, withBuckets);
@@ -123,6 +126,11 @@ internal sealed class StatusCommand : CliCommand
         }
 
         session.Output.WriteLine($"{now} {StatusText.Line(found)}");
+        if (withBuckets)
+        {
+            Write(session, found, withBuckets);
+        }
+
         session.Output.Flush();
     }
 

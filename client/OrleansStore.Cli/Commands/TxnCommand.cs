@@ -81,6 +81,13 @@ internal sealed class TxnCommand : CliCommand
             }
         }
 
+        foreach (var (key, _, result) in fates.Where(static step => step.Result.HasMore || step.Result.IsCompacted))
+        {
+            session.Tell(result.HasMore
+                ? $"ostore: The get of {KeyText.Show(key)} is incomplete: it stopped after {result.Items.Length} records. Raise its limit, or use `ostore scan`."
+                : $"ostore: The result of the get of {KeyText.Show(key)} is missing: the transaction was repeated, and the store no longer has it.");
+        }
+
         var words = !applied.Succeeded ? "a guard does not hold: committed the else" : fates.Count > 0 ? "committed" : "all guards hold";
         return report.Applied(applied, words, json =>
         {
@@ -113,6 +120,16 @@ internal sealed class TxnCommand : CliCommand
         if (result.Number is { } number)
         {
             json.WriteNumber("number"u8, number);
+        }
+
+        if (result.HasMore)
+        {
+            json.WriteBoolean("more"u8, true);
+        }
+
+        if (result.IsCompacted)
+        {
+            json.WriteBoolean("compacted"u8, true);
         }
 
         if (result.Items.IsEmpty)

@@ -23,6 +23,8 @@ internal sealed class UpgradeCommand : CliCommand
         Arguments.Add(_action);
     }
 
+    protected override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
+
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var version = arguments.GetRequiredValue(_action) == UpgradeAction.Finalize

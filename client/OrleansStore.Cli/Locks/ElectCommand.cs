@@ -3,6 +3,7 @@ using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Keys;
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
+using OrleansStore.Cli.Supervision;
 using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Locks;
@@ -13,13 +14,17 @@ internal sealed class ElectCommand : CliCommand
     private static readonly TimeSpan ListenPause = TimeSpan.FromSeconds(1);
 
     private readonly LockArguments _lock;
-    private readonly Option<bool> _listen = new("--listen") { Description = "Tells who leads, and each time that changes, instead of taking part." };
+    private readonly Option<bool> _listen = new("--listen")
+    {
+        Description = "Do not take part. Check the leader once a second, and print it at the start and whenever it has changed.",
+    };
 
     public ElectCommand(CommandRunner runner)
         : base(
             runner,
             "elect",
-            "Runs a command in one process at a time: waits to be elected, and if the election is lost ends the command and waits again. Ends when the command does, with its exit code.",
+            "Runs a command in one process at a time, and exits with the command's exit code. If the leadership is lost, it stops the command and "
+                + "campaigns again. It keeps waiting while the store is unavailable.",
             "ostore elect scheduler --value \"$HOSTNAME\" -- ./scheduler",
             "ostore elect scheduler --listen")
     {
@@ -27,45 +32,59 @@ internal sealed class ElectCommand : CliCommand
         Options.Add(_listen);
     }
 
+    public override int CountPassedThrough(ParseResult arguments) => _lock.CountPassedThrough(arguments);
+
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var name = _lock.ReadName(arguments);
-        var command = _lock.ReadCommand(arguments);
-        if (arguments.GetValue(_listen) == (command.Count > 0))
+        var command = _lock.ReadCommand(session, arguments);
+        if (arguments.GetValue(_listen) == (command is not null))
         {
             throw new UsageException("Give either a command to run or --listen.");
         }
 
-        if (command.Count == 0)
+        var outage = new OutageNotice(session);
+        if (command is null)
         {
-            return await ListenAsync(session, name, cancellationToken);
+            arguments.Refuse("with --listen, which does not take part in the election", _lock.HolderOptions);
+            return await ListenAsync(session, name, outage, cancellationToken);
         }
 
+        var options = _lock.ReadOptions(arguments);
         while (true)
         {
-            await using var held = await session.Store.AcquireLockAsync(name, _lock.ReadOptions(arguments), cancellationToken);
-            if (await ProtectedCommand.RunAsync(session, held, command, cancellationToken) is { } exit)
+            await using var supervisor = new SupervisorProcess();
+            await using var held = await LeaderCampaign.ElectAsync(session.Store, name, options, outage.Begin, cancellationToken);
+            outage.End();
+            if (await command.RunAsync(supervisor, held, cancellationToken) is { } exit)
             {
                 return exit;
             }
 
-            session.Tell("ostore: The election is lost; the command was ended.");
+            cancellationToken.ThrowIfCancellationRequested();
+            session.Tell("ostore: The leadership was lost or could not be renewed in time, so the command was stopped. Campaigning again.");
         }
     }
 
-    private static async Task<ExitCode> ListenAsync(CliSession session, StoreKey name, CancellationToken cancellationToken)
+    private static async Task<ExitCode> ListenAsync(CliSession session, StoreKey name, OutageNotice outage, CancellationToken cancellationToken)
     {
         for (ulong? last = 0; ; await Task.Delay(ListenPause, session.Host.Time, cancellationToken))
         {
-            var leader = await session.Store.FindLockAsync(name, cancellationToken);
-            if (leader?.FencingToken == last)
+            try
             {
-                continue;
+                var leader = await session.Store.FindLockAsync(name, cancellationToken);
+                outage.End();
+                if (leader?.FencingToken != last)
+                {
+                    last = leader?.FencingToken;
+                    Show(session, name, leader);
+                    session.Flush();
+                }
             }
-
-            last = leader?.FencingToken;
-            Show(session, name, leader);
-            session.Flush();
+            catch (StoreException e) when (e.IsTransient)
+            {
+                outage.Begin(e);
+            }
         }
     }
 

@@ -1,38 +1,95 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Text;
 using OrleansStore.Cli.Keys;
 using OrleansStore.Cli.Sessions;
+using OrleansStore.Cli.Supervision;
 using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Locks;
 
-/// <summary>What commands that take a lock are told: its name, its terms and what to run.</summary>
+/// <summary>The arguments that <c>lock</c> and <c>elect</c> share: the lock's name, its options, and the command to run.</summary>
 internal sealed class LockArguments
 {
     private static readonly TimeSpan DefaultTimeToLive = new LockOptions().TimeToLive;
 
-    private readonly Argument<string> _name = new("NAME") { Description = "The lock's name, written like a key. The lock of '{order-17}' protects all keys that contain {order-17}." };
+    private readonly Argument<string> _name = new("NAME")
+    {
+        Description = "The lock's name, written like a key. The lock of '{order-17}' protects all keys that contain {order-17}.",
+    };
+
     private readonly Argument<string[]> _command;
-    private readonly Option<string> _value = new("--value") { Description = "What to say of this holder to who asks, such as an address.", HelpName = "TEXT", DefaultValueFactory = static _ => "" };
+    private readonly Option<string?> _value = new("--value") { Description = "A text that identifies this holder, such as an address.", HelpName = "TEXT" };
     private readonly DefaultedOption<TimeSpan> _timeToLive = DurationOption.Create(
-        "--ttl", "How long the lock outlives this process, or its connection to the store.", DefaultTimeToLive, StoreLimits.MinLockTimeToLive, StoreLimits.MaxLockTimeToLive);
+        "--ttl",
+        "How long the lock outlives this process, or its connection to the store.",
+        DefaultTimeToLive,
+        StoreLimits.MinLockTimeToLive,
+        StoreLimits.MaxLockTimeToLive);
+
+    private readonly DefaultedOption<TimeSpan> _grace = DurationOption.Create(
+        "--grace",
+        "The time that the command has between SIGTERM and SIGKILL. If the lock cannot be renewed, it has at most half of --ttl, and by default a quarter.",
+        StopTimes.DefaultGrace,
+        TimeSpan.Zero,
+        TimeSpan.FromHours(24));
 
     public LockArguments(Command command, bool isCommandOptional)
     {
         _command = new Argument<string[]>("COMMAND")
         {
-            Description = "What to run, behind --: the program and its arguments.",
+            Description = "The program and its arguments, after --.",
             Arity = isCommandOptional ? ArgumentArity.ZeroOrMore : ArgumentArity.OneOrMore,
         };
         command.Arguments.Add(_name);
         command.Arguments.Add(_command);
         command.Options.Add(_timeToLive);
+        command.Options.Add(_grace);
         command.Options.Add(_value);
     }
+
+    /// <summary>The options that apply only if the lock is taken.</summary>
+    public Option[] HolderOptions => [_timeToLive, _grace, _value];
 
     /// <exception cref="UsageException">It cannot be a name.</exception>
     public StoreKey ReadName(ParseResult arguments) => KeyText.Parse(arguments.GetValue(_name)!);
 
-    public IReadOnlyList<string> ReadCommand(ParseResult arguments) => arguments.GetValue(_command) ?? [];
+    public LockOptions ReadOptions(ParseResult arguments) => new() { TimeToLive = _timeToLive.Read(arguments), Value = arguments.GetValue(_value) ?? "" };
 
-    public LockOptions ReadOptions(ParseResult arguments) => new() { TimeToLive = _timeToLive.Read(arguments), Value = arguments.GetValue(_value)! };
+    /// <summary>Counts the last arguments that go to the command byte for byte: those of the command, if it follows <c>--</c>.</summary>
+    public int CountPassedThrough(ParseResult arguments) =>
+        arguments.Tokens.Any(static token => token.Type == TokenType.DoubleDash) ? arguments.GetResult(_command)?.Tokens.Count ?? 0 : 0;
+
+    /// <summary>Returns the command, or null if none is given.</summary>
+    /// <exception cref="UsageException">Some of the command's arguments were read as those of <c>ostore</c>.</exception>
+    public ProtectedCommand? ReadCommand(CliSession session, ParseResult arguments)
+    {
+        if (arguments.GetResult(_command)?.Tokens is not [var program, ..] words)
+        {
+            return null;
+        }
+
+        CheckSeparation(session, arguments, program);
+        var bytes = session.Host.RawArguments is { } raw && CountPassedThrough(arguments) > 0
+            ? raw.TakeLast(words.Count)
+            : words.Select(static word => Encoding.UTF8.GetBytes(word.Value));
+        return new ProtectedCommand(session, [.. bytes], _timeToLive.Read(arguments), arguments.GetValue(_grace));
+    }
+
+    // Without a leading --, the parser removes the options of ostore from the command: "head -n 5" would take the lock in namespace 5.
+    private static void CheckSeparation(CliSession session, ParseResult arguments, Token program)
+    {
+        var taken = arguments.Tokens.SkipWhile(token => !ReferenceEquals(token, program)).Where(static token => token.Type != TokenType.Argument);
+        foreach (var token in taken)
+        {
+            if (token.Value is not ['-', '-', _, ..])
+            {
+                throw new UsageException(
+                    $"'{token.Value}' follows '{program.Value}', so it could belong to the command or to ostore. "
+                    + "Write the lock's name and options first, then --, and then the command.");
+            }
+
+            session.Tell($"ostore: {token.Value} was read as an option of ostore. To pass it to '{program.Value}', write -- before the command.");
+        }
+    }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Sessions;
+using OrleansStore.Cli.Supervision;
 using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Locks;
@@ -31,7 +32,9 @@ internal sealed class LockCommand : CliCommand
         : base(
             runner,
             "lock",
-            $"Runs a command while nobody else holds the lock. Its exit code is the command's; 4 where the lock was not given or was lost, and then the command is ended. What the command writes with ostore is protected by the lock ({ProtectedCommand.LockVariable}): a former holder changes nothing.",
+            "Runs a command while holding a lock, and exits with the command's exit code. The code is 4 if the lock was not obtained or was lost. "
+                + "The command and its descendants are stopped before the lock ends. "
+                + $"The store refuses their ostore writes after that ({ProtectedCommand.LockVariable}).",
             "ostore lock '{order-17}' -- ./ship-order 17",
             "ostore lock nightly --wait 0s -- ./report",
             "ostore lock '{order-17}' --wait 5s -- ostore put '{order-17}/state' shipped",
@@ -42,13 +45,22 @@ internal sealed class LockCommand : CliCommand
         Options.Add(_permits);
     }
 
+    public override int CountPassedThrough(ParseResult arguments) => _lock.CountPassedThrough(arguments);
+
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var name = _lock.ReadName(arguments);
         var options = _lock.ReadOptions(arguments) with { Wait = arguments.GetValue(_wait), Permits = arguments.GetValue(_permits) };
-        await using var held = await session.Store.TryAcquireLockAsync(name, options, cancellationToken)
-            ?? throw new FailureException(new Failure(ExitCode.PreconditionFailed, "lock-held", "Others hold the lock.", "Wait for it with a longer --wait."));
-        return await ProtectedCommand.RunAsync(session, held, _lock.ReadCommand(arguments), cancellationToken)
-            ?? throw new FailureException(new Failure(ExitCode.PreconditionFailed, "lock-lost", "The lock was lost; the command was ended."));
+        var command = _lock.ReadCommand(session, arguments)!;
+        await using var supervisor = new SupervisorProcess();
+        await using var held = options.Wait is null
+            ? await session.Store.AcquireLockAsync(name, options, cancellationToken)
+            : await session.Store.TryAcquireLockAsync(name, options, cancellationToken)
+                ?? throw Refused("lock-held", "Others hold the lock.", "Wait for it with a longer --wait.");
+        return await command.RunAsync(supervisor, held, cancellationToken)
+            ?? throw Refused("lock-lost", "The lock was lost or could not be renewed in time, so the command was stopped.");
     }
+
+    private static FailureException Refused(string code, string message, string? hint = null) =>
+        new(new Failure(ExitCode.PreconditionFailed, code, message, hint));
 }

@@ -52,7 +52,13 @@ internal sealed class GlobalOptions
 
     private readonly Option<string?> _user = new("--user") { Description = $"Logs in at a proxy in front of the store. Else {UserVariable}, which other users of the machine do not see.", HelpName = "NAME:PASSWORD", Recursive = true };
     private readonly Option<string?> _authorities = new("--ca") { Description = "Trust servers whose certificate these authorities sign, in PEM, and no others.", HelpName = "PATH", Recursive = true };
-    private readonly Option<string?> _certificate = new("--cert") { Description = "The certificate to show, in PEM; with its private key, or that in --key.", HelpName = "PATH", Recursive = true };
+    private readonly Option<string?> _certificate = new("--cert")
+    {
+        Description = "The client certificate in PEM, followed by its intermediate certificates. Its private key is in the same file or in --key.",
+        HelpName = "PATH",
+        Recursive = true,
+    };
+
     private readonly Option<string?> _key = new("--key") { Description = "The private key of --cert, in PEM.", HelpName = "PATH", Recursive = true };
 
     public GlobalOptions()
@@ -86,15 +92,32 @@ internal sealed class GlobalOptions
         {
             var colon = header.IndexOf(':', StringComparison.Ordinal);
             var name = colon > 0 ? header[..colon].Trim() : throw new UsageException("--header looks like 'Name: value'.");
-            headers[ProxyAccess.IsHeader(name) ? name : throw new UsageException($"--header cannot set '{name}': it is no name, or belongs to the bodies of requests.")] = header[(colon + 1)..].Trim();
+            if (!ProxyAccess.IsHeader(name))
+            {
+                throw new UsageException($"--header cannot set '{name}': it is no name, or belongs to the bodies of requests.");
+            }
+
+            // Several lines of a header mean the same as one line with a list (RFC 9110, section 5.3). Cookies have their own separator.
+            var (value, separator) = (header[(colon + 1)..].Trim(), name.Equals("Cookie", StringComparison.OrdinalIgnoreCase) ? "; " : ", ");
+            headers[name] = headers.TryGetValue(name, out var earlier) && earlier != value ? earlier + separator + value : value;
         }
 
-        if ((arguments.GetValue(_user) ?? host.Variable(UserVariable)) is { Length: > 0 } user)
+        if (headers.ContainsKey("Authorization"))
+        {
+            arguments.Refuse("together with an Authorization --header", _user);
+        }
+        else if ((arguments.GetValue(_user) ?? host.Variable(UserVariable)) is { Length: > 0 } user)
         {
             headers["Authorization"] = "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes(user));
         }
 
-        return ProxyAccess.Read(headers, arguments.GetValue(_authorities), arguments.GetValue(_certificate), arguments.GetValue(_key));
+        var access = ProxyAccess.Read(headers, arguments.GetValue(_authorities), arguments.GetValue(_certificate), arguments.GetValue(_key));
+        if (ResolveEndpoints(arguments, host).All(static endpoint => endpoint.Scheme != Uri.UriSchemeHttps))
+        {
+            arguments.Refuse("because no endpoint begins with https://", _authorities, _certificate);
+        }
+
+        return access;
     }
 
     /// <summary>The addresses that count: those of the option, of the environment, or the default.</summary>

@@ -8,8 +8,9 @@ namespace OrleansStore.Cli.Sessions;
 /// <summary>What a proxy in front of the store asks for: headers, a login, certificates.</summary>
 /// <param name="Headers">Sent with every request.</param>
 /// <param name="Authorities">Who signs certificates of servers, in place of those the system trusts; null for these.</param>
-/// <param name="Certificate">The certificate that this side shows; null for none.</param>
-internal sealed record ProxyAccess(IReadOnlyDictionary<string, string> Headers, X509Certificate2Collection? Authorities, X509Certificate2? Certificate)
+/// <param name="Certificate">The client certificate with its intermediate certificates; null for none.</param>
+internal sealed record ProxyAccess(
+    IReadOnlyDictionary<string, string> Headers, X509Certificate2Collection? Authorities, SslStreamCertificateContext? Certificate)
 {
     public static readonly ProxyAccess None = new(new Dictionary<string, string>(), null, null);
 
@@ -43,7 +44,7 @@ internal sealed record ProxyAccess(IReadOnlyDictionary<string, string> Headers, 
                 }
             }
 
-            return new ProxyAccess(headers, trusted, certificate is null ? null : X509Certificate2.CreateFromPemFile(certificate, key));
+            return new ProxyAccess(headers, trusted, certificate is null ? null : ReadChain(certificate, key));
         }
         catch (CryptographicException e)
         {
@@ -70,7 +71,7 @@ internal sealed record ProxyAccess(IReadOnlyDictionary<string, string> Headers, 
 
         if (Certificate is not null)
         {
-            handler.SslOptions.ClientCertificateContext = SslStreamCertificateContext.Create(Certificate, additionalCertificates: null, offline: true);
+            handler.SslOptions.ClientCertificateContext = Certificate;
         }
     }
 
@@ -81,5 +82,22 @@ internal sealed record ProxyAccess(IReadOnlyDictionary<string, string> Headers, 
         {
             headers.TryAddWithoutValidation(name, value);
         }
+    }
+
+    private static SslStreamCertificateContext ReadChain(string certificatePath, string? keyPath)
+    {
+        // The path may be a pipe, which can be read only once.
+        var pem = File.ReadAllText(certificatePath);
+        var chain = new X509Certificate2Collection();
+        chain.ImportFromPem(pem);
+        var certificate = X509Certificate2.CreateFromPem(pem, keyPath is null ? pem : File.ReadAllText(keyPath));
+        if (OperatingSystem.IsWindows())
+        {
+            // Schannel refuses keys that exist only in memory, as those from PEM files do.
+            using var ephemeral = certificate;
+            certificate = X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12), password: null);
+        }
+
+        return SslStreamCertificateContext.Create(certificate, chain, offline: true);
     }
 }

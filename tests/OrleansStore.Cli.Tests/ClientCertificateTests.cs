@@ -1,0 +1,71 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using OrleansStore.Cli.Tests.Support;
+using OrleansStore.Client.Tests.Support;
+
+namespace OrleansStore.Cli.Tests;
+
+[Trait("Category", "Integration")]
+public sealed class ClientCertificateTests
+{
+    private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();
+
+    [LinuxFact]
+    public async Task Cert_IsAcceptedByAServerThatKnowsOnlyTheRoot_AndIsRefusedWithoutTls()
+    {
+        using var root = Issue("root", issuer: null, isAuthority: true);
+        using var intermediate = Issue("intermediate", root, isAuthority: true);
+        using var client = Issue("client", intermediate, isAuthority: false);
+        using var serverCertificate = Issue("127.0.0.1", root, isAuthority: false);
+        using var folder = new TestFolder();
+        var (chainFile, rootFile) = (Path.Combine(folder.Path, "client.pem"), Path.Combine(folder.Path, "root.pem"));
+        using var key = client.GetECDsaPrivateKey()!;
+        await File.WriteAllLinesAsync(chainFile, [client.ExportCertificatePem(), intermediate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem()]);
+        await File.WriteAllTextAsync(rootFile, root.ExportCertificatePem());
+        await using var server = new TlsServer(serverCertificate, root);
+        string[] arguments = ["get", "a", "--ca", rootFile, "--cert", chainFile];
+
+        var secure = await new Ostore(new UriBuilder(server.Address) { Scheme = "https" }.Uri).RunAsync(arguments);
+        var plain = await new Ostore(server.Address).RunAsync(arguments);
+
+        Assert.Equal("x", secure.Ends(ExitCode.Ok).Output);
+        Assert.Contains("no endpoint begins with https://", plain.Ends(ExitCode.Usage).Errors);
+    }
+
+    private static X509Certificate2 Issue(string name, X509Certificate2? issuer, bool isAuthority)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(isAuthority, false, 0, true));
+        if (issuer is null)
+        {
+            return request.CreateSelfSigned(Now.AddDays(-1), Now.AddDays(1));
+        }
+
+        using var certificate = request.Create(issuer, issuer.NotBefore, issuer.NotAfter, RandomNumberGenerator.GetBytes(8));
+        return certificate.CopyWithPrivateKey(key);
+    }
+
+    private sealed class TlsServer(X509Certificate2 certificate, X509Certificate2 root) : LoopbackServer
+    {
+        protected override async Task ServeAsync(TcpClient connection)
+        {
+            var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+            policy.CustomTrustStore.Add(root);
+            await using var stream = new SslStream(connection.GetStream());
+            await stream.AuthenticateAsServerAsync(
+                new SslServerAuthenticationOptions { ServerCertificate = certificate, ClientCertificateRequired = true, CertificateChainPolicy = policy },
+                Stopped);
+            using var reader = new StreamReader(stream);
+            while (await reader.ReadLineAsync(Stopped) is { } line)
+            {
+                if (line.Length == 0)
+                {
+                    await stream.WriteAsync(ScriptedReply.Value("x").Bytes, Stopped);
+                }
+            }
+        }
+    }
+}
