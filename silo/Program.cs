@@ -1,11 +1,19 @@
+using OrleansStore.Cli.Processes;
 using OrleansStore.Silo.Hosting;
 using OrleansStore.Silo.Settings;
+
+// The server keeps serving and stops normally if its log cannot be written.
+Console.SetError(MessageWriter.ForStandardError());
+if (SettingsEncoding.FindMistake(ProcessText.ReadArguments(args), ProcessText.FindInvalidVariables()) is { } mistake)
+{
+    Console.Error.WriteLine(mistake);
+    return (int)ExitCode.BadSettings;
+}
 
 var reading = SettingsReader.Read(args, Environment.GetEnvironmentVariables(), Path.Combine(AppContext.BaseDirectory, "appsettings.json"));
 if (reading.Information is { } information)
 {
-    Console.Out.WriteLine(information);
-    return (int)ExitCode.Stopped;
+    return (int)Print(information);
 }
 
 if (reading.Settings is not { } settings)
@@ -15,4 +23,20 @@ if (reading.Settings is not { } settings)
 }
 
 BatchScheduling.Request();
-return (int)await SiloProcess.RunAsync(settings, Console.Out, Console.Error);
+return (int)await SiloProcess.RunAsync(settings, MessageWriter.ForStandardOutput(), Console.Error);
+
+// Help and version are the result of the program, so losing them is a failure.
+static ExitCode Print(string text)
+{
+    try
+    {
+        var output = StandardDescriptors.IsInherited(StandardDescriptors.Output) ? Console.Out : throw new IOException("It is closed.");
+        output.WriteLine(text);
+        return ExitCode.Stopped;
+    }
+    catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+    {
+        Console.Error.WriteLine($"Cannot write to standard output: {e.Message}");
+        return ExitCode.Failed;
+    }
+}

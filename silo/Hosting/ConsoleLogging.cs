@@ -46,6 +46,9 @@ internal static class ConsoleLogging
         logging.Services.Configure<ConsoleLoggerOptions>(console =>
         {
             console.LogToStandardErrorThreshold = LogLevel.Trace;
+
+            // A log reader that hangs must not block the threads of the store. The logger reports how many messages it dropped.
+            console.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite;
             console.FormatterName = format == LogFormat.Json ? ConsoleFormatterNames.Json : ConsoleFormatterNames.Simple;
         });
     });
