@@ -135,7 +135,9 @@ internal sealed partial class StoreFacade : IDisposable
     private Task RouteAsync(Exchange exchange)
     {
         var route = exchange.Route;
-        var problem = route.IsGuarded ? RequestHeaders.RefuseOtherSites(exchange) ?? RequestHeaders.ReadTimeout(exchange) : null;
+        var problem = route.IsGuarded
+            ? RequestHeaders.RefuseOtherSites(exchange) ?? RequestHeaders.ReadTimeout(exchange) ?? UnusedHeaders.Refuse(exchange)
+            : null;
         if (problem is not null)
         {
             return Reply.ProblemAsync(exchange, problem);

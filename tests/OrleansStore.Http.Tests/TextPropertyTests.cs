@@ -36,13 +36,15 @@ public sealed partial class TextPropertyTests
     public void EntityTags_AreReadLikeTheDumbVersion() => ForEachSeed(random =>
     {
         var text = Text(random, "\"\"\"\"\",, 1209W/*x\t", 14);
-        var isRead = EntityTagList.TryRead(new StringValues(text), out var list);
+        var comparesWeakly = random.Next(2) == 0;
+        var isRead = EntityTagList.TryRead(new StringValues(text), comparesWeakly, out var list);
         var trimmed = text.Trim(' ', '\t');
         var isList = TagList().IsMatch(text) && text.Contains('"', StringComparison.Ordinal);
         Assert.Equal(trimmed == "*" || isList, isRead);
         if (isRead && isList)
         {
-            var ours = Tag().Matches(text).Where(m => !m.Value.StartsWith('W') && Number().IsMatch(m.Groups[1].Value)).Select(m => ulong.Parse(m.Groups[1].Value, System.Globalization.CultureInfo.InvariantCulture));
+            var ours = Tag().Matches(text).Where(m => (comparesWeakly || !m.Value.StartsWith('W')) && Number().IsMatch(m.Groups[1].Value))
+                .Select(m => ulong.Parse(m.Groups[1].Value, System.Globalization.CultureInfo.InvariantCulture));
             Assert.Equal(ours, list.Revisions.Select(r => r.Value));
         }
     });

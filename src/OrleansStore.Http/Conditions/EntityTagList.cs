@@ -5,7 +5,10 @@ using Microsoft.Extensions.Primitives;
 namespace OrleansStore.Http.Conditions;
 
 /// <summary>The value of <c>If-Match</c> or <c>If-None-Match</c> (RFC 9110, sections 13.1.1 and 13.1.2): <c>*</c>, or a list of entity tags.</summary>
-/// <remarks>Our tags are strong: a revision in decimal. No record has <c>"0"</c>: alone it stands for a key without a record. Well-formed tags that cannot be ours, weak ones among them, match nothing and are left out of <see cref="Revisions"/>.</remarks>
+/// <remarks>
+/// The store's tags are strong: a revision in decimal. No record has <c>"0"</c>, which alone stands for a key without a record.
+/// Well-formed tags that cannot match are left out of <see cref="Revisions"/>.
+/// </remarks>
 internal readonly struct EntityTagList
 {
     private EntityTagList(bool isAny, ImmutableArray<Revision> revisions, bool isNone = false)
@@ -33,9 +36,10 @@ internal readonly struct EntityTagList
 
     /// <summary>Reads a header. Several lines of it are one list (RFC 9110, section 5.3).</summary>
     /// <param name="header">The header's lines.</param>
+    /// <param name="comparesWeakly">Whether <c>W/"1"</c> matches revision 1 (RFC 9110, section 8.8.3.2). A compressing proxy makes tags weak.</param>
     /// <param name="list">The list, if the result is true.</param>
     /// <returns>False where the syntax is broken, the list is empty, or it names more than <see cref="StoreLimits.MaxGuardRevisions"/> revisions.</returns>
-    public static bool TryRead(StringValues header, out EntityTagList list)
+    public static bool TryRead(StringValues header, bool comparesWeakly, out EntityTagList list)
     {
         list = default;
         if (header.Count == 0)
@@ -50,7 +54,7 @@ internal readonly struct EntityTagList
             return true;
         }
 
-        if (!TryReadTags(text, out var revisions))
+        if (!TryReadTags(text, comparesWeakly, out var revisions))
         {
             return false;
         }
@@ -59,7 +63,7 @@ internal readonly struct EntityTagList
         return true;
     }
 
-    private static bool TryReadTags(ReadOnlySpan<char> text, out ImmutableArray<Revision> revisions)
+    private static bool TryReadTags(ReadOnlySpan<char> text, bool comparesWeakly, out ImmutableArray<Revision> revisions)
     {
         var found = ImmutableArray.CreateBuilder<Revision>(1);
         var tags = 0;
@@ -73,7 +77,7 @@ internal readonly struct EntityTagList
                 break;
             }
 
-            if (!TryTakeTag(ref text, out var revision))
+            if (!TryTakeTag(ref text, comparesWeakly, out var revision))
             {
                 return false;
             }
@@ -89,7 +93,7 @@ internal readonly struct EntityTagList
         return tags > 0 && revisions.Length <= StoreLimits.MaxGuardRevisions;
     }
 
-    private static bool TryTakeTag(ref ReadOnlySpan<char> text, out Revision? revision)
+    private static bool TryTakeTag(ref ReadOnlySpan<char> text, bool comparesWeakly, out Revision? revision)
     {
         revision = null;
         var isWeak = text.StartsWith("W/", StringComparison.Ordinal);
@@ -112,7 +116,7 @@ internal readonly struct EntityTagList
             return false;
         }
 
-        revision = isWeak ? null : RevisionOf(opaque);
+        revision = isWeak && !comparesWeakly ? null : RevisionOf(opaque);
         return true;
     }
 

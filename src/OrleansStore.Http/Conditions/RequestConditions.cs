@@ -17,13 +17,13 @@ internal readonly record struct RequestConditions(EntityTagList IfMatch, EntityT
     public static bool TryRead(IHeaderDictionary headers, out RequestConditions conditions, [NotNullWhen(false)] out Problem? problem)
     {
         conditions = default;
-        if (!EntityTagList.TryRead(headers.IfMatch, out var ifMatch))
+        if (!EntityTagList.TryRead(headers.IfMatch, comparesWeakly: false, out var ifMatch))
         {
             problem = Malformed("If-Match");
             return false;
         }
 
-        if (!EntityTagList.TryRead(headers.IfNoneMatch, out var ifNoneMatch))
+        if (!EntityTagList.TryRead(headers.IfNoneMatch, comparesWeakly: true, out var ifNoneMatch))
         {
             problem = Malformed("If-None-Match");
             return false;

@@ -1,0 +1,70 @@
+using Microsoft.AspNetCore.Http;
+using OrleansStore.Http.Problems;
+using OrleansStore.Http.Targets;
+
+namespace OrleansStore.Http;
+
+/// <summary>Refuses request headers that promise the caller something, such as a precondition, on a route that would ignore them.</summary>
+internal static class UnusedHeaders
+{
+    /// <summary>Returns the problem with the request, or null if there is none.</summary>
+    public static Problem? Refuse(Exchange exchange) =>
+        HttpMethods.IsGet(exchange.Method) || exchange.IsHead ? RefuseInRead(exchange)
+        : exchange.Route.Methods.Contains(exchange.Method, StringComparison.Ordinal) ? RefuseConditions(exchange) ?? RefuseRecordHeaders(exchange)
+        : null;
+
+    // A linearizable read is at least as new as any position, so the header is harmless there.
+    private static Problem? RefuseInRead(Exchange exchange)
+    {
+        var query = exchange.Target.Query;
+        var isIgnored = !query.IsEmpty
+            && exchange.Headers.ContainsKey(HeaderNames.Position)
+            && !QueryParameters.Has(query, ReadLevel.SeenParameter)
+            && (QueryParameters.Has(query, ConsistencyText.Parameter) || QueryParameters.Has(query, ReadLevel.StalenessParameter))
+            && !query.Contains($"{ConsistencyText.Parameter}=linearizable", StringComparison.Ordinal);
+        return isIgnored ? ResponseOnly(HeaderNames.Position, ReadLevel.SeenParameter) : null;
+    }
+
+    private static Problem? RefuseConditions(Exchange exchange)
+    {
+        var headers = exchange.Headers;
+
+        // If-Match takes the place of the date (RFC 9110, section 13.1.4).
+        if (headers.IfUnmodifiedSince.Count > 0 && headers.IfMatch.Count == 0)
+        {
+            return Problem.BadRequest("If-Unmodified-Since is not supported, because the store keeps no modification times. Use If-Match with the ETag.");
+        }
+
+        var isHandled = (exchange.Route.Id, exchange.Method) switch
+        {
+            (RouteId.Key or RouteId.Scan, _) or (RouteId.Keyspace, "PUT") => true,
+
+            // Deleting a keyspace that does not exist fails anyway.
+            (RouteId.Keyspace, "DELETE") => headers.IfMatch == "*" && headers.IfNoneMatch.Count == 0,
+            _ => false,
+        };
+        if (isHandled || (headers.IfMatch.Count == 0 && headers.IfNoneMatch.Count == 0))
+        {
+            return null;
+        }
+
+        var advice = exchange.Route.Id == RouteId.Transaction ? " Put the condition into the transaction." : "";
+        return Problem.BadRequest($"{exchange.Method} {exchange.Route.Template} does not support If-Match or If-None-Match. Nothing was changed.{advice}");
+    }
+
+    // A caller that copies a record with its response headers would otherwise get a permanent record.
+    private static Problem? RefuseRecordHeaders(Exchange exchange)
+    {
+        if (exchange.Route.Id != RouteId.Key || !HttpMethods.IsPut(exchange.Method))
+        {
+            return null;
+        }
+
+        return exchange.Headers.ContainsKey(HeaderNames.Lease) && !QueryParameters.Has(exchange.Target.Query, "lease") ? ResponseOnly(HeaderNames.Lease, "lease")
+            : exchange.Headers.ContainsKey(HeaderNames.Expires) && !QueryParameters.Has(exchange.Target.Query, "ttl") ? ResponseOnly(HeaderNames.Expires, "ttl")
+            : null;
+    }
+
+    private static Problem ResponseOnly(string header, string parameter) =>
+        Problem.BadRequest($"{header} is a response header and has no effect in a request. Use the query parameter {parameter}.");
+}
