@@ -60,8 +60,9 @@ internal static class UnusedHeaders
             return null;
         }
 
-        return exchange.Headers.ContainsKey(HeaderNames.Lease) && !QueryParameters.Has(exchange.Target.Query, "lease") ? ResponseOnly(HeaderNames.Lease, "lease")
-            : exchange.Headers.ContainsKey(HeaderNames.Expires) && !QueryParameters.Has(exchange.Target.Query, "ttl") ? ResponseOnly(HeaderNames.Expires, "ttl")
+        var query = exchange.Target.Query;
+        return exchange.Headers.ContainsKey(HeaderNames.Lease) && !QueryParameters.Has(query, "lease") ? ResponseOnly(HeaderNames.Lease, "lease")
+            : exchange.Headers.ContainsKey(HeaderNames.Expires) && !QueryParameters.Has(query, "ttl") ? ResponseOnly(HeaderNames.Expires, "ttl")
             : null;
     }
 

@@ -18,7 +18,7 @@ internal abstract class CliCommand : Command
     /// <summary>Lines as they would be typed into a shell; each parses.</summary>
     public IReadOnlyList<string> Examples { get; }
 
-    /// <summary>The names of the global options that cannot affect this command. Wrapper scripts pass them to every command, so they only cause a notice.</summary>
+    /// <summary>The global options that cannot affect this command. Wrapper scripts pass them to every command, so they only cause a notice.</summary>
     protected virtual IEnumerable<string> UnusedGlobalOptions => [];
 
     /// <summary>Counts the last arguments that this command passes on to another program as bytes. They need not be UTF-8.</summary>

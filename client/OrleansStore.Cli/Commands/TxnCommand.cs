@@ -84,7 +84,7 @@ internal sealed class TxnCommand : CliCommand
         foreach (var (key, _, result) in fates.Where(static step => step.Result.HasMore || step.Result.IsCompacted))
         {
             session.Tell(result.HasMore
-                ? $"ostore: The get of {KeyText.Show(key)} is incomplete: it stopped after {result.Items.Length} records. Raise its limit, or use `ostore scan`."
+                ? $"ostore: The get of {KeyText.Show(key)} is incomplete: it stopped after {result.Items.Length} records. Raise its limit, or use scan."
                 : $"ostore: The result of the get of {KeyText.Show(key)} is missing: the transaction was repeated, and the store no longer has it.");
         }
 

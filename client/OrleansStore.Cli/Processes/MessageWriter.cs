@@ -2,7 +2,7 @@ using System.Text;
 
 namespace OrleansStore.Cli.Processes;
 
-/// <summary>Writes messages, and drops those that cannot be written. A closed terminal or a full disk must not end the process or change its exit code.</summary>
+/// <summary>Writes messages, and drops those that cannot be written. A closed terminal or a full disk must not end the process.</summary>
 /// <remarks>This file is also compiled into the server.</remarks>
 /// <param name="output">The destination. If it is safe for concurrent use, so is this writer.</param>
 internal sealed class MessageWriter(TextWriter output) : TextWriter

@@ -4,7 +4,7 @@ using System.IO.Pipes;
 
 namespace OrleansStore.Cli.Supervision;
 
-/// <summary>The second process of <c>ostore lock</c> and <c>ostore elect</c>. It is the parent of the command and stops it before the lock can expire.</summary>
+/// <summary>The second process of <c>ostore lock</c> and <c>ostore elect</c>. It starts the command and stops it before the lock can expire.</summary>
 /// <remarks>
 /// <para>It is a separate process because <c>ostore</c> cannot stop the command when it is itself killed or suspended.</para>
 /// <code>
