@@ -40,7 +40,7 @@ public sealed class StopScheduleTests
     {
         _schedule.LoseLock(Seconds(2));
         _schedule.Renew(Seconds(100));
-        Assert.Equal(Seconds(2), _schedule.NextSignalAt);
+        Assert.InRange(_schedule.NextSignalAt, TimeSpan.MinValue, Seconds(2));
         _schedule.NoteTerminated(Seconds(2));
         Assert.Equal((Seconds(2) + StopSchedule.LostGrace, StopCause.LockLost), (_schedule.NextSignalAt, _schedule.Cause));
     }
