@@ -12,7 +12,7 @@ public sealed record UndeleteOptions : CallOptions
     /// <summary>Receives each deleted record that is not restored, with the reason, on the caller's scheduler; null for no reports.</summary>
     public Action<StoreKey, UndeleteObstacle>? OnNotRestored { get; init; }
 
-    /// <summary>Whether missing history is returned in <see cref="UndeleteOutcome.Gap"/> instead of being thrown as <see cref="ErrorCode.Compacted"/>.</summary>
+    /// <summary>Whether missing history is returned in <see cref="UndeleteOutcome.Gap"/> instead of causing an exception.</summary>
     /// <remarks>In both cases, the records that the history still has are restored.</remarks>
     public bool AllowsGaps { get; init; }
 }

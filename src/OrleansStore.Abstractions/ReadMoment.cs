@@ -15,7 +15,7 @@ public readonly record struct ReadMoment
     /// <summary>Whether the records are shown that have been deleted since, and are not there now: each as it was when it was deleted. Those that ended by themselves are not among them.</summary>
     public bool ShowsDeleted { get; }
 
-    /// <summary>Whether a bucket whose history begins after <see cref="Time"/> returns the deleted records that it still has, instead of failing the scan.</summary>
+    /// <summary>Whether a bucket whose history begins after <see cref="Time"/> returns the deletions that it still has instead of failing.</summary>
     public bool AllowsGaps { get; private init; }
 
     /// <summary>Whether the records are shown as they are.</summary>

@@ -10,7 +10,13 @@ public readonly record struct WallTime(long UnixMilliseconds) : IComparable<Wall
     /// <summary>The last millisecond of the year 9999.</summary>
     public const long MaxUnixMilliseconds = 253_402_300_799_999;
 
-    private static readonly string[] Formats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
+    private static readonly string[] Formats =
+    [
+        "yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz",
+
+        // RFC 3339, section 5.6, allows a space between the date and the time.
+        "yyyy-MM-dd' 'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd' 'HH:mm:ss.FFFFFFFzzz",
+    ];
 
     /// <summary>1970-01-01T00:00:00Z.</summary>
     public static readonly WallTime Zero;

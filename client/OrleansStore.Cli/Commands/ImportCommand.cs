@@ -22,7 +22,7 @@ internal sealed class ImportCommand : CliCommand
 
     private readonly DefaultedOption<ImportFormat> _format = ChoiceOf<ImportFormat>.Option(
         "--format",
-        "What the file holds: ndjson as export writes it, ndjson-text with plain text as values, what consul kv export or etcdctl -w json writes.",
+        "The file format: ndjson (ostore export), ndjson-text (values are plain text), consul (consul kv export) or etcd (etcdctl get -w json).",
         ImportFormat.Auto);
 
     private readonly Option<string?> _from = new("--from")
@@ -100,7 +100,7 @@ internal sealed class ImportCommand : CliCommand
 
     private static ExitCode Check(CliSession session, ImportTally tally, ImportOptions options, int? expected)
     {
-        var problem = !tally.IsComplete ? $"Of {tally.Records} records not all are accounted for. This is a fault of this tool."
+        var problem = !tally.IsComplete ? $"Some of the {tally.Records} records are not accounted for. This is a bug in ostore."
             : expected is { } count && count != tally.Records ? $"The file holds {tally.Records} records, not the {count} that were expected."
             : options.From is { } from && tally.Records > 0 && tally[ImportOutcome.NotSelected] == tally.Records ? $"The file has no records of {from}."
             : null;

@@ -77,8 +77,9 @@ internal static partial class TransactionJson
 
         if (element.TryGetProperty("revision", out var revision))
         {
+            // As in the HTTP interface, revision 0 means that the record does not exist.
             guards.Add(revision.ValueKind == JsonValueKind.Number && revision.TryGetUInt64(out var number)
-                ? Guard.RevisionIn(key, new Revision(number))
+                ? (number == 0 ? Guard.NotExists(key) : Guard.RevisionIn(key, new Revision(number)))
                 : throw Wrong(place, "revision is no whole number"));
         }
 
@@ -132,8 +133,12 @@ internal static partial class TransactionJson
                 return Expiry.After(time);
             case (false, true) when WallTime.TryParse(ReadText(put, "expires", place), out var end) && end > WallTime.Zero:
                 return Expiry.At(end);
+            case (true, false):
+                throw Wrong(place, $"ttl is '{ReadText(put, "ttl", place)}'; it must be a time such as 30s or 10m, or never");
+            case (false, true):
+                throw Wrong(place, $"expires is '{ReadText(put, "expires", place)}'; it must be a time such as 2026-01-31T12:00:00Z");
             default:
-                throw Wrong(place, "it ends by one of ttl, as 30s, 10m or never, and expires, as 2026-01-31T12:00:00Z");
+                throw Wrong(place, "it has both ttl and expires");
         }
     }
 

@@ -51,7 +51,7 @@ internal sealed record ExportFrame(IReadOnlyList<KeyspaceDefinition>? Keyspaces,
         {
             using var json = JsonDocument.Parse(line, TransferRecord.Strict);
             var member = json.RootElement.EnumerateObject().Single();
-            return member.Name == "end" ? new ExportFrame(null, member.Value.GetProperty("records").GetInt64()) : ReadFirst(member.Value);
+            return member.Name == "end" ? new ExportFrame(null, JsonNumbers.Read(member.Value.GetProperty("records"))) : ReadFirst(member.Value);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException or KeyNotFoundException)
         {
@@ -59,7 +59,7 @@ internal sealed record ExportFrame(IReadOnlyList<KeyspaceDefinition>? Keyspaces,
         }
     }
 
-    private static ExportFrame ReadFirst(JsonElement export) => export.GetProperty("version").GetInt32() is var version and not Version
+    private static ExportFrame ReadFirst(JsonElement export) => JsonNumbers.Read(export.GetProperty("version")) is var version and not Version
         ? throw new ImportFileException($"The export has format version {version}, but this release reads version {Version}. Use a later release of ostore.")
         : new ExportFrame([.. export.GetProperty("keyspaces").EnumerateArray().Select(KeyspaceDefinition.Read)], 0);
 

@@ -157,7 +157,8 @@ internal sealed class ForeignExport(ImportFormat format, string? selected)
         var (partition, space) = (Name("partition"), Name("namespace"));
         return partition == StoreKeyspace.DefaultName ? space : $"{partition}/{space}";
 
-        string Name(string member) => members.TryGetValue(member, out var value) && value.GetString() is { Length: > 0 } name ? name : StoreKeyspace.DefaultName;
+        string Name(string member) =>
+            members.TryGetValue(member, out var value) && value.GetString() is { Length: > 0 } name ? name : StoreKeyspace.DefaultName;
     }
 
     private static byte[] Bytes(string name, JsonElement value) => value.ValueKind == JsonValueKind.Null ? []

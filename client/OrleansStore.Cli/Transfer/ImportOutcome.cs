@@ -1,6 +1,6 @@
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>What an import did with a record.</summary>
+/// <summary>The outcome of importing one record.</summary>
 internal enum ImportOutcome
 {
     Written = 0,

@@ -7,6 +7,9 @@ namespace OrleansStore.Cli.Transfer;
 /// <summary>Reports what an import wrote, what it left out, and how to continue after a failure.</summary>
 internal sealed class ImportReport(CliSession session, ImportTally tally, ImportSource input, ImportTargets targets)
 {
+    private const string Formats =
+        "Import reads one JSON object per line, the array of `consul kv export`, or the object of `etcdctl get -w json`, without comments or other text.";
+
     private string Format => ChoiceOf<ImportFormat>.WordOf(input.Format);
 
     /// <summary>Writes the result to standard output, and everything that was left out to standard error.</summary>
@@ -38,7 +41,7 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
         if (failure.Error is ImportFileException)
         {
             session.Tell($"ostore: {failure.Error.Message}");
-            session.Tell($"{tally[ImportOutcome.Written]} records were imported before this was found.");
+            session.Tell(tally[ImportOutcome.Written] is > 0 and var written ? $"{written} records were imported before that." : "No record was imported.");
             return ExitCode.Failed;
         }
 
@@ -46,7 +49,8 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
         {
             StoreException error => await Failures.ExplainAsync(error, session),
             OperationCanceledException => new Failure(ExitCode.Failed, "cancelled", "Cancelled."),
-            FormatException error => new Failure(ExitCode.Failed, "bad-line", $"This is no record: {error.Message.TrimEnd('.')}."),
+            FormatException error => new Failure(
+                ExitCode.Failed, "bad-line", $"This is no record: {error.Message.TrimEnd('.')}.", failure.Line == 1 ? Formats : null),
             var error => new Failure(ExitCode.Failed, "bad-line", error.Message),
         };
         session.Tell($"ostore: The import ended at {input.Unit} {failure.Line}{(failure.Key is { } key ? $", {KeyText.Show(key)}" : "")}: {explained.Message}");

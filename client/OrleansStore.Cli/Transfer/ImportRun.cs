@@ -169,7 +169,7 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options) : 
 
     private void Count(ImportOutcome outcome) => Interlocked.Increment(ref _outcomes[(int)outcome]);
 
-    /// <summary>Ends the import. Of several failures, that of the earliest line is reported.</summary>
+    /// <summary>Ends the import. If several lines fail, the earliest one is reported.</summary>
     private void Fail(ImportFailure failure)
     {
         lock (_lock)

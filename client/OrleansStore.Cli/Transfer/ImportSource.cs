@@ -75,6 +75,11 @@ internal sealed class ImportSource
     /// <exception cref="ImportFileException">Records are missing between the first and the last line.</exception>
     public ExportFrame? Classify(ReadOnlyMemory<byte> part)
     {
+        if (IsLines && part.Span.IndexOf("}\r{"u8) >= 0)
+        {
+            throw new ImportFileException("The lines of the file end with a carriage return only. Save the file with LF or CRLF line ends.");
+        }
+
         if (ExportFrame.TryRead(part) is not { } frame)
         {
             _records++;

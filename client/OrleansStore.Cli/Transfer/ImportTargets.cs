@@ -122,7 +122,8 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
         {
             try
             {
-                revision = await session.Connection.InKeyspace(name).AdvanceRevisionsAsync(new CallOptions { Timeout = session.PageTimeout }, cancellationToken);
+                var call = new CallOptions { Timeout = session.PageTimeout };
+                revision = await session.Connection.InKeyspace(name).AdvanceRevisionsAsync(call, cancellationToken);
             }
             catch (StoreException e) when (e.Code is ErrorCode.NotUpgraded or ErrorCode.NotFound)
             {

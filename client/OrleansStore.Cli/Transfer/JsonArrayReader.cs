@@ -35,7 +35,11 @@ internal sealed class JsonArrayReader
     /// <param name="cancellationToken">Ends the reading.</param>
     /// <exception cref="FormatException">While enumerating: it is no such text, it ends too early, or an element is longer.</exception>
     public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(
-        Stream stream, string? member, int maxElementBytes, Action<string, JsonElement>? onOtherMember, [EnumeratorCancellation] CancellationToken cancellationToken)
+        Stream stream,
+        string? member,
+        int maxElementBytes,
+        Action<string, JsonElement>? onOtherMember,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var reader = new JsonArrayReader(member, maxElementBytes, onOtherMember);
         while (reader._place != Place.End)

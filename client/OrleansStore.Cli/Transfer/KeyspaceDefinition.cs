@@ -70,7 +70,7 @@ internal sealed record KeyspaceDefinition(string Name)
             definition = member.Name switch
             {
                 "name" => definition with { Name = Text(member.Value) },
-                "buckets" => definition with { Buckets = member.Value.GetInt32() },
+                "buckets" => definition with { Buckets = (int)JsonNumbers.Read(member.Value, int.MaxValue) },
                 "primary" => definition with { Primary = Text(member.Value) is var primary and not Ring ? primary : null },
                 "empty" => definition with { IsEmpty = member.Value.GetBoolean() },
                 _ => definition with { Policy = ReadSetting(member, definition.Policy) },
@@ -118,9 +118,9 @@ internal sealed record KeyspaceDefinition(string Name)
         "acknowledge" when member.Value.ValueEquals("quorum") => policy,
         "defaultTtl" => policy with { DefaultTimeToLive = JsonFields.ToLength(Text(member.Value)) },
         "history" => policy with { History = JsonFields.ToLength(Text(member.Value)) },
-        "historyBytes" => policy with { HistoryBytes = member.Value.GetInt64() },
-        "quotaBytes" => policy with { QuotaBytes = member.Value.GetInt64() },
-        "quotaRequests" => policy with { QuotaRequests = member.Value.GetInt32() },
+        "historyBytes" => policy with { HistoryBytes = JsonNumbers.Read(member.Value) },
+        "quotaBytes" => policy with { QuotaBytes = JsonNumbers.Read(member.Value) },
+        "quotaRequests" => policy with { QuotaRequests = (int)JsonNumbers.Read(member.Value, int.MaxValue) },
         _ => throw new FormatException($"the keyspace setting {member} is not known"),
     };
 

@@ -50,7 +50,8 @@ internal sealed class KeyspaceRestorer(CliSession session, bool usesDefaultPlace
             var quotas = new KeyspacePolicy { QuotaBytes = keyspace.Policy.QuotaBytes, QuotaRequests = keyspace.Policy.QuotaRequests };
             try
             {
-                await session.Connection.CreateKeyspaceAsync(keyspace.Name, new KeyspaceOptions { MustExist = true, Policy = quotas, Timeout = session.PageTimeout });
+                var change = new KeyspaceOptions { MustExist = true, Policy = quotas, Timeout = session.PageTimeout };
+                await session.Connection.CreateKeyspaceAsync(keyspace.Name, change, CancellationToken.None);
             }
             catch (StoreException)
             {

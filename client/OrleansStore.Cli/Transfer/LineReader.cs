@@ -9,7 +9,7 @@ internal static class LineReader
 {
     /// <summary>Reads lines without their ends; the last one need not have an end.</summary>
     /// <param name="stream">The stream; left open.</param>
-    /// <param name="maxLineBytes">The longest line. Of a longer line only a beginning is returned, which is longer than this.</param>
+    /// <param name="maxLineBytes">The limit. A longer line is cut off somewhere after the limit, so that the caller can reject it.</param>
     /// <param name="cancellationToken">Ends the reading.</param>
     public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(
         Stream stream, int maxLineBytes, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -31,7 +31,8 @@ public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFlo
     /// <param name="floors">What is known of the store.</param>
     internal static PeerRelease Of(uint linkLevel, FeatureFloors floors) => linkLevel < PeerIdentity.ReleaseLevel
         ? new PeerRelease(FeatureLevels.Initial, FeatureLevels.Initial, FeatureLevels.Initial, 0, string.Empty)
-        : new PeerRelease(linkLevel < PeerIdentity.RestoreLevel ? FeatureLevels.Coordination : FeatureLevels.Supported, floors.Store, floors.Store, 0, string.Empty);
+        : new PeerRelease(
+            linkLevel < PeerIdentity.RestoreLevel ? FeatureLevels.Coordination : FeatureLevels.Supported, floors.Store, floors.Store, 0, string.Empty);
 
     internal byte[] Encode()
     {

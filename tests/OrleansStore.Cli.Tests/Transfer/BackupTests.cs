@@ -109,7 +109,8 @@ public sealed class BackupTests(RealStore own) : IClassFixture<RealStore>
     [Fact]
     public async Task Import_CreatesNothing_IfAPolicyNamesAnUnknownDatacenter()
     {
-        var file = Backup("""{"name":"near","buckets":1},{"name":"far","buckets":1,"primary":"paris","history":"1h"}""", """{"keyspace":"far","key":"a","text":"1"}""");
+        var file = Backup(
+            """{"name":"near","buckets":1},{"name":"far","buckets":1,"primary":"paris","history":"1h"}""", """{"keyspace":"far","key":"a","text":"1"}""");
 
         Assert.Contains("far needs paris", (await PipeAsync(file, "import", "-")).Ends(ExitCode.Failed).Errors);
         Assert.DoesNotContain("near", (await RunAsync("keyspace", "list")).Output);
@@ -135,13 +136,16 @@ public sealed class BackupTests(RealStore own) : IClassFixture<RealStore>
     public async Task Import_NeverMixesKeyspaces()
     {
         var file = Backup(
-            """{"name":"one","buckets":1},{"name":"two","buckets":1}""", """{"keyspace":"one","key":"a","text":"1"}""", """{"keyspace":"two","key":"a","text":"2"}""");
+            """{"name":"one","buckets":1},{"name":"two","buckets":1}""",
+            """{"keyspace":"one","key":"a","text":"1"}""",
+            """{"keyspace":"two","key":"a","text":"2"}""");
 
         Assert.Contains("Choose one with --from", (await PipeAsync(file, "import", "-", "-k", "copy")).Ends(ExitCode.Failed).Errors);
         Assert.Contains("no keyspace three", (await PipeAsync(file, "import", "-", "--from", "three")).Ends(ExitCode.Failed).Errors);
         Assert.Contains("Left out 1 records of two", (await PipeAsync(file, "import", "-", "-k", "one")).Ends(ExitCode.Ok).Errors);
         (await PipeAsync(file, "import", "-", "--from", "two", "-k", "copy", "--skip", "2")).Ends(ExitCode.Ok);
-        Assert.Contains("Choose one with --from", (await PipeAsync(string.Join('\n', file.Split('\n')[1..3]), "import", "-", "-k", "one")).Ends(ExitCode.Failed).Errors);
+        var recordsOnly = string.Join('\n', file.Split('\n')[1..3]);
+        Assert.Contains("Choose one with --from", (await PipeAsync(recordsOnly, "import", "-", "-k", "one")).Ends(ExitCode.Failed).Errors);
 
         Assert.Equal(("1", "2"), ((await RunAsync("get", "a", "-k", "one")).Output, (await RunAsync("get", "a", "-k", "copy")).Output));
         (await _ostore.RunAsync("get", "a", "-k", "two")).Ends(ExitCode.NotFound);

@@ -129,7 +129,19 @@ public sealed class ImportFormatTests(RealStore real)
     public async Task Import_NamesTheEncoding_OfAFileThatItCannotRead()
     {
         Assert.Contains("gunzip", (await ImportAsync([0x1F, 0x8B, 8, 0, 0])).Ends(ExitCode.Failed).Errors);
+        Assert.Contains("carriage return", (await ImportAsync("{\"key\":\"a\",\"text\":\"\"}\r{\"key\":\"b\"}"u8.ToArray())).Ends(ExitCode.Failed).Errors);
         Assert.Contains("UTF-8", (await ImportAsync(Encoding.Latin1.GetBytes("""{"key":"a","text":"größer"}"""))).Ends(ExitCode.Failed).Errors);
+    }
+
+    [Fact]
+    public async Task Import_ReadsTimesAndNumbers_AsOtherToolsWriteThem()
+    {
+        var key = TestKeys.Unique();
+        var line = $$"""{"key":"{{key}}","text":"1","expires":"2099-06-01 12:00:00+02:00","flags":42.0,"lease":null}""";
+
+        (await ImportAsync(Encoding.UTF8.GetBytes(line))).Ends(ExitCode.Ok);
+
+        Assert.Contains("\"expires\":\"2099-06-01T10:00:00.000Z\",\"flags\":42,", (await _ostore.RunAsync("export", "--prefix", key)).Output);
     }
 
     // What arrives in pieces is put together, whatever the pieces are.
@@ -156,7 +168,8 @@ public sealed class ImportFormatTests(RealStore real)
     {
         var text = Encoding.UTF8.GetBytes($"[\"{new string('x', 1_000_000)}\"]");
 
-        var e = await Assert.ThrowsAsync<FormatException>(async () => await JsonArrayReader.ReadAsync(new MemoryStream(text), null, 100_000, null, default).GetAsyncEnumerator().MoveNextAsync());
+        var e = await Assert.ThrowsAsync<FormatException>(
+            async () => await JsonArrayReader.ReadAsync(new MemoryStream(text), null, 100_000, null, default).GetAsyncEnumerator().MoveNextAsync());
 
         Assert.Contains("more than 100000 bytes", e.Message);
     }
