@@ -144,7 +144,7 @@ public sealed class TransferTests(RealStore real)
     [InlineData(5_000_000)]
     public async Task Import_GetsPastABadRecord_WithTheAdvisedSkip(int valueBytes)
     {
-        var prefix = TestKeys.Unique();
+        var prefix = TestKeys.Unique() + "/";
         var lines = string.Concat(Enumerable.Range(1, 80).Select(i => Line($"{prefix}{i}", new string('x', i == 60 ? valueBytes : 1))));
 
         var failed = await ImportAsync(lines);
