@@ -8,7 +8,7 @@ using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Datacenters.Homes;
 
-/// <summary>A data folder of this machine, locked.</summary>
+/// <summary>A locked data folder on this machine.</summary>
 internal sealed partial class FolderHome : IDatacenterHome
 {
     private readonly DatacenterOptions _options;

@@ -3,10 +3,10 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Datacenters.Homes;
 
-/// <summary>Where one datacenter keeps its data, taken for this process alone until it is disposed of.</summary>
+/// <summary>The folder or database in which a datacenter keeps its data. This process holds it until it is disposed of.</summary>
 internal interface IDatacenterHome : IAsyncDisposable
 {
-    /// <summary>What formation keeps there.</summary>
+    /// <summary>The storage for the state of cluster bootstrap (formation).</summary>
     IFormationHome Formation { get; }
 
     /// <summary>Reports that the datacenter has started. From now on calls wait for a database that is unavailable instead of failing.</summary>
@@ -15,13 +15,15 @@ internal interface IDatacenterHome : IAsyncDisposable
     {
     }
 
-    /// <summary>Recovers what is there, once the store is known. The home disposes of the storage, before itself.</summary>
-    /// <exception cref="CorruptionException">Something is damaged; names what.</exception>
-    /// <exception cref="StoreException">Something belongs to another store, has a newer format, or cannot be reached.</exception>
+    /// <summary>
+    /// Opens and recovers the storage, once the store's identity is known. This object disposes of the storage before it releases its own resources.
+    /// </summary>
+    /// <exception cref="CorruptionException">The data is damaged. The message says where.</exception>
+    /// <exception cref="StoreException">The data belongs to another store, has a newer format, or cannot be reached.</exception>
     /// <exception cref="IOException">The operating system failed.</exception>
     ValueTask<IReplicaStorage> OpenStorageAsync(ILogCompletions completions);
 
-    /// <summary>Gives back room that nothing needs, if there is any. Called while storage is short of it.</summary>
+    /// <summary>Deletes data that is no longer needed, if there is any. Called while storage is low on space.</summary>
     /// <exception cref="IOException">The operating system failed. The next call tries again.</exception>
     ValueTask MakeRoomAsync() => ValueTask.CompletedTask;
 }

@@ -7,10 +7,12 @@ using OrleansStore.Storage.Postgres;
 
 namespace OrleansStore.Datacenters.Homes;
 
-/// <summary>A PostgreSQL database: claimed for this process alone, which is what the lock is to a folder, or shared by the silos of the datacenter.</summary>
+/// <summary>
+/// A PostgreSQL database that is either shared by the silos of the datacenter, or claimed exclusively by this process in the way a folder is locked.
+/// </summary>
 internal sealed partial class PostgresDatacenterHome : IDatacenterHome
 {
-    // How long the buckets of a silo that died are silent, and how long its links are nobody's; also how long the database may be away before buckets fall silent.
+    // How long the buckets and links of a dead silo stay without an owner. It is also the longest database outage before buckets stop responding.
     private static readonly TimeSpan SharedClaimDuration = TimeSpan.FromSeconds(2);
 
     private readonly DatabaseHome _home;
@@ -31,12 +33,13 @@ internal sealed partial class PostgresDatacenterHome : IDatacenterHome
 
     public IFormationHome Formation { get; }
 
-    /// <summary>Connects and takes the claim. One that is to be exclusive waits until that of a process that was killed has run out.</summary>
-    /// <param name="options">Of the datacenter.</param>
-    /// <param name="connectionString">Of the database.</param>
+    /// <summary>Connects and acquires the claim. An exclusive claim first waits for the claim of a killed process to expire.</summary>
+    /// <param name="options">The options of the datacenter.</param>
+    /// <param name="connectionString">The connection string of the database.</param>
     /// <param name="isShared">Whether other silos of the datacenter use it, too.</param>
-    /// <param name="environment">Clocks and the like.</param>
-    public static async ValueTask<PostgresDatacenterHome> OpenAsync(DatacenterOptions options, string connectionString, bool isShared, DatacenterEnvironment environment)
+    /// <param name="environment">The clocks, scheduler, randomness and logger.</param>
+    public static async ValueTask<PostgresDatacenterHome> OpenAsync(
+        DatacenterOptions options, string connectionString, bool isShared, DatacenterEnvironment environment)
     {
         var database = new PostgresOptions
         {
@@ -55,8 +58,8 @@ internal sealed partial class PostgresDatacenterHome : IDatacenterHome
             environment);
     }
 
-    /// <summary>Tries to make this silo the one of several that holds the links, and may form the store.</summary>
-    /// <returns>Null where another one does.</returns>
+    /// <summary>Tries to make this silo the one that holds the links and may bootstrap the store.</summary>
+    /// <returns>Null if another silo holds the links.</returns>
     public async ValueTask<LinkHolding?> TryHoldLinksAsync(CancellationToken cancellationToken) => _links = await _home.TryHoldLinksAsync(cancellationToken);
 
     public void OnStarted(CancellationToken stopping) => _retry.Enable(stopping);

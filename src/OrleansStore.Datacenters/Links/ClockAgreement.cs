@@ -1,14 +1,16 @@
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>Decides whether this datacenter's own wall clock is the one that is off.</summary>
+/// <summary>Decides whether this datacenter's wall clock is the inaccurate one.</summary>
 internal static class ClockAgreement
 {
-    /// <summary>Whether more than half of the measured peers' clocks differ from ours by more than <paramref name="bound"/> for certain.</summary>
-    /// <remarks>With one wrong clock of three, the wrong one sees two that differ and the others see one of two, so only the wrong one gives up leading. With
-    /// a single measured peer both sides give up: neither can tell, and a wrong time in the log cannot be taken back. Measurements of peers that are down
-    /// count on, so that the loss of a third datacenter does not make the two that are left doubt each other anew.</remarks>
-    /// <param name="estimates">One per peer; null where none was measured.</param>
-    /// <param name="bound">Positive.</param>
+    /// <summary>Returns whether the clocks of more than half of the measured peers certainly differ from ours by more than <paramref name="bound"/>.</summary>
+    /// <remarks>
+    /// If one of three clocks is wrong, that datacenter sees both peers differ and the others see only one of two, so only it stops leading. With a single
+    /// measured peer, both sides stop leading: neither knows which clock is wrong, and a wrong time in the log cannot be undone. Measurements of peers that are
+    /// down still count, so that losing a third datacenter does not make the remaining two distrust each other's clocks.
+    /// </remarks>
+    /// <param name="estimates">One estimate per peer, or null for a peer that has not been measured.</param>
+    /// <param name="bound">The largest tolerated skew. Must be positive.</param>
     public static bool IsOwnClockOff(ReadOnlySpan<ClockEstimate?> estimates, TimeSpan bound)
     {
         var (measured, beyond) = (0, 0);

@@ -1,10 +1,10 @@
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>How far a peer's wall clock is from ours.</summary>
+/// <summary>The estimated offset of a peer's wall clock from ours.</summary>
 /// <param name="Skew">The peer's clock minus ours.</param>
-/// <param name="Error">How far off the estimate can be, to either side; not negative.</param>
+/// <param name="Error">The maximum error of the estimate in either direction. Not negative.</param>
 internal readonly record struct ClockEstimate(TimeSpan Skew, TimeSpan Error)
 {
-    /// <summary>Whether the clocks differ by more than <paramref name="bound"/> for certain.</summary>
+    /// <summary>Returns whether the clocks certainly differ by more than <paramref name="bound"/>.</summary>
     public bool IsBeyond(TimeSpan bound) => Skew.Duration() - Error > bound;
 }

@@ -3,11 +3,14 @@ using System.Security.Authentication;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>Tells a connection that broke from a bug of ours.</summary>
+/// <summary>Distinguishes a broken connection from a bug in this code.</summary>
 internal static class ConnectionFailure
 {
-    /// <summary>Whether the exception is how a stream, socket or TLS session says that it ended, was aborted or was given up. A pipe or stream that was
-    /// completed by an abort under way reports it as an invalid operation or a disposed object.</summary>
+    /// <summary>
+    /// Returns whether the exception means that a stream, socket or TLS session ended, was aborted or was canceled. A pipe or stream that a concurrent abort
+    /// has completed reports an invalid operation or a disposed object.
+    /// </summary>
     public static bool Is(Exception exception) =>
-        exception is IOException or SocketException or OperationCanceledException or ObjectDisposedException or AuthenticationException or InvalidOperationException;
+        exception is IOException or SocketException or OperationCanceledException or ObjectDisposedException or AuthenticationException
+            or InvalidOperationException;
 }

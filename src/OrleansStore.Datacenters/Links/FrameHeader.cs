@@ -2,16 +2,16 @@ using OrleansStore.Storage.Checksums;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>The judged header of a frame whose payload may still be on its way.</summary>
+/// <summary>The validated header of a frame whose payload may not have arrived yet.</summary>
 /// <param name="Type">A type that this release knows.</param>
-/// <param name="PayloadBytes">Within the bounds of the type.</param>
+/// <param name="PayloadBytes">The payload length, within the limits for the type.</param>
 /// <param name="Seed">The checksum of the header's own fields.</param>
-/// <param name="Checksum">What <paramref name="Seed"/> continued over the payload must give.</param>
+/// <param name="Checksum">The expected result of continuing the checksum from <paramref name="Seed"/> over the payload.</param>
 internal readonly record struct FrameHeader(FrameType Type, int PayloadBytes, uint Seed, uint Checksum)
 {
     public int FrameBytes => FrameFormat.HeaderBytes + PayloadBytes;
 
-    /// <exception cref="CorruptionException">The payload or the header was changed on its way.</exception>
+    /// <exception cref="CorruptionException">The payload or the header was corrupted in transit.</exception>
     public void Verify(ReadOnlySpan<byte> payload)
     {
         var actual = Crc32C.Append(Seed, payload);

@@ -3,28 +3,31 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>One heartbeat: the sender's clocks, and the echo of the last reading it received, which makes a round trip measurable without a reply of its
-/// own.</summary>
+/// <summary>
+/// A heartbeat. It carries the sender's clocks and echoes the last reading that the sender received, so the round trip can be measured without a separate
+/// reply.
+/// </summary>
 /// <remarks>
 /// Little-endian; times in units of 100 ns.
 /// <code>
 /// offset size
-///      0    8  the sender's monotonic clock; means something to the sender only
+///      0    8  the sender's monotonic clock; meaningful only to the sender
 ///      8    8  the sender's wall clock since 1970-01-01T00:00:00Z
 ///     16    8  echo: the monotonic reading of the last heartbeat received from the addressee; -1: none in this session
 ///     24    8  hold: how long that heartbeat has waited at the sender; 0 without an echo
 ///     32    8  bytes received on the session's bulk connection
 ///     40    4  the sender's condition, DatacenterCondition; only to peers of feature level 2 or later
-///     44    4  0, reserved; where the condition is
+///     44    4  0, reserved; present only together with the condition
 /// </code>
 /// </remarks>
 /// <param name="SentAt">The sender's monotonic clock.</param>
 /// <param name="Wall">The sender's wall clock, in ticks since 1970.</param>
-/// <param name="Echo">The addressee's reading that is echoed; null for none.</param>
+/// <param name="Echo">The echoed reading of the recipient's clock, or null if there is none.</param>
 /// <param name="Hold">How long the echoed heartbeat waited; not negative.</param>
 /// <param name="BulkReceived">Bytes received on the bulk connection.</param>
-/// <param name="Condition">What the sender lacks; null where one of the two releases does not know of it.</param>
-internal readonly record struct Heartbeat(MonotonicTime SentAt, long Wall, MonotonicTime? Echo, TimeSpan Hold, long BulkReceived, DatacenterCondition? Condition = null)
+/// <param name="Condition">The sender's resource pressure, or null if either side's release does not support this field.</param>
+internal readonly record struct Heartbeat(
+    MonotonicTime SentAt, long Wall, MonotonicTime? Echo, TimeSpan Hold, long BulkReceived, DatacenterCondition? Condition = null)
 {
     /// <summary>The size without a condition.</summary>
     public const int MinBytes = 40;
@@ -36,7 +39,7 @@ internal readonly record struct Heartbeat(MonotonicTime SentAt, long Wall, Monot
 
     /// <summary>Writes the heartbeat.</summary>
     /// <param name="target">At least <see cref="MaxBytes"/> bytes.</param>
-    /// <returns>How many bytes it takes.</returns>
+    /// <returns>The number of bytes written.</returns>
     public int Encode(Span<byte> target)
     {
         BinaryPrimitives.WriteInt64LittleEndian(target, SentAt.Ticks);
@@ -53,7 +56,7 @@ internal readonly record struct Heartbeat(MonotonicTime SentAt, long Wall, Monot
         return MaxBytes;
     }
 
-    /// <exception cref="CorruptionException">The length is no heartbeat's, or a value is outside its range.</exception>
+    /// <exception cref="CorruptionException">The length is invalid for a heartbeat, or a value is out of range.</exception>
     public static Heartbeat Decode(ReadOnlySpan<byte> source)
     {
         if (source.Length is not (MinBytes or MaxBytes))
@@ -71,7 +74,9 @@ internal readonly record struct Heartbeat(MonotonicTime SentAt, long Wall, Monot
             throw new CorruptionException($"a heartbeat has values outside their ranges: {sentAt}, {wall}, {echo}, {hold}, {bulkReceived}");
         }
 
-        var condition = source.Length == MaxBytes ? (DatacenterCondition)BinaryPrimitives.ReadUInt32LittleEndian(source[MinBytes..]) : (DatacenterCondition?)null;
+        var condition = source.Length == MaxBytes
+            ? (DatacenterCondition)BinaryPrimitives.ReadUInt32LittleEndian(source[MinBytes..])
+            : (DatacenterCondition?)null;
         return new Heartbeat(new MonotonicTime(sentAt), wall, echo == NoEcho ? null : new MonotonicTime(echo), new TimeSpan(hold), bulkReceived, condition);
     }
 }

@@ -6,8 +6,10 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>The first frame of each direction of a connection: who speaks, and which connection this is. All that follows on the connection belongs
-/// to the identity in it.</summary>
+/// <summary>
+/// The first frame in each direction of a connection. It identifies the sender and the connection. All later frames on the connection are attributed to this
+/// identity.
+/// </summary>
 /// <remarks>
 /// Little-endian. The first six bytes are the same in every protocol version, so that two releases can at least name their versions.
 /// <code>
@@ -18,24 +20,24 @@ namespace OrleansStore.Datacenters.Links;
 ///      7    1  phase of the sender's folder: 1 empty, 2 promised, 3 member, 4 joining
 ///      8    4  feature level
 ///     12    2  number of the sender's datacenter
-///     14    2  number of the datacenter that is spoken to
+///     14    2  number of the recipient's datacenter
 ///     16    4  bucket count
 ///     20    8  topology epoch
 ///     28    8  topology hash
 ///     36    8  incarnation of the sender's folder
 ///     44    8  session: process
 ///     52    8  session: number
-///     60   16  store id; 0 where the phase is empty
+///     60   16  store id; 0 if the phase is empty
 ///     76    1  length of the name, 1 to 63
-///     77    1  number of founding members, 0 where the phase is empty
+///     77    1  number of founding members, 0 if the phase is empty
 ///     78       name of the sender's datacenter, ASCII
 ///              founding members by ascending datacenter, each: datacenter (2), incarnation (8)
 /// </code>
 /// </remarks>
 /// <param name="LinkClass">Which connection of the session this is.</param>
-/// <param name="To">Whom the sender believes to speak to.</param>
-/// <param name="Session">The attempt it belongs to; the accepting side repeats the dialling side's.</param>
-/// <param name="Identity">Who speaks.</param>
+/// <param name="To">The datacenter that the sender expects at the other end.</param>
+/// <param name="Session">The connection attempt. The accepting side repeats the value of the dialling side.</param>
+/// <param name="Identity">The sender's identity.</param>
 internal sealed record Hello(LinkClass LinkClass, DatacenterId To, LinkSessionId Session, PeerIdentity Identity)
 {
     public const ushort ProtocolVersion = 1;
@@ -78,7 +80,7 @@ internal sealed record Hello(LinkClass LinkClass, DatacenterId To, LinkSessionId
         return bytes;
     }
 
-    /// <exception cref="CorruptionException">The bytes are no hello of this protocol version, or a value is outside its range.</exception>
+    /// <exception cref="CorruptionException">The bytes are not a hello of this protocol version, or a value is out of range.</exception>
     public static Hello Decode(ReadOnlySpan<byte> source)
     {
         if (source.Length < 6 || !source[..4].SequenceEqual(Magic))

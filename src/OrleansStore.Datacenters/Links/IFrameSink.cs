@@ -1,18 +1,18 @@
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>Takes the frames of a connection.</summary>
+/// <summary>Receives the frames of a connection.</summary>
 internal interface IFrameSink
 {
-    /// <summary>A whole frame arrived; length, type, version and checksum were checked.</summary>
-    /// <param name="connection">Where.</param>
-    /// <param name="type">What it is.</param>
+    /// <summary>Handles a complete frame whose length, type, version and checksum have been validated.</summary>
+    /// <param name="connection">The connection that received the frame.</param>
+    /// <param name="type">The frame type.</param>
     /// <param name="payload">Valid during the call only.</param>
-    /// <exception cref="CorruptionException">The content is not acceptable: the connection is given up.</exception>
+    /// <exception cref="CorruptionException">The content is invalid. The connection is then closed.</exception>
     void OnFrame(LinkConnection connection, FrameType type, ReadOnlySpan<byte> payload);
 
-    /// <summary>All frames that had arrived were handed over, or one of them was refused.</summary>
+    /// <summary>Called after all received frames have been delivered, or after one of them was rejected.</summary>
     void OnBatchEnd();
 
-    /// <summary>The heartbeat to send now.</summary>
+    /// <summary>Returns the heartbeat to send now.</summary>
     Heartbeat NextHeartbeat();
 }

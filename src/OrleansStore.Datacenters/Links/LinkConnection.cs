@@ -4,14 +4,14 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>One connection after its hellos: moves frames from its queue to the peer and from the peer to the session.</summary>
+/// <summary>A connection that has completed its handshake. It sends frames from its queue to the peer and delivers the peer's frames to the session.</summary>
 /// <remarks>
 /// <code>
 ///   TrySend → SendQueue → (token bucket, bulk only) → Output → peer
 ///   session ← FrameReader ← Input ← peer
 /// </code>
-/// All but the queue runs on the links' scheduler. Whatever was queued goes out with one flush, up to <see cref="LinkOptions.MaxFlushBytes"/>; then the
-/// loop gives way, so that a busy bulk connection never keeps the scheduler from a heartbeat.
+/// Everything except the queue runs on the links' scheduler. All queued bytes are sent with one flush, up to <see cref="LinkOptions.MaxFlushBytes"/>; then the
+/// loop yields, so that a busy bulk connection never keeps the scheduler from sending a heartbeat.
 /// </remarks>
 internal sealed class LinkConnection
 {
@@ -49,14 +49,14 @@ internal sealed class LinkConnection
     /// <summary>Bytes of frames received, those of a frame not yet complete included.</summary>
     public long ReceivedBytes { get; private set; }
 
-    /// <summary>Has a heartbeat sent before anything else that waits.</summary>
+    /// <summary>Requests a heartbeat, which is sent ahead of all queued frames.</summary>
     public void RequestHeartbeat()
     {
         _isHeartbeatDue = true;
         Queue.Reader.CancelPendingRead();
     }
 
-    /// <summary>Ends both loops. More than one call does nothing.</summary>
+    /// <summary>Stops the read and write loops. Repeated calls have no effect.</summary>
     public void Close()
     {
         _isClosed = true;
@@ -64,7 +64,7 @@ internal sealed class LinkConnection
         _connection.Abort();
     }
 
-    /// <summary>Moves frames until the connection ends, then frees everything.</summary>
+    /// <summary>Transfers frames until the connection ends, then releases its resources.</summary>
     /// <param name="onEnd">Called once, with the reason, as soon as either direction ended.</param>
     public async Task RunAsync(Action<string> onEnd)
     {
@@ -93,7 +93,7 @@ internal sealed class LinkConnection
         }
         catch (Exception exception)
         {
-            // A bug of ours, or of the handler: the connection does not go on as if nothing had happened.
+            // This is a bug here or in the handler, so the connection must not continue.
             onEnd($"a defect: {exception.Message}");
             throw;
         }
@@ -168,7 +168,8 @@ internal sealed class LinkConnection
                 WriteHeartbeat(output);
             }
 
-            // What is handed over before the batch stands between frames only if every batch ends with a frame. Bulk has nothing to insert, and a rate to keep.
+            // A heartbeat written before a batch lands on a frame boundary only if every batch ends with a whole frame. The bulk connection sends no
+            // heartbeats, but is rate limited.
             var bytes = _rate is null
                 ? FrameFormat.WholeFrames(read.Buffer, _maxFlushBytes)
                 : await GrantAsync(_rate, (int)Math.Min(read.Buffer.Length, _maxFlushBytes));
@@ -190,7 +191,7 @@ internal sealed class LinkConnection
         }
     }
 
-    // Bytes, not frames: the rate holds within a frame of megabytes, too.
+    // The limit counts bytes rather than frames, so it also applies within a frame of several megabytes.
     private async ValueTask<int> GrantAsync(TokenBucket rate, int wanted)
     {
         while (wanted > 0 && !_isClosed)

@@ -2,13 +2,14 @@ using Microsoft.Extensions.Logging;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>What the links take from outside, so that a simulated run controls all of it.</summary>
-/// <param name="Scheduler">Runs one task at a time (<see cref="TaskScheduler.MaximumConcurrencyLevel"/> is 1); all of the links' work is done on it. In
-/// production the
-/// exclusive half of a <see cref="ConcurrentExclusiveSchedulerPair"/>.</param>
+/// <summary>The external dependencies of the links. They are injected so that a simulated run can control all of them.</summary>
+/// <param name="Scheduler">
+/// The scheduler for all work of the links. It must run one task at a time (<see cref="TaskScheduler.MaximumConcurrencyLevel"/> is 1). In production it is the
+/// exclusive scheduler of a <see cref="ConcurrentExclusiveSchedulerPair"/>.
+/// </param>
 /// <param name="Time">Clocks and timers.</param>
 /// <param name="Random">Jitter and session ids; used on the scheduler only.</param>
-/// <param name="Logger">Where the links log.</param>
+/// <param name="Logger">The logger of the links.</param>
 public sealed record LinkEnvironment(TaskScheduler Scheduler, TimeProvider Time, IRandomSource Random, ILogger Logger)
 {
     internal MonotonicTime Now => new(Time.GetElapsedTime(0, Time.GetTimestamp()).Ticks);

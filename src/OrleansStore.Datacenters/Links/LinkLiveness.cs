@@ -1,11 +1,10 @@
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>What the heartbeats of one session prove. Pure: every call brings the time.</summary>
+/// <summary>Decides from the heartbeats of a session whether the link is alive. It reads no clock: callers pass in the time.</summary>
 /// <remarks>
-/// <para>The one criterion: the youngest of our heartbeats that came back as an echo. An echo proves both directions at once, so that a line that is dead
-/// in one direction only goes down on both sides: the side that hears nothing has no echo, and the other side's echoes never arrive.</para>
-/// <para>A process that stood still (SIGSTOP, a long collection) has not listened. The time it stood still does not count as the peer's silence: see
-/// <see cref="Forgive"/>.</para>
+/// <para>Liveness depends only on our most recent heartbeat that the peer has echoed. An echo proves that both directions work, so a link that fails in one
+/// direction goes down on both sides: one side receives nothing, and the other side's heartbeats are never echoed.</para> <para>A paused process (SIGSTOP, a
+/// long garbage collection) cannot receive, so the pause does not count as silence of the peer. See <see cref="Forgive"/>.</para>
 /// </remarks>
 internal sealed class LinkLiveness
 {
@@ -14,7 +13,7 @@ internal sealed class LinkLiveness
     private readonly MonotonicTime _startedAt;
     private readonly MonotonicTime _heartbeatsSince;
 
-    // Invariant: a reading of our own clock, or later by pauses that were forgiven.
+    // Invariant: this is a reading of our own clock, plus any pauses that were forgiven since.
     private MonotonicTime _provenAt;
     private MonotonicTime _lastSentAt;
     private (MonotonicTime Reading, MonotonicTime ReceivedAt)? _toEcho;
@@ -22,9 +21,9 @@ internal sealed class LinkLiveness
     private long _bulkAcknowledged;
     private MonotonicTime _bulkProgressAt;
 
-    /// <param name="options">The times.</param>
-    /// <param name="clock">Gets a sample from each echo; it outlives the session.</param>
-    /// <param name="startedAt">When both connections stood.</param>
+    /// <param name="options">The timeouts.</param>
+    /// <param name="clock">Receives a sample from each echo. It outlives the session.</param>
+    /// <param name="startedAt">The time at which both connections were established.</param>
     /// <param name="heartbeatsSince">A time before the peer's first heartbeat.</param>
     public LinkLiveness(LinkOptions options, ClockFilter clock, MonotonicTime startedAt, MonotonicTime heartbeatsSince)
     {
@@ -40,7 +39,7 @@ internal sealed class LinkLiveness
     /// <summary>The last measured round trip; null before the first echo.</summary>
     public TimeSpan? RoundTrip { get; private set; }
 
-    /// <summary>Makes the heartbeat that is sent now.</summary>
+    /// <summary>Creates the heartbeat to send now.</summary>
     public Heartbeat Next(MonotonicTime now, long ownWall, long bulkReceived)
     {
         _lastSentAt = now;
@@ -48,8 +47,8 @@ internal sealed class LinkLiveness
         return new Heartbeat(now, ownWall, _toEcho?.Reading, hold, bulkReceived);
     }
 
-    /// <summary>Takes a heartbeat in.</summary>
-    /// <exception cref="CorruptionException">It echoes what was never sent.</exception>
+    /// <summary>Processes a received heartbeat.</summary>
+    /// <exception cref="CorruptionException">The heartbeat echoes a reading that was never sent.</exception>
     public void Receive(in Heartbeat heartbeat, MonotonicTime now)
     {
         _toEcho = (heartbeat.SentAt, now);
@@ -61,7 +60,7 @@ internal sealed class LinkLiveness
 
         if (heartbeat.Echo is not { } sentAt)
         {
-            // The peer has read its clock since then. That is enough to find a clock that is far off before anybody elects this datacenter.
+            // The peer read its clock after _heartbeatsSince. That is precise enough to detect a large skew before this datacenter can be elected leader.
             _clock.Add(now - _heartbeatsSince, heartbeat.Wall, now);
             return;
         }
@@ -80,7 +79,7 @@ internal sealed class LinkLiveness
         _clock.Add(RoundTrip.Value, heartbeat.Wall, now);
     }
 
-    /// <summary>Says why the link is to be given up now; null if it is not.</summary>
+    /// <summary>Returns the reason to close the link now, or null if it is healthy.</summary>
     /// <param name="now">The time.</param>
     /// <param name="bulkSent">Bytes handed to the bulk connection so far.</param>
     public string? FindFailure(MonotonicTime now, long bulkSent)
@@ -92,7 +91,7 @@ internal sealed class LinkLiveness
 
         if (bulkSent <= _bulkAcknowledged)
         {
-            // Nothing is under way: the clock of the next bytes starts when they are sent.
+            // No bytes are in flight, so the stall timer starts when the next bytes are sent.
             _bulkProgressAt = now;
             return null;
         }
@@ -102,7 +101,9 @@ internal sealed class LinkLiveness
             : null;
     }
 
-    /// <summary>Takes time in which this process stood still off the peer's silence: what the peer sent meanwhile has not been read yet.</summary>
+    /// <summary>
+    /// Subtracts a pause of this process from the peer's silence, because the data that the peer sent during the pause has not been read yet.
+    /// </summary>
     public void Forgive(TimeSpan pause)
     {
         _provenAt += pause;

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>The meter <c>OrleansStore.Links</c>. Everything is observed when somebody asks; nothing is recorded per payload.</summary>
+/// <summary>The meter <c>OrleansStore.Links</c>. All instruments are observable, so nothing is recorded per payload.</summary>
 internal sealed class LinkMetrics : IDisposable
 {
     public const string MeterName = "OrleansStore.Links";
@@ -40,7 +40,8 @@ internal sealed class LinkMetrics : IDisposable
         {
             if (read(link) is { } value)
             {
-                yield return new Measurement<T>(value, new KeyValuePair<string, object?>("datacenter", _own), new KeyValuePair<string, object?>("peer", link.Peer.Name));
+                yield return new Measurement<T>(
+                    value, new KeyValuePair<string, object?>("datacenter", _own), new KeyValuePair<string, object?>("peer", link.Peer.Name));
             }
         }
     }

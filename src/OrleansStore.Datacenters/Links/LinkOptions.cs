@@ -2,61 +2,78 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>The times and bounds of the links to the other datacenters.</summary>
+/// <summary>The timeouts and limits of the links to the other datacenters.</summary>
 public sealed class LinkOptions
 {
-    /// <summary>How often a heartbeat is sent on each control connection. Default 150 ms; at least 10 ms, at most 5 s. Shorter finds a dead link sooner and
-    /// costs more.</summary>
+    /// <summary>
+    /// How often a heartbeat is sent on each control connection. Default 150 ms; at least 10 ms, at most 5 s. A shorter interval detects a dead link sooner but
+    /// costs more.
+    /// </summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(150);
 
-    /// <summary>A link goes down when the youngest heartbeat that the peer has echoed was sent longer ago than this. Default 800 ms; at least four heartbeat
-    /// intervals, because an echo waits for the peer's next heartbeat and one may be late. It must exceed the round trip by two intervals.</summary>
+    /// <summary>
+    /// A link goes down when the most recent heartbeat that the peer has echoed was sent longer ago than this. Default 800 ms; at least four heartbeat
+    /// intervals, because an echo waits for the peer's next heartbeat, which may be late. It must exceed the round trip by two intervals.
+    /// </summary>
     public TimeSpan SilenceTimeout { get; init; } = TimeSpan.FromMilliseconds(800);
 
-    /// <summary>A link goes down when bytes sent on the bulk connection make no progress at the peer for this long. Default 5 s; at least
-    /// <see cref="SilenceTimeout"/>. It finds a bulk connection that alone has gone dead.</summary>
+    /// <summary>
+    /// A link goes down when the peer receives none of the outstanding bulk bytes for this long. Default 5 s; at least <see cref="SilenceTimeout"/>. This
+    /// detects a failure of the bulk connection alone.
+    /// </summary>
     public TimeSpan BulkStallTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>How long dialling, TLS and hellos of one session may take in all. Default 3 s; at least <see cref="HeartbeatInterval"/>.</summary>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>The pause before the first attempt after a connection broke, jitter included. Default 50 ms; positive.</summary>
+    /// <summary>The delay before the first reconnect attempt, including jitter. Default 50 ms; positive.</summary>
     public TimeSpan MinReconnectDelay { get; init; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The longest pause between two attempts; each failure doubles the pause up to it. Default 1 s; at least
-    /// <see cref="MinReconnectDelay"/>.</summary>
+    /// <summary>
+    /// The longest delay between two attempts. Each failure doubles the delay up to this limit. Default 1 s; at least <see cref="MinReconnectDelay"/>.
+    /// </summary>
     public TimeSpan MaxReconnectDelay { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The pause after the identities did not fit: only an operator can change that. Default 5 s; at least <see cref="MaxReconnectDelay"/>.</summary>
+    /// <summary>The retry delay after an identity mismatch, which only an operator can fix. Default 5 s; at least <see cref="MaxReconnectDelay"/>.</summary>
     public TimeSpan RefusedRetryDelay { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The most bytes that wait on one control connection. Default 16 MiB; at least one payload of the largest size. Beyond it
-    /// <see cref="IPeerLinks.TrySend"/> declines.</summary>
+    /// <summary>
+    /// The maximum bytes queued on one control connection. Default 16 MiB; at least one payload of the largest size. When the queue is full,
+    /// <see cref="IPeerLinks.TrySend"/> returns false.
+    /// </summary>
     public int ControlQueueBytes { get; init; } = 16 << 20;
 
-    /// <summary>The most bytes that wait on one bulk connection. Default 32 MiB; at least one payload of the largest size. Beyond it
-    /// <see cref="IPeerLinks.TrySend"/> declines.</summary>
+    /// <summary>
+    /// The maximum bytes queued on one bulk connection. Default 32 MiB; at least one payload of the largest size. When the queue is full,
+    /// <see cref="IPeerLinks.TrySend"/> returns false.
+    /// </summary>
     public int BulkQueueBytes { get; init; } = 32 << 20;
 
-    /// <summary>The most bytes a second on one bulk connection. Default 256 MiB; at least 64 KiB. Lower it where the lines between datacenters carry other
-    /// traffic.</summary>
+    /// <summary>
+    /// The maximum bytes per second on one bulk connection. Default 256 MiB; at least 64 KiB. Lower it if the network between datacenters carries other
+    /// traffic.
+    /// </summary>
     public long BulkBytesPerSecond { get; init; } = 256L << 20;
 
-    /// <summary>The most bytes that bulk may send at once after a rest. Default 1 MiB; at least 16 KiB.</summary>
+    /// <summary>The maximum burst on a bulk connection after an idle period. Default 1 MiB; at least 16 KiB.</summary>
     public int BulkBurstBytes { get; init; } = 1 << 20;
 
-    /// <summary>The most bytes handed to a connection between two looks at what else is due. Default 128 KiB; in [4 KiB, 4 MiB]. A heartbeat waits for at most
-    /// this many control bytes, or one frame.</summary>
+    /// <summary>
+    /// The maximum bytes written to a connection before its loop yields to other work. Default 128 KiB; in [4 KiB, 4 MiB]. A heartbeat waits for at most this
+    /// many control bytes, or one frame.
+    /// </summary>
     public int MaxFlushBytes { get; init; } = 128 << 10;
 
-    /// <summary>The most accepted connections that have not yet said who they are. Default 64; positive. Beyond it new ones are closed at once.</summary>
+    /// <summary>
+    /// The maximum number of accepted connections that have not identified themselves yet. Default 64; positive. Further connections are closed immediately.
+    /// </summary>
     public int MaxPendingHandshakes { get; init; } = 64;
 
-    /// <summary>How far the wall clock may be from the other datacenters' before this one must not lead. Default 500 ms; positive.</summary>
+    /// <summary>The largest skew from the other datacenters' wall clocks at which this datacenter may still lead. Default 500 ms; positive.</summary>
     public TimeSpan MaxClockSkew { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Checks every bound and the relations between them.</summary>
-    /// <exception cref="ArgumentException">Names every property that is out of range, with its value.</exception>
+    /// <exception cref="ArgumentException">A property is out of range. The message names every such property and its value.</exception>
     public void Validate()
     {
         const int MaxFrameBytes = FrameFormat.HeaderBytes + IPeerLinks.MaxPayloadBytes;
@@ -64,12 +81,18 @@ public sealed class LinkOptions
         Require(
             HeartbeatInterval >= TimeSpan.FromMilliseconds(10) && HeartbeatInterval <= TimeSpan.FromSeconds(5),
             $"HeartbeatInterval is {HeartbeatInterval}; it must be in [10 ms, 5 s]");
-        Require(SilenceTimeout >= 4 * HeartbeatInterval, $"SilenceTimeout is {SilenceTimeout}; it must be at least four times HeartbeatInterval = {HeartbeatInterval}");
+        Require(
+            SilenceTimeout >= 4 * HeartbeatInterval,
+            $"SilenceTimeout is {SilenceTimeout}; it must be at least four times HeartbeatInterval = {HeartbeatInterval}");
         Require(BulkStallTimeout >= SilenceTimeout, $"BulkStallTimeout is {BulkStallTimeout}; it must be at least SilenceTimeout = {SilenceTimeout}");
         Require(HandshakeTimeout >= HeartbeatInterval, $"HandshakeTimeout is {HandshakeTimeout}; it must be at least HeartbeatInterval = {HeartbeatInterval}");
         Require(MinReconnectDelay > TimeSpan.Zero, $"MinReconnectDelay is {MinReconnectDelay}; it must be positive");
-        Require(MaxReconnectDelay >= MinReconnectDelay, $"MaxReconnectDelay is {MaxReconnectDelay}; it must be at least MinReconnectDelay = {MinReconnectDelay}");
-        Require(RefusedRetryDelay >= MaxReconnectDelay, $"RefusedRetryDelay is {RefusedRetryDelay}; it must be at least MaxReconnectDelay = {MaxReconnectDelay}");
+        Require(
+            MaxReconnectDelay >= MinReconnectDelay,
+            $"MaxReconnectDelay is {MaxReconnectDelay}; it must be at least MinReconnectDelay = {MinReconnectDelay}");
+        Require(
+            RefusedRetryDelay >= MaxReconnectDelay,
+            $"RefusedRetryDelay is {RefusedRetryDelay}; it must be at least MaxReconnectDelay = {MaxReconnectDelay}");
         Require(ControlQueueBytes >= MaxFrameBytes, $"ControlQueueBytes is {ControlQueueBytes}; it must be at least {MaxFrameBytes}, the largest frame");
         Require(BulkQueueBytes >= MaxFrameBytes, $"BulkQueueBytes is {BulkQueueBytes}; it must be at least {MaxFrameBytes}, the largest frame");
         Require(BulkBytesPerSecond is >= 64 << 10 and <= 1L << 40, $"BulkBytesPerSecond is {BulkBytesPerSecond}; it must be in [65536, {1L << 40}]");

@@ -5,7 +5,7 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>One life of a link: a control and a bulk connection that stand and fall together. Runs on the links' scheduler.</summary>
+/// <summary>One session of a link: a control connection and a bulk connection that are closed together. Runs on the links' scheduler.</summary>
 internal sealed class LinkSession : IFrameSink
 {
     private readonly PeerLink _link;
@@ -22,12 +22,14 @@ internal sealed class LinkSession : IFrameSink
     private RegisterState? _toldTopology;
     private Goodbye? _end;
 
-    /// <summary>Takes over a control connection whose hellos fit, and begins to read it: the peer may still refuse.</summary>
+    /// <summary>
+    /// Takes ownership of a control connection whose hellos are compatible. Reading starts immediately, because the peer may still refuse the link.
+    /// </summary>
     /// <param name="link">The link it belongs to.</param>
     /// <param name="id">The attempt.</param>
     /// <param name="control">Owned by the session from here on.</param>
-    /// <param name="peer">What the peer's hello said.</param>
-    /// <param name="announced">What ours says, or said.</param>
+    /// <param name="peer">The identity in the peer's hello.</param>
+    /// <param name="announced">The identity in our hello, whether or not it has been sent yet.</param>
     /// <param name="heartbeatsSince">A time before the peer's first heartbeat.</param>
     public LinkSession(PeerLink link, LinkSessionId id, IPeerConnection control, PeerIdentity peer, PeerIdentity announced, MonotonicTime heartbeatsSince)
     {
@@ -45,25 +47,25 @@ internal sealed class LinkSession : IFrameSink
 
     public LinkSessionId Id { get; }
 
-    /// <summary>What the peer said last.</summary>
+    /// <summary>The identity that the peer last announced.</summary>
     public PeerIdentity Peer { get; private set; }
 
-    /// <summary>What the peer said last of the histories of both; null before it has said anything.</summary>
+    /// <summary>The peer's latest report on its history and ours, or null before the first report.</summary>
     public PeerHistory? PeerHistory { get; private set; }
 
-    /// <summary>What the peer said last of its program and its data; null before it has said anything.</summary>
+    /// <summary>The peer's latest report on its program and data versions, or null before the first report.</summary>
     public PeerRelease? PeerRelease { get; private set; }
 
-    /// <summary>What the peer said last that it holds of the topology's register; null before it has said anything.</summary>
+    /// <summary>The peer's latest reported state of the topology register, or null before the first report.</summary>
     public RegisterState? PeerRegister { get; private set; }
 
     /// <summary>Whether the peer has sent payloads.</summary>
     public bool HasSpoken { get; private set; }
 
-    /// <summary>Both connections stand and frames move.</summary>
+    /// <summary>Whether both connections are established and the session has not ended.</summary>
     public bool IsStarted => _bulk is not null && _end is null;
 
-    /// <summary>Since when the peer's echoes prove the session; null before.</summary>
+    /// <summary>The time at which the peer first proved that both directions work, or null until then.</summary>
     public MonotonicTime? ProvenSince { get; private set; }
 
     public TimeSpan? RoundTrip => _liveness.RoundTrip;
@@ -73,10 +75,10 @@ internal sealed class LinkSession : IFrameSink
     /// <summary>Completes with the reason once both connections are closed and freed.</summary>
     public Task<Goodbye> Ended { get; }
 
-    /// <summary>Sends our hello on the control connection, where the peer dialled; through the queue, which then nothing can overtake.</summary>
+    /// <summary>Sends our hello on a control connection that the peer dialled. It goes through the queue, so no other frame can overtake it.</summary>
     public void Answer(Hello hello) => Invariant.Check(_control.Queue.TryWrite(FrameType.Hello, hello.Encode()), "an empty queue has room for a hello");
 
-    /// <summary>Takes over the bulk connection; from here on the peer must send heartbeats.</summary>
+    /// <summary>Takes ownership of the bulk connection. From now on the peer must send heartbeats.</summary>
     public void Start(IPeerConnection bulk, PeerIdentity own)
     {
         Invariant.Check(_bulk is null && _end is null, $"session {Id} got a second bulk connection, or one after its end");
@@ -91,7 +93,7 @@ internal sealed class LinkSession : IFrameSink
     public bool TrySend(LinkClass linkClass, ReadOnlySpan<byte> payload) =>
         (linkClass == LinkClass.Bulk ? _bulk! : _control).Queue.TryWrite(FrameType.Payload, payload);
 
-    /// <summary>Tells the peer who we are now, unless it knows.</summary>
+    /// <summary>Sends our current identity, unless the peer already has it.</summary>
     public void Announce(PeerIdentity own)
     {
         if (!IsStarted || own.Equals(_announced))
@@ -106,7 +108,7 @@ internal sealed class LinkSession : IFrameSink
         }
     }
 
-    /// <summary>Tells the peer of the histories of both, unless it knows or would not understand.</summary>
+    /// <summary>Sends our view of both histories, unless the peer already has it or does not support the frame.</summary>
     public void Tell(PeerHistory? history)
     {
         if (!IsStarted || history is null || history == _toldHistory || Peer.FeatureLevel < PeerIdentity.HistoryLevel)
@@ -121,7 +123,7 @@ internal sealed class LinkSession : IFrameSink
         }
     }
 
-    /// <summary>Tells the peer of our program and data, unless it knows or would not understand.</summary>
+    /// <summary>Sends our program and data versions, unless the peer already has them or does not support the frame.</summary>
     public void Tell(PeerRelease? release)
     {
         if (!IsStarted || release is null || release == _toldRelease || Peer.FeatureLevel < PeerIdentity.ReleaseLevel)
@@ -136,7 +138,7 @@ internal sealed class LinkSession : IFrameSink
         }
     }
 
-    /// <summary>Tells the peer what is held here of the topology's register, unless it knows or would not understand.</summary>
+    /// <summary>Sends the local state of the topology register, unless the peer already has it or does not support the frame.</summary>
     public void Tell(RegisterState? topology)
     {
         if (!IsStarted || topology is null || topology == _toldTopology || Peer.FeatureLevel < PeerIdentity.ReleaseLevel)
@@ -151,9 +153,9 @@ internal sealed class LinkSession : IFrameSink
         }
     }
 
-    /// <summary>Sends a heartbeat and gives the session up if its time is over.</summary>
+    /// <summary>Sends a heartbeat, or closes the session if it has timed out.</summary>
     /// <param name="now">The time.</param>
-    /// <param name="pause">For how long this process stood still before this tick.</param>
+    /// <param name="pause">How long this process was paused before this tick.</param>
     public void Tick(MonotonicTime now, TimeSpan pause)
     {
         if (_end is not null)
@@ -182,7 +184,7 @@ internal sealed class LinkSession : IFrameSink
         }
     }
 
-    /// <summary>Ends the session. Only the first reason counts.</summary>
+    /// <summary>Closes the session. Only the first reason is kept.</summary>
     public void Close(Goodbye reason)
     {
         if (_end is not null)
@@ -211,11 +213,11 @@ internal sealed class LinkSession : IFrameSink
         switch (type)
         {
             case FrameType.Payload when IsStarted:
-                // The peer sends payloads only after a heartbeat of its own came back, which proves both directions to us as well. Without this an answer that is sent
-                // before our own echo arrives would be dropped, and the peer, for whom the link is up, would wait for it until its patience ends.
+                // The peer sends payloads only after one of its heartbeats was echoed, so a payload also proves to us that both directions work. Otherwise a
+                // reply sent before our own echo arrives would be dropped, and the peer, which considers the link up, would wait for it until its timeout.
                 if (!HasSpoken)
                 {
-                    // It also proves that the peer knows our history, although its own word of that may still be under way on the other connection.
+                    // It also proves that the peer has our history, although its confirmation may still be in transit on the other connection.
                     HasSpoken = true;
                     ProvenSince ??= _environment.Now;
                     _link.Refresh();
@@ -269,7 +271,7 @@ internal sealed class LinkSession : IFrameSink
         var heartbeat = Heartbeat.Decode(payload);
         _liveness.Receive(heartbeat, _environment.Now);
 
-        // Before the link may come up: who begins to send to this peer knows what it lacks.
+        // Set this before the link can come up, so that senders know the peer's resource pressure from the start.
         _link.Condition = heartbeat.Condition ?? DatacenterCondition.None;
         if (_liveness.IsProven)
         {
@@ -288,7 +290,7 @@ internal sealed class LinkSession : IFrameSink
 
     private void OnIdentity(Hello hello)
     {
-        // A process keeps its datacenter and incarnation for life; so other values belong to another sender.
+        // The datacenter and incarnation of a process never change, so different values must come from a different sender.
         var (before, now) = (Peer, hello.Identity);
         if (hello.Session != Id || now.Datacenter != before.Datacenter || now.Name != before.Name || now.Incarnation != before.Incarnation)
         {
@@ -306,13 +308,13 @@ internal sealed class LinkSession : IFrameSink
     {
         try
         {
-            // Whichever connection ends first closes the other, so the bulk connection is there by now or never will be.
+            // The connection that ends first closes the other one, so the bulk connection has either started by now or never will.
             await _control.RunAsync(OnConnectionEnd);
             await _bulkRun;
         }
         catch (Exception exception)
         {
-            // A bug, ours or the handler's. The session is closed already; the host must hear of it.
+            // This is a bug here or in the handler. The session is already closed, but the host must be notified.
             _link.OnDefect(exception);
         }
 

@@ -1,6 +1,6 @@
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>What a link has moved and declined since the process started. Safe for concurrent use.</summary>
+/// <summary>The traffic counters of a link since the process started. Safe for concurrent use.</summary>
 internal sealed class LinkTraffic
 {
     private long _sent;
@@ -15,7 +15,7 @@ internal sealed class LinkTraffic
     /// <summary>Payloads declined because the queue was full.</summary>
     public long Refused => Interlocked.Read(ref _refused);
 
-    /// <summary>How often both connections came to stand.</summary>
+    /// <summary>How many times both connections were established.</summary>
     public long Connects => Interlocked.Read(ref _connects);
 
     public void CountSent(long bytes) => Interlocked.Add(ref _sent, bytes);

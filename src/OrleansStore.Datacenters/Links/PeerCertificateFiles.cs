@@ -6,11 +6,11 @@ namespace OrleansStore.Datacenters.Links;
 /// <summary>The files that a datacenter's credentials are read from.</summary>
 /// <param name="CertificatePath">The certificate, PEM, followed by intermediate ones if there are any.</param>
 /// <param name="KeyPath">Its private key, PEM.</param>
-/// <param name="AuthorityPath">Whom to believe, PEM.</param>
+/// <param name="AuthorityPath">The trusted certificate authorities, PEM.</param>
 internal sealed record PeerCertificateFiles(string CertificatePath, string KeyPath, string AuthorityPath)
 {
-    /// <summary>Returns a digest of what the files hold: times and links say little, since many tools replace the folder around them.</summary>
-    /// <exception cref="ArgumentException">One cannot be read.</exception>
+    /// <summary>Returns a digest of the file contents. Timestamps and symbolic links are unreliable, because many tools replace the whole directory.</summary>
+    /// <exception cref="ArgumentException">A file cannot be read.</exception>
     public string ReadDigest()
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -30,7 +30,7 @@ internal sealed record PeerCertificateFiles(string CertificatePath, string KeyPa
     }
 
     /// <summary>Reads the certificates.</summary>
-    /// <exception cref="ArgumentException">A file cannot be read, or does not hold what it should.</exception>
+    /// <exception cref="ArgumentException">A file cannot be read, or its content is invalid.</exception>
     public (X509Certificate2 Certificate, X509Certificate2Collection Chain, X509Certificate2Collection Authorities) Read()
     {
         try
@@ -58,7 +58,7 @@ internal sealed record PeerCertificateFiles(string CertificatePath, string KeyPa
             return certificate;
         }
 
-        // Schannel refuses keys that are in memory only, as those of PEM files are.
+        // Schannel rejects keys that exist only in memory, such as keys loaded from PEM files.
         using (certificate)
         {
             return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);

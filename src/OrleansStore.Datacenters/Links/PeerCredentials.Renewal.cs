@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <content>Certificates end, and are replaced while the process runs.</content>
+/// <content>Monitors certificate expiry and reloads certificates while the process runs.</content>
 public sealed partial class PeerCredentials
 {
     // Tools renew certificates when a third of their time is left.
@@ -26,8 +26,11 @@ public sealed partial class PeerCredentials
         _material = Material.Create(datacenter, certificate, chain, authorities);
     }
 
-    /// <summary>Shows as a metric for how long the certificate is still valid, and warns when a fifth of its time is left. Ends with <see cref="Dispose"/>.</summary>
-    /// <param name="logger">Where to warn, also of files that cannot be used any more.</param>
+    /// <summary>
+    /// Publishes the remaining validity of the certificate as a metric, and warns when less than a fifth of its lifetime is left. Runs until
+    /// <see cref="Dispose"/>.
+    /// </summary>
+    /// <param name="logger">Receives the warnings about expiry and about unusable files.</param>
     /// <param name="time">The clock.</param>
     public void Watch(ILogger logger, TimeProvider time)
     {
@@ -54,7 +57,7 @@ public sealed partial class PeerCredentials
         }
     }
 
-    /// <summary>Takes in what the files hold now, if that is something else and can be used.</summary>
+    /// <summary>Reloads the files if their content has changed and is valid.</summary>
     private Material ReadAgain()
     {
         if (_files is not { } files)
@@ -71,7 +74,7 @@ public sealed partial class PeerCredentials
                 {
                     var (certificate, chain, authorities) = files.Read();
 
-                    // The one before is left to handshakes that are under way.
+                    // The previous certificate is not disposed of, because handshakes in progress may still use it.
                     _material = Material.Create(_datacenter, certificate, chain, authorities);
                     (_digest, _mistake) = (digest, null);
                     if (_logger is { } logger)
@@ -82,7 +85,7 @@ public sealed partial class PeerCredentials
             }
             catch (ArgumentException exception)
             {
-                // Perhaps one file is replaced and the next not yet. What was read before stays, and the next connection looks again.
+                // The files may be only partly replaced. Keep the previous credentials, and check again at the next connection.
                 if (_mistake != exception.Message && _logger is { } logger)
                 {
                     _mistake = exception.Message;
@@ -100,7 +103,10 @@ public sealed partial class PeerCredentials
         _meter?.Dispose();
     }
 
-    [LoggerMessage(6030, LogLevel.Warning, "The certificate of {Datacenter} ends at {End:u}; replace its files, they are read again. After that no link to another datacenter comes up")]
+    [LoggerMessage(
+        6030,
+        LogLevel.Warning,
+        "The certificate of {Datacenter} ends at {End:u}; replace its files, they are read again. After that no link to another datacenter comes up")]
     private static partial void LogEnding(ILogger logger, string datacenter, DateTime end);
 
     [LoggerMessage(6031, LogLevel.Information, "The certificate of {Datacenter} was replaced by one that is valid until {End:u}")]

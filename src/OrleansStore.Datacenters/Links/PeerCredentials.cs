@@ -4,14 +4,14 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>This datacenter's certificate, and whom it believes.</summary>
-/// <remarks>Both sides of a connection show a certificate. It is accepted if it is valid now, made for the role (client or server), and signed by one of the
-/// authorities given;
-/// the authorities of the machine do not count. Which datacenter it names is compared with the hello, since the accepting side does not know before whom to
-/// expect.
-/// Revocation is not looked up: a datacenter that is cut off could not ask, and would take itself down. Short-lived certificates, or a new authority,
-/// revoke.
-/// Credentials from files are read again when the files change, so that a certificate can be replaced while the process runs. What cannot be read, or does not fit, changes nothing.</remarks>
+/// <summary>This datacenter's certificate and the certificate authorities that it trusts.</summary>
+/// <remarks>
+/// <para>Both sides of a connection present a certificate. It is accepted if it is currently valid, issued for the role (client or server), and signed by one
+/// of the configured authorities. The machine's trust store is ignored. The datacenter name in the certificate is compared with the hello, because the
+/// accepting side does not know in advance which peer is connecting.</para> <para>Revocation is not checked: a datacenter that is cut off could not perform the
+/// check and would take itself down. To revoke access, use short-lived certificates or a new authority.</para> <para>Credentials from files are reloaded when
+/// the files change, so a certificate can be replaced while the process runs. Unreadable or invalid files leave the current credentials in place.</para>
+/// </remarks>
 public sealed partial class PeerCredentials : IDisposable
 {
     private const string ServerRole = "1.3.6.1.5.5.7.3.1";
@@ -22,9 +22,9 @@ public sealed partial class PeerCredentials : IDisposable
 
     /// <summary>Creates the credentials.</summary>
     /// <param name="datacenter">The name of this datacenter.</param>
-    /// <param name="certificate">With its private key; owned from here on.</param>
-    /// <param name="intermediates">Sent along; may be empty.</param>
-    /// <param name="authorities">Who signs the peers' certificates; at least one.</param>
+    /// <param name="certificate">The certificate with its private key. The credentials take ownership of it.</param>
+    /// <param name="intermediates">The intermediate certificates to send with it. May be empty.</param>
+    /// <param name="authorities">The authorities that sign the peers' certificates. At least one is required.</param>
     /// <exception cref="ArgumentException">The certificate has no private key or does not name the datacenter, or there is no authority.</exception>
     public PeerCredentials(
         string datacenter, X509Certificate2 certificate, X509Certificate2Collection intermediates, X509Certificate2Collection authorities)
@@ -39,10 +39,10 @@ public sealed partial class PeerCredentials : IDisposable
     /// <summary>This datacenter's certificate, with its private key. Owned by the credentials.</summary>
     public X509Certificate2 Certificate => _material.Certificate;
 
-    /// <summary>Whether a certificate lets its holder call itself by a name.</summary>
-    /// <param name="certificate">The peer's.</param>
-    /// <param name="datacenter">What the peer calls itself.</param>
-    /// <returns>Null if it does; else what it names.</returns>
+    /// <summary>Checks whether a certificate is valid for a datacenter name.</summary>
+    /// <param name="certificate">The peer's certificate.</param>
+    /// <param name="datacenter">The name that the peer claims.</param>
+    /// <returns>Null if the name matches. Otherwise, a message with the names in the certificate.</returns>
     public static string? FindNameMismatch(X509Certificate2 certificate, string datacenter)
     {
         var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(extension => extension.EnumerateDnsNames()).ToList();
@@ -51,11 +51,11 @@ public sealed partial class PeerCredentials : IDisposable
             : $"certificate name differs: the certificate names {(names.Count == 0 ? "no datacenter" : string.Join(", ", names))}, its holder calls itself {datacenter}";
     }
 
-    /// <summary>What the accepting side of a connection asks for.</summary>
+    /// <summary>Returns the TLS options for the accepting side of a connection.</summary>
     public SslServerAuthenticationOptions ForServer() => ForServer(ReadAgain());
 
-    /// <summary>What the dialling side of a connection asks for.</summary>
-    /// <param name="datacenter">The one that is dialled.</param>
+    /// <summary>Returns the TLS options for the dialling side of a connection.</summary>
+    /// <param name="datacenter">The datacenter being dialled.</param>
     public SslClientAuthenticationOptions ForClient(string datacenter) => ForClient(ReadAgain(), datacenter);
 
     private static SslServerAuthenticationOptions ForServer(Material material) => new()
@@ -80,17 +80,17 @@ public sealed partial class PeerCredentials : IDisposable
         AllowRenegotiation = false,
     };
 
-    /// <summary>Frees the certificate. Connections that stand go on.</summary>
+    /// <summary>Disposes of the certificate. Established connections are not affected.</summary>
     public void Dispose()
     {
         EndWatch();
         _material.Certificate.Dispose();
     }
 
-    // The host name that was dialled is an address and means nothing here; whom the certificate names is compared with the hello.
+    // The dialled host name is only an address and is ignored. The name in the certificate is compared with the hello instead.
     private static bool IsAcceptable(SslPolicyErrors errors) => (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
 
-    // DNS names are compared regardless of case, and so are the names of datacenters unique regardless of case.
+    // DNS names are case-insensitive, which is safe because datacenter names are unique regardless of case.
     private static bool Names(string dnsName, string datacenter) =>
         dnsName.Equals(datacenter, StringComparison.OrdinalIgnoreCase) || dnsName.StartsWith(datacenter + ".", StringComparison.OrdinalIgnoreCase);
 
@@ -107,20 +107,22 @@ public sealed partial class PeerCredentials : IDisposable
         return policy;
     }
 
-    /// <summary>What connections that begin now go by.</summary>
+    /// <summary>The certificates that new connections use.</summary>
     private sealed record Material(X509Certificate2 Certificate, X509Certificate2Collection Authorities, SslStreamCertificateContext Context)
     {
-        // Read at once: the certificate may be disposed of while somebody looks how long it is valid.
+        // Read eagerly, because the certificate may be disposed of while another thread checks its validity.
         public DateTime ValidFrom { get; } = Certificate.NotBefore.ToUniversalTime();
 
         public DateTime ValidUntil { get; } = Certificate.NotAfter.ToUniversalTime();
 
-        /// <exception cref="ArgumentException">It would not do.</exception>
-        public static Material Create(string datacenter, X509Certificate2 certificate, X509Certificate2Collection intermediates, X509Certificate2Collection authorities)
+        /// <exception cref="ArgumentException">The certificate or the authorities are unusable.</exception>
+        public static Material Create(
+            string datacenter, X509Certificate2 certificate, X509Certificate2Collection intermediates, X509Certificate2Collection authorities)
         {
             if (!certificate.HasPrivateKey || authorities.Count == 0)
             {
-                throw new ArgumentException($"The certificate {certificate.Subject} needs its private key, and at least one authority ({authorities.Count}) to believe.");
+                throw new ArgumentException(
+                    $"The certificate {certificate.Subject} needs its private key, and at least one authority ({authorities.Count}) to believe.");
             }
 
             if (FindNameMismatch(certificate, datacenter) is { } mismatch)
@@ -130,7 +132,7 @@ public sealed partial class PeerCredentials : IDisposable
 
             if (!authorities.Any(static authority => authority.SubjectName.RawData.AsSpan().SequenceEqual(authority.IssuerName.RawData)))
             {
-                // A chain ends at a certificate that has signed itself, or counts for nothing.
+                // A chain is trusted only if it ends at a self-signed certificate.
                 throw new ArgumentException(
                     $"The authority {authorities[0].Subject} is an intermediate one, signed by {authorities[0].Issuer}, and no peer could be accepted by it. Give the root, and put intermediate certificates " +
                     "behind the datacenter's own in its file.");

@@ -9,7 +9,7 @@ internal sealed class PeerDialer(PeerLink link, DatacenterId self, IPeerTranspor
     private readonly ReconnectBackoff _backoff = new(link.Options.MinReconnectDelay, link.Options.MaxReconnectDelay, link.Environment.Random);
     private ulong _attempts;
 
-    /// <summary>Dials until it is told to stop; then closes what stands.</summary>
+    /// <summary>Keeps dialling until it is stopped, then closes the current session.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested && !link.IsOver)
@@ -32,7 +32,7 @@ internal sealed class PeerDialer(PeerLink link, DatacenterId self, IPeerTranspor
             var own = exchange.Own;
             (control, var peer) = await OpenAsync(new Hello(LinkClass.Control, link.Peer.Datacenter, id, own), both.Token);
 
-            // The peer's first heartbeat may leave as soon as it has answered this.
+            // The peer may send its first heartbeat as soon as it has answered this hello.
             var askedAt = link.Environment.Now;
             (bulk, _) = await OpenAsync(new Hello(LinkClass.Bulk, link.Peer.Datacenter, id, own), both.Token);
             var session = new LinkSession(link, id, control, peer, own, askedAt);
@@ -56,7 +56,9 @@ internal sealed class PeerDialer(PeerLink link, DatacenterId self, IPeerTranspor
         }
         catch (Exception exception) when (ConnectionFailure.Is(exception))
         {
-            var reason = timeout.IsCancellationRequested ? $"{link.Peer.Name} did not answer within {link.Options.HandshakeTimeout.TotalMilliseconds:0} ms" : exception.Message;
+            var reason = timeout.IsCancellationRequested
+                ? $"{link.Peer.Name} did not answer within {link.Options.HandshakeTimeout.TotalMilliseconds:0} ms"
+                : exception.Message;
             return new Goodbye(IsRefusal: false, reason);
         }
         finally
@@ -71,7 +73,7 @@ internal sealed class PeerDialer(PeerLink link, DatacenterId self, IPeerTranspor
         using var stopping = stop.UnsafeRegister(_ => link.CloseSoon(session), null);
         var end = await session.Ended;
 
-        // A link that breaks as soon as it is up must not be dialled in a tight loop: only one that has lasted starts the pauses anew.
+        // Reset the backoff only after a session that lasted, so that a link that breaks immediately is not redialled in a tight loop.
         if (session.ProvenSince is { } since && link.Environment.Now - since >= link.Options.MaxReconnectDelay)
         {
             _backoff.Reset();
@@ -98,7 +100,7 @@ internal sealed class PeerDialer(PeerLink link, DatacenterId self, IPeerTranspor
                 return (connection, peer.Identity);
             }
 
-            // The peer may see no reason to refuse: it is told ours.
+            // The peer may have no reason of its own to refuse, so send it ours.
             await Handshake.SendGoodbyeAsync(connection, refusal, cancellationToken);
             throw new PeerGoodbyeException(refusal);
         }
@@ -118,7 +120,7 @@ internal sealed class PeerDialer(PeerLink link, DatacenterId self, IPeerTranspor
         }
         catch (OperationCanceledException)
         {
-            // The loop looks at the token.
+            // The loop checks the token.
         }
     }
 

@@ -3,18 +3,19 @@ using System.Net;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>Where a datacenter's peer port can be reached.</summary>
+/// <summary>The network address of a datacenter's peer port.</summary>
 /// <param name="Host">An address or a DNS name.</param>
-/// <param name="Port">In [0, 65535]; 0 only to listen, and means any free port.</param>
+/// <param name="Port">In [0, 65535]. 0 is valid only for listening, and means any free port.</param>
 public readonly record struct PeerEndpoint(string Host, int Port)
 {
-    /// <summary>Whether the endpoint cannot be reached from another machine. A DNS name other than <c>localhost</c> is never taken to be loopback: what it
-    /// resolves
-    /// to can change.</summary>
+    /// <summary>
+    /// Whether the endpoint is unreachable from other machines. A DNS name other than <c>localhost</c> never counts as loopback, because the address that it
+    /// resolves to can change.
+    /// </summary>
     public bool IsLoopback => Host == "localhost" || (IPAddress.TryParse(Host, out var address) && IPAddress.IsLoopback(address));
 
     /// <summary>Reads <c>host:port</c> or <c>[v6]:port</c>.</summary>
-    /// <param name="text">The text; null is none.</param>
+    /// <param name="text">The text to parse. Null is invalid.</param>
     /// <param name="endpoint">The endpoint, if the result is true.</param>
     public static bool TryParse(string? text, out PeerEndpoint endpoint)
     {
@@ -41,7 +42,7 @@ public readonly record struct PeerEndpoint(string Host, int Port)
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{(Host?.Contains(':') == true ? $"[{Host}]" : Host)}:{Port}");
 
-    /// <summary>The same for a socket.</summary>
+    /// <summary>Converts this value to a socket endpoint.</summary>
     public EndPoint ToEndPoint() => IPAddress.TryParse(Host, out var address) ? new IPEndPoint(address, Port)
         : Host == "localhost" ? new IPEndPoint(IPAddress.Loopback, Port)
         : new DnsEndPoint(Host, Port);

@@ -1,6 +1,6 @@
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>The peer, or this side after a look at the peer's hello, refuses the connection.</summary>
+/// <summary>Thrown when the peer refuses the connection, or when this side refuses it after checking the peer's hello.</summary>
 internal sealed class PeerGoodbyeException : Exception
 {
     public PeerGoodbyeException()

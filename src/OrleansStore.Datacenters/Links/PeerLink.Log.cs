@@ -20,16 +20,16 @@ internal sealed partial class PeerLink
     [LoggerMessage(6005, LogLevel.Warning, "Link {Own} - {Peer} has not come up for {Seconds} s: {Reason}")]
     private static partial void LogAbsent(ILogger logger, string own, string peer, int seconds, string? reason);
 
-    // A peer that starts a little later needs no message. One that stays away does: nobody listens there, or a certificate is not trusted.
+    // A peer that starts slightly later needs no warning. A peer that stays down does: its port is closed, or a certificate is not trusted.
     private static readonly TimeSpan AbsencePatience = TimeSpan.FromSeconds(10);
 
     private MonotonicTime? _absentSince;
     private bool _isAbsenceTold;
 
-    // Whether the log says that the link is not up: then it also says when it is.
+    // Whether a problem with this link has been logged. If so, the recovery is logged too.
     private bool _isTroubleTold;
 
-    /// <summary>Says once why a link stays down.</summary>
+    /// <summary>Logs once why a link stays down.</summary>
     private void WarnOfAbsence(MonotonicTime now)
     {
         if (_state != LinkState.Down)
@@ -46,7 +46,7 @@ internal sealed partial class PeerLink
         }
     }
 
-    // Called on a change of state or reason only: a peer that stays away, or stays refused, is told of once.
+    // Called only when the state or the reason changes, so a peer that stays down or refused is logged once.
     private void LogChange(LinkState state, string? reason, LinkState before)
     {
         var logger = Environment.Logger;

@@ -1,28 +1,31 @@
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>How the peers prove who they are.</summary>
+/// <summary>The options for authenticating peers.</summary>
 public sealed class PeerSecurityOptions
 {
-    /// <summary>The path of this datacenter's certificate, PEM, followed in the file by intermediate ones if there are any. It names the datacenter as a DNS
-    /// subject alternative name,
-    /// <c>dc1</c> or <c>dc1.</c> and any suffix, and serves both clients and servers. Null: no TLS.</summary>
+    /// <summary>
+    /// The path of this datacenter's certificate (PEM), followed in the same file by any intermediate certificates. The certificate must name the datacenter in
+    /// a DNS subject alternative name, such as <c>dc1</c> or <c>dc1.</c> with any suffix, and be valid for both client and server authentication. Null disables
+    /// TLS.
+    /// </summary>
     public string? CertificatePath { get; init; }
 
-    /// <summary>The path of its private key, PEM, not encrypted. Null exactly where there is no certificate.</summary>
+    /// <summary>The path of the unencrypted private key (PEM). Must be set if and only if a certificate is set.</summary>
     public string? KeyPath { get; init; }
 
-    /// <summary>The path of the authorities, PEM, that sign the peers' certificates. No other authority counts. Null exactly where there is no
-    /// certificate.</summary>
+    /// <summary>
+    /// The path of the authorities (PEM) that sign the peers' certificates. No other authority is trusted. Must be set if and only if a certificate is set.
+    /// </summary>
     public string? AuthorityPath { get; init; }
 
-    /// <summary>Whether peers beyond loopback may speak without TLS: then whoever reaches the port can read and write everything. Default false.</summary>
+    /// <summary>Whether non-loopback peers may connect without TLS. If so, anyone who can reach the port can read and write all data. Default false.</summary>
     public bool InsecurePeers { get; init; }
 
     /// <summary>Whether connections use TLS.</summary>
     public bool IsTls => CertificatePath is not null;
 
-    /// <summary>Says why these options do not do for these endpoints.</summary>
-    /// <param name="endpoints">Where this process listens, and all its peers.</param>
+    /// <summary>Validates these options for the given endpoints.</summary>
+    /// <param name="endpoints">The listen endpoint of this process and the endpoints of all its peers.</param>
     /// <returns>One sentence with values per error; empty if there is none.</returns>
     public IReadOnlyList<string> FindErrors(IEnumerable<PeerEndpoint> endpoints)
     {
@@ -43,9 +46,9 @@ public sealed class PeerSecurityOptions
         return errors;
     }
 
-    /// <summary>Reads the files. What the credentials are asked for later comes from what the files hold then.</summary>
+    /// <summary>Loads the credentials from the files. The credentials reload the files later if they change.</summary>
     /// <param name="datacenter">The name of this datacenter.</param>
-    /// <returns>Null where there is no certificate. The caller disposes of it.</returns>
+    /// <returns>The credentials, which the caller disposes of, or null if no certificate is configured.</returns>
     /// <exception cref="ArgumentException">A file cannot be read, or the certificate does not name the datacenter.</exception>
     public PeerCredentials? Load(string datacenter)
     {

@@ -1,6 +1,6 @@
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>The pauses between attempts to connect: doubled by each failure up to a bound, with jitter so that datacenters do not dial in step.</summary>
+/// <summary>Exponential backoff between connection attempts, with an upper limit and with jitter so that datacenters do not dial in lockstep.</summary>
 internal sealed class ReconnectBackoff
 {
     private const int JitterSteps = 1 << 16;
@@ -17,7 +17,7 @@ internal sealed class ReconnectBackoff
         _random = random;
     }
 
-    /// <summary>Draws the next pause, from the upper half of the present bound.</summary>
+    /// <summary>Returns the next delay, chosen at random from the upper half of the current limit.</summary>
     public TimeSpan Next()
     {
         var bound = _next;
@@ -25,6 +25,6 @@ internal sealed class ReconnectBackoff
         return (bound / 2) + (bound / 2 * _random.Next(JitterSteps) / JitterSteps);
     }
 
-    /// <summary>Starts again with the shortest pause: a link has been up.</summary>
+    /// <summary>Returns to the shortest delay. Called after a link has been up.</summary>
     public void Reset() => _next = _min;
 }

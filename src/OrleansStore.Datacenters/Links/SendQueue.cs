@@ -4,8 +4,8 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>The frames that wait for one connection: many writers, one reader, bounded in bytes. Allocates nothing per frame.</summary>
-/// <remarks>Frames are encoded here once, by the caller; what leaves is a stream of bytes that the connection may cut anywhere.</remarks>
+/// <summary>The outgoing frames of one connection. It has many writers and one reader, is bounded in bytes, and allocates nothing per frame.</summary>
+/// <remarks>Each frame is encoded once, on the caller's thread. The reader sees a stream of bytes that the connection may split anywhere.</remarks>
 internal sealed class SendQueue
 {
     private readonly Lock _gate = new();
@@ -14,23 +14,23 @@ internal sealed class SendQueue
     private long _queuedBytes;
     private bool _isClosed;
 
-    /// <param name="maxBytes">What may wait, headers included.</param>
-    /// <param name="segmentBytes">The granularity of its memory.</param>
-    /// <param name="wake">Where the reader is woken: never inside the call of a writer, which holds the lock.</param>
+    /// <param name="maxBytes">The maximum number of queued bytes, including headers.</param>
+    /// <param name="segmentBytes">The size of the memory segments.</param>
+    /// <param name="wake">The scheduler that resumes the reader. It must not run the reader inline, because the writer holds the lock.</param>
     public SendQueue(int maxBytes, int segmentBytes, PipeScheduler wake)
     {
         _maxBytes = maxBytes;
         _pipe = new Pipe(new PipeOptions(MemoryPool<byte>.Shared, wake, PipeScheduler.Inline, 0, 0, segmentBytes, useSynchronizationContext: false));
     }
 
-    /// <summary>What waits. One caller reads; it reports what it took with <see cref="Consume"/>.</summary>
+    /// <summary>The queued bytes. The single reader reports its progress with <see cref="Consume"/>.</summary>
     public PipeReader Reader => _pipe.Reader;
 
-    /// <summary>Bytes that wait.</summary>
+    /// <summary>The number of queued bytes.</summary>
     public long QueuedBytes => Interlocked.Read(ref _queuedBytes);
 
     /// <summary>Appends a frame. Safe for concurrent use; frames of one caller keep their order.</summary>
-    /// <returns>False where the bound would be passed, or the queue is closed.</returns>
+    /// <returns>False if the frame would exceed the limit or the queue is closed.</returns>
     public bool TryWrite(FrameType type, ReadOnlySpan<byte> payload)
     {
         // Check without the lock first, so that a full queue does not cost a checksum over megabytes.
@@ -57,9 +57,9 @@ internal sealed class SendQueue
         }
     }
 
-    /// <summary>Marks bytes as taken and gives their room back.</summary>
-    /// <param name="end">Up to where the reader took.</param>
-    /// <param name="bytes">How many bytes that were.</param>
+    /// <summary>Marks bytes as consumed and frees their capacity.</summary>
+    /// <param name="end">The position up to which the reader has consumed.</param>
+    /// <param name="bytes">The number of bytes consumed.</param>
     public void Consume(SequencePosition end, long bytes)
     {
         _pipe.Reader.AdvanceTo(end);

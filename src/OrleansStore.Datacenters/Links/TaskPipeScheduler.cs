@@ -2,7 +2,9 @@ using System.IO.Pipelines;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>Runs the continuations of a pipe as tasks of a scheduler. Pipes know synchronization contexts and thread pools, but no task schedulers.</summary>
+/// <summary>
+/// Runs the continuations of a pipe as tasks on a scheduler. Pipes support synchronization contexts and thread pools, but not task schedulers.
+/// </summary>
 public sealed class TaskPipeScheduler(TaskScheduler scheduler) : PipeScheduler
 {
     /// <inheritdoc/>

@@ -1,17 +1,17 @@
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>Limits a rate: bytes may flow at <paramref name="bytesPerSecond"/>, and after a rest up to <paramref name="burstBytes"/> at once.</summary>
+/// <summary>A rate limiter that allows <paramref name="bytesPerSecond"/>, and a burst of up to <paramref name="burstBytes"/> after an idle period.</summary>
 /// <param name="bytesPerSecond">Positive.</param>
-/// <param name="burstBytes">Positive; the most that is saved up.</param>
-/// <param name="now">When it starts, full.</param>
+/// <param name="burstBytes">The capacity of the bucket. Must be positive.</param>
+/// <param name="now">The start time. The bucket starts full.</param>
 internal sealed class TokenBucket(long bytesPerSecond, int burstBytes, MonotonicTime now)
 {
-    // Bytes as a real number: at low rates a short step would otherwise round to nothing, for ever.
+    // A floating-point count, because at low rates every short interval would otherwise round down to zero bytes.
     private double _tokens = burstBytes;
     private MonotonicTime _refilledAt = now;
 
     /// <summary>Takes up to <paramref name="wantedBytes"/>.</summary>
-    /// <returns>How many bytes may flow now; 0: none before <see cref="WaitFor"/> has passed.</returns>
+    /// <returns>The number of bytes that may be sent now. If it is 0, wait for the time that <see cref="WaitFor"/> returns.</returns>
     public int Take(int wantedBytes, MonotonicTime now)
     {
         Refill(now);
@@ -25,7 +25,7 @@ internal sealed class TokenBucket(long bytesPerSecond, int burstBytes, Monotonic
         return granted;
     }
 
-    /// <summary>How long until <see cref="Take"/> grants something of <paramref name="wantedBytes"/>; at least one millisecond.</summary>
+    /// <summary>Returns the time until <see cref="Take"/> grants part of <paramref name="wantedBytes"/>, which is at least one millisecond.</summary>
     public TimeSpan WaitFor(int wantedBytes, MonotonicTime now)
     {
         Refill(now);
@@ -33,7 +33,7 @@ internal sealed class TokenBucket(long bytesPerSecond, int burstBytes, Monotonic
         return TimeSpan.FromMilliseconds(Math.Max(1, Math.Ceiling(seconds * 1000)));
     }
 
-    // Less than this is not worth a system call, unless it is all that is asked for.
+    // A smaller grant is not worth a system call, unless it is the whole request.
     private int Quantum(int wantedBytes) => Math.Min(wantedBytes, Math.Min(burstBytes, 16 << 10));
 
     private void Refill(MonotonicTime now)

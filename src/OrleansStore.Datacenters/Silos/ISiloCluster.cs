@@ -3,48 +3,48 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Silos;
 
-/// <summary>The silos of one datacenter that share its database: a port of the engine. Safe for concurrent use.</summary>
+/// <summary>The silos of one datacenter that share its database. The engine implements this interface. Safe for concurrent use.</summary>
 public interface ISiloCluster
 {
     /// <summary>This silo.</summary>
     SiloName Self { get; }
 
-    /// <summary>The silos that are thought to run, this one included; in any order.</summary>
+    /// <summary>The silos that are believed to be running, including this one, in any order.</summary>
     ImmutableArray<SiloName> Members { get; }
 
     /// <summary>Whether a bucket's actor is active in this silo.</summary>
     bool IsHere(BucketId bucket);
 
-    /// <summary>Sees to it that a bucket's actor is active somewhere in the datacenter.</summary>
-    /// <returns>Where; null if that cannot be told now.</returns>
-    /// <exception cref="Exception">None.</exception>
+    /// <summary>Ensures that a bucket's actor is active somewhere in the datacenter.</summary>
+    /// <returns>The silo that hosts the actor, or null if it cannot be determined now.</returns>
+    /// <exception cref="Exception">This method does not throw.</exception>
     ValueTask<SiloName?> LocateAsync(BucketId bucket);
 
-    /// <summary>Hands a batch to <see cref="SiloSwitch.Receive"/> of another silo, once or not at all.</summary>
-    /// <param name="to">Not this silo.</param>
+    /// <summary>Delivers a batch to <see cref="SiloSwitch.Receive"/> on another silo, at most once.</summary>
+    /// <param name="to">The target silo, which must not be this one.</param>
     /// <param name="batch">Belongs to the callee until the call ends.</param>
-    /// <returns>What that silo returned.</returns>
-    /// <exception cref="IOException">It may not have arrived.</exception>
+    /// <returns>The result from that silo.</returns>
+    /// <exception cref="IOException">The batch may not have arrived.</exception>
     ValueTask<ImmutableArray<BucketId>> DeliverAsync(SiloName to, ReadOnlyMemory<byte> batch);
 
-    /// <summary>Asks another silo for its <see cref="ReplicaReport"/>. Waits a second at most.</summary>
-    /// <param name="silo">Not this silo.</param>
-    /// <exception cref="IOException">It did not answer.</exception>
+    /// <summary>Requests the <see cref="ReplicaReport"/> of another silo. Waits for at most one second.</summary>
+    /// <param name="silo">The target silo, which must not be this one.</param>
+    /// <exception cref="IOException">The silo did not respond.</exception>
     ValueTask<ReadOnlyMemory<byte>> AskAsync(SiloName silo);
 
-    /// <summary>Has another silo, which holds the links, change the topology.</summary>
-    /// <param name="silo">Not this silo.</param>
-    /// <param name="change">What is to become of a datacenter.</param>
-    /// <returns>The topology that is as wished, as <see cref="Placement.Topology.Encode"/> writes it.</returns>
-    /// <exception cref="StoreException">It was refused, or that silo did not answer.</exception>
+    /// <summary>Forwards a topology change to the silo that holds the links.</summary>
+    /// <param name="silo">The target silo, which must not be this one.</param>
+    /// <param name="change">The requested change to a datacenter.</param>
+    /// <returns>The topology with the change applied, encoded by <see cref="Placement.Topology.Encode"/>.</returns>
+    /// <exception cref="StoreException">The change was refused, or the silo did not respond.</exception>
     ValueTask<ReadOnlyMemory<byte>> ChangeDatacenterAsync(SiloName silo, DatacenterChange change) =>
         throw new StoreException(ErrorCode.BadRequest, "Datacenters of several silos cannot be added, drained or removed on this engine.");
 
-    /// <summary>Has another silo, which holds the links, propose a topology if that follows the present one.</summary>
-    /// <param name="silo">Not this silo.</param>
-    /// <param name="topology">As <see cref="Placement.Topology.Encode"/> writes it.</param>
+    /// <summary>Asks the silo that holds the links to propose a topology, provided that it is the successor of the current one.</summary>
+    /// <param name="silo">The target silo, which must not be this one.</param>
+    /// <param name="topology">The topology, encoded by <see cref="Placement.Topology.Encode"/>.</param>
     /// <returns>The topology in force afterwards, in the same form.</returns>
-    /// <exception cref="StoreException">It was refused, or that silo did not answer.</exception>
+    /// <exception cref="StoreException">The proposal was refused, or the silo did not respond.</exception>
     ValueTask<ReadOnlyMemory<byte>> ProposeTopologyAsync(SiloName silo, byte[] topology) =>
         throw new StoreException(ErrorCode.Unavailable, $"Silo {silo} holds the links: ask that one, or another datacenter.", isTransient: true);
 }

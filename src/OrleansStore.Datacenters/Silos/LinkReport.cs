@@ -6,8 +6,8 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Silos;
 
-/// <summary>What the silo that holds the links tells the others of them.</summary>
-/// <param name="Number">The number of the holding; a higher one is newer.</param>
+/// <summary>The link status that the silo holding the links sends to the other silos.</summary>
+/// <param name="Number">The sequence number of the link ownership. A higher number is newer.</param>
 /// <param name="OwnClock">As <see cref="IPeerLinks.OwnClock"/>.</param>
 /// <param name="Links">As <see cref="IPeerLinks.Status"/>.</param>
 /// <remarks>
@@ -16,14 +16,14 @@ namespace OrleansStore.Datacenters.Silos;
 /// number 8 | own clock s | count 2 | then for each: peer 2 | state 1 | reason s | round trip t | skew t | queued 8 | refused 8 | sent 8 | received 8
 /// from feature level 2 on: feature level of the silo 4 | then for each link: condition 4 | feature level 4
 /// </code>
-/// The first release passes over what is appended.
+/// The first release ignores the appended fields.
 /// </remarks>
 internal sealed record LinkReport(long Number, string? OwnClock, ImmutableArray<LinkStatus> Links)
 {
-    // A reason holds messages of exceptions, which nobody has bounded.
+    // A reason can contain exception messages of any length.
     private const int MaxTextBytes = 4096;
 
-    /// <summary>What the silo's release can read.</summary>
+    /// <summary>The feature level that the silo's release can read.</summary>
     public uint FeatureLevel { get; init; } = 1;
 
     public byte[] Encode()
@@ -55,7 +55,7 @@ internal sealed record LinkReport(long Number, string? OwnClock, ImmutableArray<
         return stream.ToArray();
     }
 
-    /// <exception cref="CorruptionException">The bytes are no report.</exception>
+    /// <exception cref="CorruptionException">The bytes are not a valid report.</exception>
     public static LinkReport Decode(ReadOnlySpan<byte> bytes)
     {
         try

@@ -5,7 +5,7 @@ using OrleansStore.Service.Routing;
 
 namespace OrleansStore.Datacenters.Silos;
 
-/// <summary>What one silo tells another of the replicas of their datacenter.</summary>
+/// <summary>The status of a datacenter's replicas, as one silo reports it to another.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; a format version, and then for each replica
@@ -32,7 +32,7 @@ public static class ReplicaReport
     private static readonly ImmutableArray<string> States = ["leader", "follower", "candidate", "hibernated", "failed"];
 
     /// <summary>Writes a report.</summary>
-    /// <param name="replicas">What <see cref="BucketSilo.ListReplicas"/> returns.</param>
+    /// <param name="replicas">The result of <see cref="BucketSilo.ListReplicas"/>.</param>
     public static byte[] Encode(IEnumerable<SeenReplica> replicas)
     {
         ArgumentNullException.ThrowIfNull(replicas);
@@ -63,7 +63,7 @@ public static class ReplicaReport
     }
 
     /// <summary>Reads a report.</summary>
-    /// <exception cref="CorruptionException">The bytes are none.</exception>
+    /// <exception cref="CorruptionException">The bytes are not a valid report.</exception>
     internal static ImmutableArray<SeenReplica> Decode(ReadOnlySpan<byte> bytes)
     {
         var replicaBytes = ReplicaBytes + (!bytes.IsEmpty && bytes[0] == VotersVersion ? VotersBytes : 0);
@@ -75,7 +75,10 @@ public static class ReplicaReport
         var replicas = ImmutableArray.CreateBuilder<SeenReplica>(bytes.Length / replicaBytes);
         for (var rest = bytes[1..]; !rest.IsEmpty; rest = rest[replicaBytes..])
         {
-            replicas.Add(DecodeReplica(rest) with { Voters = replicaBytes == ReplicaBytes ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(rest[ReplicaBytes..]) });
+            replicas.Add(DecodeReplica(rest) with
+            {
+                Voters = replicaBytes == ReplicaBytes ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(rest[ReplicaBytes..])
+            });
         }
 
         return replicas.ToImmutable();

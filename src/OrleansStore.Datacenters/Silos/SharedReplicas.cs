@@ -5,8 +5,8 @@ using OrleansStore.Service.Routing;
 
 namespace OrleansStore.Datacenters.Silos;
 
-/// <summary>What the silos of a datacenter know together of its replicas, at one moment.</summary>
-/// <param name="reports">One for each silo; null for one that did not answer.</param>
+/// <summary>A point-in-time view of a datacenter's replicas, merged from the reports of all its silos.</summary>
+/// <param name="reports">One report per silo, or null for a silo that did not respond.</param>
 internal sealed class SharedReplicas(IReadOnlyCollection<IEnumerable<SeenReplica>?> reports)
 {
     private readonly Dictionary<BucketId, SeenReplica> _replicas = Merge(reports);
@@ -18,18 +18,21 @@ internal sealed class SharedReplicas(IReadOnlyCollection<IEnumerable<SeenReplica
     /// <summary>How many replicas of the datacenter were seen to be settled by one of its silos.</summary>
     public JoinProgress Progress => new(_replicas.Values.Count(static replica => replica.IsSettled), _replicas.Count);
 
-    /// <summary>What is known of each replica, from the silo that has it in memory.</summary>
+    /// <summary>The status of each replica, preferably from the silo that has it in memory.</summary>
     public IEnumerable<SeenReplica> All => _replicas.Values;
 
-    /// <summary>Asks all silos at once, and so waits no longer than for one.</summary>
+    /// <summary>Queries all silos in parallel, so the call takes no longer than the slowest silo.</summary>
     /// <param name="own">The buckets of this silo.</param>
     /// <param name="cluster">The silos.</param>
     public static async ValueTask<SharedReplicas> ReadAsync(BucketSilo own, ISiloCluster cluster) =>
         new([own.ListReplicas(), .. await Task.WhenAll(cluster.Members.Where(silo => silo != cluster.Self).Select(silo => AskAsync(cluster, silo)))]);
 
-    /// <summary>What is known of the replica of a bucket.</summary>
-    /// <returns>Null where there is none, or a silo that may have it in memory did not answer: what the others saw last may be long over.</returns>
-    public LocalReplicaStatus? Find(BucketId bucket) => _replicas.TryGetValue(bucket, out var replica) && (replica.IsHere || _isComplete) ? replica.Status : null;
+    /// <summary>Returns the status of a bucket's replica.</summary>
+    /// <returns>
+    /// Null if there is no replica, or if a silo that may have it in memory did not respond. In that case the status from the other silos may be stale.
+    /// </returns>
+    public LocalReplicaStatus? Find(BucketId bucket) =>
+        _replicas.TryGetValue(bucket, out var replica) && (replica.IsHere || _isComplete) ? replica.Status : null;
 
     private static async Task<IEnumerable<SeenReplica>?> AskAsync(ISiloCluster cluster, SiloName silo)
     {
@@ -39,7 +42,7 @@ internal sealed class SharedReplicas(IReadOnlyCollection<IEnumerable<SeenReplica
         }
         catch (Exception reason) when (reason is IOException or CorruptionException)
         {
-            // No answer: the silo is gone, busy, or runs another release. The result says so.
+            // The silo is gone, is busy, or runs another release. The result is marked as incomplete.
             return null;
         }
     }
@@ -58,5 +61,6 @@ internal sealed class SharedReplicas(IReadOnlyCollection<IEnumerable<SeenReplica
     }
 
     // Prefer the silo that has the replica in memory; among equals, the one that has seen more of its log.
-    private static (bool, Term, LogIndex, LogIndex) Rank(in SeenReplica replica) => (replica.IsHere, replica.Status.Term, replica.Status.Commit, replica.Status.Applied);
+    private static (bool, Term, LogIndex, LogIndex) Rank(in SeenReplica replica) =>
+        (replica.IsHere, replica.Status.Term, replica.Status.Commit, replica.Status.Applied);
 }

@@ -4,19 +4,19 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Silos;
 
-/// <summary>What one silo sends to another of its datacenter.</summary>
+/// <summary>A message from one silo to another silo of the same datacenter.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; a batch is a format version, 1, and then frames without a gap
 /// offset size
 ///      0    1  kind, SiloFrameKind
 ///      1    1  link class
-///      2    1  how often it was passed on
+///      2    1  number of times it was forwarded
 ///      3    2  datacenter: the sender of an inward frame, the recipient of an outward one, 0 in the others
-///      5    4  length of what follows
+///      5    4  payload length
 ///      9       payload
 /// </code>
-/// Calls within a cluster are checked by its transport, so there is no checksum; lengths and values are.
+/// There is no checksum, because the cluster's transport checks its calls. Lengths and values are validated.
 /// </remarks>
 internal readonly ref struct SiloFrame(SiloFrameKind kind, LinkClass linkClass, byte hops, DatacenterId datacenter, ReadOnlySpan<byte> payload)
 {
@@ -33,7 +33,7 @@ internal readonly ref struct SiloFrame(SiloFrameKind kind, LinkClass linkClass, 
 
     public ReadOnlySpan<byte> Payload { get; } = payload;
 
-    /// <summary>How many bytes it takes.</summary>
+    /// <summary>The encoded length in bytes.</summary>
     public int Length => HeaderBytes + Payload.Length;
 
     public void WriteTo(IBufferWriter<byte> output)
@@ -46,8 +46,8 @@ internal readonly ref struct SiloFrame(SiloFrameKind kind, LinkClass linkClass, 
         output.Advance(Length);
     }
 
-    /// <summary>Takes the first frame off.</summary>
-    /// <exception cref="CorruptionException">There is none.</exception>
+    /// <summary>Reads the first frame and advances the span past it.</summary>
+    /// <exception cref="CorruptionException">The bytes do not start with a valid frame.</exception>
     public static SiloFrame Take(ref ReadOnlySpan<byte> rest)
     {
         var length = rest.Length < HeaderBytes ? -1 : BinaryPrimitives.ReadInt32LittleEndian(rest[5..]);
@@ -58,7 +58,8 @@ internal readonly ref struct SiloFrame(SiloFrameKind kind, LinkClass linkClass, 
         }
 
         var frame = new SiloFrame(
-            (SiloFrameKind)rest[0], (LinkClass)rest[1], rest[2], new DatacenterId(BinaryPrimitives.ReadUInt16LittleEndian(rest[3..])), rest.Slice(HeaderBytes, length));
+            (SiloFrameKind)rest[0], (LinkClass)rest[1], rest[2], new DatacenterId(BinaryPrimitives.ReadUInt16LittleEndian(rest[3..])),
+                rest.Slice(HeaderBytes, length));
         rest = rest[frame.Length..];
         return frame;
     }

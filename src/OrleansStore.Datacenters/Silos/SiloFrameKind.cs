@@ -1,6 +1,6 @@
 namespace OrleansStore.Datacenters.Silos;
 
-/// <summary>What a <see cref="SiloFrame"/> is for. The values stand on the wire: append only, 0 is never valid.</summary>
+/// <summary>The purpose of a <see cref="SiloFrame"/>. The values are part of the wire format: append only, and 0 is never valid.</summary>
 internal enum SiloFrameKind : byte
 {
     /// <summary>A payload for a bucket of this datacenter, or the answer to a call of one of its silos.</summary>
@@ -12,15 +12,24 @@ internal enum SiloFrameKind : byte
     /// <summary>A <see cref="LinkReport"/>.</summary>
     Report = 3,
 
-    /// <summary>What the sender lacks, for the silo that holds the links: 4 bytes, <see cref="Service.Peers.DatacenterCondition"/>. Only to silos whose report announces feature level 2 or later.</summary>
+    /// <summary>
+    /// The sender's resource pressure, for the silo that holds the links: 4 bytes, <see cref="Service.Peers.DatacenterCondition"/>. Sent only to silos whose
+    /// report announces feature level 2 or later.
+    /// </summary>
     Condition = 4,
 
-    /// <summary>The highest feature level of data that the sender knows, for the silo that holds the links: 2 bytes. Only to silos whose report announces feature level 3 or later.</summary>
+    /// <summary>
+    /// The highest feature level of data that the sender knows, for the silo that holds the links: 2 bytes. Only to silos whose report announces feature level
+    /// 3 or later.
+    /// </summary>
     Support = 5,
 
     /// <summary>A <see cref="SiloNotice"/>, for the silo that holds the links. Only to silos whose report announces feature level 3 or later.</summary>
     Notice = 6,
 
-    /// <summary>Asks the silo that holds the links to have the feature level of the data rise now. Empty. Only to silos whose report announces feature level 3 or later.</summary>
+    /// <summary>
+    /// Asks the silo that holds the links to raise the feature level of the data now. The payload is empty. Sent only to silos whose report announces feature
+    /// level 3 or later.
+    /// </summary>
     Rise = 7,
 }

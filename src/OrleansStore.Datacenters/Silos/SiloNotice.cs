@@ -5,23 +5,23 @@ using OrleansStore.Datacenters.Identity;
 
 namespace OrleansStore.Datacenters.Silos;
 
-/// <summary>What a silo has noticed, and only the one that holds the links can write down and tell the other datacenters. Immutable.</summary>
-/// <param name="IsMarkDue">Whether there were writes: the history needs another mark.</param>
-/// <param name="Forgotten">What the database has forgotten, in words; null for nothing.</param>
-/// <param name="Forgetful">Members of other datacenters that lack what they had acknowledged to a leader here.</param>
+/// <summary>Observations of a silo that only the silo holding the links can persist and report to the other datacenters. Immutable.</summary>
+/// <param name="IsMarkDue">Whether there were writes, so that the history needs a new restore marker.</param>
+/// <param name="Forgotten">A description of the data that the database has lost, or null if it has lost none.</param>
+/// <param name="Forgetful">Members in other datacenters that have lost entries which they had acknowledged to a leader here.</param>
 /// <remarks>
 /// <code>
 /// little-endian
 /// offset size
-///      0    1  flags: bit 0: a mark is due, bit 1: the database has forgotten something
-///      1    1  number of forgetful members
+///      0    1  flags: bit 0: a restore marker is due, bit 1: the database has lost data
+///      1    1  number of members that have lost entries
 ///      2       each of them: datacenter (2), incarnation (8)
-///              what was forgotten, UTF-8, up to the end
+///              description of the lost data, UTF-8, up to the end
 /// </code>
 /// </remarks>
 internal sealed record SiloNotice(bool IsMarkDue, string? Forgotten, ImmutableArray<Founder> Forgetful)
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>The empty notice.</summary>
     public static readonly SiloNotice None = new(false, null, []);
 
     private const int MaxForgetful = byte.MaxValue;
@@ -30,13 +30,16 @@ internal sealed record SiloNotice(bool IsMarkDue, string? Forgotten, ImmutableAr
     private const byte MarkFlag = 1;
     private const byte ForgottenFlag = 2;
 
-    // A reason holds messages of exceptions, which nobody has bounded.
+    // A reason can contain exception messages of any length.
     private const int MaxTextBytes = 4096;
 
     public bool IsEmpty => !IsMarkDue && Forgotten is null && Forgetful.IsEmpty;
 
-    /// <summary>Puts two together. Of too many members the first stay: a leader that still finds one of the others says so again.</summary>
-    public SiloNotice With(SiloNotice other) => new(IsMarkDue || other.IsMarkDue, Forgotten ?? other.Forgotten, [.. Forgetful.Union(other.Forgetful).Take(MaxForgetful)]);
+    /// <summary>
+    /// Merges two notices. If there are too many members, only the first are kept. A leader reports a dropped member again if the problem persists.
+    /// </summary>
+    public SiloNotice With(SiloNotice other) =>
+        new(IsMarkDue || other.IsMarkDue, Forgotten ?? other.Forgotten, [.. Forgetful.Union(other.Forgetful).Take(MaxForgetful)]);
 
     public byte[] Encode()
     {
@@ -57,7 +60,7 @@ internal sealed record SiloNotice(bool IsMarkDue, string? Forgotten, ImmutableAr
         return bytes;
     }
 
-    /// <exception cref="CorruptionException">The bytes are no notice.</exception>
+    /// <exception cref="CorruptionException">The bytes are not a valid notice.</exception>
     public static SiloNotice Decode(ReadOnlySpan<byte> source)
     {
         if (source.Length < HeaderBytes || source.Length < HeaderBytes + (MemberBytes * source[1]))

@@ -4,17 +4,17 @@ using Microsoft.Extensions.Logging;
 
 namespace OrleansStore.Datacenters.Silos;
 
-/// <summary>The frames that wait to go to one other silo, in order: many writers, one batch under way at a time. Bounded; what is lost on the way is not sent again.</summary>
+/// <summary>The bounded, ordered queue of frames for one other silo. It has many writers and sends one batch at a time. Lost batches are not resent.</summary>
 /// <param name="to">The silo.</param>
 /// <param name="cluster">Delivers batches.</param>
-/// <param name="logger">Where to log.</param>
-/// <param name="onMisplaced">Is told of buckets whose frames were sent there and are elsewhere.</param>
+/// <param name="logger">The logger.</param>
+/// <param name="onMisplaced">Called with the buckets that the target silo received frames for but does not host.</param>
 internal sealed partial class SiloOutbox(SiloName to, ISiloCluster cluster, ILogger logger, Action<SiloName, ImmutableArray<BucketId>> onMisplaced)
 {
-    /// <summary>The most bytes that wait (invariant "everything is bounded"). Above the longest payload.</summary>
+    /// <summary>The maximum number of queued bytes (invariant "everything is bounded"). It exceeds the largest payload.</summary>
     public const int MaxQueuedBytes = 16 << 20;
 
-    // A buffer that grew beyond it in a busy moment is given back.
+    // A buffer that has grown beyond this size during a burst is released.
     private const int MaxKeptBytes = 1 << 20;
 
     private readonly Lock _gate = new();
@@ -24,7 +24,7 @@ internal sealed partial class SiloOutbox(SiloName to, ISiloCluster cluster, ILog
     private volatile bool _isClosed;
 
     /// <summary>Queues a frame. Neither blocks nor throws.</summary>
-    /// <returns>False, and the frame is dropped, where there is no room or the silo is gone.</returns>
+    /// <returns>False if the queue is full or the silo is gone. The frame is then dropped.</returns>
     public bool TryAdd(in SiloFrame frame)
     {
         lock (_gate)
@@ -48,12 +48,12 @@ internal sealed partial class SiloOutbox(SiloName to, ISiloCluster cluster, ILog
             _isSending = true;
         }
 
-        // Off the caller's thread, which may be in a bucket's turn.
+        // Send on another thread, because the caller may be running a bucket's turn.
         _ = Task.Factory.StartNew(SendAllAsync, CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default);
         return true;
     }
 
-    /// <summary>The silo is gone: drops what waits.</summary>
+    /// <summary>Drops all queued frames. Called when the silo is gone.</summary>
     public void Close() => _isClosed = true;
 
     private async Task SendAllAsync()
@@ -70,7 +70,7 @@ internal sealed partial class SiloOutbox(SiloName to, ISiloCluster cluster, ILog
             }
             catch (IOException reason)
             {
-                // Lost, like bytes on a broken connection. Consensus sends again what matters, and callers have deadlines.
+                // The batch is lost, as on a broken connection. Raft resends the messages it needs, and callers have deadlines.
                 LogLost(logger, to, batch.Length, reason.Message);
             }
         }

@@ -4,10 +4,10 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Silos;
 
-/// <content>What the silos of this datacenter lack. The others see one datacenter: it lacks what any of its silos lacks.</content>
+/// <content>Tracks resource pressure. Other datacenters see the union of the conditions of all silos in this datacenter.</content>
 public sealed partial class SiloSwitch
 {
-    // What silos have said that they lack, and when. One that has room again falls silent, and its word runs out.
+    // The condition that each silo last reported, and when. A silo that has recovered stops reporting, so its entry expires.
     private readonly ConcurrentDictionary<SiloName, (DatacenterCondition Condition, long At)> _conditions = new();
     private volatile DatacenterCondition _ownCondition;
 
@@ -21,7 +21,7 @@ public sealed partial class SiloSwitch
         }
     }
 
-    /// <summary>Tells the links what the datacenter lacks, if they are held here; else the silo that holds them, what this one lacks.</summary>
+    /// <summary>Reports the datacenter's condition to the links if this silo holds them. Otherwise, sends this silo's condition to the holder.</summary>
     private void TellCondition()
     {
         var own = _ownCondition;

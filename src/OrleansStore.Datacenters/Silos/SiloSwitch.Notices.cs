@@ -4,14 +4,14 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Silos;
 
-/// <content>What silos without the links have noticed, on its way to the silo that holds them.</content>
+/// <content>Forwards notices from the other silos to the silo that holds the links.</content>
 public sealed partial class SiloSwitch
 {
-    /// <summary>Is told what another silo has noticed. That took this one for the holder of the links, and may be wrong.</summary>
+    /// <summary>Called with a notice from another silo. The sender assumed that this silo holds the links, which may be wrong.</summary>
     internal Action<SiloNotice>? Noticed { get; set; }
 
-    /// <summary>Tells the silo that holds the links what was noticed here.</summary>
-    /// <returns>Whether it has arrived. If not, it may have, all the same; telling it twice does no harm.</returns>
+    /// <summary>Sends a notice to the silo that holds the links.</summary>
+    /// <returns>True if the notice arrived. If false, it may still have arrived, but sending it twice is harmless.</returns>
     internal async Task<bool> TryTellHolderAsync(SiloNotice notice)
     {
         if (_held is not null || Present is not { Report.FeatureLevel: >= PeerIdentity.NoticeLevel } present)
@@ -19,7 +19,7 @@ public sealed partial class SiloSwitch
             return false;
         }
 
-        // Not by way of the outbox, which does not tell what became of a frame.
+        // Bypass the outbox, which does not report whether a frame was delivered.
         var batch = new ArrayBufferWriter<byte>();
         batch.Write([SiloFrame.FormatVersion]);
         new SiloFrame(SiloFrameKind.Notice, LinkClass.Control, 0, DatacenterId.None, notice.Encode()).WriteTo(batch);

@@ -6,19 +6,21 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Silos;
 
-/// <content>What the programs of this datacenter's silos know. While they are upgraded one after the other, the datacenter knows what all of them do.</content>
+/// <content>Tracks the feature levels of the silos. During a rolling upgrade, the datacenter supports the lowest of them.</content>
 public sealed partial class SiloSwitch
 {
-    // The highest feature level of data that each other silo said to know, and when.
+    // The highest data feature level that each other silo reported to support, and when.
     private readonly ConcurrentDictionary<SiloName, (ushort Level, long At)> _supports = new();
 
-    // 1 where another silo has asked for a rise and this one has not looked yet.
+    // 1 if another silo has requested a feature level upgrade that this silo has not handled yet.
     private int _isRiseAskedFor;
 
-    /// <summary>The highest feature level of data that this silo's program knows.</summary>
+    /// <summary>The highest data feature level that this silo's program supports.</summary>
     internal ushort Supported { get; init; } = FeatureLevels.Supported;
 
-    /// <summary>The highest feature level that all silos know; 0 while one of them has not said. Only where this silo holds the links.</summary>
+    /// <summary>
+    /// Returns the highest feature level that all silos support, or 0 if a silo has not reported recently. Valid only if this silo holds the links.
+    /// </summary>
     internal ushort FindCommonSupport()
     {
         var common = Supported;
@@ -26,14 +28,15 @@ public sealed partial class SiloSwitch
         {
             if (silo != _cluster.Self)
             {
-                common = Math.Min(common, _supports.TryGetValue(silo, out var heard) && _time.GetElapsedTime(heard.At) <= ReportPatience ? heard.Level : (ushort)0);
+                common = Math.Min(
+                    common, _supports.TryGetValue(silo, out var heard) && _time.GetElapsedTime(heard.At) <= ReportPatience ? heard.Level : (ushort)0);
             }
         }
 
         return common;
     }
 
-    /// <summary>Asks the silo that holds the links for a rise.</summary>
+    /// <summary>Asks the silo that holds the links to raise the feature level.</summary>
     internal void AskForRise()
     {
         if (Present is { Report.FeatureLevel: >= PeerIdentity.ReleaseLevel } present)
@@ -42,10 +45,10 @@ public sealed partial class SiloSwitch
         }
     }
 
-    /// <summary>Whether another silo has asked for a rise since the last call.</summary>
+    /// <summary>Returns whether another silo has requested a feature level upgrade since the last call.</summary>
     internal bool TakeAskedForRise() => Interlocked.Exchange(ref _isRiseAskedFor, 0) == 1;
 
-    /// <summary>Tells the silo that holds the links what this one knows.</summary>
+    /// <summary>Sends this silo's supported feature level to the silo that holds the links.</summary>
     private void TellSupport()
     {
         if (_held is null && Present is { Report.FeatureLevel: >= PeerIdentity.ReleaseLevel } present)

@@ -4,27 +4,27 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Silos;
 
-/// <content>Who holds the links, and what the others know of them.</content>
+/// <content>Tracks which silo holds the links, and distributes their status to the other silos.</content>
 public sealed partial class SiloSwitch
 {
-    /// <summary>How often the silo that holds the links says so.</summary>
+    /// <summary>How often the silo that holds the links sends a report.</summary>
     public static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How long its word counts.</summary>
+    /// <summary>How long a report remains valid.</summary>
     public static readonly TimeSpan ReportPatience = TimeSpan.FromMilliseconds(1000);
 
     private readonly Lock _hearing = new();
     private long _highest;
 
-    /// <summary>Whether the links that this silo holds are another's by now: it has heard of a newer holder.</summary>
+    /// <summary>Whether this silo still holds links although it has received a report from a newer holder.</summary>
     internal bool IsSuperseded => _held is { } held && held.Number < Interlocked.Read(ref _highest);
 
-    /// <summary>What was last heard of the links, if that still counts.</summary>
+    /// <summary>The last link report received, or null if there is none or it has expired.</summary>
     private HeardReport? Present => _heard is { } heard && _time.GetElapsedTime(heard.At) <= ReportPatience ? heard : null;
 
-    /// <summary>This silo holds the links from now on.</summary>
-    /// <param name="links">They hand what arrives to this switch.</param>
-    /// <param name="number">Of the holding.</param>
+    /// <summary>Makes this silo the holder of the links.</summary>
+    /// <param name="links">The links, which deliver incoming payloads to this switch.</param>
+    /// <param name="number">The sequence number of the link ownership.</param>
     internal void Hold(PeerLinks links, long number)
     {
         lock (_hearing)
@@ -92,14 +92,14 @@ public sealed partial class SiloSwitch
         {
             if (report.Number < _highest)
             {
-                // It has not heard yet that it holds them no more.
+                // The sender does not know yet that it has lost the links.
                 return;
             }
 
             _highest = report.Number;
             if (_held is not null)
             {
-                // It steps down by itself.
+                // This silo has been superseded and will step down by itself.
                 return;
             }
 

@@ -5,10 +5,10 @@ using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Datacenters.Silos;
 
-/// <content>Which silo a payload is for.</content>
+/// <content>Routes each payload to the silo that handles it.</content>
 public sealed partial class SiloSwitch
 {
-    /// <returns>False where it was dropped for certain.</returns>
+    /// <returns>False if the payload was definitely dropped.</returns>
     private bool Route(DatacenterId from, LinkClass linkClass, byte hops, ReadOnlySpan<byte> payload)
     {
         try
@@ -19,7 +19,7 @@ public sealed partial class SiloSwitch
                 WireKind.Reply => RouteReply(ForwardedReplyCodec.ReadCorrelationId(payload), from, linkClass, hops, payload),
                 WireKind.Positions => RouteReply(PositionsCodec.ReadCorrelationId(payload), from, linkClass, hops, payload),
 
-                // Any silo can collect what all of them know.
+                // Any silo can collect the positions from all silos.
                 WireKind.PositionsQuestion => Deliver(from, linkClass, payload),
                 WireKind.Heartbeats => RouteHeartbeats(from, linkClass, hops, header.Epoch, payload),
                 _ => RouteTo(header.Bucket, from, linkClass, hops, payload),
@@ -27,7 +27,7 @@ public sealed partial class SiloSwitch
         }
         catch (Exception reason) when (reason is CorruptionException or UnknownPayloadException)
         {
-            // The buckets know what to say of bytes that are not what they should be (invariant "checked before use").
+            // The buckets' handler reports malformed payloads (invariant "checked before use").
             return Deliver(from, linkClass, payload);
         }
     }
@@ -54,7 +54,7 @@ public sealed partial class SiloSwitch
             }
         }
 
-        // Whoever asked is gone.
+        // The silo that made the request is gone.
         return false;
     }
 
@@ -69,17 +69,17 @@ public sealed partial class SiloSwitch
         var isWaiting = _waiting.TryAdd(bucket, from, linkClass, hops, payload, out var isFirst);
         if (isFirst)
         {
-            // Off the caller's thread, which may be in a bucket's turn or in that of the links.
+            // Locate on another thread, because the caller may be running a turn of a bucket or of the links.
             _ = Task.Factory.StartNew(() => LocateAsync(bucket), CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default);
         }
 
         return isWaiting;
     }
 
-    /// <summary>Where a payload for a bucket goes, if that is known.</summary>
+    /// <summary>Finds the silo for a bucket's payloads, if it is known.</summary>
     private bool TryPlace(BucketId bucket, out SiloName silo)
     {
-        // A bucket without a replica in this datacenter has no actor, and any silo can say so, or pass a request on to another datacenter.
+        // A bucket without a replica in this datacenter has no actor. Any silo can report that, or forward the request to another datacenter.
         if (_cluster.IsHere(bucket) || !HasReplica(bucket))
         {
             silo = _cluster.Self;
@@ -149,7 +149,7 @@ public sealed partial class SiloSwitch
         }
     }
 
-    /// <summary>The bucket that a payload's sender took to be here; null where it is about many, or an answer.</summary>
+    /// <summary>Returns the bucket that the sender expected on this silo, or null if the payload is a reply or concerns several buckets.</summary>
     private static BucketId? TryFindBucket(ReadOnlySpan<byte> payload)
     {
         try

@@ -7,7 +7,10 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Silos;
 
-/// <summary>The links of a datacenter as one of its several silos has them: one silo holds them, the others send through it; what comes for a bucket goes to the silo where its actor is.</summary>
+/// <summary>
+/// One silo's access to the links of a datacenter with several silos. One silo holds the links, and the others send through it. An incoming payload for a
+/// bucket is routed to the silo that hosts the bucket's actor.
+/// </summary>
 /// <remarks>
 /// <code>
 ///   this silo's buckets ── TrySend ──► links, if held here ──────────────────────────► other datacenters
@@ -16,13 +19,13 @@ namespace OrleansStore.Datacenters.Silos;
 ///   links, if held here ── OnPayload ──► where the bucket is: this silo's buckets, or an outbox, or waiting until it is located
 ///   other silos ── Receive ──► the same
 /// </code>
-/// <para>Payloads are moved, never copied: each arrives once or not at all, whatever way it takes. Those of one class that take one way stay in order; where a bucket moves, later ones may overtake
-/// earlier ones, which consensus does not mind, and requests have ids.</para>
+/// <para>Payloads are never duplicated: each arrives at most once, on any path. Payloads of the same class on the same path stay in order. When a bucket moves,
+/// later payloads may overtake earlier ones. That is safe, because Raft tolerates reordering and requests have ids.</para>
 /// <para>Safe for concurrent use.</para>
 /// </remarks>
 public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposable
 {
-    // From here on a frame was passed on by silos that were both wrong about where a bucket is.
+    // The forwarding limit. A frame reaches it only if the silos that forwarded it had stale locations for its bucket.
     private const int MaxHops = 3;
 
     private readonly ISiloCluster _cluster;
@@ -36,7 +39,7 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
     private readonly WaitingFrames _waiting;
     private readonly ITimer _timer;
 
-    // Buckets that had a replica here in an earlier topology: their actors may still be asked.
+    // Buckets that had a replica here in an earlier topology. Their actors may still receive requests.
     private readonly ConcurrentDictionary<BucketId, bool> _former = new();
     private volatile PlacementMap _placement;
     private volatile DatacenterId[] _peers;
@@ -44,12 +47,12 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
     private volatile HeldLinks? _held;
     private volatile HeardReport? _heard;
 
-    /// <summary>Creates a switch through which nothing flows before <see cref="Start"/>.</summary>
+    /// <summary>Creates a switch that delivers nothing until <see cref="Start"/> is called.</summary>
     /// <param name="cluster">The silos of this datacenter.</param>
     /// <param name="local">This datacenter.</param>
     /// <param name="placement">Which datacenters hold which bucket.</param>
     /// <param name="time">The clocks.</param>
-    /// <param name="logger">Where to log.</param>
+    /// <param name="logger">The logger.</param>
     public SiloSwitch(ISiloCluster cluster, DatacenterId local, PlacementMap placement, TimeProvider time, ILogger logger)
     {
         ArgumentNullException.ThrowIfNull(cluster);
@@ -61,13 +64,13 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
         _timer = time.CreateTimer(_ => Tick(), null, ReportInterval, ReportInterval);
     }
 
-    /// <summary>The silo that holds the links, as far as is known here; null while none does.</summary>
+    /// <summary>The silo known to hold the links, or null if there is none.</summary>
     public SiloName? Holder => _held is not null ? _cluster.Self : Present?.From;
 
     /// <inheritdoc/>
     public string? OwnClock => _held is { } held ? held.Links.OwnClock : Present?.Report.OwnClock;
 
-    /// <summary>Goes over to another topology.</summary>
+    /// <summary>Switches to a new topology.</summary>
     internal void ChangeTopology(PlacementMap next)
     {
         var before = _placement;
@@ -79,7 +82,7 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
         (_placement, _peers) = (next, PeersOf(next));
     }
 
-    /// <summary>Begins to hand what arrives to this silo's buckets.</summary>
+    /// <summary>Starts delivering incoming payloads to this silo's buckets.</summary>
     public void Start(IPeerHandler buckets) => _buckets = buckets;
 
     /// <inheritdoc/>
@@ -101,10 +104,13 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
         _held is { } held ? held.Links.StateOf(peer) : ReportOf(peer)?.State ?? LinkState.Down;
 
     /// <inheritdoc/>
-    public DatacenterCondition ConditionOf(DatacenterId peer) => _held is { } held ? held.Links.ConditionOf(peer) : ReportOf(peer)?.Condition ?? DatacenterCondition.None;
+    public DatacenterCondition ConditionOf(DatacenterId peer) =>
+        _held is { } held ? held.Links.ConditionOf(peer) : ReportOf(peer)?.Condition ?? DatacenterCondition.None;
 
     /// <inheritdoc/>
-    public uint FeatureLevelOf(DatacenterId peer) => peer == _local ? PeerIdentity.CurrentFeatureLevel : _held is { } held ? held.Links.FeatureLevelOf(peer) : ReportOf(peer)?.FeatureLevel ?? 1;
+    public uint FeatureLevelOf(DatacenterId peer) =>
+        peer == _local ? PeerIdentity.CurrentFeatureLevel
+        : _held is { } held ? held.Links.FeatureLevelOf(peer) : ReportOf(peer)?.FeatureLevel ?? 1;
 
     /// <inheritdoc/>
     public IReadOnlyList<LinkStatus> Status() =>
@@ -125,10 +131,10 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
         Report();
     }
 
-    /// <summary>Takes a batch that another silo has sent.</summary>
+    /// <summary>Processes a batch from another silo.</summary>
     /// <param name="from">That silo.</param>
     /// <param name="batch">Valid during the call only.</param>
-    /// <returns>The buckets that the sender took to be here, and are not; each once. What came for them is passed on.</returns>
+    /// <returns>The distinct buckets that the sender wrongly expected on this silo. Their payloads are forwarded.</returns>
     public ImmutableArray<BucketId> Receive(SiloName from, ReadOnlySpan<byte> batch)
     {
         HashSet<BucketId> misplaced = [];
@@ -176,7 +182,7 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
                 Route(frame.Datacenter, frame.Class, frame.Hops, frame.Payload);
                 break;
             case SiloFrameKind.Outward when _peers.Contains(frame.Datacenter) || _placement.HasChanged:
-                // A silo that does not hold the links any more drops it, as a broken connection does; so do the links where the datacenter was removed.
+                // The payload is dropped, as on a broken connection, if this silo no longer holds the links or the datacenter has been removed.
                 _held?.Links.TrySend(frame.Datacenter, frame.Class, frame.Payload);
                 break;
             case SiloFrameKind.Report:
@@ -199,10 +205,12 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
         }
     }
 
-    private DatacenterId[] PeersOf(PlacementMap placement) => [.. placement.Topology.Datacenters.Select(static datacenter => datacenter.Id).Where(id => id != _local)];
+    private DatacenterId[] PeersOf(PlacementMap placement) =>
+        [.. placement.Topology.Datacenters.Select(static datacenter => datacenter.Id).Where(id => id != _local)];
 
     private bool TrySend(SiloName to, in SiloFrame frame) =>
-        _outboxes.GetOrAdd(new OutboxKey(to, frame.Class), static (key, self) => new SiloOutbox(key.Silo, self._cluster, self._logger, self.Forget), this).TryAdd(frame);
+        _outboxes.GetOrAdd(new OutboxKey(to, frame.Class), static (key, self) => new SiloOutbox(key.Silo, self._cluster, self._logger, self.Forget), this)
+            .TryAdd(frame);
 
     private void Forget(SiloName silo, ImmutableArray<BucketId> buckets)
     {
@@ -212,7 +220,7 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
         }
     }
 
-    /// <summary>Forgets silos that are gone, and what was believed to be there.</summary>
+    /// <summary>Removes the outboxes, bucket locations and feature levels of silos that have left.</summary>
     private void DropGone()
     {
         var members = _cluster.Members;

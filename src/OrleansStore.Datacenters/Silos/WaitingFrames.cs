@@ -2,14 +2,14 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Silos;
 
-/// <summary>Payloads whose bucket is being located, per bucket and in order. Bounded. Safe for concurrent use.</summary>
+/// <summary>A bounded queue per bucket for payloads whose bucket is being located. Safe for concurrent use.</summary>
 /// <param name="time">The clocks.</param>
 internal sealed class WaitingFrames(TimeProvider time)
 {
-    /// <summary>The most bytes that wait for all buckets together (invariant "everything is bounded").</summary>
+    /// <summary>The maximum number of queued bytes for all buckets together (invariant "everything is bounded").</summary>
     public const int MaxBytes = 16 << 20;
 
-    /// <summary>What has waited longer is of no use: a request's time is counted from when it arrives, and consensus has sent again by then.</summary>
+    /// <summary>Older payloads are dropped, because a request's timeout starts only when it is delivered, and Raft has resent its messages by then.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
@@ -19,14 +19,16 @@ internal sealed class WaitingFrames(TimeProvider time)
     /// <summary>A payload that waits.</summary>
     public sealed record Frame(DatacenterId From, LinkClass Class, byte Hops, byte[] Payload, long Since);
 
-    /// <summary>Has a payload wait.</summary>
-    /// <param name="bucket">For what.</param>
-    /// <param name="from">Of whom.</param>
+    /// <summary>Queues a payload.</summary>
+    /// <param name="bucket">The bucket that the payload is for.</param>
+    /// <param name="from">The sending datacenter.</param>
     /// <param name="linkClass">Its class.</param>
-    /// <param name="hops">How often it was passed on.</param>
-    /// <param name="payload">Copied.</param>
-    /// <param name="isFirst">Whether nothing waited for the bucket: then the caller locates it, and takes what waits with <see cref="TryTake"/> until nothing does.</param>
-    /// <returns>False, and the payload is dropped, where there is no room.</returns>
+    /// <param name="hops">The number of times the payload has been forwarded.</param>
+    /// <param name="payload">The payload, which is copied.</param>
+    /// <param name="isFirst">
+    /// Whether this is the first queued payload for the bucket. If so, the caller must locate the bucket and then drain the queue with <see cref="TryTake"/>.
+    /// </param>
+    /// <returns>False if the queue is full. The payload is then dropped.</returns>
     public bool TryAdd(BucketId bucket, DatacenterId from, LinkClass linkClass, byte hops, ReadOnlySpan<byte> payload, out bool isFirst)
     {
         lock (_gate)
@@ -49,7 +51,7 @@ internal sealed class WaitingFrames(TimeProvider time)
         }
     }
 
-    /// <summary>Whether something waits: what comes later must wait behind it.</summary>
+    /// <summary>Returns whether the bucket has a queue, in which case later payloads must join it.</summary>
     public bool IsWaiting(BucketId bucket)
     {
         lock (_gate)
@@ -58,8 +60,8 @@ internal sealed class WaitingFrames(TimeProvider time)
         }
     }
 
-    /// <summary>Takes the next payload of a bucket, without those that have waited for too long.</summary>
-    /// <returns>False when none is left; from then on nothing waits for the bucket.</returns>
+    /// <summary>Dequeues the next payload of a bucket, skipping expired payloads.</summary>
+    /// <returns>False if no payload is left. The bucket's queue is then removed.</returns>
     public bool TryTake(BucketId bucket, out Frame? frame)
     {
         lock (_gate)

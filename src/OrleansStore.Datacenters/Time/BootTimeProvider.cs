@@ -2,9 +2,13 @@ using System.Runtime.InteropServices;
 
 namespace OrleansStore.Datacenters.Time;
 
-/// <summary>The system's clocks, with a monotonic one that also counts the time the machine is suspended, where the operating system offers it.</summary>
-/// <remarks>A lease must not outlive a suspended laptop or virtual machine: CLOCK_MONOTONIC, which <see cref="TimeProvider.System"/> reads on Linux, stands still meanwhile;
-/// CLOCK_BOOTTIME does not. On Windows and macOS the runtime's clock already counts suspension.</remarks>
+/// <summary>
+/// The system clocks, with a monotonic clock that includes the time during which the machine is suspended, if the operating system supports that.
+/// </summary>
+/// <remarks>
+/// A lease must keep running out while a laptop or virtual machine is suspended. On Linux, <see cref="TimeProvider.System"/> reads CLOCK_MONOTONIC, which stops
+/// during suspension, whereas CLOCK_BOOTTIME does not. On Windows and macOS the runtime's clock already includes suspension.
+/// </remarks>
 public sealed class BootTimeProvider : TimeProvider
 {
     private const int ClockBootTime = 7;

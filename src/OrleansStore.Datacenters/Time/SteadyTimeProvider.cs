@@ -1,32 +1,36 @@
 namespace OrleansStore.Datacenters.Time;
 
-/// <summary>Clocks whose wall clock never jumps. Where the system's is set by more than a second, the time before goes on, by the monotonic clock; when the new one has stayed for a while it is gone over to,
-/// slowly at first; at once where other datacenters confirm it.</summary>
+/// <summary>
+/// A time provider whose wall clock does not jump. If the system clock is stepped by more than a second, this clock keeps the previous time, advanced by the
+/// monotonic clock. Once the new time has been stable for a while, this clock slews towards it, slowly at first. It adopts the new time immediately if other
+/// datacenters confirm it.
+/// </summary>
 /// <remarks>
-/// <para>Buckets get their time from here, and a time that is in the log cannot be taken back (invariant "state from the log alone"): records that it ended are gone, and so are the answers that it made buckets forget. So a clock that is wrong
-/// for a moment must not get there at all. Where it stays wrong, the other datacenters see a difference of half a second five seconds before it is a whole one, and this datacenter gives up leading.</para>
-/// <para>One for all datacenters of a process: so they never differ. Safe for concurrent use.</para>
+/// <para>Buckets get their time from this provider, and a time in the log cannot be undone (invariant "state from the log alone"): the records and stored
+/// results that expired because of it are gone. A briefly wrong clock must therefore never reach the log. If the clock stays wrong, the other datacenters see a
+/// skew of half a second five seconds before it reaches a full second, and this datacenter stops leading.</para> <para>All datacenters in a process share one
+/// instance, so their clocks never differ. Safe for concurrent use.</para>
 /// </remarks>
 /// <param name="system">The system's clocks.</param>
-/// <param name="patience">How long a clock must stay as it was set before it is gone over to.</param>
+/// <param name="patience">How long a stepped system clock must remain stable before slewing starts.</param>
 public sealed class SteadyTimeProvider(TimeProvider system, TimeSpan patience) : TimeProvider
 {
     // Small corrections, as time services make them, are applied at once.
     private static readonly long MaxCorrection = TimeSpan.TicksPerSecond;
 
-    // The way to a clock that was set begins with this much of a second per second. After as many seconds as make one, it doubles each second.
+    // The initial slew rate, in seconds per second. Once the correction has reached one second, it doubles every second.
     private const double SlowRate = 0.1;
 
     private readonly Lock _lock = new();
 
-    // The wall clock minus the monotonic one, in ticks, while the system's clock is followed; where the way to another one began, else.
+    // The wall clock minus the monotonic clock, in ticks, while the system clock is followed. After a step, the offset at which slewing starts.
     private long _offset = ReadOffset(system, out _);
 
-    // The same of the system's clock as it was set, for how long it was seen to be so, and when it was seen last.
+    // The offset of the stepped system clock, how long it has been observed to be stable, and when it was last observed.
     private (long Offset, long Age, long SeenAt) _set;
     private volatile bool _wasSet;
 
-    /// <summary>With a patience of a minute.</summary>
+    /// <summary>Creates a provider that waits one minute before slewing.</summary>
     /// <param name="system">The system's clocks.</param>
     public SteadyTimeProvider(TimeProvider system)
         : this(system, TimeSpan.FromMinutes(1))
@@ -43,7 +47,8 @@ public sealed class SteadyTimeProvider(TimeProvider system, TimeSpan patience) :
     public override long GetTimestamp() => system.GetTimestamp();
 
     /// <inheritdoc/>
-    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => system.CreateTimer(callback, state, dueTime, period);
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+        system.CreateTimer(callback, state, dueTime, period);
 
     /// <inheritdoc/>
     public override DateTimeOffset GetUtcNow()
@@ -53,7 +58,7 @@ public sealed class SteadyTimeProvider(TimeProvider system, TimeSpan patience) :
         return new DateTimeOffset(now + (isFollowed ? offset : Follow(offset, now)), TimeSpan.Zero);
     }
 
-    /// <summary>How far the system's clock, which was set, is ahead of this one; zero where it is followed.</summary>
+    /// <summary>How far the stepped system clock is ahead of this clock, or zero while the system clock is followed.</summary>
     public TimeSpan SystemLead
     {
         get
@@ -63,7 +68,7 @@ public sealed class SteadyTimeProvider(TimeProvider system, TimeSpan patience) :
         }
     }
 
-    /// <summary>Takes the system's clock over at once: others have confirmed it.</summary>
+    /// <summary>Adopts the system clock immediately. Called when other datacenters have confirmed it.</summary>
     public void Adopt()
     {
         lock (_lock)
@@ -79,7 +84,8 @@ public sealed class SteadyTimeProvider(TimeProvider system, TimeSpan patience) :
             var isSetAnew = !_wasSet || Math.Abs(offset - _set.Offset) > MaxCorrection;
             if (!isSetAnew)
             {
-                // Of a time in which nobody looked, because this process stood still, only a second counts: the others must have theirs to notice.
+                // A gap between observations, such as a pause of this process, counts as one second at most. The other datacenters need time to notice the
+                // skew.
                 _set = _set with { Age = _set.Age + Math.Clamp(now - _set.SeenAt, 0, TimeSpan.TicksPerSecond), SeenAt = now };
             }
 
@@ -99,7 +105,7 @@ public sealed class SteadyTimeProvider(TimeProvider system, TimeSpan patience) :
         }
     }
 
-    /// <summary>Where the way to the clock that was set has come to.</summary>
+    /// <summary>Returns the offset that slewing has reached.</summary>
     private long Approach()
     {
         var seconds = (_set.Age - patience.Ticks) / (double)TimeSpan.TicksPerSecond;
