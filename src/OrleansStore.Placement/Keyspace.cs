@@ -44,6 +44,12 @@ public sealed record Keyspace(KeyspaceId Id, string Name, BucketCount BucketCoun
     /// <summary>The place of the goal that it was created under, counted from the goal that founded the store.</summary>
     internal int FoundingGoal { get; init; }
 
+    /// <summary>
+    /// The founders of all buckets as indexes into <see cref="Founders"/>, equally many for each bucket. It replaces <see cref="FoundingGoal"/> when that
+    /// goal is forgotten, and is empty until then.
+    /// </summary>
+    internal ImmutableArray<byte> FounderTable { get; init; } = [];
+
     /// <summary>The replica of a datacenter that takes part in founding its buckets; <see cref="ReplicaId.None"/> for a datacenter that came later.</summary>
     public ReplicaId FounderOf(DatacenterId datacenter) => Founders.FirstOrDefault(founder => founder.Datacenter == datacenter.Value);
 

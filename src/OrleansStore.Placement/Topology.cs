@@ -18,7 +18,7 @@ public sealed partial class Topology : IEquatable<Topology>
     /// <summary>The most replicas of a bucket: the most voters of a Raft group.</summary>
     public const int MaxReplicationFactor = 9;
 
-    /// <summary>The most goals that are remembered. A store whose goal changed more often must forget them with <see cref="ForgetPastGoals"/>.</summary>
+    /// <summary>The most past goals that a topology holds. A running store forgets its past goals when it reaches this number.</summary>
     public const int MaxPastGoals = 128;
 
     internal Topology(
@@ -96,9 +96,9 @@ public sealed partial class Topology : IEquatable<Topology>
         ArgumentNullException.ThrowIfNull(draft);
         var errors = TopologyRules.CheckSuccessor(this, draft);
         errors = errors.IsEmpty ? [.. KeyspacesUnder(draft).CheckHolders(draft.Datacenters)] : errors;
-        return PastGoals.Length < MaxPastGoals
-            ? errors
-            : errors.Add($"There are {PastGoals.Length} past goals, the most that are kept: forget them first, at a time when many buckets may move.");
+        return errors.IsEmpty && IsHistoryFullFor(draft)
+            ? [$"The topology holds {PastGoals.Length} past goals, which is the maximum. Call {nameof(ForgetPastGoals)} first."]
+            : errors;
     }
 
     /// <summary>Makes the topology of the next epoch. It remembers the present goal if the draft changes it.</summary>
@@ -113,13 +113,11 @@ public sealed partial class Topology : IEquatable<Topology>
         return new Topology(Epoch.Next, BucketCount, last, datacenters, goal, goal.Equals(Goal) ? PastGoals : PastGoals.Add(Goal), KeyspacesUnder(draft));
     }
 
-    /// <summary>Makes the topology of the next epoch with the same goal and no past but the <see cref="FoundingGoal"/> and what led to the goals that keyspaces were created under. This may move most replicas: plan it like a
-    /// migration.</summary>
-    public Topology ForgetPastGoals()
-    {
-        var needed = Keyspaces.Select(static keyspace => keyspace.FoundingGoal + 1).Append(1).Max();
-        return new(Epoch.Next, BucketCount, LastDatacenter, Datacenters, Goal, PastGoals[..Math.Min(needed, PastGoals.Length)], KeyspaceSet);
-    }
+    /// <summary>
+    /// Makes the topology of the next epoch with the same goal and only those past goals that determine the founders of a bucket. If there are more
+    /// datacenters than replicas per bucket, this may move many replicas.
+    /// </summary>
+    public Topology ForgetPastGoals() => GoalHistory.Shorten(this, placement: null).Renew();
 
     /// <summary>Makes the topology of the next epoch, alike in everything else: what is agreed on with it may differ.</summary>
     public Topology Renew() => With(KeyspaceSet);
@@ -158,6 +156,9 @@ public sealed partial class Topology : IEquatable<Topology>
 
     /// <inheritdoc/>
     public override int GetHashCode() => unchecked((int)Hash);
+
+    /// <summary>Whether the draft changes the goal while there is no room for another past goal.</summary>
+    internal bool IsHistoryFullFor(TopologyDraft draft) => PastGoals.Length >= MaxPastGoals && !GoalOf(draft, Sort(draft)).Equals(Goal);
 
     private static ImmutableArray<Datacenter> Sort(TopologyDraft draft) => [.. draft.Datacenters.OrderBy(datacenter => datacenter.Id)];
 

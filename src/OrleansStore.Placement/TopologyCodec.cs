@@ -28,6 +28,7 @@ namespace OrleansStore.Placement;
 ///              3  keyspaces, once there was one: as KeyspaceCodec draws it
 ///              4  policies of keyspaces: as PolicyCodec draws it
 ///              5  regions: as addresses
+///              6  founder tables of keyspaces, from feature level 3 on: as FounderTableCodec draws it
 ///   last    4  CRC32C of everything before
 ///
 /// goal: offset size
@@ -50,6 +51,7 @@ internal static class TopologyCodec
     private const ushort KeyspaceSection = 3;
     private const ushort PolicySection = 4;
     private const ushort RegionSection = 5;
+    private const ushort FounderTableSection = 6;
     private const int HeaderBytes = 24;
     private const int ChecksumBytes = 4;
 
@@ -264,7 +266,9 @@ internal static class TopologyCodec
         var draining = datacenters.Where(static datacenter => datacenter.IsDraining).ToArray();
         var (addresses, regions) = (ListTexts(datacenters, static each => each.Address), ListTexts(datacenters, static each => each.Region));
         var hasPolicies = keyspaces.All.Any(PolicyCodec.HasPolicy);
-        ReadOnlySpan<bool> sections = [draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0];
+        var hasTables = keyspaces.All.Any(FounderTableCodec.HasTable);
+        ReadOnlySpan<bool> sections =
+            [draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0, hasTables];
         writer.Write((ushort)sections.Count(true));
         if (draining.Length > 0)
         {
@@ -292,6 +296,11 @@ internal static class TopologyCodec
         }
 
         WriteTexts(writer, RegionSection, regions);
+        if (hasTables)
+        {
+            writer.Write(FounderTableSection);
+            FounderTableCodec.Write(writer, keyspaces);
+        }
     }
 
     private static (DatacenterId Id, string Text)[] ListTexts(ImmutableArray<Datacenter> datacenters, Func<Datacenter, string?> textOf) =>
@@ -317,9 +326,14 @@ internal static class TopologyCodec
         for (var count = reader.ReadUInt16(); count > 0; count--)
         {
             var (kind, length) = (reader.ReadUInt16(), reader.ReadInt32());
-            if (kind is KeyspaceSection or PolicySection)
+            if (kind is KeyspaceSection or PolicySection or FounderTableSection)
             {
-                keyspaces = kind == KeyspaceSection ? KeyspaceCodec.Read(reader, length) : PolicyCodec.Read(reader, length, keyspaces);
+                keyspaces = kind switch
+                {
+                    KeyspaceSection => KeyspaceCodec.Read(reader, length),
+                    PolicySection => PolicyCodec.Read(reader, length, keyspaces),
+                    _ => FounderTableCodec.Read(reader, length, keyspaces),
+                };
                 continue;
             }
 

@@ -24,7 +24,9 @@ internal sealed class KeyspacePlacement
     {
         Keyspace = keyspace;
         _datacenters = keyspace.Layout.IsRing ? Place(keyspace, present, keyspace.Primary) : Place(keyspace, keyspace.Layout, keyspace.Primary);
-        _founders = keyspace.FoundingLayout.IsRing ? Place(keyspace, founding, keyspace.FoundingPrimary) : Place(keyspace, keyspace.FoundingLayout, keyspace.FoundingPrimary);
+        _founders = !keyspace.FounderTable.IsEmpty ? [.. keyspace.FounderTable.Select(index => new DatacenterId(keyspace.Founders[index].Datacenter))]
+            : keyspace.FoundingLayout.IsRing ? Place(keyspace, founding, keyspace.FoundingPrimary)
+            : Place(keyspace, keyspace.FoundingLayout, keyspace.FoundingPrimary);
         (_replicas, _founderCount) = (_datacenters.Length / keyspace.BucketCount.Value, _founders.Length / keyspace.BucketCount.Value);
     }
 
