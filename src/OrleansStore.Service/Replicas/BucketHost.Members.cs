@@ -7,6 +7,9 @@ namespace OrleansStore.Service.Replicas;
 /// <content>The bucket follows the topology: its members, its witness, its leader and its policy.</content>
 internal sealed partial class BucketHost
 {
+    // Since when this leader waits for a copy slot or for the datacenter that is to get a copy; null while it does not.
+    private MonotonicTime? _waitingToMoveSince;
+
     private void MoveMembers(BucketReplica replica, ReplicaTime time)
     {
         var config = replica.Config;
@@ -18,6 +21,7 @@ internal sealed partial class BucketHost
         if (!replica.IsAwakeLeader)
         {
             EndMove();
+            _waitingToMoveSince = null;
             return;
         }
 
@@ -42,8 +46,12 @@ internal sealed partial class BucketHost
             EndMove();
         }
 
-        replica.IsChangingMembers = !hasItsMembers || !replica.State.Stateless.IsSettled(config, witness);
-        if (!replica.IsChangingMembers)
+        // A group that has waited for long may sleep. The silo wakes it again when it is its turn.
+        var isSettled = hasItsMembers && replica.State.Stateless.IsSettled(config, witness);
+        var isWaiting = !isSettled && !_isMoving && MembershipStep.Assess(config, wanted, _seen, learners) is MoveNeed.Copy or MoveNeed.Newcomer;
+        _waitingToMoveSince = isWaiting ? _waitingToMoveSince ?? time.Now : null;
+        replica.IsChangingMembers = !isSettled && (_waitingToMoveSince is not { } since || time.Now - since < _silo.Options.HibernateAfter);
+        if (isSettled)
         {
             _settledConfig = config;
             EndMove();

@@ -332,7 +332,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
                 break;
             case HostInput.Due:
                 // Should it sleep again by the end of the turn, it asks to be woken again.
-                _asleepSince = null;
+                (_asleepSince, _waitingToMoveSince) = (null, null);
                 replica.Wake(time);
                 break;
             case HostInput.Resign when replica.Status is { Role: RaftRole.Leader, Hibernation: not HibernationPhase.Asleep } && _silo.SuccessorFor(Bucket) is { } successor:

@@ -67,7 +67,7 @@ public sealed partial class BucketSilo
             // A replica that came after the founders, and that no leader has talked to, has no say in its group: others must wake it.
             if (Members.Current(Local) == FounderOf(bucket, Local) || stored.Contains(bucket))
             {
-                WakeInTurn(bucket);
+                _moveWaker.OnMembersChanged(bucket, hasLog: stored.Contains(bucket));
             }
         }
     }
@@ -164,11 +164,17 @@ public sealed partial class BucketSilo
     private HashSet<BucketId> ListCountedOn() => Moves is null ? [] : _countedOn;
 
     private bool IsSettled(BucketId bucket, Dictionary<BucketId, LogIndex> stored) =>
-        FindFinalConfig(bucket, stored) is { } config && (!Placement.HasChanged || (VotersOf(bucket, stored) != 0 && IsWhereItShouldBe(bucket, config)));
+        FindVotingConfig(bucket, stored) is { } config
+        && (!Placement.HasChanged || (StatusOf(bucket) is not { HasNewerConfig: true } && KnownVoters.Pack(config.Voters) != 0
+            && IsWhereItShouldBe(bucket, config)));
 
     /// <summary>Who votes in a bucket's group, as <see cref="ReplicaPosition.Voters"/>.</summary>
     private ulong VotersOf(BucketId bucket, Dictionary<BucketId, LogIndex> stored) =>
-        FindFinalConfig(bucket, stored) is { } config && StatusOf(bucket) is { HasNewerConfig: false } ? KnownVoters.Pack(config.Voters) : 0;
+        FindVotingConfig(bucket, stored) is { } config && StatusOf(bucket) is not { HasNewerConfig: true } ? KnownVoters.Pack(config.Voters) : 0;
+
+    /// <summary>As <see cref="FindFinalConfig"/>. After a change of the topology it also answers for an unused bucket, so that this can stay asleep.</summary>
+    private GroupConfig? FindVotingConfig(BucketId bucket, Dictionary<BucketId, LogIndex> stored) =>
+        FindFinalConfig(bucket, stored) ?? (Placement.HasChanged ? _moveWaker.FindUnusedConfig(bucket, hasLog: stored.ContainsKey(bucket)) : null);
 
     /// <summary>The members of a bucket's group, if the replica here votes in it and no crash undoes what it has applied; else null.</summary>
     private GroupConfig? FindFinalConfig(BucketId bucket, Dictionary<BucketId, LogIndex> stored)
@@ -197,7 +203,7 @@ public sealed partial class BucketSilo
 
         var witness = placement.LayoutOf(bucket).Witness;
         return MembershipStep.HasNoOther(config, ring, placement.LearnersOf(bucket))
-            && StatusOf(bucket)?.Stateless.IsSettled(config, config.Voters.FirstOrDefault(voter => voter.Datacenter == witness.Value)) == true;
+            && StatusOf(bucket)?.Stateless.IsSettled(config, config.Voters.FirstOrDefault(voter => voter.Datacenter == witness.Value)) != false;
     }
 
     // Whether a bucket is led here that a datacenter in reach could lead.

@@ -20,12 +20,16 @@ public sealed partial class BucketSilo
     private volatile HashSet<BucketId> _countedOn = [];
     private volatile MoveProgress? _moves;
     private readonly MoveEstimate _estimate = new();
+    private readonly MoveWaker _moveWaker;
     private volatile bool _isCheckingMoves;
     private MonotonicTime _nextMoveCheck;
     private int _moving;
 
     /// <summary>How far the buckets have followed the topology; null where it is the one that the store was founded with, or nothing was found out yet.</summary>
     public MoveProgress? Moves => _moves is { } moves && moves.Epoch == Placement.Topology.Epoch ? moves : null;
+
+    // A check exchanges the positions of all buckets, so a long move is checked less often than a short one.
+    private bool IsMoveCheckDeferred => Moves is { } moves && Now < _nextMoveCheck + MoveEstimate.ExtraDelayAfter(moves);
 
     /// <summary>Goes over to another topology. The links know its datacenters already.</summary>
     /// <param name="next">The topology; one of an epoch that is not higher is ignored (invariant "epochs only rise").</param>
@@ -99,7 +103,8 @@ public sealed partial class BucketSilo
     /// <summary>Called with each tick.</summary>
     private void FollowTopology()
     {
-        if (!Placement.HasChanged || _isCheckingMoves || _isStopping || StorageFailure is not null || Now < _nextMoveCheck)
+        _moveWaker.Tick();
+        if (!Placement.HasChanged || _isCheckingMoves || _isStopping || StorageFailure is not null || Now < _nextMoveCheck || IsMoveCheckDeferred)
         {
             return;
         }
@@ -178,7 +183,7 @@ public sealed partial class BucketSilo
 
                 if (!IsAwake(bucket) && HasSay(placement, bucket, own) && IsAnyUnsettled(placement, bucket, own, others))
                 {
-                    WakeInTurn(bucket);
+                    _moveWaker.OnUnsettled(bucket, hasLog: own[bucket].Last > LogIndex.None, voters);
                 }
             }
 

@@ -77,6 +77,7 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
         _received = new TurnGroup(this);
         _completed = new TurnGroup(this);
         _watches = new WatchHub(this);
+        _moveWaker = new MoveWaker(this, WakeInTurn);
         _clusterView = ClusterView.Refresh(null, environment, MayLead, refusesWritesWith: null, DatacenterCondition.None, MemoryState.Ample);
     }
 

@@ -68,6 +68,30 @@ internal static class MembershipStep
         MemberChange Dismiss(ReplicaId member) => new(staying.Contains(member) ? ConfigChangeType.AddLearner : ConfigChangeType.Remove, member);
     }
 
+    /// <summary>Classifies the next step of a group, assuming that its learners catch up. The parameters are those of <see cref="Next"/>.</summary>
+    public static MoveNeed Assess(GroupConfig config, ReadOnlySpan<DatacenterId> wanted, ClusterView cluster, ReadOnlySpan<DatacenterId> learners)
+    {
+        if (IsSettled(config, wanted, cluster, learners))
+        {
+            return MoveNeed.Nothing;
+        }
+
+        // A group with a lost member has less redundancy than it should have, so it never waits behind other buckets.
+        if (config.IsJoint || config.Members.Any(member => IsLost(member, cluster)))
+        {
+            return MoveNeed.Step;
+        }
+
+        if (Next(config, wanted, cluster, static _ => true, learners: learners) is not { } change)
+        {
+            return wanted.ToArray().Any(datacenter => cluster.Current(datacenter) == ReplicaId.None) ? MoveNeed.Newcomer : MoveNeed.Step;
+        }
+
+        return !Moves(config, change) ? MoveNeed.Step
+            : cluster.IsReachable(new DatacenterId(change.Changes[0].Id.Datacenter)) ? MoveNeed.Copy
+            : MoveNeed.Newcomer;
+    }
+
     /// <summary>Whether a change has a bucket copied to a datacenter that had no replica of it.</summary>
     public static bool Moves(GroupConfig config, ConfigChange change)
     {
