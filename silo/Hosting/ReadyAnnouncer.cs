@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Silo.Hosting;
 
@@ -33,7 +34,8 @@ internal sealed partial class ReadyAnnouncer(TextWriter output, ILoggerFactory l
         var nextReminder = ReminderInterval;
         while (host.Store.NotReadyReason is { } reason)
         {
-            if (stop.IsCancellationRequested)
+            // A removed datacenter never becomes ready, and has logged why.
+            if (stop.IsCancellationRequested || host.Store.Readiness.Reasons.Any(static each => each.Code == ReadinessCodes.Removed))
             {
                 return;
             }

@@ -46,6 +46,9 @@ public sealed class DatacenterOptions
     /// <summary>Times and bounds of the router.</summary>
     public RouterOptions Router { get; init; } = new();
 
+    /// <summary>The addresses that the settings give for datacenters, by name. They are only reported and compared; the transport has its own.</summary>
+    internal IReadOnlyDictionary<string, IReadOnlyList<PeerEndpoint>> Addresses { get; set; } = new Dictionary<string, IReadOnlyList<PeerEndpoint>>();
+
     /// <summary>Returns all mistakes, each with the values that make it one; none if the options can be used.</summary>
     public IReadOnlyList<string> Validate()
     {

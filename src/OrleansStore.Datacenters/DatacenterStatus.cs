@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using OrleansStore.Datacenters.Links;
+using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Service.Availability;
@@ -11,23 +11,30 @@ using OrleansStore.Service.Status;
 namespace OrleansStore.Datacenters;
 
 /// <summary>What a datacenter knows of itself, also before its store is formed.</summary>
-internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink, PeerSecurityOptions security, TimeProvider time) : IStoreStatusSource
+internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink, DatacenterOptions options, TimeProvider time) : IStoreStatusSource
 {
     // All datacenters write down twice what they have agreed on, and tell each other.
     private static readonly TimeSpan RisePatience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RiseInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly DatacenterChanges _changes = new(silo, uplink, security, time);
+    private readonly DatacenterChanges _changes = new(silo, uplink, new DatacenterAddresses(options, uplink.Topology), time);
     private readonly KeyspaceChanges _keyspaces = new(silo, uplink, time);
 
     public StoreId StoreId => uplink.StoreId;
 
     public string? NotReadyReason => Readiness.NotReadyReason;
 
+    public string? Removal => uplink.IsRemoved ? RemovalNotice.For(uplink.Local.Name) : null;
+
     public Readiness Readiness
     {
         get
         {
+            if (Removal is { } removal)
+            {
+                return new Readiness([new ReadinessReason(ReadinessCodes.Removed, removal, IsBlocking: true)]);
+            }
+
             var readiness = ReadinessDecider.Decide(silo.GatherFacts() with
             {
                 WaitsFor = uplink.WaitsFor.Length > 0 ? uplink.WaitsFor + WhyLinksAreDown() : null,
@@ -50,13 +57,19 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
     public ImmutableArray<LinkStatus> Links() => silo.Links();
 
     public ValueTask<StopAdvice> AdviseStopAsync() =>
-        uplink.WaitsFor.Length > 0 ? new(StopAdvice.Unknown($"The store is not formed: {uplink.WaitsFor}.")) : silo.AdviseStopAsync();
+        uplink.IsRemoved ? new(new StopAdvice(0, [], []))
+        : uplink.WaitsFor.Length > 0 ? new(StopAdvice.Unknown($"The store is not formed: {uplink.WaitsFor}."))
+        : silo.AdviseStopAsync();
 
     public void PrepareToStop() => silo.PrepareToStop();
 
     public ValueTask<StoreVersion> GetVersionAsync() => uplink.GetVersionAsync();
 
-    public ValueTask<TopologyStatus> GetTopologyAsync() => _changes.ReadAsync();
+    public ValueTask<TopologyStatus> GetTopologyAsync()
+    {
+        RequireMember();
+        return _changes.ReadAsync();
+    }
 
     public ValueTask<TopologyStatus> ChangeDatacenterAsync(DatacenterChange change, CancellationToken cancellationToken)
     {
@@ -84,6 +97,7 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
 
     public async ValueTask<StoreVersion> FinalizeUpgradeAsync(CancellationToken cancellationToken)
     {
+        RequireMember();
         var version = await uplink.GetVersionAsync();
         if (version.WaitsFor is { } reason)
         {
@@ -106,9 +120,19 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
 
     public ValueTask<Func<BucketId, LocalReplicaStatus?>> FindReplicasAsync() => uplink.FindReplicasAsync(silo);
 
-    /// <exception cref="StoreException">The store is not formed yet; transient.</exception>
+    /// <exception cref="StoreException">This datacenter was removed. The error is transient, because another datacenter can serve the request.</exception>
+    private void RequireMember()
+    {
+        if (Removal is { } removal)
+        {
+            throw new StoreException(ErrorCode.Unavailable, removal, isTransient: true);
+        }
+    }
+
+    /// <exception cref="StoreException">The store is not formed yet, or this datacenter was removed; transient.</exception>
     private void RequireFormed()
     {
+        RequireMember();
         if (uplink.WaitsFor.Length > 0)
         {
             throw new StoreException(ErrorCode.Unavailable, $"The store is not formed: {uplink.WaitsFor}.", isTransient: true);

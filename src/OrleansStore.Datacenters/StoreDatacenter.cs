@@ -42,6 +42,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
     // Of the watch over the storage; touched by its timer only.
     private ITimer? _watch;
+    private Task? _retiring;
     private int _watches;
     private long _markedAppends;
 
@@ -75,7 +76,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
             },
             options.Buckets);
         _topology = new FollowedTopology(topology);
-        _router = new StoreRouter(_silo, _topology, new AllowAllAuthorizer(), new DatacenterStatus(_silo, uplink, options.Security, environment.Time), environment.Time, environment.Random, options.Router);
+        _router = new StoreRouter(_silo, _topology, new AllowAllAuthorizer(), new DatacenterStatus(_silo, uplink, options, environment.Time), environment.Time, environment.Random, options.Router);
     }
 
     /// <summary>The store, through this datacenter.</summary>
@@ -215,6 +216,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         }
 
         await ObserveAsync(_makingRoom);
+        await ObserveAsync(_retiring ?? Task.CompletedTask);
         await _silo.DisposeAsync();
         (_background as IDisposable)?.Dispose();
         _router.Dispose();
@@ -336,12 +338,22 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         await JoinAsync();
     }
 
+    /// <summary>Stops the buckets of a removed datacenter, which also ends its watches. The process stays, so that it can report the removal.</summary>
+    private void RetireIfRemoved()
+    {
+        if (_uplink.IsRemoved && _retiring is null)
+        {
+            LogRemoved(RemovalNotice.For(Name));
+            _retiring = _silo.StopAsync(TimeSpan.Zero);
+        }
+    }
+
     private async Task JoinAsync()
     {
         // A look goes through all buckets: a hundred milliseconds for 64, two seconds for 65,536.
         var interval = TimeSpan.FromMilliseconds(Math.Max(MinJoinCheckInterval.TotalMilliseconds, BucketCount / 32));
         var told = _time.GetTimestamp();
-        while (_uplink.IsJoining)
+        while (_uplink.IsJoining && !_uplink.IsRemoved)
         {
             await Task.Delay(interval, _time, _stop.Token);
             if (await _uplink.TryCompleteJoinAsync(_silo))
@@ -359,6 +371,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     /// <summary>Has marks made while there are writes, room while there is little, and the feature level of the data rise in time.</summary>
     private void Watch(IReplicaStorage storage)
     {
+        RetireIfRemoved();
         MakeRoomIfShort(storage);
         var appends = storage.Statistics.Appends;
         if (++_watches % WatchesPerMark != 0)
@@ -424,6 +437,9 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
     [LoggerMessage(4, LogLevel.Warning, "{Datacenter} stops although requests are in flight after {Patience}; their outcome is unknown to their callers")]
     private partial void LogCutOff(string datacenter, TimeSpan patience);
+
+    [LoggerMessage(20, LogLevel.Warning, "{Notice}")]
+    private partial void LogRemoved(string notice);
 
     [LoggerMessage(5, LogLevel.Error, "{Datacenter} cannot go on")]
     private partial void LogFailed(string datacenter, Exception reason);

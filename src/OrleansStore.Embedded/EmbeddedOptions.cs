@@ -57,6 +57,7 @@ public sealed class EmbeddedOptions
     {
         Datacenter = Datacenter,
         Datacenters = [.. Peers.Keys],
+        Addresses = Peers.ToDictionary(static peer => peer.Key, static peer => (IReadOnlyList<PeerEndpoint>)[peer.Value]),
         DataDirectory = DataDirectory,
         Postgres = Postgres,
         BucketCount = BucketCount,

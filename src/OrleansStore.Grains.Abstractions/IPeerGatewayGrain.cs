@@ -34,4 +34,10 @@ public interface IPeerGatewayGrain : IGrainWithIntegerKey
     [Alias("abort")]
     [OneWay]
     ValueTask AbortAsync(StreamId stream, string from);
+
+    /// <summary>Returns the datacenters that this one knows, so that a caller whose streams are not accepted can find out why.</summary>
+    /// <returns>The encoded list, which is versioned by itself. It is empty if the store of this silo has not started.</returns>
+    [Alias("roster")]
+    [ResponseTimeout("00:00:01")]
+    ValueTask<byte[]> GetRosterAsync();
 }

@@ -7,6 +7,7 @@ using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Datacenters.Time;
+using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Grains.Links;
@@ -43,6 +44,9 @@ internal sealed partial class StoreEngine(
     /// <summary>The links of this silo among several; null before the store has started, and where the datacenter is one silo.</summary>
     public SiloSwitch? Switch => _datacenter?.Switch;
 
+    /// <summary>The topology and links of this silo; null before the store has started.</summary>
+    public IDatacenterUplink? Uplink => _datacenter?.Uplink;
+
     /// <summary>The buckets of this silo; null before the store has started.</summary>
     public BucketSilo? Buckets => _datacenter?.Buckets;
 
@@ -66,10 +70,11 @@ internal sealed partial class StoreEngine(
         try
         {
             var time = _options.Time ?? new SteadyTimeProvider(new BootTimeProvider());
-
+            var settings = _options.ToDatacenter();
+            settings.Addresses = ListAddresses();
             var datacenter = _options.IsShared
-                ? await StoreDatacenter.StartSharedAsync(_options.ToDatacenter(), ListenAsync, activations, cluster, loggers, time)
-                : await StoreDatacenter.StartAsync(_options.ToDatacenter(), ListenAsync, activations, loggers, time);
+                ? await StoreDatacenter.StartSharedAsync(settings, ListenAsync, activations, cluster, loggers, time)
+                : await StoreDatacenter.StartAsync(settings, ListenAsync, activations, loggers, time);
             activations.Attach(datacenter.Buckets);
             topology.BucketCount = datacenter.BucketCount;
             (_datacenter, _gateways) = (datacenter, gateways);
@@ -83,6 +88,18 @@ internal sealed partial class StoreEngine(
 
         Task<IPeerTransport> ListenAsync(DatacenterMap map) =>
             Task.FromResult<IPeerTransport>(new GatewayTransport(map, gateways, streams, new CryptographicRandomSource()));
+    }
+
+    /// <summary>The configured gateways of the other datacenters, and the gateway of this silo.</summary>
+    private Dictionary<string, IReadOnlyList<PeerEndpoint>> ListAddresses()
+    {
+        var addresses = new Dictionary<string, IReadOnlyList<PeerEndpoint>>(_options.Remotes);
+        if (services.GetService<ILocalSiloDetails>()?.GatewayAddress?.Endpoint is { } own)
+        {
+            addresses[_options.Datacenter] = [new PeerEndpoint(own.Address.ToString(), own.Port)];
+        }
+
+        return addresses;
     }
 
     /// <summary>On files each silo would have a store of its own, and requests would go now to the one and now to the other.</summary>

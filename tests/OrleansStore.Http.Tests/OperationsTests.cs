@@ -121,6 +121,20 @@ public sealed class OperationsTests
     }
 
     [Fact]
+    public async Task Change_IsRefused_WhenItsBodyOrConditionWouldBeIgnored()
+    {
+        var store = new MemoryStore();
+        await using var host = await TestHost.StartAsync(store);
+
+        (await host.SendAsync("POST", "/v1/datacenters/dc4/add", """{"weight":2}""")).AssertProblem(400, "bad-request");
+        (await host.SendAsync("POST", "/v1/datacenters/dc1/drain", null, ("If-Match", "\"3\""))).AssertProblem(400, "bad-request");
+        (await host.SendAsync("DELETE", "/v1/keyspaces/orders", null, ("If-Match", "\"3\""))).AssertProblem(400, "bad-request");
+
+        Assert.Empty(store.Changes);
+        Assert.Equal(202, (await host.SendAsync("POST", "/v1/datacenters/dc4/add", "{}")).Status);
+    }
+
+    [Fact]
     public async Task Root_LinksToEverythingElse()
     {
         await using var host = await TestHost.StartAsync();

@@ -16,6 +16,7 @@ namespace OrleansStore.Datacenters.Identity;
 ///      4    2  format version, 1 or 2
 ///      6    1  phase
 ///      7    1  flags: bit 0: store.json and the log were set up; in version 1 it is 0 while bit 15 at offset 42 says so
+///                     bit 1: the datacenter was removed from the store; releases that do not know this bit refuse the record
 ///      8    4  length of the whole in bytes, checksum included
 ///     12    8  incarnation of the folder
 ///     20   16  store id
@@ -50,6 +51,8 @@ internal sealed record FormationRecord
     private const int HeaderBytes = FirstHeaderBytes + 4 + ProgramRelease.MaxNameBytes;
     private const int PairBytes = 10;
     private const ushort SetUpBit = 1 << 15;
+    private const byte SetUpFlag = 1;
+    private const byte RemovedFlag = 2;
 
     private static ReadOnlySpan<byte> Magic => "OSFM"u8;
 
@@ -71,6 +74,9 @@ internal sealed record FormationRecord
 
     /// <summary>Whether <c>store.json</c> and the log stood once. Where they are gone then, the folder has forgotten votes.</summary>
     public bool IsSetUp { get; init; }
+
+    /// <summary>Whether the datacenter was removed from the store. <see cref="Topology"/> is then the last one that it held as a member.</summary>
+    public bool IsRemoved { get; init; }
 
     /// <summary>What a program must know to open these data, and those of the store.</summary>
     public FeatureFloors Floors { get; init; } = FeatureFloors.Initial;
@@ -112,7 +118,7 @@ internal sealed record FormationRecord
         // The first release finishes at its start what it takes for an unfinished set-up, and thereby drops what it does not know: no wait goes on that it has interrupted, whether or not anybody saw it.
         // Not where several silos read the record: one of that release would wait for the others to finish.
         var isSetUpAside = isReadByOne && IsSetUp && Rise != PendingRise.None && version == FirstVersion;
-        target[7] = IsSetUp && !isSetUpAside ? (byte)1 : (byte)0;
+        target[7] = (byte)((IsSetUp && !isSetUpAside ? SetUpFlag : 0) | (IsRemoved ? RemovedFlag : 0));
         BinaryPrimitives.WriteUInt64LittleEndian(target[12..], Incarnation);
         BinaryPrimitives.WriteUInt128LittleEndian(target[20..], StoreId.Value);
         BinaryPrimitives.WriteUInt16LittleEndian(target[36..], Datacenter.Value);
@@ -169,7 +175,7 @@ internal sealed record FormationRecord
         var topologyBytes = BinaryPrimitives.ReadInt32LittleEndian(source[44..]);
         var headerBytes = HeaderBytesOf(BinaryPrimitives.ReadUInt16LittleEndian(source[4..]));
         var registerBytes = source.Length - ((long)headerBytes + (PairBytes * (founders + known)) + topologyBytes + HomeFrame.ChecksumBytes);
-        if (source[7] > 1 || topologyBytes < 0 || registerBytes < 0 || (registerBytes > 0 && headerBytes == FirstHeaderBytes))
+        if (source[7] > (SetUpFlag | RemovedFlag) || topologyBytes < 0 || registerBytes < 0 || (registerBytes > 0 && headerBytes == FirstHeaderBytes))
         {
             throw new ArgumentException($"flags {source[7]}, {founders} founders, {known} incarnations and {topologyBytes} bytes of topology in {source.Length} bytes");
         }
@@ -179,7 +185,8 @@ internal sealed record FormationRecord
         return new FormationRecord
         {
             Phase = (FormationPhase)source[6],
-            IsSetUp = source[7] == 1 || (rise & SetUpBit) != 0,
+            IsSetUp = (source[7] & SetUpFlag) != 0 || (rise & SetUpBit) != 0,
+            IsRemoved = (source[7] & RemovedFlag) != 0,
             Incarnation = BinaryPrimitives.ReadUInt64LittleEndian(source[12..]),
             StoreId = new StoreId(BinaryPrimitives.ReadUInt128LittleEndian(source[20..])),
             Datacenter = new DatacenterId(BinaryPrimitives.ReadUInt16LittleEndian(source[36..])),

@@ -23,7 +23,8 @@ internal static class IdentityComparison
 
         if (own.Epoch == peer.Epoch && own.TopologyHash != peer.TopologyHash)
         {
-            return Difference("topology hash", $"{own.TopologyHash:x16}", $"{peer.TopologyHash:x16}");
+            return Difference("topology hash", $"{own.TopologyHash:x16}", $"{peer.TopologyHash:x16}")
+                + " (they were started with different datacenters or a different --primary)";
         }
 
         // A promised store is not held yet: which of two proposals wins is for the formation to find out, over this very link.

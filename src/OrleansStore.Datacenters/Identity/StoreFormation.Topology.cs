@@ -6,7 +6,7 @@ using OrleansStore.Placement;
 namespace OrleansStore.Datacenters.Identity;
 
 /// <content>The topology is agreed on by a register of its own, without any bucket; the rules are those of <see cref="EpochRegister"/>.</content>
-public sealed partial class StoreFormation
+public sealed partial class StoreFormation : IRosterExchange
 {
     // Longer than datacenters take to write a file and to hear of each other.
     private static readonly TimeSpan AttemptPatience = TimeSpan.FromSeconds(1);
@@ -21,12 +21,22 @@ public sealed partial class StoreFormation
     private MonotonicTime _now;
     private MonotonicTime _refuseAt;
 
+    // Set as soon as the removal is known, which is before the record says so.
+    private volatile bool _isRemoved;
+
     /// <summary>Raised, on the links' scheduler, after <see cref="Topology"/> has changed; the change is durable.</summary>
     public event EventHandler? TopologyChanged;
 
     /// <inheritdoc/>
     // While nobody has tried to change the topology there is nothing to tell.
     public RegisterState? Register => _record.Register is null || IsSilent ? null : _register?.Durable;
+
+    Roster IRosterExchange.Roster => Roster.Of(_own.HoldsStore ? _own.StoreId : StoreId.None, Topology, _own.Datacenter);
+
+    bool IRosterExchange.IsRemoved => IsRemoved;
+
+    /// <summary>Whether this datacenter knows that it was removed from the store. Safe from any thread.</summary>
+    internal bool IsRemoved => _isRemoved || _record.IsRemoved;
 
     private bool IsFirstTopology => _record.Topology.Epoch == Epoch.None.Next;
 
@@ -40,6 +50,12 @@ public sealed partial class StoreFormation
             _unheard[peer.Datacenter] = (ReplicaId.Create(peer.Datacenter.Value, peer.Incarnation), register);
             Step();
         }
+    }
+
+    void IRosterExchange.OnRemoved()
+    {
+        _isRemoved = true;
+        Step();
     }
 
     /// <summary>Changes the topology. Called on the links' scheduler.</summary>
@@ -73,6 +89,11 @@ public sealed partial class StoreFormation
     /// <returns>Whether something was done, so that there may be more to do.</returns>
     private async ValueTask<bool> AgreeAsync()
     {
+        if (IsRemoved)
+        {
+            return await RecordRemovalAsync();
+        }
+
         if (IsSilent || _record.Floors.Store < FeatureLevels.Coordination)
         {
             // Some datacenter may run a release that could not follow. A new store is there in a moment.
@@ -92,7 +113,7 @@ public sealed partial class StoreFormation
 
         if (_register is not { } register)
         {
-            return false;
+            return IsRemoved;
         }
 
         foreach (var (id, state) in _unheard.Values)
@@ -110,9 +131,26 @@ public sealed partial class StoreFormation
         }
 
         var next = register.State;
-        await SaveAsync(next);
-        register.CompleteWrite(next);
-        OwnChanged?.Invoke(this, EventArgs.Empty);
+        if (await TrySaveAsync(next))
+        {
+            register.CompleteWrite(next);
+            OwnChanged?.Invoke(this, EventArgs.Empty);
+        }
+
+        return true;
+    }
+
+    /// <summary>Makes the removal durable, so that it is known after a restart even if no other datacenter can be reached.</summary>
+    private async ValueTask<bool> RecordRemovalAsync()
+    {
+        _change?.Refuse(new StoreException(ErrorCode.Unavailable, RemovalNotice.For(_own.Name), isTransient: true));
+        _change = null;
+        if (_record.IsRemoved)
+        {
+            return false;
+        }
+
+        await SaveAsync(_record with { IsRemoved = true });
         return true;
     }
 
@@ -126,7 +164,10 @@ public sealed partial class StoreFormation
             if (latest.Epoch >= _record.Topology.Epoch && latest.Epoch > Epoch.None.Next)
             {
                 state = new RegisterState(latest.Epoch, latest.Value);
-                await SaveAsync(state);
+                if (!await TrySaveAsync(state))
+                {
+                    return null;
+                }
             }
         }
 
@@ -152,7 +193,7 @@ public sealed partial class StoreFormation
                 var next = change.Apply(topology);
                 if (!ReferenceEquals(next, topology))
                 {
-                    if (!register.TryPropose(_now, new RegisterValue(FindAcceptors(next), next.Encode())))
+                    if (!register.TryPropose(_now, new RegisterValue(FindAcceptors(next), EncodeForRegister(next))))
                     {
                         throw new StoreException(ErrorCode.Unavailable, $"{_own.Name} has no part in the choice of topologies yet; ask another datacenter.", isTransient: true);
                     }
@@ -214,6 +255,15 @@ public sealed partial class StoreFormation
         ? _own.Phase == FormationPhase.Member
         : _heard.TryGetValue(member.Datacenter, out var peer) && peer.Incarnation == member.Current && peer.Phase == FormationPhase.Member && peer.Epoch == _record.Topology.Epoch;
 
+    /// <exception cref="StoreException">The topology is too large for the register.</exception>
+    private static byte[] EncodeForRegister(Topology topology)
+    {
+        var bytes = topology.Encode();
+        return bytes.Length <= RegisterValue.MaxContentBytes ? bytes : throw new StoreException(
+            ErrorCode.BadRequest,
+            $"The topology would have {bytes.Length} bytes, but the limit is {RegisterValue.MaxContentBytes}. Delete keyspaces that are no longer needed.");
+    }
+
     private static int CanLose(int acceptors) => (acceptors - 1) / 2;
 
     // One proposes, so that they do not disturb each other. Whoever is wrong about who is the first disturbs for a moment.
@@ -221,26 +271,28 @@ public sealed partial class StoreFormation
         ? ListAllMembers()[0] == register.Id
         : register.State.Value.Acceptors.FirstOrDefault(acceptor => acceptor == register.Id || (_heard.TryGetValue(new DatacenterId(acceptor.Datacenter), out var peer) && peer.Incarnation == acceptor.Incarnation)) == register.Id;
 
-    private async ValueTask SaveAsync(RegisterState register)
+    /// <returns>False if the topology in <paramref name="register"/> no longer has this datacenter. Nothing is saved then.</returns>
+    private async ValueTask<bool> TrySaveAsync(RegisterState register)
     {
         var before = _record.Topology;
         var topology = register.Epoch == before.Epoch ? before : Topology.Decode(register.Value.Content.Span);
         if (topology.Find(_own.Datacenter) is null)
         {
-            // Nothing here is needed any more. The others have dropped the links, or are about to.
-            throw new StoreException(ErrorCode.IdentityMismatch, $"{_own.Name} was removed from the store: its process can be stopped for good, and its data deleted.");
+            _isRemoved = true;
+            return false;
         }
 
         await SaveAsync(_record with { Register = register, Topology = topology });
         if (topology.Epoch == before.Epoch)
         {
-            return;
+            return true;
         }
 
         _peers = PeersOf(_record);
         _own = Identify(_record);
         LogTopology(_logger, _own.Name, topology.Epoch, string.Join(", ", topology.Datacenters.Select(static datacenter => datacenter.IsDraining ? $"{datacenter.Name} (draining)" : datacenter.Name)));
         TopologyChanged?.Invoke(this, EventArgs.Empty);
+        return true;
     }
 
     private static Dictionary<DatacenterId, string> PeersOf(FormationRecord record) =>

@@ -117,6 +117,7 @@ internal static class FrameFormat
         FrameType.History => (PeerHistory.SizeBytes, PeerHistory.SizeBytes),
         FrameType.Release => (PeerRelease.MinBytes, PeerRelease.MaxBytes),
         FrameType.Topology => (RegisterState.MinBytes, RegisterState.MaxBytes),
+        FrameType.Roster => (1, Roster.MaxBytes),
         FrameType.Payload => (1, IPeerLinks.MaxPayloadBytes),
         _ => throw new CorruptionException($"a frame has type {(byte)type}, which this release does not know"),
     };

@@ -26,4 +26,10 @@ internal enum FrameType : byte
 
     /// <summary>What the sender holds of the register that the topology is agreed on with. On control connections, to peers of feature level 3 or more.</summary>
     Topology = 8,
+
+    /// <summary>
+    /// The datacenters that the sender knows. It is the only frame of a connection that belongs to no link: the dialing side sends its roster in place of
+    /// a hello, and the other side answers with its own. Releases without this frame close the connection.
+    /// </summary>
+    Roster = 9,
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using OrleansStore.Datacenters.Identity;
 
 namespace OrleansStore.Datacenters.Links;
 
@@ -13,15 +14,61 @@ internal static class Handshake
     }
 
     /// <summary>Tells the peer why the connection ends. A peer that does not listen is not told.</summary>
-    public static async Task SendGoodbyeAsync(IPeerConnection connection, Goodbye goodbye, CancellationToken cancellationToken)
+    public static Task SendGoodbyeAsync(IPeerConnection connection, Goodbye goodbye, CancellationToken cancellationToken) =>
+        SendLastAsync(connection, FrameType.Goodbye, goodbye.Encode(), cancellationToken);
+
+    /// <summary>Answers a roster with the local one, and ends the connection.</summary>
+    public static Task SendRosterAsync(IPeerConnection connection, Roster own, CancellationToken cancellationToken) =>
+        SendLastAsync(connection, FrameType.Roster, own.Encode(), cancellationToken);
+
+    /// <summary>Sends the local roster and returns the peer's, encoded. Fails like <see cref="ReceiveFrameAsync"/>.</summary>
+    public static async Task<byte[]> RequestRosterAsync(IPeerConnection connection, Roster own, CancellationToken cancellationToken)
+    {
+        FrameFormat.Write(connection.Output, FrameType.Roster, own.Encode());
+        await connection.Output.FlushAsync(cancellationToken).Stay();
+        var (type, payload) = await ReceiveFrameAsync(connection, cancellationToken);
+        return type == FrameType.Roster ? payload : throw new CorruptionException("the peer answered a roster with a hello");
+    }
+
+    /// <summary>Waits for the peer's hello. Fails like <see cref="ReceiveFrameAsync"/>.</summary>
+    public static async Task<Hello> ReceiveAsync(IPeerConnection connection, CancellationToken cancellationToken)
+    {
+        var (type, payload) = await ReceiveFrameAsync(connection, cancellationToken);
+        return type == FrameType.Hello ? Hello.Decode(payload) : throw new CorruptionException("the peer answered a hello with a roster");
+    }
+
+    /// <summary>Waits for the first frame, which is a hello or a roster.</summary>
+    /// <exception cref="CorruptionException">Something else came.</exception>
+    /// <exception cref="PeerGoodbyeException">The peer refuses, and says why.</exception>
+    /// <exception cref="IOException">The connection broke or ended.</exception>
+    public static async Task<(FrameType Type, byte[] Payload)> ReceiveFrameAsync(IPeerConnection connection, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var read = await connection.Input.ReadAsync(cancellationToken).Stay();
+            if (TryTake(read.Buffer, out var consumed, out var frame))
+            {
+                connection.Input.AdvanceTo(consumed);
+                return frame;
+            }
+
+            connection.Input.AdvanceTo(read.Buffer.Start, read.Buffer.End);
+            if (read.IsCompleted)
+            {
+                throw new IOException("the peer closed the connection before its hello");
+            }
+        }
+    }
+
+    private static async Task SendLastAsync(IPeerConnection connection, FrameType type, byte[] payload, CancellationToken cancellationToken)
     {
         try
         {
-            FrameFormat.Write(connection.Output, FrameType.Goodbye, goodbye.Encode());
+            FrameFormat.Write(connection.Output, type, payload);
             await connection.Output.FlushAsync(cancellationToken).Stay();
             await connection.EndAsync();
 
-            // Closing with unread input would reset the connection and take the goodbye with it: the peer closes first, or the time runs out.
+            // Closing with unread input would reset the connection and discard the frame. So the peer closes first, or the time runs out.
             while (true)
             {
                 var read = await connection.Input.ReadAsync(cancellationToken).Stay();
@@ -34,42 +81,19 @@ internal static class Handshake
         }
         catch (Exception exception) when (ConnectionFailure.Is(exception))
         {
-            // The goodbye is a courtesy; the connection is closed by the caller in any case.
+            // Nothing here depends on the delivery of this frame, and the caller closes the connection in any case.
         }
     }
 
-    /// <summary>Waits for the peer's hello.</summary>
-    /// <exception cref="CorruptionException">Something else came.</exception>
-    /// <exception cref="PeerGoodbyeException">The peer refuses, and says why.</exception>
-    /// <exception cref="IOException">The connection broke or ended.</exception>
-    public static async Task<Hello> ReceiveAsync(IPeerConnection connection, CancellationToken cancellationToken)
+    private static bool TryTake(in ReadOnlySequence<byte> buffer, out SequencePosition consumed, out (FrameType Type, byte[] Payload) frame)
     {
-        while (true)
-        {
-            var read = await connection.Input.ReadAsync(cancellationToken).Stay();
-            if (TryTake(read.Buffer, out var consumed, out var hello))
-            {
-                connection.Input.AdvanceTo(consumed);
-                return hello;
-            }
-
-            connection.Input.AdvanceTo(read.Buffer.Start, read.Buffer.End);
-            if (read.IsCompleted)
-            {
-                throw new IOException("the peer closed the connection before its hello");
-            }
-        }
-    }
-
-    private static bool TryTake(in ReadOnlySequence<byte> buffer, out SequencePosition consumed, out Hello hello)
-    {
-        (consumed, hello) = (buffer.Start, null!);
+        (consumed, frame) = (buffer.Start, default);
         if (!FrameFormat.TryReadHeader(buffer, out var header))
         {
             return false;
         }
 
-        if (header.Type is not (FrameType.Hello or FrameType.Goodbye))
+        if (header.Type is not (FrameType.Hello or FrameType.Goodbye or FrameType.Roster))
         {
             throw new CorruptionException($"a connection starts with a frame of type {(byte)header.Type} instead of a hello");
         }
@@ -86,8 +110,7 @@ internal static class Handshake
             throw new PeerGoodbyeException(Goodbye.Decode(payload));
         }
 
-        hello = Hello.Decode(payload);
-        consumed = buffer.GetPosition(header.FrameBytes);
+        (consumed, frame) = (buffer.GetPosition(header.FrameBytes), (header.Type, payload));
         return true;
     }
 }

@@ -88,8 +88,15 @@ internal sealed partial class PeerAcceptor(
         try
         {
             await connection.OpenAsync(both.Token);
-            var hello = await Handshake.ReceiveAsync(connection, both.Token);
-            isTaken = await AdmitAsync(connection, hello, both.Token);
+            var (type, payload) = await Handshake.ReceiveFrameAsync(connection, both.Token);
+            if (type == FrameType.Hello)
+            {
+                isTaken = await AdmitAsync(connection, Hello.Decode(payload), both.Token);
+            }
+            else
+            {
+                await AnswerRosterAsync(connection, Roster.Decode(payload), both.Token);
+            }
         }
         catch (Exception exception) when (exception is CorruptionException or PeerGoodbyeException || ConnectionFailure.Is(exception))
         {
@@ -100,6 +107,18 @@ internal sealed partial class PeerAcceptor(
         {
             connection.Abort();
             await connection.DisposeAsync();
+        }
+    }
+
+    private async Task AnswerRosterAsync(IPeerConnection connection, Roster request, CancellationToken cancellationToken)
+    {
+        if (connection.FindNameMismatch(request.Sender.Name) is { } mismatch)
+        {
+            await RefuseAsync(connection, mismatch, cancellationToken);
+        }
+        else if (exchange is IRosterExchange rosters)
+        {
+            await Handshake.SendRosterAsync(connection, rosters.Roster, cancellationToken);
         }
     }
 

@@ -21,6 +21,9 @@ internal sealed partial class PeerLink
     private LinkSession? _session;
     private bool _hasSpoken;
 
+    // Why the link cannot stand according to the peer's roster. It is more precise than the reason of a refused hello.
+    private string? _explanation;
+
     // Written on the scheduler under the gate, read by anybody under the gate.
     private LinkState _state = LinkState.Down;
     private string? _reason = "not connected yet";
@@ -151,7 +154,7 @@ internal sealed partial class PeerLink
     public void Begin(LinkSession session)
     {
         _session?.Close(new Goodbye(IsRefusal: false, "a newer connection took its place"));
-        _session = session;
+        (_session, _explanation) = (session, null);
     }
 
     /// <summary>Closes a session in a turn of its own. Safe from any thread.</summary>
@@ -265,7 +268,17 @@ internal sealed partial class PeerLink
     {
         if (_session is null)
         {
-            Set(reason.IsRefusal ? LinkState.Refused : LinkState.Down, reason.Reason, null);
+            Set(reason.IsRefusal || _explanation is not null ? LinkState.Refused : LinkState.Down, _explanation ?? reason.Reason, null);
+        }
+    }
+
+    /// <summary>Sets the reason that is reported while there is no session, in place of all others. Null withdraws it.</summary>
+    public void Explain(string? explanation)
+    {
+        if (_session is null && explanation != _explanation)
+        {
+            _explanation = explanation;
+            Report(new Goodbye(IsRefusal: false, "not connected yet"));
         }
     }
 

@@ -21,6 +21,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
     private readonly IHelloExchange _exchange;
     private readonly LinkOptions _options;
     private readonly LinkEnvironment _environment;
+    private readonly RosterProbe? _probe;
     private readonly List<Task> _loops = [];
 
     // Replaced, never changed, when datacenters come and go. Invariant: by ascending datacenter.
@@ -62,6 +63,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
         _options = options;
         _environment = environment;
         _links = [.. peers.OrderBy(peer => peer.Datacenter).Select(peer => new PeerLink(peer, _name, exchange, options, environment, Fail))];
+        _probe = exchange is IRosterExchange rosters ? new RosterProbe(transport, rosters, options, environment) : null;
         _metrics = new LinkMetrics(_name, () => _links);
     }
 
@@ -164,6 +166,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
         {
             link.End($"{link.Peer.Name} was removed from the store");
             _transport.Forget(link.Peer);
+            _probe?.Forget(link);
         }
 
         foreach (var link in _links.Except(before))
@@ -228,6 +231,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
             await _loops[i];
         }
 
+        await (_probe?.Idle ?? Task.CompletedTask);
         _exchange.OwnChanged -= OnOwnChanged;
     }
 
@@ -282,6 +286,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
             }
 
             _exchange.OnTick(now);
+            _probe?.Tick(_links, now, stop);
             AdoptClockIfConfirmed();
         }
     }

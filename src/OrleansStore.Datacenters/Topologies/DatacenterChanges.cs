@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using OrleansStore.Datacenters.Links;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
@@ -8,7 +8,7 @@ using OrleansStore.Service.Status;
 namespace OrleansStore.Datacenters.Topologies;
 
 /// <summary>Adds, drains and removes datacenters while the store runs, and tells how far that is. The same for every engine.</summary>
-internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplink, PeerSecurityOptions security, TimeProvider time)
+internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplink, DatacenterAddresses addresses, TimeProvider time)
 {
     // A few rounds between datacenters, each with a write to disk; more where one that proposes is cut off.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
@@ -30,7 +30,12 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
             throw new StoreException(ErrorCode.BadRequest, "This engine cannot take in another datacenter in this release.");
         }
 
-        RequireUsable(change.Address);
+        addresses.Check(before.Topology, change);
+        if (change is { Kind: DatacenterChangeKind.Add, Weight: 0 } && before.Topology.Datacenters.All(datacenter => datacenter.Name != change.Name))
+        {
+            // The silo that holds the links may run a release that has no default for the weight.
+            change = change with { Weight = 1 };
+        }
 
         if (change.IsDryRun)
         {
@@ -51,7 +56,8 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
 
         Topology Grant(Topology topology)
         {
-            var next = TopologyPlan.Apply(topology, change);
+            addresses.Check(topology, change);
+            var next = new TopologyPlan(topology, uplink.FeatureFloor > FeatureLevels.Coordination ? MapOf : null).Apply(change);
             if (change.Kind == DatacenterChangeKind.Remove && !ReferenceEquals(next, topology))
             {
                 RequireEmpty(MapOf(topology), change.Name, epochs);
@@ -67,25 +73,6 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
         };
     }
 
-    /// <summary>Refuses an address that no datacenter could reach, or only in plain text where that is not allowed: it would be in the topology for good.</summary>
-    private void RequireUsable(string? address)
-    {
-        if (address is null)
-        {
-            return;
-        }
-
-        if (!PeerEndpoint.TryParse(address, out var endpoint) || endpoint.Port == 0)
-        {
-            throw new StoreException(ErrorCode.BadRequest, $"The address {address} is not HOST:PORT.");
-        }
-
-        if (security.FindErrors([endpoint]) is { Count: > 0 } errors)
-        {
-            throw new StoreException(ErrorCode.BadRequest, string.Join(' ', errors));
-        }
-    }
-
     private PlacementMap MapOf(Topology topology)
     {
         var map = _last;
@@ -95,17 +82,19 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
     /// <summary>Refuses to remove a datacenter that a bucket may still need.</summary>
     private void RequireEmpty(PlacementMap map, string name, IReadOnlyDictionary<DatacenterId, Epoch> epochs)
     {
+        if (name == uplink.Local.Name)
+        {
+            // Clients recognize this refusal by the words "cannot remove itself", and repeat the request at another address.
+            throw new StoreException(ErrorCode.Unsafe, $"{name} cannot remove itself: ask another datacenter.");
+        }
+
         var topology = map.Topology;
+
         // A leader that did not know that it is being drained could take it in again after this look. Whoever is drained as well leads nothing any more once all buckets have moved: so several that are lost can be removed.
         var behind = topology.Datacenters.Where(datacenter => datacenter.Name != name && !datacenter.IsDraining && epochs.GetValueOrDefault(datacenter.Id) != topology.Epoch).Select(static datacenter => datacenter.Name).ToArray();
         if (behind.Length > 0)
         {
             throw new StoreException(ErrorCode.Unsafe, $"{string.Join(", ", behind)} must be there, and know that {name} is being drained, before that is removed.");
-        }
-
-        if (name == uplink.Local.Name)
-        {
-            throw new StoreException(ErrorCode.Unsafe, $"{name} cannot remove itself: ask another datacenter.");
         }
 
         if (silo.Moves is not { IsComplete: true } moves || moves.Epoch != topology.Epoch)
@@ -130,7 +119,11 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
         ImmutableArray<TopologyDatacenter> datacenters =
         [
             .. topology.Datacenters.Select(each => new TopologyDatacenter(
-                each.Id, each.Name, each.Weight, each.IsDraining, held.GetValueOrDefault(each.Id), epochs.TryGetValue(each.Id, out var epoch) ? epoch : null) { Region = each.Region }),
+                each.Id, each.Name, each.Weight, each.IsDraining, held.GetValueOrDefault(each.Id), epochs.TryGetValue(each.Id, out var epoch) ? epoch : null)
+            {
+                Region = each.Region,
+                Address = addresses.Describe(each),
+            }),
         ];
         return new TopologyStatus(topology.Epoch, datacenters, settled, map.AllBuckets.Length) { Remaining = silo.Moves is { } pace && pace.Epoch == topology.Epoch ? pace.Remaining : null };
     }

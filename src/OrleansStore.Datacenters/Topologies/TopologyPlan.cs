@@ -3,85 +3,153 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Topologies;
 
-/// <summary>What an operator's wish makes of a topology. Pure; a wish that is granted already gives the same topology.</summary>
-internal static class TopologyPlan
+/// <summary>Computes the topology that results from a change of a datacenter. A change that is already in effect returns the same topology. Pure.</summary>
+/// <param name="topology">The topology in force.</param>
+/// <param name="placementOf">
+/// Returns the placement of a topology. Null if the feature level of the store does not allow founder tables yet; see <see cref="GoalHistory"/>.
+/// </param>
+internal sealed class TopologyPlan(Topology topology, Func<Topology, PlacementMap>? placementOf)
 {
-    /// <summary>Grants a wish.</summary>
-    /// <param name="topology">The topology in force.</param>
-    /// <param name="change">The wish.</param>
-    /// <exception cref="StoreException"><see cref="ErrorCode.BadRequest"/>: it makes no sense; <see cref="ErrorCode.Unsafe"/>: buckets would have fewer copies, or lose some that are needed.</exception>
-    public static Topology Apply(Topology topology, DatacenterChange change)
+    private string Names => string.Join(", ", topology.Datacenters.Select(static datacenter => datacenter.Name));
+
+    /// <summary>Applies a change.</summary>
+    /// <exception cref="StoreException">
+    /// <see cref="ErrorCode.BadRequest"/>: the change is invalid. <see cref="ErrorCode.Unsafe"/>: buckets would lose copies that they need.
+    /// <see cref="ErrorCode.NotUpgraded"/>: the change needs a higher feature level.
+    /// </exception>
+    public Topology Apply(DatacenterChange change)
     {
-        var found = topology.Datacenters.FirstOrDefault(datacenter => datacenter.Name == change.Name);
-        if (found is null)
+        RequireOnlyUsedArguments(change);
+        if (Find(change.Name) is not { } found)
         {
+            // The topology keeps no names of removed datacenters. A gap in the numbers shows that this may be a repeated removal.
             return change.Kind switch
             {
-                DatacenterChangeKind.Add => Add(topology, change),
-                DatacenterChangeKind.Remove => topology,
-                _ => throw Refuse($"The store has no datacenter {change.Name}, but {string.Join(", ", topology.Datacenters.Select(static datacenter => datacenter.Name))}."),
+                DatacenterChangeKind.Add => Add(change),
+                DatacenterChangeKind.Remove when topology.LastDatacenter.Value > topology.Datacenters.Length => topology,
+                _ => throw Refuse($"The store has no datacenter {change.Name}. Its datacenters are {Names}."),
             };
         }
 
         return change.Kind switch
         {
-            DatacenterChangeKind.Add when change.InsteadOf is { } old => Apply(topology, new DatacenterChange(DatacenterChangeKind.Drain, old)),
-            DatacenterChangeKind.Drain when !found.IsDraining => Drain(topology, found),
-            DatacenterChangeKind.Set when found with { Weight = change.Weight == 0 ? found.Weight : change.Weight, Region = RegionOf(change, found) } is var next && next != found => With(topology, found, next),
-            DatacenterChangeKind.Resume when found.IsDraining => With(topology, found, found with { IsDraining = false }),
-            DatacenterChangeKind.Remove when !found.IsDraining => throw new StoreException(ErrorCode.Unsafe, $"{found.Name} holds buckets: drain it first, and remove it when they are gone."),
-            DatacenterChangeKind.Remove => With(topology, found, null),
-            _ => topology,
+            DatacenterChangeKind.Add => RepeatAdd(found, change),
+            DatacenterChangeKind.Set => With(found, found with { Weight = WeightOf(change, found), Region = RegionOf(change, found) }),
+            DatacenterChangeKind.Drain => Drain(found),
+            DatacenterChangeKind.Resume => With(found, found with { IsDraining = false }),
+            DatacenterChangeKind.Remove when found.IsDraining => With(found, null),
+            DatacenterChangeKind.Remove =>
+                throw new StoreException(ErrorCode.Unsafe, $"{found.Name} holds buckets: drain it first, and remove it when they are gone."),
+            _ => throw Refuse($"{change.Kind} is not a kind of change."),
         };
     }
 
-    private static Topology Add(Topology topology, DatacenterChange change)
+    private static void RequireOnlyUsedArguments(DatacenterChange change)
     {
-        var added = new Datacenter(new DatacenterId((ushort)(topology.LastDatacenter.Value + 1)), change.Name, change.Weight) { Address = change.Address, Region = RegionOf(change, null) };
-        if (change.InsteadOf is not { } name)
+        if (change.Kind != DatacenterChangeKind.Add && (change.Address ?? change.InsteadOf) is not null)
         {
-            return Replace(topology, topology.ToDraft() with { Datacenters = topology.Datacenters.Add(added) });
+            throw Refuse("An address and a datacenter to replace can only be given when a datacenter is added.");
         }
 
-        var old = topology.Datacenters.FirstOrDefault(datacenter => datacenter.Name == name)
-            ?? throw Refuse($"The store has no datacenter {name} whose place {change.Name} could take, but {string.Join(", ", topology.Datacenters.Select(static datacenter => datacenter.Name))}.");
-        var draft = topology.ToDraft();
-        return Replace(topology, draft with
+        if (change.Kind is not (DatacenterChangeKind.Add or DatacenterChangeKind.Set) && (change.Weight != 0 || change.Region is not null))
         {
-            Datacenters = topology.Datacenters.Replace(old, old with { IsDraining = true }).Add(added with { Region = RegionOf(change, old) }),
+            throw Refuse("A weight and a region can only be given when a datacenter is added or set.");
+        }
+
+        if (change.InsteadOf == change.Name)
+        {
+            throw Refuse($"{change.Name} cannot take its own place. To replace its machine, add it without instead-of, which returns the text for --join.");
+        }
+    }
+
+    private static int WeightOf(DatacenterChange change, Datacenter? before) => change.Weight != 0 ? change.Weight : before?.Weight ?? 1;
+
+    private static string? RegionOf(DatacenterChange change, Datacenter? before) => change.Region is "" ? null : change.Region ?? before?.Region;
+
+    private static StoreException Refuse(string reason) => new(ErrorCode.BadRequest, reason);
+
+    private Datacenter? Find(string name) => topology.Datacenters.FirstOrDefault(datacenter => datacenter.Name == name);
+
+    private Topology Add(DatacenterChange change)
+    {
+        var old = change.InsteadOf is { } name
+            ? Find(name) ?? throw Refuse($"The store has no datacenter {name} whose place {change.Name} could take. Its datacenters are {Names}.")
+            : null;
+        var added = new Datacenter(NextNumber(), change.Name, WeightOf(change, null)) { Address = change.Address, Region = RegionOf(change, old) };
+        var draft = topology.ToDraft();
+        return Replace(old is null ? draft with { Datacenters = topology.Datacenters.Add(added) } : draft with
+        {
+            Datacenters = topology.Datacenters.Replace(old, old with { IsDraining = true }).Add(added),
             Succession = (old.Id, added.Id),
             PrimaryDatacenter = draft.PrimaryDatacenter == old.Id ? added.Id : draft.PrimaryDatacenter,
         });
     }
 
-    private static string? RegionOf(DatacenterChange change, Datacenter? before) => change.Region is "" ? null : change.Region ?? before?.Region;
-
-    private static Topology Drain(Topology topology, Datacenter found)
+    /// <summary>Accepts the addition of an existing datacenter only if everything that it asks for is already in effect.</summary>
+    private Topology RepeatAdd(Datacenter found, DatacenterChange change)
     {
-        var next = With(topology, found, found with { IsDraining = true });
-        return next.Goal.ReplicasPerBucket >= topology.Goal.ReplicasPerBucket
-            ? next
-            : throw new StoreException(
-                ErrorCode.Unsafe, $"Without {found.Name} buckets would have {next.Goal.ReplicasPerBucket} replicas instead of {topology.Goal.ReplicasPerBucket}: add another datacenter first.");
+        var conflict =
+            found.IsDraining ? "is being drained. Resume it, or remove it before you add it again"
+            : WeightOf(change, found) != found.Weight ? $"has weight {found.Weight}, not {change.Weight}. Use `ostore datacenter set` to change the weight"
+            : RegionOf(change, found) != found.Region ? $"is in region {found.Region ?? "none"}. Use `ostore datacenter set` to change the region"
+            : change.InsteadOf is { } old && Find(old) is { IsDraining: false } ? $"was not added instead of {old}. Drain {old} to move its buckets"
+            : null;
+        return conflict is null ? topology : throw Refuse($"Datacenter {found.Name} already exists and {conflict}. Nothing was changed.");
     }
 
-    private static Topology With(Topology topology, Datacenter before, Datacenter? after)
+    /// <summary>
+    /// Chooses an unused number. Datacenters exchange sets of datacenters as 64 bits, indexed by number modulo 64, so a number that would share its bit
+    /// with a present datacenter is skipped.
+    /// </summary>
+    private DatacenterId NextNumber()
+    {
+        if (topology.Datacenters.Length == Topology.MaxDatacenters)
+        {
+            throw Refuse($"The store has {Topology.MaxDatacenters} datacenters, which is the maximum. Remove one first.");
+        }
+
+        var number = topology.LastDatacenter.Value + 1;
+        while (topology.Datacenters.Any(datacenter => (number - datacenter.Id.Value) % Topology.MaxDatacenters == 0))
+        {
+            number++;
+        }
+
+        return number <= ushort.MaxValue
+            ? new DatacenterId((ushort)number)
+            : throw Refuse($"The store has used all {ushort.MaxValue} datacenter numbers. Replace machines under the names of existing datacenters.");
+    }
+
+    private Topology Drain(Datacenter found)
+    {
+        var next = With(found, found with { IsDraining = true });
+        var (before, after) = (topology.Goal.ReplicasPerBucket, next.Goal.ReplicasPerBucket);
+        return after >= before ? next : throw new StoreException(
+            ErrorCode.Unsafe, $"Without {found.Name} buckets would have {after} replicas instead of {before}: add another datacenter first.");
+    }
+
+    private Topology With(Datacenter before, Datacenter? after)
     {
         var draft = topology.ToDraft();
-        return Replace(topology, draft with
+        var losesPrimaries = draft.PrimaryDatacenter == before.Id && after is null or { IsDraining: true };
+        return after == before ? topology : Replace(draft with
         {
             Datacenters = after is null ? topology.Datacenters.Remove(before) : topology.Datacenters.Replace(before, after),
-
-            // All primaries cannot be where no bucket is.
-            PrimaryDatacenter = draft.PrimaryDatacenter == before.Id && after is null or { IsDraining: true } ? DatacenterId.None : draft.PrimaryDatacenter,
+            PrimaryDatacenter = losesPrimaries ? DatacenterId.None : draft.PrimaryDatacenter,
         });
     }
 
-    private static Topology Replace(Topology topology, TopologyDraft draft)
+    private Topology Replace(TopologyDraft draft)
     {
-        var errors = topology.ValidateReplacement(draft);
-        return errors.IsEmpty ? topology.Replace(draft) : throw Refuse(string.Join(' ', errors));
-    }
+        var basis = topology.IsHistoryFullFor(draft) ? GoalHistory.Shorten(topology, placementOf?.Invoke(topology)) : topology;
+        if (basis.IsHistoryFullFor(draft))
+        {
+            throw new StoreException(
+                ErrorCode.NotUpgraded,
+                $"The previous release cannot record more than {Topology.MaxPastGoals} changes of this store's datacenters. " +
+                "Upgrade all datacenters, run `ostore upgrade finalize`, and repeat the change.");
+        }
 
-    private static StoreException Refuse(string reason) => new(ErrorCode.BadRequest, reason);
+        var errors = basis.ValidateReplacement(draft);
+        return errors.IsEmpty ? basis.Replace(draft) : throw Refuse(string.Join(' ', errors));
+    }
 }

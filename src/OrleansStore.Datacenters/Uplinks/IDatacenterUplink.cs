@@ -21,6 +21,9 @@ internal interface IDatacenterUplink : IMemberDirectory, IAsyncDisposable
     /// <summary>Raised after <see cref="Topology"/> has changed; the change is durable, and the links know its datacenters.</summary>
     event EventHandler? TopologyChanged;
 
+    /// <summary>Whether this datacenter knows that it was removed from the store. Once true, it stays true.</summary>
+    bool IsRemoved { get; }
+
     /// <summary>Whether the engine can take in another datacenter while it runs.</summary>
     bool CanGrow { get; }
 

@@ -61,6 +61,8 @@ internal sealed class OwnUplink : IDatacenterUplink
 
     public Task Completion => _links.Completion;
 
+    public bool IsRemoved => _formation.IsRemoved;
+
     public bool CanGrow => _links.CanLearn;
 
     public PeerLinks PeerLinks => _links;

@@ -83,6 +83,8 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
     public Task Completion => _completion.Task;
 
+    public bool IsRemoved => _sole?.IsRemoved == true || _record?.IsRemoved == true;
+
     public bool CanGrow => true;
 
     public bool IsJoining => _sole?.IsJoining ?? _record?.Phase == FormationPhase.Joining;
@@ -272,7 +274,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         {
             if (sole.Completion.Exception?.GetBaseException() is StoreException { Code: ErrorCode.DataOutdated or ErrorCode.IdentityMismatch } over)
             {
-                // What this silo has open is outdated as well, or its datacenter was removed from the store.
+                // What this silo has open is outdated as well, or does not belong to this datacenter.
                 throw over;
             }
 

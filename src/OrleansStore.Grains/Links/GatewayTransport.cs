@@ -8,7 +8,7 @@ using OrleansStore.Service.Peers;
 namespace OrleansStore.Grains.Links;
 
 /// <summary>Byte streams to the other datacenters through the gateway grains of their clusters.</summary>
-internal sealed class GatewayTransport : IPeerTransport
+internal sealed class GatewayTransport : IPeerTransport, IRosterTransport
 {
     // Streams that were opened from outside and not yet taken by the links (invariant "everything is bounded").
     private const int MaxWaiting = 64;
@@ -88,6 +88,10 @@ internal sealed class GatewayTransport : IPeerTransport
             throw new IOException(reason.Message, reason);
         }
     }
+
+    /// <inheritdoc/>
+    public Task<byte[]> RequestRosterAsync(PeerName peer, CancellationToken cancellationToken) =>
+        (_gateways.Find(peer.Name, LinkClass.Control) ?? throw new IOException($"no gateway of {peer.Name} is known")).GetRosterAsync(cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask<IPeerConnection?> AcceptAsync()

@@ -1,3 +1,4 @@
+using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Silos;
@@ -14,6 +15,11 @@ internal sealed class LinkEntrance(StoreEngine engine, ISiloCluster cluster, Sil
     /// <summary>As <see cref="IPeerGatewayGrain.OpenAsync"/>.</summary>
     public ValueTask<bool> OpenAsync(StreamId stream, string from, string to, bool isBulk) =>
         Elsewhere is { } post ? post.OpenAsync(stream, from, to, isBulk) : new(streams.TryAccept(stream, from, to, isBulk ? LinkClass.Bulk : LinkClass.Control));
+
+    /// <summary>As <see cref="IPeerGatewayGrain.GetRosterAsync"/>. Every silo knows the topology, so the call is not passed on.</summary>
+    public byte[] EncodeRoster() => engine.Uplink is { } uplink
+        ? Roster.Of(uplink.Formed.IsCompletedSuccessfully ? uplink.StoreId : StoreId.None, uplink.Topology, uplink.Local.Id).Encode()
+        : [];
 
     /// <summary>As <see cref="IPeerGatewayGrain.SendAsync"/>.</summary>
     public ValueTask<bool> SendAsync(StreamBatch batch) => Elsewhere is { } post ? post.SendAsync(batch) : streams.ReceiveAsync(batch);

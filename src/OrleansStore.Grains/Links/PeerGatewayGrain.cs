@@ -12,4 +12,6 @@ internal sealed class PeerGatewayGrain(LinkEntrance entrance) : Grain, IPeerGate
     public ValueTask<bool> SendAsync(StreamBatch batch) => entrance.SendAsync(batch);
 
     public ValueTask AbortAsync(StreamId stream, string from) => entrance.AbortAsync(stream, from);
+
+    public ValueTask<byte[]> GetRosterAsync() => new(entrance.EncodeRoster());
 }

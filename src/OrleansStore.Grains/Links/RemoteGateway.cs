@@ -59,6 +59,22 @@ internal sealed partial class RemoteGateway : IAsyncDisposable
         }
     }
 
+    /// <summary>Requests the datacenters that the other side knows.</summary>
+    /// <exception cref="IOException">The call failed.</exception>
+    public async Task<byte[]> GetRosterAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            // This call does not count towards MissedCallLimit: a silo of an older release cannot answer it, although its gateway works.
+            return await Client().Gateway.GetRosterAsync().AsTask().WaitAsync(cancellationToken);
+        }
+        catch (Exception reason) when (reason is not OperationCanceledException)
+        {
+            // An older silo answers with whichever exception its serializer throws for the unknown call.
+            throw new IOException(reason.Message, reason);
+        }
+    }
+
     /// <summary>Hands over a batch.</summary>
     public ValueTask<bool> SendAsync(StreamBatch batch)
     {

@@ -102,6 +102,12 @@ internal static class KeyspaceHandler
             return;
         }
 
+        if (exchange.Headers.IfMatch is not ([] or ["*"]) || exchange.Headers.IfNoneMatch.Count > 0)
+        {
+            await Reply.ProblemAsync(exchange, Problem.BadRequest("The deletion of a keyspace cannot depend on an entity tag. Nothing was deleted."));
+            return;
+        }
+
         var (name, aborted) = (NameOf(exchange), exchange.Http.RequestAborted);
         await (isForced ? exchange.Store.AbandonKeyspaceAsync(name, aborted) : exchange.Store.DeleteKeyspaceAsync(name, aborted));
         Reply.Start(exchange, StatusCodes.Status204NoContent);

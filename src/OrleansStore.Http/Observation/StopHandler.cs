@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
+using OrleansStore.Service;
 using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Http.Observation;
@@ -19,11 +20,11 @@ internal static class StopHandler
             return;
         }
 
-        await Reply.JsonAsync(exchange, StatusCodes.Status200OK, (store.Datacenter, advice), static (reply, content) =>
+        await Reply.JsonAsync(exchange, StatusCodes.Status200OK, (store.Datacenter, advice, Detail: DescribeSafe(store)), static (reply, content) =>
         {
             reply.Writer.WriteStartObject();
             reply.Writer.WriteString("status"u8, "ok-to-stop"u8);
-            reply.Writer.WriteString("detail"u8, $"{content.Datacenter} may be stopped now. Stop it before you ask another datacenter: two that are asked at the same time may both hear yes.");
+            reply.Writer.WriteString("detail"u8, content.Detail);
             Write(reply.Writer, content.Datacenter, content.advice);
             reply.Writer.WriteEndObject();
         });
@@ -54,6 +55,10 @@ internal static class StopHandler
 
         writer.WriteEndArray();
     }
+
+    private static string DescribeSafe(IStoreService store) =>
+        store.Readiness.Reasons.FirstOrDefault(static reason => reason.Code == ReadinessCodes.Removed)?.Text
+        ?? $"{store.Datacenter} may be stopped now. Stop it before you ask another datacenter: two that are asked at the same time may both hear yes.";
 
     private static string Describe(StopAdvice advice)
     {

@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
 using OrleansStore.Http.Targets;
@@ -12,6 +14,7 @@ namespace OrleansStore.Http.Observation;
 internal static class TopologyHandler
 {
     private const string OperationPrefix = "/v1/operations/";
+    private const int MaxBodyBytes = 4096;
 
     /// <summary>GET and HEAD of the topology and of how far the buckets have followed it.</summary>
     public static async Task ReadAsync(Exchange exchange)
@@ -48,7 +51,7 @@ internal static class TopologyHandler
     /// <summary>POST of a change. Repeated it changes nothing more, so it needs no id.</summary>
     public static async Task ChangeAsync(Exchange exchange)
     {
-        if (!TryReadChange(exchange, out var change, out var problem))
+        if (!TryReadChange(exchange, out var change, out var problem) || (problem = await RefuseUnusedInputAsync(exchange)) is not null)
         {
             await Reply.ProblemAsync(exchange, problem!);
             return;
@@ -61,6 +64,20 @@ internal static class TopologyHandler
         }
 
         await Reply.JsonAsync(exchange, change.IsDryRun ? StatusCodes.Status200OK : StatusCodes.Status202Accepted, status, static (reply, status) => Write(reply.Writer, status));
+    }
+
+    /// <summary>Refuses a body or a condition, which a change would otherwise ignore. An empty JSON object counts as no body.</summary>
+    private static async ValueTask<Problem?> RefuseUnusedInputAsync(Exchange exchange)
+    {
+        if (exchange.Headers.IfMatch.Count > 0 || exchange.Headers.IfNoneMatch.Count > 0)
+        {
+            return Problem.BadRequest("A change of a datacenter takes neither If-Match nor If-None-Match. Nothing was changed.");
+        }
+
+        var body = await BodyReader.ReadAsync(exchange, MaxBodyBytes);
+        return body.Problem ?? (Encoding.UTF8.GetString(body.Bytes).Trim() is "" or "{}"
+            ? null
+            : Problem.BadRequest("A change of a datacenter takes no body. Pass its arguments in the query, as in ?weight=2. Nothing was changed."));
     }
 
     private static bool TryReadChange(Exchange exchange, out DatacenterChange? change, out Problem? problem)
@@ -83,7 +100,7 @@ internal static class TopologyHandler
                 _ => null,
             }
             : null;
-        var weight = kind == DatacenterChangeKind.Set ? 0 : 1;
+        var weight = 0;
         problem = kind is null ? new Problem(ProblemTypes.NotFound, "A datacenter can be added, set, drained, resumed and removed: /v1/datacenters/{name}/add, and so on.")
             : parameters[0] is not (null or "true" or "false") ? Problem.BadRequest("dry-run is true or false.")
             : kind != DatacenterChangeKind.Add && (parameters[1] ?? parameters[3]) is not null ? Problem.BadRequest("Only a datacenter that is added has an address, and takes the place of another.")
@@ -141,6 +158,11 @@ internal static class TopologyHandler
             if (datacenter.Region is { } region)
             {
                 writer.WriteString("region"u8, region);
+            }
+
+            if (datacenter.Address is { } address)
+            {
+                writer.WriteString("address"u8, address);
             }
 
             if (datacenter.Holds is { } epoch)

@@ -6,6 +6,9 @@ public static class ReadinessCodes
     /// <summary>Blocks. The process is being stopped.</summary>
     public const string Stopping = "stopping";
 
+    /// <summary>Blocks. This datacenter was removed from the store. It never becomes ready again, and can be stopped.</summary>
+    public const string Removed = "removed";
+
     /// <summary>Blocks. There is no store yet, or this datacenter has not found it.</summary>
     public const string NotFormed = "not-formed";
 

@@ -21,6 +21,9 @@ public interface IStoreStatusSource
     /// <summary>What this datacenter lacks for writes, such as room on its disk, in words; null while it lacks nothing. It serves all the same.</summary>
     string? Shortage => null;
 
+    /// <summary>The message with which requests are refused because this datacenter was removed from the store; null while it is a member.</summary>
+    string? Removal => null;
+
     /// <summary>The links to the other datacenters, ordered by datacenter.</summary>
     ImmutableArray<LinkStatus> Links();
 

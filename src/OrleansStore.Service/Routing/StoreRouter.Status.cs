@@ -55,6 +55,15 @@ public sealed partial class StoreRouter
     /// <inheritdoc/>
     public ValueTask<StoreVersion> FinalizeUpgradeAsync(CancellationToken cancellationToken) => _status.FinalizeUpgradeAsync(cancellationToken);
 
+    /// <exception cref="StoreException">This datacenter was removed. The error is transient, because another datacenter can serve the request.</exception>
+    private void RequireMember()
+    {
+        if (_status.Removal is { } removal)
+        {
+            throw new StoreException(ErrorCode.Unavailable, removal, isTransient: true);
+        }
+    }
+
     private KeyspaceHealth HealthOf(PlacementMap map, Keyspace keyspace, Func<BucketId, LocalReplicaStatus?> find)
     {
         var buckets = Enumerable.Range(0, keyspace.BucketCount.Value).Select(number => new BucketId((uint)number) { Keyspace = keyspace.Id }).Where(map.Contains).ToArray();

@@ -246,6 +246,7 @@ public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDis
             throw new ArgumentOutOfRangeException(nameof(context), context.MaxStaleness, $"A read may be at most {StoreLimits.MaxStaleness} old.");
         }
 
+        RequireMember();
         context.Seen?.Bind(_status.StoreId);
     }
 

@@ -11,8 +11,8 @@ public sealed record DatacenterChange(DatacenterChangeKind Kind, string Name)
     /// <summary>The datacenter whose place it takes, which is drained in the same step, so that buckets are copied once; only for one that is added. Null: it takes nobody's.</summary>
     public string? InsteadOf { get; init; }
 
-    /// <summary>Its part of the buckets in proportion to the others' weights; for one that is added or set. 0 leaves that of one that is set as it is.</summary>
-    public int Weight { get; init; } = Kind == DatacenterChangeKind.Set ? 0 : 1;
+    /// <summary>Its part of the buckets in proportion to the others' weights; for one that is added or set. 0 keeps the present weight, or means 1.</summary>
+    public int Weight { get; init; }
 
     /// <summary>Whether only to tell what would move.</summary>
     public bool IsDryRun { get; init; }

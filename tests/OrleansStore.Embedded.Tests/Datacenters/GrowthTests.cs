@@ -36,7 +36,7 @@ public sealed class GrowthTests(ITestOutputHelper output)
         Assert.InRange(rest, 1, 1_000 * datacenters * (datacenters - 1));
         Assert.InRange(perWrite, 512, 2_000);
 
-        // Every bucket wakes for it, which takes too long to simulate where there are many.
+        // Moving more buckets takes too long to simulate.
         if (buckets <= 4096)
         {
             var moved = Measure(store, () =>

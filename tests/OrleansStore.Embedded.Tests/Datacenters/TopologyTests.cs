@@ -89,7 +89,7 @@ public sealed class TopologyTests
         foreach (var number in (int[])[1, 2])
         {
             var put = Transaction.Of(Operation.Put(StoreKey.FromText("before/1"), "stale"u8.ToArray()));
-            Assert.NotEqual(WriteStatus.Applied, store.Run(number, (datacenter, context) => datacenter.WriteAsync(put, default, context with { Timeout = TimeSpan.FromSeconds(3) }, CancellationToken.None)).Result.Status);
+            Assert.Equal(ErrorCode.Unavailable, Refuse(() => Commit(store, number, "default", put)));
         }
 
         Read(store, 3, "before");

@@ -21,6 +21,22 @@ internal static class KeyspaceCalls
     public static TopologyStatus Change(VirtualDatacenters store, DatacenterChangeKind kind, string name) =>
         store.Run(1, (datacenter, _) => datacenter.ChangeDatacenterAsync(new DatacenterChange(kind, name), CancellationToken.None));
 
+    /// <summary>Makes a change, and repeats it for up to a minute while the store is not ready for it.</summary>
+    public static TopologyStatus Change(VirtualDatacenters store, int through, DatacenterChange change)
+    {
+        for (var attempt = 0; ; attempt++)
+        {
+            try
+            {
+                return Call(store, through, (datacenter, _) => datacenter.ChangeDatacenterAsync(change, CancellationToken.None));
+            }
+            catch (StoreException reason) when ((reason.Code == ErrorCode.Unsafe || reason.IsTransient) && attempt < 120)
+            {
+                store.World.RunFor(TimeSpan.FromMilliseconds(500));
+            }
+        }
+    }
+
     public static KeyspaceStatus Put(VirtualDatacenters store, int through, KeyspaceWish wish) => Call(store, through, (datacenter, _) => datacenter.PutKeyspaceAsync(wish, CancellationToken.None));
 
     public static void Delete(VirtualDatacenters store, int through, string name) => Call(store, through, async (datacenter, _) =>

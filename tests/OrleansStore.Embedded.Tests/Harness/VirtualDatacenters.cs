@@ -33,6 +33,8 @@ internal sealed class VirtualDatacenters : IDisposable
     private readonly Func<StoreFacade>?[] _newFacades;
     private readonly Task?[] _starts;
     private readonly string?[] _joins;
+    private readonly Dictionary<int, string[]?> _peers = [];
+    private readonly Dictionary<int, RecordingLogger> _logs = [];
     private readonly int _founders;
     private ulong _startCount;
 
@@ -99,13 +101,13 @@ internal sealed class VirtualDatacenters : IDisposable
         var options = new DatacenterOptions
         {
             Datacenter = _names[number - 1],
-            Datacenters = number <= _founders ? _names[.._founders] : _names,
+            Datacenters = _peers.GetValueOrDefault(number) ?? (number <= _founders ? _names[.._founders] : _names),
             DataDirectory = "/data",
             BucketCount = isBucketCountSaid ? _buckets : null,
             Join = _joins[number - 1],
             Buckets = _settings,
         };
-        var environment = new DatacenterEnvironment(process.Time, new RecordingLogger())
+        var environment = new DatacenterEnvironment(process.Time, _logs[number] = new RecordingLogger())
         {
             Random = new SplitMix64((_seed * 1000) + ++_startCount),
             Files = _disks[number - 1],
@@ -120,6 +122,12 @@ internal sealed class VirtualDatacenters : IDisposable
             _newFacades[number - 1] = () => new StoreFacade(new FacadeContext(datacenter.Store, new HttpFacadeOptions(), process.Time, environment.Logger), CancellationToken.None);
         });
     }
+
+    /// <summary>Sets the datacenters that the settings of the next start name; null restores the default.</summary>
+    public void SetPeers(int number, string[]? names) => _peers[number] = names;
+
+    /// <summary>The log of a datacenter since its last start.</summary>
+    public RecordingLogger LogOf(int number) => _logs[number];
 
     /// <summary>Starts a spare datacenter that was added to the store.</summary>
     /// <param name="number">The datacenter.</param>

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Grains.Hosting;
+using OrleansStore.Service.Availability;
 using OrleansStore.Service.Status;
 
 namespace OrleansStore.Grains.Tests.Hosting;
@@ -42,6 +43,10 @@ public sealed class TopologyTests
             await ChangeAsync(new DatacenterChange(DatacenterChangeKind.Drain, "dc1"));
             await MovedAsync();
             await ChangeAsync(new DatacenterChange(DatacenterChangeKind.Remove, "dc1"));
+            await Until.TrueAsync("dc1 knows of its removal", () => running[1].Store.Readiness.Reasons is [{ Code: ReadinessCodes.Removed }]);
+            Assert.Equal(
+                ((int[])[2, 3, 4]).Select(number => $"127.0.0.1:{gateways[number]}"),
+                (await running[2].Store.GetTopologyAsync()).Datacenters.Select(static datacenter => datacenter.Address));
             await running[1].DisposeAsync();
             running.Remove(1);
 
