@@ -14,7 +14,10 @@ public sealed partial class HttpStore
     public ValueTask<StoreTopology> GetTopologyAsync(CallOptions? options = null, CancellationToken cancellationToken = default) =>
         RunAsync(new TopologyCall(HttpMethod.Get, "/v1/topology", _options.MaxAnswerBytes), options, cancellationToken);
 
-    /// <summary>Takes another datacenter in; start it with <see cref="StoreTopology.Join"/>.</summary>
+    /// <summary>
+    /// Takes another datacenter in; start it with <see cref="StoreTopology.Join"/>. If the datacenter exists, the call only returns that text, and is
+    /// refused if an option differs from what the datacenter has.
+    /// </summary>
     /// <param name="name">The datacenter.</param>
     /// <param name="options">The details and the deadline; null for the defaults.</param>
     /// <param name="cancellationToken">Ends the waiting, not the change.</param>
@@ -39,9 +42,37 @@ public sealed partial class HttpStore
         RunAsync(TopologyCall.Change(name, "resume", options, _options.MaxAnswerBytes), options, cancellationToken);
 
     /// <summary>Takes a datacenter out of the store, after it was drained and its buckets have moved.</summary>
+    /// <remarks>
+    /// A datacenter cannot remove itself, so the request goes on to another endpoint. If the client knows none, the call fails with
+    /// <see cref="ErrorCode.Unsafe"/>.
+    /// </remarks>
     /// <inheritdoc cref="AddDatacenterAsync"/>
-    public ValueTask<StoreTopology> RemoveDatacenterAsync(string name, TopologyChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        RunAsync(TopologyCall.Change(name, "remove", options, _options.MaxAnswerBytes), options, cancellationToken);
+    public ValueTask<StoreTopology> RemoveDatacenterAsync(string name, TopologyChangeOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        var (endpoints, first) = (_environment.Endpoints, CreateCall());
+        return RemoveAsync();
+
+        TopologyCall CreateCall()
+        {
+            var call = TopologyCall.Change(name, "remove", options, _options.MaxAnswerBytes);
+            call.EndpointCount = _environment.Endpoints.Current.All.DistinctBy(static endpoint => endpoint.Location).Count();
+            return call;
+        }
+
+        async ValueTask<StoreTopology> RemoveAsync()
+        {
+            try
+            {
+                return await RunAsync(first, options, cancellationToken).ConfigureAwait(false);
+            }
+            catch (StoreException) when (first.LacksOtherEndpoint && endpoints.Discovery is { } discovery)
+            {
+                // A new client is still searching for the other datacenters.
+                await discovery.Searching.WaitAsync(cancellationToken).ConfigureAwait(false);
+                return await RunAsync(CreateCall(), options, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
 
     /// <summary>Asks one datacenter whether it may be stopped, or replaced by an empty one, now. No other one can answer for it.</summary>
     /// <param name="datacenter">Its address.</param>

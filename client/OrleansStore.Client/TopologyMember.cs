@@ -11,4 +11,7 @@ public sealed record TopologyMember(int Id, string Name, int Weight, string Stat
 {
     /// <summary>Its region; null for one of its own.</summary>
     public string? Region { get; init; }
+
+    /// <summary>Where the other datacenters reach it, as <c>HOST:PORT</c>; several are separated by commas. Null if the store does not say.</summary>
+    public string? Address { get; init; }
 }

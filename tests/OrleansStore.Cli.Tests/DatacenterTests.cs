@@ -7,6 +7,10 @@ namespace OrleansStore.Cli.Tests;
 [Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
 public sealed class DatacenterTests(RealStore real)
 {
+    private const string Drained = """
+        {"epoch":3,"done":true,"settledBuckets":8,"buckets":8,"datacenters":[{"id":1,"name":"dc1","weight":1,"state":"draining","buckets":0,"epoch":3}]}
+        """;
+
     private readonly Ostore _ostore = new(real.Addresses);
 
     [Fact]
@@ -68,6 +72,48 @@ public sealed class DatacenterTests(RealStore real)
         Assert.Equal(["/v1/topology", "/v1/datacenters/dc1/drain", "/v1/datacenters/dc1/remove", "/v1/datacenters/dc1/remove"], asked);
         (await _ostore.RunAsync("datacenter", "drain", "dc1", "--wait", "1m")).Ends(ExitCode.Usage);
     }
+
+    [Fact]
+    public async Task Remove_AsksAnotherEndpoint_WhenTheFirstIsTheDatacenterItself()
+    {
+        await using var leaving = new ScriptedServer(ReplyAsLeaving);
+        await using var other = new ScriptedServer(_ => ScriptedReply.Of(202, Drained));
+        var endpoints = $"{leaving.Address},{other.Address}";
+
+        (await new Ostore(leaving.Address).RunAsync("datacenter", "remove", "dc1", "--endpoints", endpoints)).Ends(ExitCode.Ok);
+    }
+
+    [Fact]
+    public async Task Remove_FailsWithoutWaiting_WhenAllEndpointsAreTheDatacenterItself()
+    {
+        await using var leaving = new ScriptedServer(ReplyAsLeaving);
+
+        (await new Ostore(leaving.Address).RunAsync("datacenter", "remove", "dc1", "--wait", "1h")).Ends(ExitCode.Failed);
+    }
+
+    [Theory, InlineData("remove"), InlineData("list")]
+    public async Task UnknownDatacenter_IsNotFound(string action) => (await _ostore.RunAsync("datacenter", action, "dc9")).Ends(ExitCode.NotFound);
+
+    [Fact]
+    public async Task List_ShowsAddresses()
+    {
+        var lines = (await _ostore.RunAsync("datacenter", "list", "dc2")).Ends(ExitCode.Ok).Lines;
+
+        Assert.Matches(@"^dc2 .* 127\.0\.0\.1:\d+$", Assert.Single(lines, static line => line.StartsWith("dc", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("datacenter list --dry-run")]
+    [InlineData("datacenter ok-to-stop --wait 1m")]
+    [InlineData("datacenter ok-to-stop --weight 2")]
+    [InlineData("datacenter add dc1 --weight 7")]
+    [InlineData("datacenter add dc1 --address 127.0.0.1:9")]
+    [InlineData("keyspace set default")]
+    public async Task Command_IsRefused_WhenItWouldIgnoreAnArgument(string command) => (await _ostore.RunAsync(command.Split(' '))).Ends(ExitCode.Usage);
+
+    private static ScriptedReply ReplyAsLeaving(ScriptedRequest request) => request.Target.EndsWith("/remove", StringComparison.Ordinal)
+        ? ScriptedReply.Of(409, """{"code":"unsafe","detail":"dc1 cannot remove itself: ask another datacenter."}""")
+        : ScriptedReply.Of(200, Drained);
 
     [Fact]
     public async Task OkToStop_EndsWith1_AndSaysWhy_WhenBucketsWouldLoseTheirMajority()

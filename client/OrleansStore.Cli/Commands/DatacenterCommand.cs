@@ -14,7 +14,9 @@ internal sealed class DatacenterCommand : CliCommand
 
     private readonly Argument<DatacenterAction> _action = ChoiceOf<DatacenterAction>.Argument(
         "action",
-        "list: the datacenters, and how far the buckets have followed. add: takes another one in, and prints what to start it with. set: gives it another weight or region. drain: its buckets go to the others. resume: takes that back. "
+        "list: shows the datacenters, or the named one, with their addresses and the progress of moves. "
+        + "add: adds a datacenter and prints what to start it with; for an existing one it only prints that, and refuses options that differ. "
+        + "set: changes the weight or region. drain: moves its buckets to the others. resume: undoes a drain. "
         + "remove: takes a drained one out. ok-to-stop: tells whether the datacenter may be stopped, or replaced by an empty one, now.");
 
     private readonly Argument<string?> _name = new("name")
@@ -29,7 +31,7 @@ internal sealed class DatacenterCommand : CliCommand
     private readonly Option<string?> _insteadOf = new("--instead-of") { Description = "add: whose place it takes. That one may be lost; it is drained in the same step, so that buckets are copied once.", HelpName = "NAME" };
     private readonly DefaultedOption<TimeSpan> _wait = DurationOption.Create(
         "--wait", "remove: drains the datacenter if it is not drained, and waits for so long until its buckets have moved.", TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromDays(7));
-    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "add, set, drain, resume: only tells what would move." };
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "add, set, drain, resume, remove: only reports what would move." };
 
     public DatacenterCommand(CommandRunner runner)
         : base(
@@ -58,6 +60,7 @@ internal sealed class DatacenterCommand : CliCommand
     {
         var name = arguments.GetValue(_name);
         var action = arguments.GetRequiredValue(_action);
+        RefuseUnusedOptions(arguments, action);
         if (action != DatacenterAction.OkToStop)
         {
             return await ChangeAsync(session, arguments, action, name, cancellationToken);
@@ -79,28 +82,40 @@ internal sealed class DatacenterCommand : CliCommand
         return isSafe ? ExitCode.Ok : ExitCode.Failed;
     }
 
-    private async Task<ExitCode> ChangeAsync(CliSession session, ParseResult arguments, DatacenterAction action, string? name, CancellationToken cancellationToken)
+    /// <exception cref="UsageException">An option was given that the action would ignore, or set has nothing to change.</exception>
+    private void RefuseUnusedOptions(ParseResult arguments, DatacenterAction action)
     {
-        var (address, weight, insteadOf, isDryRun) = (arguments.GetValue(_address), arguments.GetValue(_weight), arguments.GetValue(_insteadOf), arguments.GetValue(_dryRun));
-        var region = arguments.GetValue(_region);
-        if (action != DatacenterAction.Add && (address is not null || insteadOf is not null))
+        var isDryRun = arguments.GetValue(_dryRun);
+        if (action != DatacenterAction.Add && (arguments.GetValue(_address) ?? arguments.GetValue(_insteadOf)) is not null)
         {
-            throw new UsageException("Only a datacenter that is added has an --address, and takes the place of another.");
+            throw new UsageException("--address and --instead-of go with add only.");
         }
 
-        if (action != DatacenterAction.Add && (weight is null && region is null) == (action == DatacenterAction.Set))
+        if (action != DatacenterAction.Add && (arguments.GetValue(_weight) is null && arguments.GetValue(_region) is null) == (action == DatacenterAction.Set))
         {
             throw new UsageException("--weight and --region go with add and set, and set needs one of them.");
         }
 
         if (_wait.IsGiven(arguments) && (action != DatacenterAction.Remove || isDryRun))
         {
-            throw new UsageException("Only remove has something to --wait for.");
+            throw new UsageException("--wait goes with remove only, and not with --dry-run.");
         }
 
+        if (isDryRun && action is DatacenterAction.List or DatacenterAction.OkToStop)
+        {
+            throw new UsageException("--dry-run goes with add, set, drain, resume and remove.");
+        }
+    }
+
+    private async Task<ExitCode> ChangeAsync(CliSession session, ParseResult arguments, DatacenterAction action, string? name, CancellationToken cancellationToken)
+    {
+        var (address, weight, insteadOf) = (arguments.GetValue(_address), arguments.GetValue(_weight), arguments.GetValue(_insteadOf));
+        var (region, isDryRun) = (arguments.GetValue(_region), arguments.GetValue(_dryRun));
         if (action == DatacenterAction.List)
         {
-            TopologyReport.Write(session, await session.Connection.GetTopologyAsync(cancellationToken: cancellationToken), isDryRun, name);
+            var topology = await session.Connection.GetTopologyAsync(cancellationToken: cancellationToken);
+            var shown = name is null ? topology : topology with { Datacenters = [TopologyReport.RequireDatacenter(topology, name)] };
+            TopologyReport.Write(session, shown, isDryRun: false, added: null);
             return ExitCode.Ok;
         }
 
@@ -116,8 +131,7 @@ internal sealed class DatacenterCommand : CliCommand
             DatacenterAction.Set => await session.Connection.SetDatacenterAsync(name, options, cancellationToken),
             DatacenterAction.Drain => await session.Connection.DrainDatacenterAsync(name, options, cancellationToken),
             DatacenterAction.Resume => await session.Connection.ResumeDatacenterAsync(name, options, cancellationToken),
-            _ when _wait.Read(arguments) is var wait && wait > TimeSpan.Zero => await DatacenterRemoval.RunAsync(session, name, wait, cancellationToken),
-            _ => await session.Connection.RemoveDatacenterAsync(name, options, cancellationToken),
+            _ => await DatacenterRemoval.RunAsync(session, name, options, _wait.IsGiven(arguments) ? _wait.Read(arguments) : null, cancellationToken),
         };
         TopologyReport.Write(session, answer, isDryRun, name);
         return ExitCode.Ok;

@@ -10,7 +10,9 @@ namespace OrleansStore.Cli.Commands;
 internal sealed class KeyspaceCommand : CliCommand
 {
     private readonly Argument<KeyspaceAction> _action = ChoiceOf<KeyspaceAction>.Argument(
-        "action", "list: all keyspaces, or the one that is named. create: makes one, unless it is there. set: changes one. delete: removes one with everything in it, for good.");
+        "action",
+        "list: shows all keyspaces, or the named one. create: creates a keyspace, or applies the given options to an existing one. "
+        + "set: changes an existing one. delete: removes one with everything in it, for good.");
 
     private readonly Argument<string?> _name = new("name") { Description = "The keyspace: 1 to 63 letters, digits, - and _, first a letter or digit.", Arity = ArgumentArity.ZeroOrOne };
     private readonly Option<int?> _buckets = new("--buckets") { Description = "create: how many buckets it has, for ever: a power of two, 64 by default. With 1 there is one order over all its keys.", HelpName = "N" };
@@ -74,6 +76,11 @@ internal sealed class KeyspaceCommand : CliCommand
         if (action == KeyspaceAction.Delete && session.Namespace is not null)
         {
             throw new UsageException($"delete would remove all of keyspace {name}, not only a namespace. `ostore del --prefix ''` empties a namespace.");
+        }
+
+        if (action == KeyspaceAction.Set && primary is null && policy == new KeyspacePolicy())
+        {
+            throw new UsageException("set needs --primary or an option of the policy.");
         }
 
         if (action == KeyspaceAction.Delete)

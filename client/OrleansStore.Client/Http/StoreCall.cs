@@ -76,12 +76,15 @@ internal abstract class StoreCall<TResult>(int maxAnswerBytes)
         return false;
     }
 
+    /// <summary>Returns the verdict on a problem that has a special meaning for this call; null for any other problem.</summary>
+    protected virtual Attempt<TResult>? JudgeSpecially(Problem problem) => null;
+
     private async ValueTask<Attempt<TResult>> ReadProblemAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         using var body = await AnswerBody.ReadPooledAsync(response.Content, MaxProblemBytes, cancellationToken).ConfigureAwait(false);
         if (Problem.TryRead(body.Span) is { } problem)
         {
-            return TryAnswer(problem, out var answer) ? Attempt<TResult>.Answered(answer) : Judge(problem, response);
+            return TryAnswer(problem, out var answer) ? Attempt<TResult>.Answered(answer) : JudgeSpecially(problem) ?? Judge(problem, response);
         }
 
         // The web server itself answers invalid HTTP, before the store sees it.

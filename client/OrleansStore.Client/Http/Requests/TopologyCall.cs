@@ -9,7 +9,19 @@ namespace OrleansStore.Client.Http.Requests;
 /// <summary>Asks for the topology, or for a change of it, which may be repeated at will.</summary>
 internal sealed class TopologyCall(HttpMethod method, string target, int maxAnswerBytes) : ReadCall<StoreTopology>(maxAnswerBytes)
 {
+    // After a datacenter has refused to remove itself, the other endpoints are preferred for this long.
+    private static readonly TimeSpan SelfRemovalPause = TimeSpan.FromSeconds(5);
+
+    private readonly HashSet<Uri> _leaving = [];
+    private Uri? _asked;
+
     public override string Operation => "topology";
+
+    /// <summary>How many endpoints the call can use. It fails once all of them have turned out to be the datacenter that is to be removed.</summary>
+    public int EndpointCount { get; set; } = 1;
+
+    /// <summary>Whether every endpoint has refused to remove itself.</summary>
+    public bool LacksOtherEndpoint => _leaving.Count >= EndpointCount;
 
     public static TopologyCall Change(string name, string action, TopologyChangeOptions? options, int maxAnswerBytes)
     {
@@ -23,13 +35,32 @@ internal sealed class TopologyCall(HttpMethod method, string target, int maxAnsw
         return new(HttpMethod.Post, $"/v1/datacenters/{Uri.EscapeDataString(name)}/{action}?{query}".TrimEnd('?'), maxAnswerBytes);
     }
 
-    public override HttpRequestMessage CreateCopy(Endpoint endpoint) => new(method, endpoint.Address(target));
+    public override HttpRequestMessage CreateCopy(Endpoint endpoint)
+    {
+        _asked = endpoint.Location;
+        return new(method, endpoint.Address(target));
+    }
 
     public override StoreTopology GiveUp(bool mayBeUnderWay, StoreException fault) => throw (
         fault.Code == ErrorCode.NotFound ? new StoreException(ErrorCode.BadRequest, "The store runs an older release, which cannot do this.", innerException: fault)
         : mayBeUnderWay && method == HttpMethod.Post && fault.Code == ErrorCode.Unavailable
             ? new StoreException(ErrorCode.OutcomeUnknown, "No datacenter has answered in time. The change may take effect all the same: ask again.", isTransient: true, fault)
         : fault);
+
+    protected override Attempt<StoreTopology>? JudgeSpecially(Problem problem)
+    {
+        // Released stores mark this refusal only by its text.
+        if (problem.Code != ErrorCode.Unsafe || !problem.Detail.Contains("cannot remove itself", StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        _leaving.Add(_asked!);
+        var unanswered = new StoreException(ErrorCode.Unavailable, $"{problem.Detail} No other endpoint has answered.", isTransient: true);
+        return LacksOtherEndpoint
+            ? Attempt<StoreTopology>.Refused(new StoreException(ErrorCode.Unsafe, $"{problem.Detail} All known endpoints lead to it."))
+            : Attempt<StoreTopology>.NotServed(Blame.None, unanswered, SelfRemovalPause);
+    }
 
     protected override bool IsAnswer(HttpStatusCode status) => status is HttpStatusCode.OK or HttpStatusCode.Accepted;
 

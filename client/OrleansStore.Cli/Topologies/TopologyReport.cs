@@ -3,11 +3,19 @@ using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Client;
 
-namespace OrleansStore.Cli.Commands;
+namespace OrleansStore.Cli.Topologies;
 
 /// <summary>Shows the datacenters of a store, and what a change of them takes.</summary>
 internal static class TopologyReport
 {
+    /// <summary>Returns the datacenter of that name.</summary>
+    /// <exception cref="FailureException">The store has no such datacenter.</exception>
+    public static TopologyMember RequireDatacenter(StoreTopology topology, string name) =>
+        topology.Datacenters.FirstOrDefault(datacenter => datacenter.Name == name) ?? throw new FailureException(new Failure(
+            ExitCode.NotFound,
+            Failures.NameOf(ErrorCode.NotFound),
+            $"The store has no datacenter {name}. Its datacenters are {string.Join(", ", topology.Datacenters.Select(static each => each.Name))}."));
+
     public static void Write(CliSession session, StoreTopology topology, bool isDryRun, string? added)
     {
         if (session.IsJson)
@@ -30,12 +38,14 @@ internal static class TopologyReport
         }
 
         output.WriteLine();
-        var table = new TextTable("datacenter", "#number", "#weight", "state", "#buckets", "topology");
+        var table = new TextTable("datacenter", "#number", "#weight", "state", "#buckets", "topology", "address");
         foreach (var datacenter in topology.Datacenters)
         {
             table.Add(
                 datacenter.Region is { } region ? $"{datacenter.Name} ({region})" : datacenter.Name,
-                $"{datacenter.Id}", $"{datacenter.Weight}", datacenter.State, $"{datacenter.Buckets}", datacenter.Epoch is not { } epoch ? "cannot be reached" : epoch == topology.Epoch ? "the same" : $"{epoch}, an older one");
+                $"{datacenter.Id}", $"{datacenter.Weight}", datacenter.State, $"{datacenter.Buckets}",
+                datacenter.Epoch is not { } epoch ? "cannot be reached" : epoch == topology.Epoch ? "the same" : $"{epoch}, an older one",
+                datacenter.Address ?? "unknown");
         }
 
         foreach (var line in table.Lines())
@@ -77,6 +87,11 @@ internal static class TopologyReport
             if (datacenter.Region is { } region)
             {
                 json.WriteString("region"u8, region);
+            }
+
+            if (datacenter.Address is { } address)
+            {
+                json.WriteString("address"u8, address);
             }
 
             if (datacenter.Epoch is { } epoch)
