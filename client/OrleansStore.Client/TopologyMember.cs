@@ -12,6 +12,6 @@ public sealed record TopologyMember(int Id, string Name, int Weight, string Stat
     /// <summary>Its region; null for one of its own.</summary>
     public string? Region { get; init; }
 
-    /// <summary>Where the other datacenters reach it, as <c>HOST:PORT</c>; several are separated by commas. Null if the store does not say.</summary>
+    /// <summary>The address of its peer port, as <c>HOST:PORT</c>; several are separated by commas. Null if the store does not say.</summary>
     public string? Address { get; init; }
 }

@@ -76,7 +76,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
             },
             options.Buckets);
         _topology = new FollowedTopology(topology);
-        _router = new StoreRouter(_silo, _topology, new AllowAllAuthorizer(), new DatacenterStatus(_silo, uplink, options, environment.Time), environment.Time, environment.Random, options.Router);
+        var status = new DatacenterStatus(_silo, uplink, options, environment.Time);
+        _router = new StoreRouter(_silo, _topology, new AllowAllAuthorizer(), status, environment.Time, environment.Random, options.Router);
     }
 
     /// <summary>The store, through this datacenter.</summary>

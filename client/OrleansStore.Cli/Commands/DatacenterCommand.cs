@@ -107,7 +107,8 @@ internal sealed class DatacenterCommand : CliCommand
         }
     }
 
-    private async Task<ExitCode> ChangeAsync(CliSession session, ParseResult arguments, DatacenterAction action, string? name, CancellationToken cancellationToken)
+    private async Task<ExitCode> ChangeAsync(
+        CliSession session, ParseResult arguments, DatacenterAction action, string? name, CancellationToken cancellationToken)
     {
         var (address, weight, insteadOf) = (arguments.GetValue(_address), arguments.GetValue(_weight), arguments.GetValue(_insteadOf));
         var (region, isDryRun) = (arguments.GetValue(_region), arguments.GetValue(_dryRun));

@@ -274,7 +274,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         {
             if (sole.Completion.Exception?.GetBaseException() is StoreException { Code: ErrorCode.DataOutdated or ErrorCode.IdentityMismatch } over)
             {
-                // What this silo has open is outdated as well, or does not belong to this datacenter.
+                // The data that this silo has open are outdated as well, or do not belong to this datacenter.
                 throw over;
             }
 

@@ -1,6 +1,6 @@
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>What the group of a bucket needs next in order to follow the topology.</summary>
+/// <summary>The next step that the group of a bucket needs in order to follow the topology.</summary>
 internal enum MoveNeed
 {
     /// <summary>The group has the wanted members.</summary>

@@ -12,6 +12,6 @@ public sealed record TopologyDatacenter(DatacenterId Id, string Name, int Weight
     /// <summary>Its region; null for one of its own.</summary>
     public string? Region { get; init; }
 
-    /// <summary>Where the answering datacenter reaches it, as <c>HOST:PORT</c>; several are separated by commas. Null if that is not known.</summary>
+    /// <summary>Its address as the answering datacenter knows it: <c>HOST:PORT</c>; several are separated by commas. Null if that is not known.</summary>
     public string? Address { get; init; }
 }

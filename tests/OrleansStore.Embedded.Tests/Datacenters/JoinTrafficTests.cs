@@ -6,7 +6,7 @@ using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
-/// <summary>What the addition of a datacenter costs, in virtual time. <c>JOIN_BUCKETS=1024,4096</c> measures two other sizes.</summary>
+/// <summary>The cost of adding a datacenter, in virtual time. <c>JOIN_BUCKETS=1024,4096</c> measures two other sizes.</summary>
 public sealed class JoinTrafficTests(ITestOutputHelper output)
 {
     [Fact, Trait("Category", "Slow")]
