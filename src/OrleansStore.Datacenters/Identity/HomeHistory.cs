@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
 using OrleansStore.Diagnostics;
+using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity;
 
@@ -92,6 +93,10 @@ internal sealed class HomeHistory
     /// <summary>Remembers the mark of another datacenter; that of an earlier incarnation of it goes.</summary>
     public HomeHistory Remember(RememberedMark mark) =>
         new(Incarnation, _starts, [.. Remembered.Where(other => other.Datacenter != mark.Datacenter).Append(mark).OrderBy(each => each.Datacenter)], _flags);
+
+    /// <summary>Drops the marks of datacenters that have left the store. Without this, the history would grow without limit.</summary>
+    public HomeHistory WithoutRemoved(Topology topology) =>
+        new(Incarnation, _starts, Remembered.RemoveAll(mark => mark.Datacenter <= topology.LastDatacenter && topology.Find(mark.Datacenter) is null), _flags);
 
     /// <summary>What is remembered of an incarnation; <see cref="HistoryMark.None"/> for nothing.</summary>
     public HistoryMark MarkOf(DatacenterId datacenter, ulong incarnation) =>

@@ -203,6 +203,11 @@ public sealed partial class StoreFormation
 
         var isNews = TakeConfirmed();
         var next = HistoryComparison.Learn(history, _heard, _told);
+        if (next.Remembered.Length > history.Remembered.Length)
+        {
+            next = HistoryComparison.Learn(history.WithoutRemoved(Topology), _heard, _told);
+        }
+
         var forgetful = _forgetful.ToArray();
         foreach (var (datacenter, incarnation) in forgetful.Where(IsPresent))
         {

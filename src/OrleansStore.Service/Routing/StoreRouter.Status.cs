@@ -29,7 +29,7 @@ public sealed partial class StoreRouter
             buckets.MoveToImmutable())
         {
             Readiness = _status.Readiness,
-            Keyspaces = [.. topology.Keyspaces.Select(keyspace => HealthOf(map, keyspace, find))],
+            Keyspaces = _status.Removal is null ? [.. topology.Keyspaces.Select(keyspace => HealthOf(map, keyspace, find))] : [],
         };
     }
 

@@ -67,6 +67,7 @@ public sealed class ManyChangesTests
         }
 
         Assert.Equal("1", Read(store, last, "default", "a"));
+        Assert.InRange(store.DiskOf(1).Content("/data/dc1/history.bin").Length, 1, 256);
         store.Stop();
     }
 
