@@ -1,6 +1,9 @@
 namespace OrleansStore.Verification;
 
-/// <summary>What a store is checked for: each by a checker of this project, but for <see cref="Liveness"/>, which whoever runs the store must wait for.</summary>
+/// <summary>
+/// The properties that a store is checked for. This project has a checker for each, except <see cref="Liveness"/>: the caller checks that by waiting for the
+/// store to make progress.
+/// </summary>
 public enum VerifiedProperty
 {
     /// <summary>Clients see one copy of the data.</summary>
@@ -18,54 +21,56 @@ public enum VerifiedProperty
     /// <summary>Equal applied index, equal state (Raft figure 3, state machine safety).</summary>
     StateEquality = 5,
 
-    /// <summary>What is committed, or was acknowledged to a client, is durable on a quorum.</summary>
+    /// <summary>Every entry that is committed, or was acknowledged to a client, is durable on a quorum.</summary>
     QuorumDurability = 6,
 
     /// <summary>A request takes effect at most once, only if its answers allow it, and every answer about its outcome is true.</summary>
     AtMostOnce = 7,
 
-    /// <summary>At no moment two replicas of a bucket may serve reads without asking others.</summary>
+    /// <summary>Two replicas of a bucket never hold the leader lease at the same time.</summary>
     LeaseExclusion = 8,
 
-    /// <summary>Epochs, terms, revisions, commit and applied indexes only rise.</summary>
+    /// <summary>Epochs, terms, revisions, commit indexes and applied indexes never decrease.</summary>
     Progress = 9,
 
     /// <summary>The change history has every revision once, with equal content everywhere.</summary>
     ChangeHistory = 10,
 
-    /// <summary>What storage gives back is what was written, and all of what it acknowledged.</summary>
+    /// <summary>Storage recovers only data that was written, including every write that it acknowledged.</summary>
     Recovery = 11,
 
     /// <summary>A log's prefix is dropped only when a durable snapshot covers it.</summary>
     Truncation = 12,
 
-    /// <summary>A healthy store answers, takes in the members it should have, and lets idle buckets sleep.</summary>
+    /// <summary>A healthy store answers requests, reaches its intended membership, and lets idle buckets sleep.</summary>
     Liveness = 13,
 
-    /// <summary>A lock protects its records from former holders, and does not end while its holder may believe in it.</summary>
+    /// <summary>A lock protects its records from former holders, and does not end before the deadline given to its holder.</summary>
     Locks = 14,
 
-    /// <summary>A watch delivers every change of a bucket once, in order, all of a revision together, whichever datacenters it goes through.</summary>
+    /// <summary>
+    /// A watch delivers every change of a bucket once and in order, with the changes of a revision together, even if it moves between datacenters.
+    /// </summary>
     Watches = 15,
 
-    /// <summary>While releases are mixed, no replica meets a command above what its program knows.</summary>
+    /// <summary>In a cluster of mixed releases, no replica receives a command that its release does not support.</summary>
     Releases = 16,
 
-    /// <summary>An epoch has one topology, whichever datacenter is asked.</summary>
+    /// <summary>All datacenters report the same topology for an epoch.</summary>
     Topology = 17,
 
-    /// <summary>A lease does not end while its owner may believe in it, that of a dead client ends, and its records with it.</summary>
+    /// <summary>A lease does not end before the deadline given to its owner. The lease of a dead client ends, and its records are deleted.</summary>
     Leases = 18,
 
-    /// <summary>What the store says of the past is what was there: the record before each change, and reads at earlier revisions and times.</summary>
+    /// <summary>Historical data is accurate: the previous record of each change, and reads at earlier revisions and times.</summary>
     Past = 19,
 
-    /// <summary>A read by a client that says what it has seen shows at least that, whichever replica answers.</summary>
+    /// <summary>A session read returns a state at least as new as the one its client has already seen, whichever replica answers.</summary>
     Sessions = 20,
 
-    /// <summary>A read with a bound is no older than that.</summary>
+    /// <summary>A bounded-staleness read is no older than its bound.</summary>
     Staleness = 21,
 
-    /// <summary>A keyspace shows what was acknowledged in it, and serves nobody once it was deleted.</summary>
+    /// <summary>A keyspace contains the writes acknowledged in it, and serves no requests after it is deleted.</summary>
     Keyspaces = 22,
 }

@@ -1,8 +1,8 @@
 namespace OrleansStore.Verification;
 
-/// <summary>Something was observed that must never be.</summary>
-/// <param name="Property">What it breaks.</param>
-/// <param name="Description">What was observed, with the numbers that show it.</param>
+/// <summary>An observation that breaks a verified property.</summary>
+/// <param name="Property">The broken property.</param>
+/// <param name="Description">The observation, with the values that prove the violation.</param>
 public sealed record Violation(VerifiedProperty Property, string Description)
 {
     /// <summary>The property and the description.</summary>

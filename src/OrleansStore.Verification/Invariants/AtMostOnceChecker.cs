@@ -1,13 +1,16 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>A request takes effect at one revision or at none, and all that was told about it agrees with that (invariants "exactly once" and "unknown is not failed"). Not safe for concurrent use.</summary>
-/// <param name="report">Takes what is wrong.</param>
+/// <summary>
+/// Checks that a request takes effect at no more than one revision, and that every reported outcome agrees with its effect (invariants
+/// "exactly once" and "unknown is not failed"). Not thread-safe.
+/// </summary>
+/// <param name="report">Receives each violation.</param>
 public sealed class AtMostOnceChecker(Action<Violation> report)
 {
     private readonly Dictionary<(BucketId, ulong), Revision> _effects = [];
     private readonly Dictionary<(BucketId, ulong), RequestAnswered> _answers = [];
 
-    /// <summary>A change was seen; the same one may be seen often, in many replicas.</summary>
+    /// <summary>Records a change. The same change may be observed many times and in many replicas.</summary>
     public void Observe(in EffectSeen seen)
     {
         var request = (seen.Bucket, seen.Mark);
@@ -27,11 +30,12 @@ public sealed class AtMostOnceChecker(Action<Violation> report)
         }
     }
 
-    /// <summary>Somebody was told what became of a request.</summary>
+    /// <summary>Records an outcome that was reported to a client.</summary>
     public void Observe(in RequestAnswered answer)
     {
         var request = (answer.Bucket, answer.Mark);
-        if (_answers.TryGetValue(request, out var earlier) && (earlier.Fate != answer.Fate || (earlier.Revision != answer.Revision && earlier.Revision != Revision.None && answer.Revision != Revision.None)))
+        if (_answers.TryGetValue(request, out var earlier)
+            && (earlier.Fate != answer.Fate || (earlier.Revision != answer.Revision && earlier.Revision != Revision.None && answer.Revision != Revision.None)))
         {
             Report(request, $"was called {earlier.Fate} at revision {earlier.Revision}, and later {answer.Fate} at {answer.Revision}");
         }
@@ -43,17 +47,18 @@ public sealed class AtMostOnceChecker(Action<Violation> report)
         }
     }
 
-    /// <summary>All changes of a bucket up to a revision have been seen: what was told to be applied at or before it must be among them.</summary>
+    /// <summary>Checks that every request reported as applied within a range of revisions was observed as a change.</summary>
     /// <param name="bucket">The bucket.</param>
-    /// <param name="from">From this revision on nothing was left out; what was applied before it is not looked for.</param>
+    /// <param name="from">The revision from which all changes were observed. Requests applied before it are not checked.</param>
     /// <param name="last">The last revision seen.</param>
-    /// <param name="isMarked">Whether a request's effect would be recognised if it were seen; deletes, for example, carry no value.</param>
+    /// <param name="isMarked">Returns whether the effect of a request can be recognized. A delete, for example, has no value to carry the mark.</param>
     public void CheckAllSeen(BucketId bucket, Revision from, Revision last, Func<ulong, bool> isMarked)
     {
         ArgumentNullException.ThrowIfNull(isMarked);
         foreach (var (request, answer) in _answers)
         {
-            if (request.Item1 == bucket && answer.Fate == RequestFate.Applied && answer.Revision >= from && answer.Revision <= last && isMarked(request.Item2) && !_effects.ContainsKey(request))
+            if (request.Item1 == bucket && answer.Fate == RequestFate.Applied && answer.Revision >= from && answer.Revision <= last && isMarked(request.Item2)
+                && !_effects.ContainsKey(request))
             {
                 Report(request, $"was called applied at revision {answer.Revision}, and the history up to {last} does not have it");
             }

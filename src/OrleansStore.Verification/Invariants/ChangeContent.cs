@@ -2,5 +2,5 @@ namespace OrleansStore.Verification.Invariants;
 
 /// <summary>One change of one key.</summary>
 /// <param name="Revision">Its revision.</param>
-/// <param name="Content">A hash over all that the change says: kind, key, record, time.</param>
+/// <param name="Content">A hash of the change's kind, key, record and time.</param>
 public readonly record struct ChangeContent(Revision Revision, ulong Content);

@@ -1,12 +1,12 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>A change history has no gaps, ends at the state's revision, and says the same in every replica. Not safe for concurrent use.</summary>
-/// <param name="report">Takes what is wrong.</param>
+/// <summary>Checks that a change history has no gaps, ends at the state's revision, and is identical in every replica. Not thread-safe.</summary>
+/// <param name="report">Receives each violation.</param>
 public sealed class ChangeHistoryChecker(Action<Violation> report)
 {
     private readonly Dictionary<(BucketId, Revision), ulong> _contents = [];
 
-    /// <summary>A history, or its newest part, was seen.</summary>
+    /// <summary>Checks a replica's history, or the newest part of it.</summary>
     public void Observe(in ChangesSeen seen)
     {
         var previous = seen.Compacted;

@@ -1,12 +1,14 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>Leases of one bucket never overlap (Raft thesis, section 6.4.1). Observations come in the order of time. Not safe for concurrent use.</summary>
-/// <param name="report">Takes what is wrong.</param>
+/// <summary>
+/// Checks that the leader leases of a bucket never overlap (Raft thesis, section 6.4.1). Observations must arrive in time order. Not thread-safe.
+/// </summary>
+/// <param name="report">Receives each violation.</param>
 public sealed class LeaseChecker(Action<Violation> report)
 {
     private readonly Dictionary<BucketId, Dictionary<ReplicaId, TimeSpan>> _leases = [];
 
-    /// <summary>A lease, or that there is none, was seen: the latest observation of a replica counts.</summary>
+    /// <summary>Records a replica's lease, or that it has none. This replaces the previous observation of that replica.</summary>
     public void Observe(in LeaseSeen seen)
     {
         if (!_leases.TryGetValue(seen.Bucket, out var ofBucket))
@@ -31,8 +33,8 @@ public sealed class LeaseChecker(Action<Violation> report)
         }
     }
 
-    /// <summary>A process has ended: it serves nothing any more, whatever leases it had.</summary>
-    /// <param name="replica">Its replicas' id.</param>
+    /// <summary>Discards the leases of a process that has exited, because it can no longer serve reads.</summary>
+    /// <param name="replica">The replica id that the process uses in all buckets.</param>
     public void ForgetLeasesOf(ReplicaId replica)
     {
         foreach (var ofBucket in _leases.Values)

@@ -1,21 +1,24 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>A lease never ends while its owner may believe in it, that of a dead client does end, and no record outlives the lease that it belongs to. Not safe for concurrent use.</summary>
-/// <param name="report">Takes what is wrong.</param>
+/// <summary>
+/// Checks that a lease never ends before the deadline given to its owner, that the lease of a dead client does end, and that no record outlives its lease. Not
+/// thread-safe.
+/// </summary>
+/// <param name="report">Receives each violation.</param>
 public sealed class LeaseLifeChecker(Action<Violation> report)
 {
-    // Who has ended its lease, or believes in nothing any more, is not in here.
+    // The deadline given to each owner. Excludes leases that the owner has revoked or knows to have ended.
     private readonly Dictionary<LeaseId, TimeSpan> _believers = [];
 
-    /// <summary>An owner was told that its lease lives until some time.</summary>
+    /// <summary>Records that the store promised an owner its lease until the given time.</summary>
     public void ObserveBelief(LeaseId lease, TimeSpan until) => _believers[lease] = until;
 
-    /// <summary>An owner ends its lease, or has been told that it is over.</summary>
+    /// <summary>Records that an owner is revoking its lease, or has learned that it ended.</summary>
     public void ObserveEndOfBelief(LeaseId lease) => _believers.Remove(lease);
 
-    /// <summary>A lease ended, or a record because of it.</summary>
+    /// <summary>Records that a lease ended, or that a record was deleted because its lease ended.</summary>
     /// <param name="lease">The lease.</param>
-    /// <param name="now">When that was seen; not earlier than it happened.</param>
+    /// <param name="now">The time of the observation, which is not earlier than the event.</param>
     public void ObserveEnd(LeaseId lease, TimeSpan now)
     {
         if (_believers.TryGetValue(lease, out var until) && until > now)
@@ -24,10 +27,13 @@ public sealed class LeaseLifeChecker(Action<Violation> report)
         }
     }
 
-    /// <summary>Something of a lease is there long after all owners have died.</summary>
-    /// <param name="bucket">Where.</param>
+    /// <summary>Reports a lease, or a record attached to it, that still exists long after all owners have died.</summary>
+    /// <param name="bucket">The bucket that contains it.</param>
     /// <param name="lease">The lease.</param>
     /// <param name="isRecord">Whether it is a record that belongs to the lease, not the lease itself.</param>
     public void ObserveRemains(BucketId bucket, LeaseId lease, bool isRecord) => report(new Violation(
-        VerifiedProperty.Leases, isRecord ? $"bucket {bucket} has a record of the lease {lease}, which is over" : $"the lease {lease} in bucket {bucket} does not end, though its owner is dead"));
+        VerifiedProperty.Leases,
+        isRecord
+            ? $"bucket {bucket} has a record of the lease {lease}, which is over"
+            : $"the lease {lease} in bucket {bucket} does not end, though its owner is dead"));
 }

@@ -1,8 +1,10 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>Log matching (Raft figure 3): an index and a term stand for one content and one predecessor, in every log that ever was. By induction logs that share an entry are equal
-/// up to it. Not safe for concurrent use.</summary>
-/// <param name="report">Takes what is wrong.</param>
+/// <summary>
+/// Checks log matching (Raft figure 3): in every log ever observed, an index and a term determine the entry's content and its predecessor. By induction, logs
+/// that share an entry are equal up to that entry. Not thread-safe.
+/// </summary>
+/// <param name="report">Receives each violation.</param>
 public sealed class LogMatchingChecker(Action<Violation> report)
 {
     private readonly Dictionary<(BucketId, LogPosition), (ulong Content, Term? Previous)> _entries = [];
@@ -16,13 +18,13 @@ public sealed class LogMatchingChecker(Action<Violation> report)
         log.Apply(append);
         foreach (var entry in append.Entries)
         {
-            // The predecessor may have been dropped together with the append; then nothing is known of it.
+            // The same append may have compacted the predecessor, in which case its term is unknown.
             var previous = entry.Position.Index.Value > 1 ? log.TermAt(entry.Position.Index.Previous) : Term.None;
             Observe(append.Bucket, append.Replica, entry, previous);
         }
     }
 
-    /// <summary>A replica starts with what storage held; its next append continues that.</summary>
+    /// <summary>Records the log that a replica recovered from storage. Its next append continues that log.</summary>
     public void Observe(ReplicaRecovered recovered)
     {
         ArgumentNullException.ThrowIfNull(recovered);
@@ -49,12 +51,14 @@ public sealed class LogMatchingChecker(Action<Violation> report)
 
         if (known.Content != entry.Content)
         {
-            report(new Violation(VerifiedProperty.LogMatching, $"bucket {bucket}: replica {replica} has another entry at {entry.Position} than another log had"));
+            report(new Violation(
+                VerifiedProperty.LogMatching, $"bucket {bucket}: replica {replica} has another entry at {entry.Position} than another log had"));
         }
         else if (previous is { } term && known.Previous is { } knownTerm && term != knownTerm)
         {
             report(new Violation(
-                VerifiedProperty.LogMatching, $"bucket {bucket}: before {entry.Position} replica {replica} has an entry of term {term}, another log had one of term {knownTerm}"));
+                VerifiedProperty.LogMatching,
+                $"bucket {bucket}: before {entry.Position} replica {replica} has an entry of term {term}, another log had one of term {knownTerm}"));
         }
         else if (known.Previous is null)
         {

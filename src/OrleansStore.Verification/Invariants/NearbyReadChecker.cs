@@ -1,13 +1,16 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>Reads that a replica nearby answers show what they promise: what their client has seen, and everything that is older than their bound. For keys that hold a number which only rises. Not safe for concurrent use.</summary>
-/// <param name="report">Takes what is wrong.</param>
+/// <summary>
+/// Checks reads served by a nearby replica. A session read must include everything its client has seen, and a bounded-staleness read must include every write
+/// older than its bound. Each key must hold a number that only increases. Not thread-safe.
+/// </summary>
+/// <param name="report">Receives each violation.</param>
 public sealed class NearbyReadChecker(Action<Violation> report)
 {
-    // Per key, in the order of time, when clients were told that its number had come so far.
+    // For each key, the times at which a new highest number was returned to a client, in time order.
     private readonly Dictionary<StoreKey, List<(TimeSpan At, long Number)>> _told = [];
 
-    /// <summary>A client was told how far a number has come.</summary>
+    /// <summary>Records a number that was returned to a client.</summary>
     /// <param name="key">The key.</param>
     /// <param name="number">The number.</param>
     /// <param name="at">The time; not before that of the last call.</param>
@@ -24,10 +27,10 @@ public sealed class NearbyReadChecker(Action<Violation> report)
         }
     }
 
-    /// <summary>A client was shown a number, and had seen another one before.</summary>
+    /// <summary>Checks the result of a session read.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="number">What it was shown; 0 for no record.</param>
-    /// <param name="seen">The highest number that it had seen when it asked.</param>
+    /// <param name="number">The number that was read, or 0 if the record was missing.</param>
+    /// <param name="seen">The highest number that the client had seen when it sent the read.</param>
     public void ObserveSeen(StoreKey key, long number, long seen)
     {
         if (number < seen)
@@ -36,17 +39,19 @@ public sealed class NearbyReadChecker(Action<Violation> report)
         }
     }
 
-    /// <summary>A client was shown a number by a read with a bound.</summary>
+    /// <summary>Checks the result of a bounded-staleness read.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="number">What it was shown; 0 for no record.</param>
-    /// <param name="begun">When it asked.</param>
+    /// <param name="number">The number that was read, or 0 if the record was missing.</param>
+    /// <param name="begun">The time at which the read was sent.</param>
     /// <param name="maxStaleness">How old the answer may be.</param>
     public void ObserveBounded(StoreKey key, long number, TimeSpan begun, TimeSpan maxStaleness)
     {
         var (at, told) = _told.GetValueOrDefault(key)?.FindLast(each => each.At < begun - maxStaleness) ?? default;
         if (number < told)
         {
-            report(new Violation(VerifiedProperty.Staleness, $"a read of {key} that may be {maxStaleness} old was shown {number} at {begun}, although somebody was told of {told} at {at}"));
+            report(new Violation(
+                VerifiedProperty.Staleness,
+                $"a read of {key} that may be {maxStaleness} old was shown {number} at {begun}, although somebody was told of {told} at {at}"));
         }
     }
 }

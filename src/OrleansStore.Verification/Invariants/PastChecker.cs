@@ -1,18 +1,18 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>What a store says of the past is what was there: the record before each change, and reads at earlier revisions and times. Not safe for concurrent use.</summary>
-/// <param name="report">Takes what is wrong.</param>
+/// <summary>Checks that historical data is accurate: the previous record of each change, and reads at earlier revisions and times. Not thread-safe.</summary>
+/// <param name="report">Receives each violation.</param>
 public sealed class PastChecker(Action<Violation> report)
 {
     private readonly Dictionary<BucketId, Past> _buckets = [];
 
-    // Reads at a time: whoever asks, and whenever, is told the same.
+    // Results of point-in-time reads. Every read of the same key and time must return the same result.
     private readonly Dictionary<(StoreKey Key, WallTime Time), ulong> _moments = [];
 
-    // Reads of revisions whose changes have not been seen yet.
+    // Reads at a revision. They are checked later, because the changes up to that revision may not have been observed yet.
     private readonly List<(BucketId Bucket, StoreKey Key, Revision Revision, ulong Content)> _reads = [];
 
-    /// <summary>The changes of some consecutive revisions were seen. Those that were seen before, in another replica, are passed over.</summary>
+    /// <summary>Records the changes of consecutive revisions. Revisions already observed in another replica are skipped.</summary>
     /// <param name="bucket">The bucket.</param>
     /// <param name="from">The first revision.</param>
     /// <param name="last">The last revision.</param>
@@ -27,7 +27,7 @@ public sealed class PastChecker(Action<Violation> report)
 
         if (from > past.Last.Next)
         {
-            // What was changed in between nobody has seen: what is known begins anew.
+            // The changes in between were not observed, so the known history restarts here.
             past.Records.Clear();
             past.First = from;
         }
@@ -50,14 +50,14 @@ public sealed class PastChecker(Action<Violation> report)
         past.Last = last > past.Last ? last : past.Last;
     }
 
-    /// <summary>Somebody was shown a record as it was after a revision.</summary>
+    /// <summary>Records the result of a read at a revision.</summary>
     /// <param name="bucket">The bucket.</param>
     /// <param name="key">The key.</param>
     /// <param name="revision">The revision.</param>
     /// <param name="content">As <see cref="PastChange.After"/>.</param>
     public void ObserveRead(BucketId bucket, StoreKey key, Revision revision, ulong content) => _reads.Add((bucket, key, revision, content));
 
-    /// <summary>Somebody was shown a record as it was at a time.</summary>
+    /// <summary>Checks the result of a point-in-time read against earlier reads of the same key and time.</summary>
     public void ObserveRead(StoreKey key, WallTime time, ulong content)
     {
         if (!_moments.TryAdd((key, time), content) && _moments[(key, time)] != content)
@@ -67,7 +67,7 @@ public sealed class PastChecker(Action<Violation> report)
     }
 
     /// <summary>Compares the reads with the changes that were seen.</summary>
-    /// <returns>How many could be compared.</returns>
+    /// <returns>The number of reads that could be compared.</returns>
     public int CheckReads()
     {
         var compared = 0;
@@ -92,12 +92,12 @@ public sealed class PastChecker(Action<Violation> report)
     {
         public Dictionary<StoreKey, List<(Revision Revision, ulong Content)>> Records { get; } = [];
 
-        /// <summary>The revision from which on changes are known without a gap.</summary>
+        /// <summary>The first revision of the gapless known history.</summary>
         public Revision First { get; set; } = Revision.None.Next;
 
         public Revision Last { get; set; }
 
-        /// <summary>What a record was after a revision, as far as its changes have been added; 0 for none, null where that is not known.</summary>
+        /// <summary>Returns the content of a record after a revision, from the changes added so far: 0 if it was missing, null if unknown.</summary>
         public ulong? Find(StoreKey key, Revision revision)
         {
             var changes = Records.GetValueOrDefault(key) ?? [];

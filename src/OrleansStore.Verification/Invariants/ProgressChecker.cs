@@ -1,22 +1,25 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>Epochs, terms, commit indexes, applied indexes and revisions only rise; applied never passes commit. Not safe for concurrent use.</summary>
-/// <param name="report">Takes what is wrong.</param>
+/// <summary>
+/// Checks that epochs, terms, commit indexes, applied indexes and revisions never decrease, and that the applied index never exceeds the commit index. Not
+/// thread-safe.
+/// </summary>
+/// <param name="report">Receives each violation.</param>
 public sealed class ProgressChecker(Action<Violation> report)
 {
     private readonly Dictionary<(BucketId, ReplicaId), ProgressSeen> _last = [];
 
-    /// <summary>A replica was seen.</summary>
+    /// <summary>Compares a replica's progress with its previous observation.</summary>
     public void Observe(in ProgressSeen seen)
     {
         Require(seen.Applied <= seen.Commit, seen, $"applied index {seen.Applied} is beyond commit index {seen.Commit}");
         if (_last.TryGetValue((seen.Bucket, seen.Replica), out var last))
         {
-            // Durable, so also over restarts.
+            // The epoch is durable, so this also holds across restarts.
             Require(seen.Epoch >= last.Epoch, seen, $"epoch {last.Epoch} fell to {seen.Epoch}");
             if (seen.Activation == last.Activation)
             {
-                // A crash may take a term that was not durable yet, with the vote that nobody has seen; RecoveryChecker looks after the others.
+                // A crash may lose a term that was not yet durable, along with a vote that was never sent. RecoveryChecker covers durable terms.
                 Require(seen.Term >= last.Term, seen, $"term {last.Term} fell to {seen.Term}");
                 Require(seen.Commit >= last.Commit, seen, $"commit index {last.Commit} fell to {seen.Commit}");
                 Require(seen.Applied >= last.Applied, seen, $"applied index {last.Applied} fell to {seen.Applied}");

@@ -1,9 +1,9 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>How far a replica is.</summary>
+/// <summary>The progress of a replica.</summary>
 /// <param name="Bucket">The bucket.</param>
-/// <param name="Replica">Which replica.</param>
-/// <param name="Activation">Counts how often this replica was brought into memory. What is not durable may be lower after another activation.</param>
+/// <param name="Replica">The replica.</param>
+/// <param name="Activation">How often the replica has been loaded into memory. Values that are not durable may be lower in a later activation.</param>
 /// <param name="Epoch">The epoch of the topology that it works with.</param>
 /// <param name="Term">Its term.</param>
 /// <param name="Commit">The last entry known to be committed.</param>

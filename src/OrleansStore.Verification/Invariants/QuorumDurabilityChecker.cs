@@ -1,17 +1,20 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>What a leader calls committed, and what a client was told is applied, is durable on a quorum at that moment (invariant "durable before acknowledged"), and for good: what a leader
-/// commits by counting is of its own term, for an entry of an earlier one may be on a quorum and still be overwritten (Raft section 5.4.2, figure 8). Not safe for concurrent use.</summary>
-/// <param name="report">Takes what is wrong.</param>
+/// <summary>
+/// Checks that an entry is durable on a quorum when a leader commits it or a client receives its acknowledgement (invariant "durable before acknowledged").
+/// Also checks that a leader commits by counting only entries of its own term, because an entry of an earlier term can be on a quorum and still be overwritten
+/// (Raft section 5.4.2, figure 8). Not thread-safe.
+/// </summary>
+/// <param name="report">Receives each violation.</param>
 public sealed class QuorumDurabilityChecker(Action<Violation> report)
 {
     private readonly Dictionary<(BucketId, ReplicaId), Replica> _replicas = [];
     private readonly Dictionary<(BucketId, ulong), HashSet<LogPosition>> _marks = [];
 
-    // What a leader was first seen to count as committed in its term: it may have learned that much from the leader before it.
+    // The first commit index observed for each leader and term. The leader may have learned it from its predecessor.
     private readonly Dictionary<(BucketId, ReplicaId, Term), LogIndex> _firstCommits = [];
 
-    /// <summary>A replica asked for a write.</summary>
+    /// <summary>Records a write that a replica submitted to storage.</summary>
     public void Observe(AppendQueued append)
     {
         ArgumentNullException.ThrowIfNull(append);
@@ -21,9 +24,9 @@ public sealed class QuorumDurabilityChecker(Action<Violation> report)
         NoteMarks(append.Bucket, append.Entries);
     }
 
-    /// <summary>Storage acknowledged an append, and with it all before it.</summary>
+    /// <summary>Records that storage acknowledged an append, and therefore all earlier appends.</summary>
     /// <param name="bucket">The bucket.</param>
-    /// <param name="replica">Which replica.</param>
+    /// <param name="replica">The replica.</param>
     /// <param name="number">The append's number.</param>
     public void ObserveDurable(BucketId bucket, ReplicaId replica, long number)
     {
@@ -34,7 +37,7 @@ public sealed class QuorumDurabilityChecker(Action<Violation> report)
         }
     }
 
-    /// <summary>A replica was opened: what storage gave is durable.</summary>
+    /// <summary>Records that a replica was opened. The recovered log counts as durable.</summary>
     public void Observe(ReplicaRecovered recovered)
     {
         ArgumentNullException.ThrowIfNull(recovered);
@@ -44,7 +47,7 @@ public sealed class QuorumDurabilityChecker(Action<Violation> report)
         replica.Unacknowledged.Clear();
     }
 
-    /// <summary>A leader has a commit index.</summary>
+    /// <summary>Checks a leader's commit index.</summary>
     public void Observe(in CommitSeen seen)
     {
         var (bucket, commit) = (seen.Bucket, seen.Commit);
@@ -56,21 +59,26 @@ public sealed class QuorumDurabilityChecker(Action<Violation> report)
 
         var position = new LogPosition(commit, term);
 
-        // What an earlier leader committed may have been committed before the configuration became joint: that leader may not have applied it yet. Nobody is elected without the old half, which has the entry.
-        var isHeld = term == seen.Term ? seen.Voters.HasQuorum(voter => Holds(bucket, voter, position)) : seen.Voters.HasQuorumOfOneHalf(voter => Holds(bucket, voter, position));
+        // An earlier leader may have committed the entry before it applied the joint configuration, so a majority of one half is enough. No candidate can win
+        // without the old half, which has the entry.
+        var isHeld = term == seen.Term
+            ? seen.Voters.HasQuorum(voter => Holds(bucket, voter, position))
+            : seen.Voters.HasQuorumOfOneHalf(voter => Holds(bucket, voter, position));
         if (!isHeld)
         {
             report(new Violation(
-                VerifiedProperty.QuorumDurability, $"bucket {bucket}: replica {seen.Leader} counts {position} as committed, which is durable on {HoldersOf(bucket, seen.Voters, position)}"));
+                VerifiedProperty.QuorumDurability,
+                $"bucket {bucket}: replica {seen.Leader} counts {position} as committed, which is durable on {HoldersOf(bucket, seen.Voters, position)}"));
         }
         else if (!isFirst && term != seen.Term && commit > _firstCommits[(bucket, seen.Leader, seen.Term)])
         {
             report(new Violation(
-                VerifiedProperty.QuorumDurability, $"bucket {bucket}: replica {seen.Leader} counts {position} as committed, of an earlier term than its own, {seen.Term}: it may still be overwritten"));
+                VerifiedProperty.QuorumDurability,
+                $"bucket {bucket}: replica {seen.Leader} counts {position} as committed, of an earlier term than its own, {seen.Term}: it may still be overwritten"));
         }
     }
 
-    /// <summary>A client is told that its request was applied.</summary>
+    /// <summary>Checks a request that was acknowledged to a client as applied.</summary>
     /// <param name="bucket">The bucket.</param>
     /// <param name="mark">The request's mark; not 0.</param>
     /// <param name="voters">The configuration in force. While it is joint a majority of one half suffices: the entry may have been committed before it.</param>

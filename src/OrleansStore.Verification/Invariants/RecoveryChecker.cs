@@ -1,21 +1,24 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>What storage gives back is what was written: after a sleep all of it, after a crash a beginning of it that holds at least what was acknowledged. Not safe for concurrent use.</summary>
-/// <param name="report">Takes what is wrong.</param>
+/// <summary>
+/// Checks that storage recovers the data that was written. After a sleep it must recover all appends. After a crash it must recover a prefix that includes
+/// every acknowledged append. Not thread-safe.
+/// </summary>
+/// <param name="report">Receives each violation.</param>
 public sealed class RecoveryChecker(Action<Violation> report)
 {
     private readonly Dictionary<(BucketId, ReplicaId), Replica> _replicas = [];
 
-    /// <summary>A replica asked for a write.</summary>
+    /// <summary>Records a write that a replica submitted to storage.</summary>
     public void Observe(AppendQueued append)
     {
         ArgumentNullException.ThrowIfNull(append);
         ReplicaOf(append.Bucket, append.Replica).Unacknowledged.Enqueue(append);
     }
 
-    /// <summary>Storage acknowledged an append, and with it all before it.</summary>
+    /// <summary>Records that storage acknowledged an append, and therefore all earlier appends.</summary>
     /// <param name="bucket">The bucket.</param>
-    /// <param name="replica">Which replica.</param>
+    /// <param name="replica">The replica.</param>
     /// <param name="number">The append's number.</param>
     public void ObserveDurable(BucketId bucket, ReplicaId replica, long number)
     {
@@ -44,7 +47,9 @@ public sealed class RecoveryChecker(Action<Violation> report)
         replica.Unacknowledged.Clear();
     }
 
-    /// <summary>Whether what was recovered is the log after some beginning of the appends that were not acknowledged; after a mere sleep, after all of them.</summary>
+    /// <summary>
+    /// Returns whether the recovered log includes exactly some prefix of the unacknowledged appends, or all of them if the replica only slept.
+    /// </summary>
     private static bool TryMatch(Replica replica, ReplicaRecovered recovered)
     {
         while (true)
@@ -71,8 +76,10 @@ public sealed class RecoveryChecker(Action<Violation> report)
             return true;
         }
 
-        // A snapshot from the leader was durable, and the crash came before the log took note: storage resets the log to it (Raft section 7).
-        return recovered.Snapshot is { } snapshot && recovered.Vote == log.Vote && recovered.CompactedTo == snapshot && recovered.Entries.Count == 0 && !log.Holds(snapshot);
+        // The crash came after a snapshot from the leader became durable but before the log recorded it. Storage then resets the log to the snapshot (Raft
+        // section 7).
+        return recovered.Snapshot is { } snapshot && recovered.Vote == log.Vote && recovered.CompactedTo == snapshot && recovered.Entries.Count == 0
+            && !log.Holds(snapshot);
     }
 
     private Replica ReplicaOf(BucketId bucket, ReplicaId replica)

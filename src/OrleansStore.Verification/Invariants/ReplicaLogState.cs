@@ -1,6 +1,6 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>What the log of one replica should hold after some of its appends.</summary>
+/// <summary>The expected content of a replica's log after a sequence of appends.</summary>
 internal sealed class ReplicaLogState
 {
     private readonly List<LogEntry> _entries = [];
@@ -41,7 +41,7 @@ internal sealed class ReplicaLogState
         _entries.AddRange(recovered.Entries);
     }
 
-    /// <summary>The term of the entry at an index; null where the log does not reach so far, or no longer holds it.</summary>
+    /// <summary>Returns the term of the entry at an index, or null if the index is past the end of the log or was compacted.</summary>
     public Term? TermAt(LogIndex index)
     {
         if (index <= CompactedTo.Index)
@@ -53,12 +53,13 @@ internal sealed class ReplicaLogState
         return place < (ulong)_entries.Count ? _entries[(int)place].Position.Term : null;
     }
 
-    /// <summary>Whether the log, with the snapshot in front of it, holds an entry.</summary>
+    /// <summary>Returns whether the log, or the snapshot that precedes it, contains an entry.</summary>
     public bool Holds(LogPosition position) => position.Index < CompactedTo.Index || TermAt(position.Index) == position.Term;
 
     public bool Equals(DurableVote vote, LogPosition compactedTo, IReadOnlyList<LogEntry> entries) =>
         Vote == vote && CompactedTo == compactedTo && _entries.SequenceEqual(entries);
 
     public override string ToString() =>
-        $"term {Vote.Term}, vote {Vote.Vote}, {_entries.Count} entries after {CompactedTo}" + (_entries.Count > 0 ? $" up to {_entries[^1].Position}" : string.Empty);
+        $"term {Vote.Term}, vote {Vote.Vote}, {_entries.Count} entries after {CompactedTo}"
+            + (_entries.Count > 0 ? $" up to {_entries[^1].Position}" : string.Empty);
 }

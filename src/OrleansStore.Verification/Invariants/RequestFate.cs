@@ -1,6 +1,6 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>What became of a request, for good.</summary>
+/// <summary>The final outcome of a request.</summary>
 public enum RequestFate
 {
     /// <summary>It took effect.</summary>

@@ -2,20 +2,21 @@ using OrleansStore.Verification.Histories;
 
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>The revisions that clients are told rise in the order of real time, over all keys of a bucket, and each belongs to one change.</summary>
-/// <remarks>Linearizability is checked key by key; this ties the keys of a bucket together. Takes n log n steps.</remarks>
+/// <summary>Checks that the revisions returned to clients increase in real-time order across all keys of a bucket, and that no two changes share one.</summary>
+/// <remarks>Linearizability is checked key by key, so this check is what relates the keys of a bucket. It takes O(n log n) time.</remarks>
 public static class RevisionOrderChecker
 {
     /// <summary>Checks a history.</summary>
     /// <param name="history">All operations, in any order.</param>
-    /// <param name="bucketOf">The bucket of a key.</param>
-    /// <param name="report">Takes what is wrong.</param>
+    /// <param name="bucketOf">Returns the bucket of a key.</param>
+    /// <param name="report">Receives each violation.</param>
     public static void Check(IReadOnlyList<ClientOperation> history, Func<StoreKey, BucketId> bucketOf, Action<Violation> report)
     {
         ArgumentNullException.ThrowIfNull(history);
         ArgumentNullException.ThrowIfNull(bucketOf);
         ArgumentNullException.ThrowIfNull(report);
-        var tellings = history.Where(operation => operation.Fate == OperationFate.Decided).Select(operation => Tell(operation, bucketOf)).Where(telling => telling.Revision != Revision.None);
+        var tellings = history.Where(operation => operation.Fate == OperationFate.Decided).Select(operation => Tell(operation, bucketOf))
+            .Where(telling => telling.Revision != Revision.None);
         foreach (var bucket in tellings.GroupBy(telling => telling.Bucket))
         {
             Check(bucket.Key, [.. bucket], report);
@@ -29,7 +30,9 @@ public static class RevisionOrderChecker
         {
             if (!changes.TryAdd(change.Revision, change))
             {
-                report(new Violation(VerifiedProperty.RevisionOrder, $"bucket {bucket}: two changes were told revision {change.Revision}: at {changes[change.Revision].End} and at {change.End}"));
+                report(new Violation(
+                    VerifiedProperty.RevisionOrder,
+                    $"bucket {bucket}: two changes were told revision {change.Revision}: at {changes[change.Revision].End} and at {change.End}"));
             }
         }
 

@@ -1,15 +1,18 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>State machine safety (Raft figure 3) by content: equal state at equal applied index, over replicas, restarts and snapshots. Not safe for concurrent use.</summary>
-/// <param name="report">Takes what is wrong.</param>
+/// <summary>
+/// Checks state machine safety (Raft figure 3): equal applied indexes imply equal states, across replicas, restarts and snapshots. Not thread-safe.
+/// </summary>
+/// <param name="report">Receives each violation.</param>
 public sealed class StateEqualityChecker(Action<Violation> report)
 {
     private readonly Dictionary<(BucketId, LogIndex), (ReplicaId Replica, ulong Hash)> _states = [];
 
-    /// <summary>A state was seen.</summary>
+    /// <summary>Compares a state with the first one observed at the same applied index.</summary>
     public void Observe(in StateSeen seen)
     {
-        if (!_states.TryAdd((seen.Bucket, seen.Applied), (seen.Replica, seen.Hash)) && _states[(seen.Bucket, seen.Applied)] is var first && first.Hash != seen.Hash)
+        if (!_states.TryAdd((seen.Bucket, seen.Applied), (seen.Replica, seen.Hash)) && _states[(seen.Bucket, seen.Applied)] is var first
+            && first.Hash != seen.Hash)
         {
             report(new Violation(
                 VerifiedProperty.StateEquality,

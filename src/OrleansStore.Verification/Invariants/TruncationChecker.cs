@@ -1,12 +1,12 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>The prefix of a log is dropped only when a durable snapshot covers it (invariant "snapshot before truncation"). Keeps nothing between two observations.</summary>
-/// <param name="report">Takes what is wrong.</param>
+/// <summary>Checks that a log prefix is dropped only when a durable snapshot covers it (invariant "snapshot before truncation"). Stateless.</summary>
+/// <param name="report">Receives each violation.</param>
 public sealed class TruncationChecker(Action<Violation> report)
 {
-    /// <summary>A replica asked for a write.</summary>
+    /// <summary>Checks a write that a replica submitted to storage.</summary>
     /// <param name="append">The write.</param>
-    /// <param name="snapshot">The newest snapshot that was durable when it did; null where there was none.</param>
+    /// <param name="snapshot">The newest snapshot that was durable at that time, or null if there was none.</param>
     public void Observe(AppendQueued append, LogPosition? snapshot)
     {
         ArgumentNullException.ThrowIfNull(append);

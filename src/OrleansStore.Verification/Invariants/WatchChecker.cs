@@ -1,13 +1,16 @@
 namespace OrleansStore.Verification.Invariants;
 
-/// <summary>Compares what a watch was told, over all its connections, with what has happened: ordered, unique, atomic, without a gap, and nothing but the truth.</summary>
+/// <summary>
+/// Compares the events that a watch received, over all its connections, with the bucket's history. They must be ordered, unique, atomic per revision, complete
+/// and accurate.
+/// </summary>
 public static class WatchChecker
 {
     /// <summary>Checks one bucket of a watch that began before the first change and has caught up.</summary>
     /// <param name="bucket">The bucket.</param>
-    /// <param name="told">What was told of it, one element per event, in the order in which it came.</param>
-    /// <param name="happened">What the bucket's history has of the watched keys, one element per revision.</param>
-    /// <param name="report">Takes what is wrong.</param>
+    /// <param name="told">The events received for the bucket, in arrival order.</param>
+    /// <param name="happened">The changes to the watched keys in the bucket's history, one element per revision.</param>
+    /// <param name="report">Receives each violation.</param>
     public static void Check(BucketId bucket, IReadOnlyList<RevisionChanges> told, IReadOnlyList<RevisionChanges> happened, Action<Violation> report)
     {
         ArgumentNullException.ThrowIfNull(told);
@@ -30,7 +33,8 @@ public static class WatchChecker
             }
             else if (Describe(heard) is var said && said != Describe(revision))
             {
-                report(new Violation(VerifiedProperty.Watches, $"bucket {bucket}: revision {revision.Revision} was told as {said}, and was {Describe(revision)}"));
+                report(new Violation(
+                    VerifiedProperty.Watches, $"bucket {bucket}: revision {revision.Revision} was told as {said}, and was {Describe(revision)}"));
             }
         }
 
@@ -41,5 +45,8 @@ public static class WatchChecker
     }
 
     private static string Describe(RevisionChanges revision) =>
-        string.Join(", ", revision.Changes.Select(static change => $"{change.Kind} {change.Key} {(change.Record is { } record ? Convert.ToHexString(record.Value.Span) : "")}"));
+        string.Join(
+            ", ",
+            revision.Changes.Select(
+                static change => $"{change.Kind} {change.Key} {(change.Record is { } record ? Convert.ToHexString(record.Value.Span) : "")}"));
 }

@@ -2,12 +2,13 @@ using OrleansStore.Verification.Nemesis.Faults;
 
 namespace OrleansStore.Verification.Nemesis;
 
-/// <summary>A cluster that somebody else runs: it is watched under load, and nothing is done to it.</summary>
+/// <summary>An externally managed cluster. The run puts it under load and observes it, but injects no faults.</summary>
 /// <param name="endpoints">The HTTP address of each of its datacenters; at least one.</param>
 public sealed class AttachedCluster(IReadOnlyList<Uri> endpoints) : IFaultTarget
 {
     /// <inheritdoc/>
-    public string Description => $"a running cluster of {endpoints.Count} datacenters: {string.Join(", ", endpoints.Select(endpoint => endpoint.GetLeftPart(UriPartial.Authority)))}";
+    public string Description =>
+        $"a running cluster of {endpoints.Count} datacenters: {string.Join(", ", endpoints.Select(endpoint => endpoint.GetLeftPart(UriPartial.Authority)))}";
 
     /// <inheritdoc/>
     public IReadOnlyList<Uri> Endpoints => endpoints;
@@ -21,7 +22,8 @@ public sealed class AttachedCluster(IReadOnlyList<Uri> endpoints) : IFaultTarget
 
     /// <inheritdoc/>
     /// <exception cref="NotSupportedException">Always.</exception>
-    public Task InjectAsync(FaultEvent fault, CancellationToken cancellationToken) => throw new NotSupportedException("Nothing is done to a cluster of somebody else.");
+    public Task InjectAsync(FaultEvent fault, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("Nothing is done to a cluster of somebody else.");
 
     /// <inheritdoc/>
     public Task HealAsync(FaultEvent fault) => Task.CompletedTask;

@@ -4,31 +4,39 @@ using OrleansStore.Verification.Nemesis.Workload;
 
 namespace OrleansStore.Verification.Nemesis;
 
-/// <summary>Carries a schedule out, one fault after the other, each on a cluster that has come back from the one before: every datacenter is ready, and every client was answered.</summary>
-internal sealed class FaultInjector(IFaultTarget target, ReadinessProbe probe, ServiceProbe service, WorkProgress progress, TimeSpan recoveryBound, NemesisClock clock)
+/// <summary>
+/// Executes a fault schedule, one fault at a time. After each fault it waits until every datacenter is ready and every client has received a response.
+/// </summary>
+internal sealed class FaultInjector(
+    IFaultTarget target, ReadinessProbe probe, ServiceProbe service, WorkProgress progress, TimeSpan recoveryBound, NemesisClock clock)
 {
-    // What the recovery from one fault left to do is not to be taken for what the next one does.
+    // A pause after recovery, so that the after-effects of one fault are not attributed to the next.
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(1);
 
-    // A datacenter that says it is ready has done most of its recovery, so it must serve within this part of the bound.
+    // A datacenter that reports ready has done most of its recovery, so it must serve within the recovery bound divided by this number.
     private const int ReadyDivisor = 3;
 
     private readonly List<FaultWindow> _windows = [];
     private readonly List<string> _notRecovered = [];
 
-    /// <summary>The faults so far. To be read once <see cref="RunAsync"/> has ended.</summary>
+    /// <summary>The faults injected so far. Read this only after <see cref="RunAsync"/> has completed.</summary>
     public IReadOnlyList<FaultWindow> Windows => _windows;
 
-    /// <summary>What did not come back, one sentence each. To be read once <see cref="RunAsync"/> has ended.</summary>
+    /// <summary>One sentence for each failure to recover. Read this only after <see cref="RunAsync"/> has completed.</summary>
     public IReadOnlyList<string> NotRecovered => _notRecovered;
 
-    /// <summary>What is being done, in words; null for nothing. Safe to read at any time.</summary>
+    /// <summary>A description of the active fault, or null if there is none. Safe to read at any time.</summary>
     public string? Current { get; private set; }
 
-    /// <summary>Injects and heals until the schedule is done, the cluster does not come back, or the token is cancelled. Nothing is left broken in any case.</summary>
-    /// <param name="schedule">What to do.</param>
-    /// <param name="end">No fault begins that would not be over by then, unless its kind has not come yet: a cluster that takes long to come back spares itself nothing.</param>
-    /// <param name="cancellationToken">Ends it early.</param>
+    /// <summary>
+    /// Injects and heals faults until the schedule ends, the cluster fails to recover, or the token is cancelled. Always heals the last fault.
+    /// </summary>
+    /// <param name="schedule">The faults to inject.</param>
+    /// <param name="end">
+    /// A fault that would last beyond this time is skipped, unless its kind has not been injected yet. A cluster that recovers slowly therefore still gets
+    /// every kind.
+    /// </param>
+    /// <param name="cancellationToken">Stops the schedule early.</param>
     public async Task RunAsync(IReadOnlyList<FaultEvent> schedule, TimeSpan end, CancellationToken cancellationToken)
     {
         try
@@ -38,11 +46,13 @@ internal sealed class FaultInjector(IFaultTarget target, ReadinessProbe probe, S
                 await clock.WaitUntilAsync(fault.Start, cancellationToken).ConfigureAwait(false);
                 if (clock.Now + fault.Duration > end && _windows.Exists(window => window.Event.Kind == fault.Kind))
                 {
-                    // The cluster took so long to come back that the time is up.
+                    // Earlier recoveries took so long that no time is left for this fault.
                     continue;
                 }
 
-                var isDone = fault.Kind == FaultKind.Replace ? await ReplaceAllAsync(fault, cancellationToken).ConfigureAwait(false) : await StrikeAsync(fault, cancellationToken).ConfigureAwait(false);
+                var isDone = fault.Kind == FaultKind.Replace
+                    ? await ReplaceAllAsync(fault, cancellationToken).ConfigureAwait(false)
+                    : await StrikeAsync(fault, cancellationToken).ConfigureAwait(false);
                 if (!isDone || !await RecoverAsync(fault, cancellationToken).ConfigureAwait(false))
                 {
                     break;
@@ -53,12 +63,12 @@ internal sealed class FaultInjector(IFaultTarget target, ReadinessProbe probe, S
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // Stopped early, healed.
+            // The run was stopped early. StrikeAsync has already healed the fault.
         }
     }
 
-    /// <summary>Replaces one datacenter after the other as an operator does who waits for what they say of themselves, and for nothing else.</summary>
-    /// <returns>Whether all were.</returns>
+    /// <summary>Replaces the datacenters one by one, like an operator who waits only for their health endpoints.</summary>
+    /// <returns>Whether all datacenters were replaced.</returns>
     private async Task<bool> ReplaceAllAsync(FaultEvent first, CancellationToken cancellationToken)
     {
         var started = first.Victim;
@@ -83,7 +93,7 @@ internal sealed class FaultInjector(IFaultTarget target, ReadinessProbe probe, S
         return true;
     }
 
-    /// <returns>Whether everybody was served whom the fault spares.</returns>
+    /// <returns>Whether every datacenter that the fault does not affect served requests.</returns>
     private async Task<bool> StrikeAsync(FaultEvent fault, CancellationToken cancellationToken)
     {
         var injected = clock.Now;
@@ -93,7 +103,7 @@ internal sealed class FaultInjector(IFaultTarget target, ReadinessProbe probe, S
             await target.InjectAsync(fault, cancellationToken).ConfigureAwait(false);
             await clock.WaitUntilAsync(injected + fault.Duration, cancellationToken).ConfigureAwait(false);
 
-            // Before the fault is healed, because the datacenters that it spares must be able to serve without the others.
+            // Probe before healing, because the unaffected datacenters must be able to serve without the others.
             var spared = Enumerable.Range(0, target.Endpoints.Count).Where(fault.Spares).ToList();
             if (await service.FindUnservedAsync(spared, recoveryBound, cancellationToken).ConfigureAwait(false) is { } unserved)
             {
@@ -121,9 +131,11 @@ internal sealed class FaultInjector(IFaultTarget target, ReadinessProbe probe, S
             return false;
         }
 
-        if (await service.FindUnservedAsync([.. Enumerable.Range(0, target.Endpoints.Count)], recoveryBound / ReadyDivisor, cancellationToken).ConfigureAwait(false) is { } unserved)
+        if (await service.FindUnservedAsync(
+            [.. Enumerable.Range(0, target.Endpoints.Count)], recoveryBound / ReadyDivisor, cancellationToken).ConfigureAwait(false) is { } unserved)
         {
-            _notRecovered.Add($"After \"{FaultText.Describe(fault)}\" all said that they were ready; for {(recoveryBound / ReadyDivisor).TotalSeconds:0} s from then on {unserved}.");
+            _notRecovered.Add(
+                $"After \"{FaultText.Describe(fault)}\" all said that they were ready; for {(recoveryBound / ReadyDivisor).TotalSeconds:0} s from then on {unserved}.");
             return false;
         }
 

@@ -1,6 +1,6 @@
 namespace OrleansStore.Verification.Nemesis;
 
-/// <summary>The time since a run began. Safe for concurrent use.</summary>
+/// <summary>The time since a run began. Thread-safe.</summary>
 internal sealed class NemesisClock(TimeProvider time)
 {
     private readonly long _origin = time.GetTimestamp();
@@ -9,7 +9,7 @@ internal sealed class NemesisClock(TimeProvider time)
 
     public TimeSpan Now => time.GetElapsedTime(_origin);
 
-    /// <summary>Waits until a moment of the run; returns at once where it is past.</summary>
+    /// <summary>Waits until the given time since the start of the run. Returns immediately if that time has passed.</summary>
     public async Task WaitUntilAsync(TimeSpan moment, CancellationToken cancellationToken)
     {
         if (moment - Now is var wait && wait > TimeSpan.Zero)

@@ -1,18 +1,18 @@
 namespace OrleansStore.Verification.Nemesis;
 
-/// <summary>What a run is at.</summary>
+/// <summary>The phases of a run.</summary>
 public enum NemesisPhase
 {
     /// <summary>Waiting for every datacenter to be ready.</summary>
     Starting = 1,
 
-    /// <summary>Clients work as fast as they can, for the load to be found.</summary>
+    /// <summary>Clients run without a rate limit to measure the maximum throughput.</summary>
     Measuring = 2,
 
-    /// <summary>Clients work, faults come.</summary>
+    /// <summary>Clients run while faults are injected.</summary>
     Faults = 3,
 
-    /// <summary>All is healed; every client must be answered.</summary>
+    /// <summary>All faults are healed, and every client must receive a response.</summary>
     Recovering = 4,
 
     /// <summary>Every key is read through every datacenter.</summary>
@@ -21,6 +21,6 @@ public enum NemesisPhase
     /// <summary>The history is checked.</summary>
     Checking = 6,
 
-    /// <summary>The keys of the run are removed, from a cluster that outlasts it.</summary>
+    /// <summary>The keys of the run are deleted, if the cluster outlives the run.</summary>
     Removing = 7,
 }

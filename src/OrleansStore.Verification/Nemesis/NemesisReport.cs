@@ -5,73 +5,74 @@ using OrleansStore.Verification.Nemesis.Statistics;
 
 namespace OrleansStore.Verification.Nemesis;
 
-/// <summary>What a run found. Immutable.</summary>
+/// <summary>The results of a run. Immutable.</summary>
 public sealed record NemesisReport
 {
-    /// <summary>What was done.</summary>
+    /// <summary>The options of the run.</summary>
     public required NemesisOptions Options { get; init; }
 
-    /// <summary>The cluster, in words.</summary>
+    /// <summary>A description of the cluster.</summary>
     public required string Target { get; init; }
 
-    /// <summary>Faults that never came, with the reason: not possible, or no time for them.</summary>
+    /// <summary>The requested fault kinds that were never injected, each with the reason: unsupported, or not enough time.</summary>
     public required IReadOnlyDictionary<FaultKind, string> Omitted { get; init; }
 
     /// <summary>The faults as they happened.</summary>
     public required IReadOnlyList<FaultWindow> Faults { get; init; }
 
-    /// <summary>How many operations a second the clients began together; null where nothing held them back.</summary>
+    /// <summary>The total number of operations started per second, or null if the rate was unlimited.</summary>
     public required double? Rate { get; init; }
 
-    /// <summary>How many operations a second were answered while the load was measured; null where it was not.</summary>
+    /// <summary>The measured maximum throughput in operations per second, or null if it was not measured.</summary>
     public required double? MeasuredMaximum { get; init; }
 
     /// <summary>When the clients stopped, from the beginning of the run.</summary>
     public required TimeSpan Worked { get; init; }
 
-    /// <summary>What the checks of the history came to.</summary>
+    /// <summary>The result of checking the history.</summary>
     public required HistoryVerdict History { get; init; }
 
-    /// <summary>What those were told who watched the keys.</summary>
+    /// <summary>The result of checking the watches.</summary>
     public WatchVerdict Watches { get; init; } = WatchVerdict.None;
 
-    /// <summary>What locks and leases did.</summary>
+    /// <summary>The result of checking locks and leases.</summary>
     public HolderVerdict Holders { get; init; } = HolderVerdict.None;
 
-    /// <summary>Answers to one request id that differ, one sentence each.</summary>
+    /// <summary>One sentence for each case of conflicting responses to the same request id.</summary>
     public required IReadOnlyList<string> Contradictions { get; init; }
 
-    /// <summary>Requests that were refused for good although nothing was wrong with them, one sentence for each client and reason.</summary>
+    /// <summary>Valid requests that were permanently rejected, one sentence for each client and reason.</summary>
     public required IReadOnlyList<string> Refusals { get; init; }
 
     /// <summary>How often a write was sent again under its id.</summary>
     public required long Repeats { get; init; }
 
-    /// <summary>What did not come back in time after a fault, ended by itself, or took no writes in the end; one sentence each.</summary>
+    /// <summary>One sentence for each failure to recover in time, unexpected process exit, or failure to serve at the end of the run.</summary>
     public required IReadOnlyList<string> NotRecovered { get; init; }
 
-    /// <summary>How long after all was healed the last client was answered.</summary>
+    /// <summary>The time from the last heal until every client had received a response.</summary>
     public required TimeSpan Recovery { get; init; }
 
-    /// <summary>How many keys of the run may be left in a cluster that outlasts it, because it did not take their removal.</summary>
+    /// <summary>The number of the run's keys that may remain in the cluster because deleting them failed.</summary>
     public int KeysLeft { get; init; }
 
-    /// <summary>What clients felt, by kind of fault.</summary>
+    /// <summary>The impact on clients, by kind of fault.</summary>
     public required IReadOnlyList<FaultImpact> Impacts { get; init; }
 
     /// <summary>Latency over time, by the second.</summary>
     public required IReadOnlyList<LatencySecond> Seconds { get; init; }
 
-    /// <summary>Latency by what was done.</summary>
+    /// <summary>Latency by kind of operation.</summary>
     public required IReadOnlyList<OperationSummary> Operations { get; init; }
 
-    /// <summary>Whether it was stopped before its time.</summary>
+    /// <summary>Whether the run was stopped early.</summary>
     public required bool WasStopped { get; init; }
 
-    /// <summary>All that is wrong, one sentence each, but for the order of the history.</summary>
-    public IEnumerable<string> Complaints => [.. History.LostWrites, .. Watches.Violations, .. Holders.Violations, .. Contradictions, .. Refusals, .. NotRecovered];
+    /// <summary>One sentence for each problem found, excluding linearizability violations.</summary>
+    public IEnumerable<string> Complaints =>
+        [.. History.LostWrites, .. Watches.Violations, .. Holders.Violations, .. Contradictions, .. Refusals, .. NotRecovered];
 
-    /// <summary>Whether everything holds: linearizable, nothing lost, nothing twice, nothing refused, all came back.</summary>
+    /// <summary>Whether the run completed with a linearizable history and no other problems.</summary>
     public bool IsPassed => History.Linearizability == LinearizabilityVerdict.Linearizable && !Complaints.Any() && !WasStopped;
 
     /// <summary>The verdict in one sentence.</summary>

@@ -1,8 +1,8 @@
 namespace OrleansStore.Verification.Nemesis;
 
-/// <summary>How far a run is. Immutable.</summary>
-/// <param name="Phase">What it is at.</param>
-/// <param name="Share">How much of the phase is done, from 0 to 1; null where nobody knows.</param>
+/// <summary>The progress of a run. Immutable.</summary>
+/// <param name="Phase">The current phase.</param>
+/// <param name="Share">The completed fraction of the phase, from 0 to 1, or null if unknown.</param>
 /// <param name="Answered">How many operations have been answered.</param>
-/// <param name="Fault">What is being done to the cluster, in words; null for nothing.</param>
+/// <param name="Fault">A description of the active fault, or null if there is none.</param>
 public sealed record NemesisStatus(NemesisPhase Phase, double? Share, long Answered, string? Fault);

@@ -4,7 +4,10 @@ using OrleansStore.Client.Http;
 
 namespace OrleansStore.Verification.Nemesis;
 
-/// <summary>Asks datacenters whether they are ready, and whether all of their replicas are alive: one that has stopped by itself does not end its process, and others serve in its place.</summary>
+/// <summary>
+/// Checks that datacenters are ready and that none of their replicas has failed. A failed replica needs its own check, because its process keeps running and
+/// other replicas serve its bucket.
+/// </summary>
 internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock clock) : IDisposable
 {
     private const int MaxReasonLength = 500;
@@ -16,9 +19,9 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
     private readonly HttpMessageInvoker _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, ConnectTimeout = Patience });
 
     /// <summary>Waits until every datacenter is ready.</summary>
-    /// <param name="bound">How long, at most.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>The datacenters that were not when the bound was reached, each with the reason it gave; empty if all are.</returns>
+    /// <param name="bound">The maximum time to wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The datacenters that were still not ready at the timeout, each with its reason. Empty if all are ready.</returns>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<IReadOnlyList<string>> AwaitAllAsync(TimeSpan bound, CancellationToken cancellationToken)
     {
@@ -26,7 +29,8 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
         while (true)
         {
             var reasons = await Task.WhenAll(endpoints.Select(endpoint => FindReasonAsync(endpoint, cancellationToken))).ConfigureAwait(false);
-            var missing = endpoints.Zip(reasons).Where(pair => pair.Second is not null).Select(pair => $"{pair.First.Authority} was not ready ({pair.Second})").ToList();
+            var missing = endpoints.Zip(reasons).Where(pair => pair.Second is not null).Select(pair => $"{pair.First.Authority} was not ready ({pair.Second})")
+                .ToList();
             if (missing.Count == 0 || clock.Now >= deadline)
             {
                 return missing;
@@ -36,21 +40,23 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
         }
     }
 
-    /// <summary>Waits until a datacenter that was started says that it is ready, and another one that it may be stopped.</summary>
-    /// <param name="started">The place of the one that was started.</param>
-    /// <param name="next">The place of the one that is to be stopped next.</param>
-    /// <param name="bound">How long, at most.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>Null when both said so; else who did not, with the reason it gave.</returns>
+    /// <summary>Waits until a restarted datacenter reports ready and the next one reports that it is safe to stop.</summary>
+    /// <param name="started">The index of the restarted datacenter.</param>
+    /// <param name="next">The index of the datacenter to stop next.</param>
+    /// <param name="bound">The maximum time to wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>Null on success. Otherwise, the datacenter that failed its check and the reason it gave.</returns>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<string?> AwaitNextStopAsync(int started, int next, TimeSpan bound, CancellationToken cancellationToken)
     {
         var deadline = clock.Now + bound;
         while (true)
         {
-            var reason = await AskAsync(endpoints[started], "/health/ready", cancellationToken).ConfigureAwait(false) is { } notReady ? $"{endpoints[started].Authority} was not ready ({notReady})"
-                : await AskAsync(endpoints[next], OkToStop, cancellationToken).ConfigureAwait(false) is { } needed ? $"{endpoints[next].Authority} could not be stopped ({needed})"
-                : null;
+            var reason = await AskAsync(endpoints[started], "/health/ready", cancellationToken).ConfigureAwait(false) is { } notReady
+                ? $"{endpoints[started].Authority} was not ready ({notReady})"
+                : await AskAsync(endpoints[next], OkToStop, cancellationToken).ConfigureAwait(false) is { } needed
+                    ? $"{endpoints[next].Authority} could not be stopped ({needed})"
+                    : null;
             if (reason is null || clock.Now >= deadline)
             {
                 return reason;
@@ -62,19 +68,22 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
 
     public void Dispose() => _http.Dispose();
 
-    // Null where it is ready, and all of its replicas are alive.
+    // Returns null if the datacenter is ready and none of its replicas has failed.
     private async Task<string?> FindReasonAsync(Uri endpoint, CancellationToken cancellationToken) =>
-        await AskAsync(endpoint, "/health/ready", cancellationToken).ConfigureAwait(false) ?? await TryAsync(token => FindStoppedAsync(endpoint, token), cancellationToken).ConfigureAwait(false);
+        await AskAsync(endpoint, "/health/ready", cancellationToken).ConfigureAwait(false)
+            ?? await TryAsync(token => FindStoppedAsync(endpoint, token), cancellationToken).ConfigureAwait(false);
 
-    // Null where the answer is yes.
+    // Returns null if the health check passes.
     private Task<string?> AskAsync(Uri endpoint, string path, CancellationToken cancellationToken) => TryAsync(
         async token =>
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(endpoint, path));
             using var response = await _http.SendAsync(request, token).ConfigureAwait(false);
 
-            // Releases before the one that tells whether a datacenter may be stopped do not know the question.
-            return response.IsSuccessStatusCode || (response.StatusCode == HttpStatusCode.NotFound && path == OkToStop) ? null : Shorten(await response.Content.ReadAsStringAsync(token).ConfigureAwait(false));
+            // Older releases do not have the ok-to-stop endpoint.
+            return response.IsSuccessStatusCode || (response.StatusCode == HttpStatusCode.NotFound && path == OkToStop)
+                ? null
+                : Shorten(await response.Content.ReadAsStringAsync(token).ConfigureAwait(false));
         },
         cancellationToken);
 

@@ -2,17 +2,19 @@ using OrleansStore.Verification.Nemesis.Workload;
 
 namespace OrleansStore.Verification.Nemesis;
 
-/// <summary>Asks datacenters to do what they are there for: a write and a read for every family of keys in use. What it is told stands in the history like that of any client.</summary>
-/// <param name="askers">For each datacenter those who ask, which share the families among them.</param>
+/// <summary>
+/// Checks that datacenters serve a write and a read for every key family in use. The results are recorded in the history like those of any other client.
+/// </summary>
+/// <param name="askers">The probing clients of each datacenter. They divide the families among themselves.</param>
 /// <param name="families">The keys.</param>
 /// <param name="clock">The time of the run.</param>
 internal sealed class ServiceProbe(IReadOnlyList<IReadOnlyList<WorkClient>> askers, KeyFamilies families, NemesisClock clock)
 {
-    /// <summary>Asks again and again until everything was answered.</summary>
-    /// <param name="datacenters">The places of the datacenters that must serve; nothing is asked of the others.</param>
-    /// <param name="bound">After how long nothing more is asked, above zero.</param>
-    /// <param name="cancellationToken">Ends it early.</param>
-    /// <returns>Null where all was answered; else through which datacenters how much was not.</returns>
+    /// <summary>Retries until every write and read has been answered, or the time is up.</summary>
+    /// <param name="datacenters">The indexes of the datacenters that must serve. The others are not probed.</param>
+    /// <param name="bound">The time after which no further request is sent. Above zero.</param>
+    /// <param name="cancellationToken">Cancels the probe.</param>
+    /// <returns>Null if all requests were answered. Otherwise, a description of the unanswered requests per datacenter.</returns>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<string?> FindUnservedAsync(IReadOnlyCollection<int> datacenters, TimeSpan bound, CancellationToken cancellationToken)
     {
@@ -21,10 +23,13 @@ internal sealed class ServiceProbe(IReadOnlyList<IReadOnlyList<WorkClient>> aske
         var unserved = await Task.WhenAll(datacenters.Select(async datacenter =>
         {
             var own = askers[datacenter];
-            var missing = await Task.WhenAll(own.Select((asker, i) => AskAsync(asker, wanted.Where((_, place) => place % own.Count == i), deadline, cancellationToken))).ConfigureAwait(false);
+            var missing = await Task.WhenAll(
+                own.Select(
+                    (asker, i) => AskAsync(asker, wanted.Where((_, place) => place % own.Count == i), deadline, cancellationToken))).ConfigureAwait(false);
             return (Datacenter: datacenter, Writes: missing.Sum(one => one.Writes), Reads: missing.Sum(one => one.Reads));
         })).ConfigureAwait(false);
-        var sentences = unserved.Where(one => one.Writes + one.Reads > 0).Select(one => $"dc{one.Datacenter + 1} did not serve writes to {one.Writes} and reads of {one.Reads} of {wanted.Count} keys").ToList();
+        var sentences = unserved.Where(one => one.Writes + one.Reads > 0)
+            .Select(one => $"dc{one.Datacenter + 1} did not serve writes to {one.Writes} and reads of {one.Reads} of {wanted.Count} keys").ToList();
         return sentences.Count == 0 ? null : string.Join(", ", sentences);
     }
 

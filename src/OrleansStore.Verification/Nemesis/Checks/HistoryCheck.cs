@@ -5,7 +5,7 @@ using OrleansStore.Verification.Nemesis.Workload;
 
 namespace OrleansStore.Verification.Nemesis.Checks;
 
-/// <summary>Checks the history of a run, part by part, on all cores.</summary>
+/// <summary>Checks the history of a run, one key family at a time on each core.</summary>
 internal sealed class HistoryCheck(RecordedHistory history, KeyFamilies families, TimeSpan finalFrom)
 {
     private readonly ConcurrentQueue<string> _lost = new();
@@ -16,7 +16,7 @@ internal sealed class HistoryCheck(RecordedHistory history, KeyFamilies families
     /// <summary>The share that is done, from 0 to 1. Safe to read at any time.</summary>
     public double Progress => history.FamilyCount == 0 ? 1 : (double)Volatile.Read(ref _checked) / history.FamilyCount;
 
-    /// <summary>Checks everything. The first contradiction ends the search for others; lost writes are looked for all the same.</summary>
+    /// <summary>Checks all families. The linearizability search stops at the first counterexample, but the check for lost writes continues.</summary>
     public async Task<HistoryVerdict> RunAsync()
     {
         await Parallel.ForEachAsync(
@@ -31,12 +31,14 @@ internal sealed class HistoryCheck(RecordedHistory history, KeyFamilies families
         var verdict = _counterexample is not null ? LinearizabilityVerdict.NotLinearizable
             : _undecided > 0 ? LinearizabilityVerdict.Undecided
             : LinearizabilityVerdict.Linearizable;
-        return new HistoryVerdict(verdict, history.OperationCount, history.FamilyCount, _undecided, _counterexample, [.. _lost.Take(HistoryVerdict.MaxSentences)]);
+        return new HistoryVerdict(
+            verdict, history.OperationCount, history.FamilyCount, _undecided, _counterexample, [.. _lost.Take(HistoryVerdict.MaxSentences)]);
     }
 
     private void Check(int family)
     {
-        foreach (var lost in LostWriteChecker.Check([.. history.RecordsOf(family)], finalFrom.Ticks, key => Encoding.UTF8.GetString(families.KeyOf(key).Bytes.Span)))
+        foreach (var lost in LostWriteChecker.Check(
+            [.. history.RecordsOf(family)], finalFrom.Ticks, key => Encoding.UTF8.GetString(families.KeyOf(key).Bytes.Span)))
         {
             _lost.Enqueue(lost);
         }

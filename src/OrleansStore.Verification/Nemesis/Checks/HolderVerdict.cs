@@ -1,9 +1,9 @@
 namespace OrleansStore.Verification.Nemesis.Checks;
 
-/// <summary>What those came to who held locks and leases during a run, and moved money between accounts. Immutable.</summary>
+/// <summary>The result of checking the lock, lease and account-transfer workloads of a run. Immutable.</summary>
 /// <param name="Locks">How often a lock was held.</param>
 /// <param name="Leases">How many leases there were.</param>
-/// <param name="Violations">What locks, leases and transactions did that they must not, one sentence each; at most <see cref="HistoryVerdict.MaxSentences"/>.</param>
+/// <param name="Violations">One sentence for each violation by a lock, lease or transaction, at most <see cref="HistoryVerdict.MaxSentences"/>.</param>
 public sealed record HolderVerdict(int Locks, int Leases, IReadOnlyList<string> Violations)
 {
     /// <summary>How often money was moved between accounts of two buckets.</summary>
@@ -12,9 +12,9 @@ public sealed record HolderVerdict(int Locks, int Leases, IReadOnlyList<string> 
     /// <summary>How often all accounts were read in one transaction.</summary>
     public int Sums { get; init; }
 
-    /// <summary>Why nobody held any; null where somebody did.</summary>
+    /// <summary>The reason these workloads were skipped, or null if they ran.</summary>
     public string? LeftOut { get; init; }
 
-    /// <summary>Of a run without holders.</summary>
+    /// <summary>The verdict of a run without these workloads.</summary>
     public static HolderVerdict None { get; } = new(0, 0, []);
 }

@@ -2,19 +2,19 @@ using OrleansStore.Verification.Nemesis.Workload;
 
 namespace OrleansStore.Verification.Nemesis.Checks;
 
-/// <summary>Compares what the holders of locks were told: never two at a time, and no write of a former holder after one of the next.</summary>
+/// <summary>Checks the responses that lock holders received: no two hold a lock at once, and a former holder never writes after its successor.</summary>
 internal static class LockCheck
 {
-    /// <summary>Checks all that held one lock.</summary>
-    /// <param name="name">What to call the lock.</param>
-    /// <param name="tenures">Who held it.</param>
-    /// <returns>One sentence for each mistake.</returns>
+    /// <summary>Checks all tenures of one lock.</summary>
+    /// <param name="name">The name of the lock, for messages.</param>
+    /// <param name="tenures">The periods in which clients held the lock.</param>
+    /// <returns>One sentence for each violation.</returns>
     public static IEnumerable<string> Check(string name, IReadOnlyCollection<LockTenure> tenures)
     {
         var inOrder = tenures.OrderBy(tenure => tenure.HeldFrom).ToList();
         foreach (var tenure in inOrder)
         {
-            // The store said between the two moments that the other one held it, and at both of them this one did.
+            // The store granted the other tenure between its request and its response, and this tenure covered that whole interval.
             foreach (var other in inOrder.Where(other => other != tenure && other.AskedAt >= tenure.HeldFrom && other.HeldFrom <= tenure.BelievedUntil))
             {
                 yield return $"the lock {name} was given to the fence {other.Fence} at {Show(other.HeldFrom)}, while the holder with the fence {tenure.Fence} could believe in it until {Show(tenure.BelievedUntil)}.";
@@ -22,7 +22,8 @@ internal static class LockCheck
         }
 
         var newest = (Fence: 0UL, Revision: 0UL);
-        foreach (var (fence, revision) in tenures.SelectMany(tenure => tenure.Writes.Select(revision => (tenure.Fence, revision))).OrderBy(write => write.revision))
+        foreach (var (fence, revision) in tenures.SelectMany(
+            tenure => tenure.Writes.Select(revision => (tenure.Fence, revision))).OrderBy(write => write.revision))
         {
             if (fence < newest.Fence)
             {

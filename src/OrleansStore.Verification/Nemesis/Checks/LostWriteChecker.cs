@@ -2,19 +2,22 @@ using OrleansStore.Verification.Nemesis.Workload;
 
 namespace OrleansStore.Verification.Nemesis.Checks;
 
-/// <summary>Looks for acknowledged writes that are not there at the end, by a rule of its own that a person can follow: simpler than the search, and blind to what it is not about.</summary>
+/// <summary>
+/// Finds acknowledged writes that are missing from the final reads. It detects only this one kind of violation, but its reports are easier to follow than those
+/// of the linearizability search.
+/// </summary>
 internal static class LostWriteChecker
 {
     /// <summary>Checks the keys of one family.</summary>
     /// <param name="records">All records of the family.</param>
-    /// <param name="finalFrom">From when on the final reads were sent, in ticks: after every write had ended.</param>
+    /// <param name="finalFrom">The time at which the final reads began, in ticks. Every write had ended by then.</param>
     /// <param name="keyName">The name of a key, for messages.</param>
     /// <returns>One sentence per lost write.</returns>
     public static IEnumerable<string> Check(IReadOnlyList<OperationRecord> records, long finalFrom, Func<int, string> keyName)
     {
         foreach (var key in records.SelectMany(KeysOf).Distinct())
         {
-            // Revisions rise with every change of a bucket: the last acknowledged change of a key is the one with the highest.
+            // A bucket's revision increases with every change, so a key's last acknowledged change has the highest revision.
             var changes = records.Where(record => record.Status == WorkStatus.Applied && KeysOf(record).Contains(key)).ToList();
             if (changes.Count == 0)
             {
@@ -42,7 +45,8 @@ internal static class LostWriteChecker
         _ => false,
     };
 
-    private static IEnumerable<int> KeysOf(OperationRecord record) => record.Kind is WorkKind.PutPair or WorkKind.Move ? [record.Key, record.OtherKey] : [record.Key];
+    private static IEnumerable<int> KeysOf(OperationRecord record) =>
+        record.Kind is WorkKind.PutPair or WorkKind.Move ? [record.Key, record.OtherKey] : [record.Key];
 
     private static bool Deletes(OperationRecord record, int key) => record.Key == key && record.Kind is (WorkKind.Delete or WorkKind.Move);
 

@@ -3,13 +3,13 @@ using OrleansStore.Verification.Nemesis.Workload;
 
 namespace OrleansStore.Verification.Nemesis.Checks;
 
-/// <summary>All records of a run by the family of their keys: each family is a history of its own, for nothing connects it with another.</summary>
+/// <summary>The operation records of a run, grouped by key family. No operation spans two families, so each family is an independent history.</summary>
 internal sealed class RecordedHistory
 {
     private readonly IReadOnlyList<OperationLog> _logs;
     private readonly KeyFamilies _families;
 
-    // Records of a family: those from its start to the next one's, each as log and index.
+    // The records of family f are _places[_starts[f].._starts[f + 1]], each given as a log and an index in it.
     private readonly int[] _starts;
     private readonly (int Log, int Index)[] _places;
 
@@ -55,15 +55,17 @@ internal sealed class RecordedHistory
         }
     }
 
-    /// <summary>The history of a family as the linearizability checker takes it.</summary>
-    public List<ClientOperation> OperationsOf(int family) => [.. RecordsOf(family).Where(record => record.Status != WorkStatus.Failed).Select(record => ToOperation(record))];
+    /// <summary>Returns the history of a family in the input format of the linearizability checker.</summary>
+    public List<ClientOperation> OperationsOf(int family) =>
+        [.. RecordsOf(family).Where(record => record.Status != WorkStatus.Failed).Select(record => ToOperation(record))];
 
     private static int FamilyOf(in OperationRecord record) => record.Key / KeyFamilies.Size;
 
     private ClientOperation ToOperation(OperationRecord record) => record.Kind == WorkKind.Get
         ? new ReadOperation(record.Client, record.BeginTime, record.EndTime, _families.KeyOf(record.Key), ToReadResult(record))
         : new WriteOperation(
-            record.Client, record.BeginTime, record.Status == WorkStatus.Unknown ? null : record.EndTime, WorkRequest.Of(record, _families), ToWriteResult(record));
+            record.Client, record.BeginTime, record.Status == WorkStatus.Unknown ? null : record.EndTime, WorkRequest.Of(record, _families),
+            ToWriteResult(record));
 
     private ReadResult ToReadResult(OperationRecord record)
     {
@@ -72,7 +74,7 @@ internal sealed class RecordedHistory
             return new ReadResult(ReadStatus.NotFound, null, Revision.None, LogIndex.None);
         }
 
-        // What no client wrote becomes a value that no client wrote.
+        // Represent a foreign value as an empty one, which no client ever writes.
         var value = record.Value == WorkValue.Foreign ? [] : WorkValue.Encode(record.Value);
         var found = new StoreRecord
         {

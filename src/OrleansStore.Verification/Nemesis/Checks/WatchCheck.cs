@@ -3,15 +3,15 @@ using OrleansStore.Verification.Nemesis.Workload;
 
 namespace OrleansStore.Verification.Nemesis.Checks;
 
-/// <summary>Compares what a watch was told with what clients were: every acknowledged change once, in order, as it was written.</summary>
+/// <summary>Checks that a watch received every acknowledged change once, in order, and with the value that was written.</summary>
 internal static class WatchCheck
 {
     /// <summary>Checks one watch that began before the first write and has caught up with the last.</summary>
-    /// <param name="name">What to call it.</param>
-    /// <param name="told">What it was told, in order.</param>
-    /// <param name="logs">What clients did.</param>
+    /// <param name="name">The name of the watch, for messages.</param>
+    /// <param name="told">The changes it received, in order.</param>
+    /// <param name="logs">The operation logs of the clients.</param>
     /// <param name="families">The keys.</param>
-    /// <returns>One sentence for each mistake.</returns>
+    /// <returns>One sentence for each violation.</returns>
     public static IEnumerable<string> Check(string name, IReadOnlyList<WatchedChange> told, IEnumerable<OperationLog> logs, KeyFamilies families)
     {
         var values = new Dictionary<(int Key, ulong Revision), int>(told.Count);
@@ -45,21 +45,22 @@ internal static class WatchCheck
         }
     }
 
-    /// <summary>Looks for changes that only one of two watches was told of: also a write of unknown outcome happened for all or for nobody.</summary>
-    /// <param name="name">What to call the watch.</param>
-    /// <param name="told">What it was told.</param>
-    /// <param name="others">What the other one was told.</param>
-    /// <param name="ends">Up to which revision both have followed each family.</param>
+    /// <summary>Finds changes that another watch received but this one did not. Even a write with an unknown outcome must reach all watches or none.</summary>
+    /// <param name="name">The name of the watch, for messages.</param>
+    /// <param name="told">The changes it received.</param>
+    /// <param name="others">The changes the other watch received.</param>
+    /// <param name="ends">For each family, the revision that both watches have reached.</param>
     /// <param name="families">The keys.</param>
-    /// <returns>One sentence for each change that the watch was not told of.</returns>
-    public static IEnumerable<string> Compare(string name, IEnumerable<WatchedChange> told, IEnumerable<WatchedChange> others, IReadOnlyDictionary<int, ulong> ends, KeyFamilies families)
+    /// <returns>One sentence for each change that the watch missed.</returns>
+    public static IEnumerable<string> Compare(
+        string name, IEnumerable<WatchedChange> told, IEnumerable<WatchedChange> others, IReadOnlyDictionary<int, ulong> ends, KeyFamilies families)
     {
         var known = told.ToHashSet();
         return others.Where(change => !known.Contains(change) && change.Revision <= ends.GetValueOrDefault(change.Key / KeyFamilies.Size))
             .Select(change => $"{name} was not told of {Show(change.Key, families)} at revision {change.Revision}, as another watch was.");
     }
 
-    /// <summary>What acknowledged writes have changed.</summary>
+    /// <summary>Returns the changes made by acknowledged writes.</summary>
     private static IEnumerable<(int Key, ulong Revision, int Value)> ChangesOf(OperationLog log)
     {
         for (var i = 0; i < log.Count; i++)

@@ -1,18 +1,18 @@
 namespace OrleansStore.Verification.Nemesis.Faults;
 
 /// <summary>One fault of a schedule. Immutable.</summary>
-/// <param name="Kind">What is done.</param>
-/// <param name="Start">When, from the beginning of the run; later where the cluster has not yet come back from the fault before.</param>
+/// <param name="Kind">The kind of fault.</param>
+/// <param name="Start">The start time, relative to the start of the run. It is delayed if the cluster has not recovered from the previous fault.</param>
 /// <param name="Duration">How long it lasts.</param>
-/// <param name="Victim">The place of the datacenter that it strikes, from 0; without meaning for kinds that strike all.</param>
-/// <param name="Peer">The place of the other end for <see cref="FaultKind.Pair"/>; else equal to <paramref name="Victim"/>.</param>
-/// <param name="IsInbound">For <see cref="FaultKind.OneWay"/>: the victim hears nobody; else it is heard by nobody.</param>
+/// <param name="Victim">The zero-based index of the affected datacenter. Ignored for kinds that affect all datacenters.</param>
+/// <param name="Peer">For <see cref="FaultKind.Pair"/>, the index of the datacenter at the other end. Otherwise equal to <paramref name="Victim"/>.</param>
+/// <param name="IsInbound">For <see cref="FaultKind.OneWay"/>: true blocks the victim's inbound traffic, false its outbound traffic.</param>
 public sealed record FaultEvent(FaultKind Kind, TimeSpan Start, TimeSpan Duration, int Victim, int Peer, bool IsInbound)
 {
     /// <summary>Whether no datacenter can be expected to serve.</summary>
     public bool StrikesAll => Kind is FaultKind.AllKilled or FaultKind.MemoryFull;
 
-    /// <summary>Whether the clients of a datacenter must be served on: it stands, and reaches a majority.</summary>
-    /// <param name="datacenter">Its place, from 0.</param>
+    /// <summary>Returns whether a datacenter must keep serving its clients, because it is running and can reach a majority.</summary>
+    /// <param name="datacenter">The zero-based index of the datacenter.</param>
     public bool Spares(int datacenter) => Kind is FaultKind.Pair or FaultKind.SlowClients or FaultKind.Relocate || (!StrikesAll && datacenter != Victim);
 }

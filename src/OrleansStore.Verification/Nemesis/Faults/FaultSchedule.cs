@@ -1,30 +1,30 @@
 namespace OrleansStore.Verification.Nemesis.Faults;
 
-/// <summary>Decides beforehand what is done and when, from a seed: one fault at a time, each followed by a pause in which the cluster comes back.</summary>
+/// <summary>Generates the fault schedule from a seed before the run. Faults never overlap, and each is followed by a pause for recovery.</summary>
 public static class FaultSchedule
 {
-    /// <summary>The shortest time from one fault to the next: enough for an election, and a start of the process after it.</summary>
+    /// <summary>The shortest time from one fault to the next. It is enough for an election followed by a process restart.</summary>
     public static readonly TimeSpan ShortestSlot = TimeSpan.FromSeconds(3.5);
 
-    /// <summary>The longest time from one fault to the next, but for kinds that always take longer.</summary>
+    /// <summary>The longest time from one fault to the next, except for kinds that always take longer.</summary>
     public static readonly TimeSpan LongestSlot = TimeSpan.FromSeconds(12);
 
-    // How often each kind comes at least, where the time is long enough for it.
+    // The target number of injections of each kind, if the run is long enough.
     private const int TimesWished = 4;
 
-    // The lead-in is this share of the time, up to its bound.
+    // The lead-in before the first fault is the duration divided by this number, at most LongestLeadIn.
     private const int LeadInShare = 10;
     private static readonly TimeSpan LongestLeadIn = TimeSpan.FromSeconds(3);
 
-    // What a short run does first: what happens most often to those who run a store, then what stores most often get wrong.
+    // The priority order for short runs: first the faults most common in production, then those that stores most often mishandle.
     private static readonly FaultKind[] MostTellingFirst =
     [
         FaultKind.Kill, FaultKind.Blackhole, FaultKind.DiskFull, FaultKind.Replace, FaultKind.AllKilled, FaultKind.MemoryFull, FaultKind.OneWay,
         FaultKind.SlowClients, FaultKind.Partition, FaultKind.Stop, FaultKind.Pair, FaultKind.Stall, FaultKind.Relocate,
     ];
 
-    /// <summary>How long a run must be for each of these kinds to come once.</summary>
-    /// <param name="kinds">The kinds, each once; zero for none.</param>
+    /// <summary>Returns the minimum duration in which each of the given kinds can be injected once.</summary>
+    /// <param name="kinds">The kinds, without duplicates. An empty collection takes zero time.</param>
     public static TimeSpan TimeFor(IReadOnlyCollection<FaultKind> kinds)
     {
         ArgumentNullException.ThrowIfNull(kinds);
@@ -33,10 +33,10 @@ public static class FaultSchedule
         return withShare < slots + LongestLeadIn ? withShare : slots + LongestLeadIn;
     }
 
-    /// <summary>The kinds that come where there may not be time for all: the most telling ones that fit.</summary>
-    /// <param name="kinds">What may be done, each kind once.</param>
-    /// <param name="duration">How long faults may come.</param>
-    /// <returns>In the order in which they first come.</returns>
+    /// <summary>Selects the highest-priority kinds that fit in the duration.</summary>
+    /// <param name="kinds">The candidate kinds, without duplicates.</param>
+    /// <param name="duration">The length of the fault phase.</param>
+    /// <returns>The selected kinds, in the order of their first injection.</returns>
     public static IReadOnlyList<FaultKind> Choose(IReadOnlyCollection<FaultKind> kinds, TimeSpan duration)
     {
         ArgumentNullException.ThrowIfNull(kinds);
@@ -52,14 +52,18 @@ public static class FaultSchedule
         return chosen;
     }
 
-    /// <summary>Draws a schedule.</summary>
-    /// <param name="kinds">What may be done, each kind once; empty for nothing.</param>
-    /// <param name="from">When the first fault may come.</param>
-    /// <param name="duration">How long faults may come; the last one is over before the end.</param>
+    /// <summary>Generates a random schedule.</summary>
+    /// <param name="kinds">The candidate kinds, without duplicates. May be empty.</param>
+    /// <param name="from">The start of the fault phase.</param>
+    /// <param name="duration">The length of the fault phase. The last fault is over before it ends.</param>
     /// <param name="datacenters">How many datacenters there are; at least 2.</param>
-    /// <param name="random">Where the choices come from.</param>
-    /// <returns>The faults in their order. Those that <see cref="Choose"/> names come first; then each comes as often as every other, up to one. Every datacenter is struck in turn by each kind.</returns>
-    public static IReadOnlyList<FaultEvent> Create(IReadOnlyCollection<FaultKind> kinds, TimeSpan from, TimeSpan duration, int datacenters, IRandomSource random)
+    /// <param name="random">The source of randomness.</param>
+    /// <returns>
+    /// The faults in time order. The first round follows the order of <see cref="Choose"/>, and later rounds are shuffled, so the counts of any two kinds
+    /// differ by at most one. Each kind rotates through the datacenters, except that a full disk always affects the last one.
+    /// </returns>
+    public static IReadOnlyList<FaultEvent> Create(
+        IReadOnlyCollection<FaultKind> kinds, TimeSpan from, TimeSpan duration, int datacenters, IRandomSource random)
     {
         ArgumentNullException.ThrowIfNull(random);
         ArgumentOutOfRangeException.ThrowIfLessThan(datacenters, 2);
@@ -91,26 +95,27 @@ public static class FaultSchedule
         }
     }
 
-    /// <summary>The time from one fault to the next with which each kind comes as often as is wished, within its bounds.</summary>
+    /// <summary>Returns the time between faults that lets each kind occur the target number of times, clamped to the allowed range.</summary>
     private static TimeSpan SlotFor(IReadOnlyList<FaultKind> kinds, TimeSpan time)
     {
         // Kinds that always take longer leave less for the others.
-        var fixedTime = kinds.Where(kind => LengthOf(kind, LongestSlot) > LongestSlot).Aggregate(TimeSpan.Zero, (sum, kind) => sum + LengthOf(kind, LongestSlot));
+        var fixedTime = kinds.Where(kind => LengthOf(kind, LongestSlot) > LongestSlot)
+            .Aggregate(TimeSpan.Zero, (sum, kind) => sum + LengthOf(kind, LongestSlot));
         var others = kinds.Count(kind => LengthOf(kind, LongestSlot) <= LongestSlot);
         var even = others == 0 ? LongestSlot : ((time / TimesWished) - fixedTime) / others;
 
-        // However short the time is, the first round is complete.
+        // Choose has ensured that the first round fits with the shortest slot.
         return even > LongestSlot ? LongestSlot : even < ShortestSlot ? ShortestSlot : even;
     }
 
-    /// <summary>How long a kind takes, with what the cluster needs to come back from it.</summary>
+    /// <summary>Returns the time that a kind takes, including recovery.</summary>
     private static TimeSpan LengthOf(FaultKind kind, TimeSpan slot) => kind switch
     {
-        // The disk fills within a second; then everybody must be served without it, for longer than a client goes on trying.
+        // The disk fills within a second. The cluster must then serve without it for longer than a client keeps retrying.
         FaultKind.DiskFull => Longer(slot, TimeSpan.FromSeconds(10)),
         FaultKind.SlowClients => Longer(slot, TimeSpan.FromSeconds(8)),
 
-        // Three stops in good order, three starts, and three copies of all data.
+        // Three graceful shutdowns, three starts, and three transfers of all data.
         FaultKind.Replace => TimeSpan.FromSeconds(18),
 
         // Six starts, and a hundred megabytes through every disk.
@@ -125,15 +130,17 @@ public static class FaultSchedule
 
     private static FaultEvent Draw(FaultKind kind, TimeSpan start, TimeSpan length, int victim, int datacenters, IRandomSource random)
     {
-        // A replacement lasts as long as it takes.
-        var share = kind is FaultKind.Replace or FaultKind.Relocate ? 0 : (kind is FaultKind.AllKilled or FaultKind.MemoryFull ? 0.05 : 0.45) + (0.2 * random.Next(1000) / 1000);
+        // These kinds have no set duration: they last until the work is done.
+        var share = kind is FaultKind.Replace or FaultKind.Relocate
+            ? 0
+            : (kind is FaultKind.AllKilled or FaultKind.MemoryFull ? 0.05 : 0.45) + (0.2 * random.Next(1000) / 1000);
         var peer = kind == FaultKind.Pair ? (victim + 1 + random.Next(datacenters - 1)) % datacenters : victim;
         return new FaultEvent(kind, start, length * share, victim, peer, kind == FaultKind.OneWay && random.Next(2) == 0);
     }
 
     private static FaultKind[] Shuffle(IEnumerable<FaultKind> kinds, IRandomSource random)
     {
-        // Sorted first: the order in which somebody named them must not change what a seed means.
+        // Sort first, so that the schedule for a seed does not depend on the order in which the caller listed the kinds.
         FaultKind[] shuffled = [.. kinds.Order()];
         for (var i = shuffled.Length - 1; i > 0; i--)
         {

@@ -1,15 +1,15 @@
 namespace OrleansStore.Verification.Nemesis.Links;
 
-/// <summary>What a link between datacenters is like while nothing is wrong with it. Immutable. The default is one that adds nothing.</summary>
+/// <summary>The latency and bandwidth of a healthy link between datacenters. Immutable. The default adds no delay and no limit.</summary>
 public sealed record LinkConditions
 {
-    /// <summary>How long bytes travel, one way; not negative. A round trip takes twice that.</summary>
+    /// <summary>The one-way delay. Not negative.</summary>
     public TimeSpan Delay { get; init; }
 
-    /// <summary>How much longer, at most, drawn anew for each piece; not negative. Pieces do not overtake each other: they travel in TCP.</summary>
+    /// <summary>The maximum extra delay, chosen at random for each chunk. Not negative. Chunks are never reordered, because the link is a TCP stream.</summary>
     public TimeSpan Jitter { get; init; }
 
-    /// <summary>How many bytes a second one direction of a connection carries; null for no limit, else above 0.</summary>
+    /// <summary>The bandwidth of one direction of a connection, above 0, or null for no limit.</summary>
     public long? BytesPerSecond { get; init; }
 
     internal bool AddsNothing => Delay == TimeSpan.Zero && Jitter == TimeSpan.Zero && BytesPerSecond is null;

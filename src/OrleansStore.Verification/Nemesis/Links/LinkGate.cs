@@ -1,6 +1,6 @@
 namespace OrleansStore.Verification.Nemesis.Links;
 
-/// <summary>Lets bytes of one direction pass, or makes them wait. Safe for concurrent use.</summary>
+/// <summary>Passes or blocks the traffic in one direction of a link. Thread-safe.</summary>
 internal sealed class LinkGate
 {
     private volatile TaskCompletionSource? _opening;

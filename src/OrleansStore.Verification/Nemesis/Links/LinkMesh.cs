@@ -2,13 +2,13 @@ using System.Net;
 
 namespace OrleansStore.Verification.Nemesis.Links;
 
-/// <summary>A proxy for every ordered pair of datacenters: whoever dials whom, the bytes pass here. Safe for concurrent use.</summary>
+/// <summary>One proxy for every ordered pair of datacenters, so that all traffic between them passes through the mesh. Thread-safe.</summary>
 internal sealed class LinkMesh : IAsyncDisposable
 {
     private readonly LinkProxy?[,] _proxies;
 
-    /// <param name="peers">Where each datacenter listens for its peers.</param>
-    /// <param name="conditions">What all links are like.</param>
+    /// <param name="peers">The peer endpoint of each datacenter.</param>
+    /// <param name="conditions">The latency and bandwidth of every link.</param>
     /// <param name="random">For jitter.</param>
     /// <param name="time">The clock.</param>
     public LinkMesh(IReadOnlyList<IPEndPoint> peers, LinkConditions conditions, SplitMix64 random, TimeProvider time)
@@ -24,17 +24,17 @@ internal sealed class LinkMesh : IAsyncDisposable
     /// <summary>How many datacenters there are.</summary>
     public int Count { get; }
 
-    /// <summary>Where <paramref name="from"/> has to dial to reach <paramref name="to"/>.</summary>
+    /// <summary>Returns the address that <paramref name="from"/> must connect to in order to reach <paramref name="to"/>.</summary>
     public IPEndPoint Address(int from, int to) => _proxies[from, to]!.Address;
 
-    /// <summary>From now on no byte of one datacenter reaches another; nothing is reset.</summary>
+    /// <summary>Blocks all traffic from one datacenter to another without resetting connections.</summary>
     public void Hold(int from, int to)
     {
         _proxies[from, to]!.Forward.Close();
         _proxies[to, from]!.Backward.Close();
     }
 
-    /// <summary>Lets the bytes that <see cref="Hold"/> held go on.</summary>
+    /// <summary>Releases the traffic that <see cref="Hold"/> blocked.</summary>
     public void Release(int from, int to)
     {
         _proxies[from, to]!.Forward.Open();

@@ -3,16 +3,16 @@ using System.Threading.Channels;
 
 namespace OrleansStore.Verification.Nemesis.Links;
 
-/// <summary>Carries the bytes of one direction of one connection, as late and as slowly as the conditions say, and not at all while the gate is closed.</summary>
+/// <summary>Forwards one direction of one connection with the configured delay and bandwidth. Forwards nothing while the gate is closed.</summary>
 /// <remarks>
-/// What is under way is bounded: beyond <see cref="MaxPieces"/> pieces of <see cref="PieceBytes"/> nothing more is read, so that the sender feels the link through its own full buffers, as it would
-/// feel a real one. A closed gate loses nothing: that is what a link without packets looks like to TCP, which sends them again once it carries packets.
+/// The pipe stops reading when <see cref="MaxPieces"/> chunks of <see cref="PieceBytes"/> are in flight, so the sender sees backpressure as on a real link. A
+/// closed gate loses no data. This matches a real outage, after which TCP retransmits the lost packets.
 /// </remarks>
 internal sealed class LinkPipe(Socket source, Socket target, LinkGate gate, LinkConditions conditions, IRandomSource random, TimeProvider time)
 {
     public const int PieceBytes = 16 * 1024;
 
-    // 16 MiB: at 150 ms a link of 100 MB/s is not slowed down by the bound.
+    // 16 MiB in total, which does not throttle a link of 100 MB/s with a delay of 150 ms.
     public const int MaxPieces = 1024;
 
     private readonly long _origin = time.GetTimestamp();
@@ -21,7 +21,7 @@ internal sealed class LinkPipe(Socket source, Socket target, LinkGate gate, Link
 
     private TimeSpan Now => time.GetElapsedTime(_origin);
 
-    /// <summary>Runs until the source has ended, which the target is told.</summary>
+    /// <summary>Runs until the source ends its stream, then shuts down sending to the target.</summary>
     /// <exception cref="SocketException">One of the connections broke.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -32,7 +32,8 @@ internal sealed class LinkPipe(Socket source, Socket target, LinkGate gate, Link
         }
         else
         {
-            var underWay = Channel.CreateBounded<(TimeSpan Arrival, byte[] Bytes)>(new BoundedChannelOptions(MaxPieces) { SingleReader = true, SingleWriter = true });
+            var underWay = Channel.CreateBounded<(TimeSpan Arrival, byte[] Bytes)>(
+                new BoundedChannelOptions(MaxPieces) { SingleReader = true, SingleWriter = true });
             await Task.WhenAll(TakeAsync(underWay.Writer, cancellationToken), DeliverAsync(underWay.Reader, cancellationToken)).ConfigureAwait(false);
         }
 
@@ -89,7 +90,7 @@ internal sealed class LinkPipe(Socket source, Socket target, LinkGate gate, Link
         }
     }
 
-    // A piece leaves when those before it have left, travels, and arrives after those before it.
+    // A chunk is sent after the previous chunks have been sent, and never arrives before them.
     private TimeSpan ArrivalOf(int bytes)
     {
         var now = Now;

@@ -4,7 +4,10 @@ using System.Net.Sockets;
 
 namespace OrleansStore.Verification.Nemesis.Links;
 
-/// <summary>Stands between one datacenter and another one that it dials: a TCP proxy on loopback that can be slow, silent in either direction, or cut. Safe for concurrent use.</summary>
+/// <summary>
+/// A loopback TCP proxy for the connections that one datacenter opens to another. It can delay traffic, block either direction, or reset connections.
+/// Thread-safe.
+/// </summary>
 internal sealed class LinkProxy : IAsyncDisposable
 {
     private static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(5);
@@ -21,8 +24,8 @@ internal sealed class LinkProxy : IAsyncDisposable
     private bool _isCut;
     private volatile IPEndPoint _target;
 
-    /// <param name="target">Where connections lead.</param>
-    /// <param name="conditions">What the link is like.</param>
+    /// <param name="target">The endpoint to forward connections to.</param>
+    /// <param name="conditions">The latency and bandwidth of the link.</param>
     /// <param name="random">For jitter; used by this proxy alone.</param>
     /// <param name="time">The clock.</param>
     public LinkProxy(IPEndPoint target, LinkConditions conditions, SplitMix64 random, TimeProvider time)
@@ -34,13 +37,13 @@ internal sealed class LinkProxy : IAsyncDisposable
         _accepting = AcceptAsync();
     }
 
-    /// <summary>Where it listens.</summary>
+    /// <summary>The address that the proxy listens on.</summary>
     public IPEndPoint Address { get; }
 
-    /// <summary>From who dials to who is dialled.</summary>
+    /// <summary>The gate for traffic from the connecting datacenter to the target.</summary>
     public LinkGate Forward { get; } = new();
 
-    /// <summary>From who is dialled to who dials.</summary>
+    /// <summary>The gate for traffic from the target to the connecting datacenter.</summary>
     public LinkGate Backward { get; } = new();
 
     /// <summary>Resets all connections, and from now on every new one.</summary>
@@ -53,11 +56,11 @@ internal sealed class LinkProxy : IAsyncDisposable
             cut = _cut;
         }
 
-        // Outside of the lock: what waits on the token goes on here.
+        // Cancel outside the lock, because the token's callbacks run synchronously.
         cut.Cancel();
     }
 
-    /// <summary>Resets all connections; new ones lead elsewhere.</summary>
+    /// <summary>Resets all connections and forwards new ones to a different target.</summary>
     public void LeadTo(IPEndPoint target)
     {
         _target = target;
@@ -65,7 +68,7 @@ internal sealed class LinkProxy : IAsyncDisposable
         Restore();
     }
 
-    /// <summary>Lets everything pass again. What waited at a gate goes on.</summary>
+    /// <summary>Accepts connections again and opens both gates, which releases the blocked traffic.</summary>
     public void Restore()
     {
         lock (_gate)
@@ -99,12 +102,13 @@ internal sealed class LinkProxy : IAsyncDisposable
             {
                 var connection = ServeAsync(await _listener.AcceptAsync(_stop.Token).ConfigureAwait(false));
                 _connections.TryAdd(connection, 0);
-                _ = connection.ContinueWith(ended => _connections.TryRemove(ended, out _), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+                _ = connection.ContinueWith(
+                    ended => _connections.TryRemove(ended, out _), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
             }
         }
         catch (Exception e) when (e is OperationCanceledException or SocketException or ObjectDisposedException)
         {
-            // Disposed: the end.
+            // The proxy was disposed.
         }
     }
 
@@ -115,7 +119,7 @@ internal sealed class LinkProxy : IAsyncDisposable
         using var ownDialler = dialler;
         try
         {
-            // A connection through a silent link is made once packets pass in both directions.
+            // As in a TCP handshake, a connection is established only when both directions pass traffic.
             await Forward.PassAsync(end.Token).ConfigureAwait(false);
             await Backward.PassAsync(end.Token).ConfigureAwait(false);
             await target.ConnectAsync(_target, end.Token).AsTask().WaitAsync(DialTimeout, _time, end.Token).ConfigureAwait(false);
@@ -128,7 +132,7 @@ internal sealed class LinkProxy : IAsyncDisposable
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException or TimeoutException or ObjectDisposedException)
         {
-            // A linger of zero makes the close a reset: the far side learns that it broke, not that it ended.
+            // A linger time of zero turns the close into a reset, so the peer sees a broken connection instead of a normal end of stream.
             ResetOnClose(dialler);
             ResetOnClose(target);
         }

@@ -4,7 +4,7 @@ using OrleansStore.Client.Http;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
-/// <summary>Records that fill the memory of a store until it refuses more, and can be taken away again.</summary>
+/// <summary>Fills the memory of a store with records until it rejects writes, and deletes them afterwards.</summary>
 /// <param name="endpoints">The HTTP address of each datacenter.</param>
 /// <param name="time">The clock.</param>
 internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time) : IDisposable
@@ -12,7 +12,7 @@ internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time) :
     private const int Writers = 12;
     private const int RecordBytes = 1 << 16;
 
-    // One bucket may be full before others are: so many refusals in a row, with nothing taken in between, say that all are.
+    // One bucket may fill up before the others. This many consecutive rejections indicate that all buckets are full.
     private const int RefusalsInARow = 4 * Writers;
     private const string Prefix = "memory-full/";
     private const string Code = "memory-full";
@@ -26,7 +26,7 @@ internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time) :
     private int _refusals;
 
     /// <summary>The largest managed heap of the datacenters, in bytes.</summary>
-    /// <exception cref="HttpRequestException">One of them does not tell.</exception>
+    /// <exception cref="HttpRequestException">A datacenter does not report its heap size.</exception>
     public async Task<long> MeasureHeapAsync(CancellationToken cancellationToken)
     {
         var sizes = await Task.WhenAll(endpoints.Select(async endpoint =>
@@ -35,16 +35,18 @@ internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time) :
             using var response = await _http.SendAsync(request, cancellationToken).ConfigureAwait(false);
             var metrics = await response.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
             var line = metrics.Split('\n').FirstOrDefault(line => line.StartsWith(HeapMetric, StringComparison.Ordinal));
-            return line is null ? throw new HttpRequestException($"{endpoint.Authority} has no metric {HeapMetric}.") : (long)double.Parse(line.AsSpan(HeapMetric.Length), CultureInfo.InvariantCulture);
+            return line is null
+                ? throw new HttpRequestException($"{endpoint.Authority} has no metric {HeapMetric}.")
+                : (long)double.Parse(line.AsSpan(HeapMetric.Length), CultureInfo.InvariantCulture);
         })).ConfigureAwait(false);
         return sizes.Max();
     }
 
-    /// <summary>Writes until the store refuses because its memory is full.</summary>
-    /// <param name="maxBytes">How much to write at most.</param>
-    /// <param name="bound">How long, at most.</param>
-    /// <param name="cancellationToken">Ends it early.</param>
-    /// <returns>Null once it refuses; else why not.</returns>
+    /// <summary>Writes records until the store rejects them because its memory is full.</summary>
+    /// <param name="maxBytes">The maximum number of bytes to write.</param>
+    /// <param name="bound">The maximum time to spend.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <returns>Null once the store rejects writes. Otherwise, a description of what happened instead.</returns>
     public async Task<string?> FillAsync(long maxBytes, TimeSpan bound, CancellationToken cancellationToken)
     {
         var (began, last) = (time.GetTimestamp(), "nothing else");
@@ -54,7 +56,8 @@ internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time) :
 
         async Task WriteAsync(int writer)
         {
-            while (Volatile.Read(ref _refusals) < RefusalsInARow && (long)Volatile.Read(ref _records) * RecordBytes < maxBytes && time.GetElapsedTime(began) < bound)
+            while (Volatile.Read(ref _refusals) < RefusalsInARow && (long)Volatile.Read(ref _records) * RecordBytes < maxBytes
+                && time.GetElapsedTime(began) < bound)
             {
                 var answer = await SendAsync(HttpMethod.Put, Interlocked.Increment(ref _records), writer, cancellationToken).ConfigureAwait(false);
                 if (answer is null)
@@ -74,9 +77,9 @@ internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time) :
         }
     }
 
-    /// <summary>Deletes all that was written. A full store takes deletes.</summary>
-    /// <param name="bound">How long, at most.</param>
-    /// <returns>Null once it is done; else what was answered.</returns>
+    /// <summary>Deletes all written records. A full store still accepts deletes.</summary>
+    /// <param name="bound">The maximum time to keep retrying.</param>
+    /// <returns>Null on success. Otherwise, the error response.</returns>
     public async Task<string?> RemoveAsync(TimeSpan bound)
     {
         var (began, next) = (time.GetTimestamp(), _records);
@@ -102,14 +105,15 @@ internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time) :
 
     public void Dispose() => _http.Dispose();
 
-    /// <returns>Null where it was done; else what was answered.</returns>
+    /// <returns>Null on success. Otherwise, the error response.</returns>
     private async Task<string?> SendAsync(HttpMethod method, int record, int writer, CancellationToken cancellationToken)
     {
         using var patience = new CancellationTokenSource(Patience, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
         try
         {
-            using var request = new HttpRequestMessage(method, new Uri(endpoints[(record + writer) % endpoints.Count], string.Create(CultureInfo.InvariantCulture, $"/v1/kv/{Prefix}{record}")));
+            using var request = new HttpRequestMessage(
+                method, new Uri(endpoints[(record + writer) % endpoints.Count], string.Create(CultureInfo.InvariantCulture, $"/v1/kv/{Prefix}{record}")));
             if (method == HttpMethod.Put)
             {
                 request.Content = new ByteArrayContent(new byte[RecordBytes]);

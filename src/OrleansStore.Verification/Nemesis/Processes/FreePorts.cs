@@ -3,17 +3,17 @@ using System.Net.Sockets;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
-/// <summary>Ports on loopback that nobody listens on.</summary>
+/// <summary>Finds unused loopback ports.</summary>
 internal static class FreePorts
 {
-    // Below those that systems give to outgoing connections, so that none is taken while a process is being started again.
+    // This range is below the ephemeral ports, so an outgoing connection cannot take a port while its process restarts.
     private const int First = 15_000;
     private const int End = 30_000;
 
     /// <summary>Finds ports.</summary>
-    /// <param name="count">How many; each is another one.</param>
-    /// <param name="random">Where to begin: runs side by side should look at different places.</param>
-    /// <exception cref="IOException">There are not so many.</exception>
+    /// <param name="count">The number of distinct ports.</param>
+    /// <param name="random">Chooses the first port to try, so that concurrent runs are unlikely to collide.</param>
+    /// <exception cref="IOException">There are not enough free ports.</exception>
     public static int[] Take(int count, IRandomSource random)
     {
         var start = random.Next(End - First);

@@ -5,12 +5,14 @@ using OrleansStore.Verification.Nemesis.Links;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
-/// <summary>Three datacenters as processes on this machine, which are replaced by three others while clients work: the store grows to five, shrinks, and ends without any of its founders. Used by one run at a
-/// time.</summary>
-/// <remarks>Clients keep their three addresses. Behind each stands a proxy, which leads to the datacenter that takes the place of the one before.</remarks>
+/// <summary>
+/// Three local datacenter processes that are replaced by three others under load. The store grows to five datacenters, shrinks, and ends with none of the
+/// original ones. Used by one run at a time.
+/// </summary>
+/// <remarks>Clients keep their three addresses. Each address is a proxy that is redirected to the replacement datacenter.</remarks>
 public sealed class MovingCluster : IStartedCluster
 {
-    // For each step: a start, copies of all buckets, or an agreement. On a busy machine they take seconds.
+    // The timeout of one step: starting a process, moving all buckets, or agreeing on a change. Each takes seconds on a busy machine.
     private static readonly TimeSpan StepPatience = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
@@ -46,10 +48,11 @@ public sealed class MovingCluster : IStartedCluster
 
     /// <inheritdoc/>
     public IReadOnlyDictionary<FaultKind, string> Omitted { get; } =
-        Enum.GetValues<FaultKind>().Where(static kind => kind != FaultKind.Relocate).ToDictionary(static kind => kind, static _ => "the datacenters are replaced by others, and nothing else is done to them");
+        Enum.GetValues<FaultKind>().Where(static kind => kind != FaultKind.Relocate)
+            .ToDictionary(static kind => kind, static _ => "the datacenters are replaced by others, and nothing else is done to them");
 
     /// <summary>Starts the processes on empty folders. It does not wait for them to be ready.</summary>
-    /// <param name="options">What it is made of; its links add nothing.</param>
+    /// <param name="options">The cluster settings. The link conditions are ignored.</param>
     /// <param name="random">For ports.</param>
     /// <param name="time">The clock.</param>
     /// <exception cref="IOException">The folder cannot be made, or there are no free ports.</exception>
@@ -84,7 +87,7 @@ public sealed class MovingCluster : IStartedCluster
         var before = _members.ToArray();
         try
         {
-            // Five datacenters, then four and three; the last one of before goes when there are four again.
+            // Grow to five datacenters and remove two. Then add another before removing the last original one.
             var (fourth, fifth) = (await AddAsync(cancellationToken).ConfigureAwait(false), await AddAsync(cancellationToken).ConfigureAwait(false));
             await ReplaceAsync(0, before[0], fourth, cancellationToken).ConfigureAwait(false);
             await ReplaceAsync(1, before[1], fifth, cancellationToken).ConfigureAwait(false);
@@ -140,7 +143,7 @@ public sealed class MovingCluster : IStartedCluster
         }
     }
 
-    /// <summary>Has another datacenter join, and waits until it has its part of the buckets.</summary>
+    /// <summary>Adds a datacenter and waits until it has received its share of the buckets.</summary>
     private async Task<Member> AddAsync(CancellationToken cancellationToken)
     {
         var member = CreateMember();
@@ -151,7 +154,7 @@ public sealed class MovingCluster : IStartedCluster
         return member;
     }
 
-    /// <summary>Empties a datacenter, has its clients talk to another one, ends it and takes it out of the store while it is gone.</summary>
+    /// <summary>Drains a datacenter, redirects its clients to another one, stops it, and removes it from the store while it is down.</summary>
     private async Task ReplaceAsync(int place, Member old, Member next, CancellationToken cancellationToken)
     {
         await ChangeAsync($"{old.Name}/drain", cancellationToken).ConfigureAwait(false);
@@ -167,14 +170,16 @@ public sealed class MovingCluster : IStartedCluster
         await ChangeAsync($"{old.Name}/remove", cancellationToken).ConfigureAwait(false);
     }
 
-    // Through the newest member that takes part: it is the last one to go.
+    // Send the change to the newest member, because it is the last to be removed.
     private Task<TopologyAnswer> ChangeAsync(string change, CancellationToken cancellationToken) => RetryAsync(
         $"{change.Split('?')[0]} was not granted", token => _admin.ChangeAsync(_members[^1].Http, change, token), static _ => true, cancellationToken);
 
     private async Task AwaitMovesAsync(string after, CancellationToken cancellationToken) => await RetryAsync(
-        $"not all buckets had moved after {after}", token => _admin.ReadAsync(_members[0].Http, token), static answer => answer.Done, cancellationToken).ConfigureAwait(false);
+        $"not all buckets had moved after {after}", token => _admin.ReadAsync(_members[0].Http, token), static answer => answer.Done,
+        cancellationToken).ConfigureAwait(false);
 
-    private async Task<TopologyAnswer> RetryAsync(string complaint, Func<CancellationToken, Task<TopologyAnswer>> ask, Func<TopologyAnswer, bool> isEnough, CancellationToken cancellationToken)
+    private async Task<TopologyAnswer> RetryAsync(
+        string complaint, Func<CancellationToken, Task<TopologyAnswer>> ask, Func<TopologyAnswer, bool> isEnough, CancellationToken cancellationToken)
     {
         var (since, last) = (_time.GetTimestamp(), "");
         while (_time.GetElapsedTime(since) < StepPatience)
@@ -209,7 +214,9 @@ public sealed class MovingCluster : IStartedCluster
             "--data", _options.Folder,
         ];
         member.Process = new SiloProcess(
-            _options.Program, join is null ? [.. arguments, "--buckets", _options.Buckets.ToString(CultureInfo.InvariantCulture)] : [.. arguments, "--join", join], maxHeapBytes: null);
+            _options.Program,
+            join is null ? [.. arguments, "--buckets", _options.Buckets.ToString(CultureInfo.InvariantCulture)] : [.. arguments, "--join", join],
+            maxHeapBytes: null);
     }
 
     private sealed class Member(string name, IPEndPoint http, IPEndPoint peer)

@@ -5,7 +5,7 @@ using OrleansStore.Verification.Nemesis.Links;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
-/// <summary>Three datacenters that this tool starts, one process each, with its own proxies between them: everything may be done to them.</summary>
+/// <summary>Three datacenters that this tool starts, one process each, connected through its own proxies so that it can inject faults.</summary>
 public sealed class OwnCluster : IStartedCluster
 {
     /// <summary>How many datacenters there are.</summary>
@@ -14,11 +14,11 @@ public sealed class OwnCluster : IStartedCluster
     private static readonly TimeSpan ShortestStall = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LongestStall = TimeSpan.FromMilliseconds(700);
 
-    // The store refuses from 70 % of its heap on: so much takes some more records, and not many.
+    // The store rejects writes at 70 % of its heap limit. This limit leaves space for a modest number of additional records.
     private const double HeapShare = 1.6;
     private const long SpareHeapBytes = 160 << 20;
 
-    // For each step of filling a memory: on a busy machine a start takes seconds.
+    // The timeout of each step of the memory-full fault. A start takes seconds on a busy machine.
     private static readonly TimeSpan StepPatience = TimeSpan.FromSeconds(60);
 
     private readonly OwnClusterOptions _options;
@@ -39,7 +39,8 @@ public sealed class OwnCluster : IStartedCluster
     {
         (_options, _random, _time) = (options, random, time);
         _ports = FreePorts.Take(2 * Size, random);
-        _links = new LinkMesh([.. Enumerable.Range(0, Size).Select(i => new IPEndPoint(IPAddress.Loopback, _ports[Size + i]))], options.Links, random.Fork(), time);
+        _links = new LinkMesh(
+            [.. Enumerable.Range(0, Size).Select(i => new IPEndPoint(IPAddress.Loopback, _ports[Size + i]))], options.Links, random.Fork(), time);
         Endpoints = [.. Enumerable.Range(0, Size).Select(i => new Uri($"http://127.0.0.1:{_ports[i]}"))];
     }
 
@@ -56,7 +57,7 @@ public sealed class OwnCluster : IStartedCluster
     public IReadOnlyDictionary<FaultKind, string> Omitted { get; private set; } = new Dictionary<FaultKind, string>();
 
     /// <summary>Starts the processes on empty folders. It does not wait for them to be ready.</summary>
-    /// <param name="options">What it is made of.</param>
+    /// <param name="options">The cluster settings.</param>
     /// <param name="random">For ports and jitter.</param>
     /// <param name="time">The clock.</param>
     /// <exception cref="IOException">The folder cannot be made, or there are no free ports.</exception>
@@ -167,7 +168,9 @@ public sealed class OwnCluster : IStartedCluster
         return _complaints;
     }
 
-    /// <summary>Kills the processes and unmounts their disk, for a tool that ends at once. The folder stays. Safe to call at any time.</summary>
+    /// <summary>
+    /// Kills the processes and unmounts their disk when the tool has to exit immediately. Leaves the folder in place. Safe to call at any time.
+    /// </summary>
     public void Abandon()
     {
         foreach (var process in _processes)
@@ -271,7 +274,8 @@ public sealed class OwnCluster : IStartedCluster
     private void Start(int datacenter)
     {
         _complainedOf[datacenter] = false;
-        var peers = Enumerable.Range(0, Size).Select(i => $"dc{i + 1}={(i == datacenter ? new IPEndPoint(IPAddress.Loopback, _ports[Size + i]) : _links.Address(datacenter, i))}");
+        var peers = Enumerable.Range(0, Size)
+            .Select(i => $"dc{i + 1}={(i == datacenter ? new IPEndPoint(IPAddress.Loopback, _ports[Size + i]) : _links.Address(datacenter, i))}");
         _processes[datacenter] = new SiloProcess(_options.Program,
         [
             "--datacenter", $"dc{datacenter + 1}",
@@ -285,7 +289,7 @@ public sealed class OwnCluster : IStartedCluster
 
     private string DataOf(int datacenter) => datacenter == Size - 1 && _smallDisk is not null ? _smallDisk.Folder : _options.Folder;
 
-    /// <summary>Ends a process in good order.</summary>
+    /// <summary>Shuts a process down gracefully.</summary>
     private async Task EndAsync(int datacenter)
     {
         if (!await _processes[datacenter]!.EndAsync(_time).ConfigureAwait(false))
@@ -322,7 +326,7 @@ public sealed class OwnCluster : IStartedCluster
         }
     }
 
-    /// <summary>Starts one process after the other again, each when the one before is ready.</summary>
+    /// <summary>Restarts the processes one by one, waiting for each to become ready.</summary>
     private async Task RestartEachAsync(long? maxHeapBytes, CancellationToken cancellationToken)
     {
         _maxHeapBytes = maxHeapBytes;
@@ -338,7 +342,7 @@ public sealed class OwnCluster : IStartedCluster
         }
     }
 
-    /// <summary>Ends a process in good order, and takes its data away.</summary>
+    /// <summary>Shuts a process down gracefully and deletes its data.</summary>
     private async Task ReplaceAsync(int datacenter)
     {
         await EndAsync(datacenter).ConfigureAwait(false);
@@ -351,7 +355,7 @@ public sealed class OwnCluster : IStartedCluster
         {
             if (_processes[i] is { HasExited: true } ended)
             {
-                // Nobody can ask it any more once another one has its place.
+                // Collect the output and exit code now, because the new process replaces this object.
                 await ended.AwaitLastWordsAsync().ConfigureAwait(false);
                 FindComplaint(i);
                 await ended.DisposeAsync().ConfigureAwait(false);
@@ -410,7 +414,7 @@ public sealed class OwnCluster : IStartedCluster
         }
         catch (OperationCanceledException)
         {
-            // Healed: whoever cancelled restores the links.
+            // The fault is being healed. The caller that cancelled restores the links.
         }
     }
 

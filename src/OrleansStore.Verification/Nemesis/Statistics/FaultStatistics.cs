@@ -3,7 +3,7 @@ using OrleansStore.Verification.Nemesis.Workload;
 
 namespace OrleansStore.Verification.Nemesis.Statistics;
 
-/// <summary>Finds what clients felt of each kind of fault. Pure: from the records and the faults alone.</summary>
+/// <summary>Computes the impact of each kind of fault on clients, from the operation records and the faults alone.</summary>
 internal sealed class FaultStatistics
 {
     private readonly Window[] _windows;
@@ -12,7 +12,7 @@ internal sealed class FaultStatistics
 
     /// <param name="faults">The faults in their order.</param>
     /// <param name="end">When the clients stopped.</param>
-    /// <param name="datacenterOf">The place of the datacenter that a client talks to.</param>
+    /// <param name="datacenterOf">Returns the index of the datacenter that a client uses.</param>
     public FaultStatistics(IReadOnlyList<FaultWindow> faults, TimeSpan end, Func<int, int> datacenterOf)
     {
         (_end, _datacenterOf) = (end, datacenterOf);
@@ -23,10 +23,10 @@ internal sealed class FaultStatistics
         ];
     }
 
-    /// <summary>The longest gap of a client for each fault, in their order. To be read after <see cref="Summarize"/>.</summary>
+    /// <summary>The longest gap between responses for each fault, in injection order. Read this only after <see cref="Summarize"/>.</summary>
     public IEnumerable<TimeSpan> WorstGaps => _windows.Skip(1).Select(window => window.WorstGap);
 
-    /// <summary>What each kind came to: the time before the first fault first, then by kind.</summary>
+    /// <summary>Returns the statistics for the time before the first fault, followed by those for each kind.</summary>
     public IReadOnlyList<FaultImpact> Summarize(IReadOnlyList<OperationLog> logs)
     {
         foreach (var log in logs)
@@ -44,7 +44,8 @@ internal sealed class FaultStatistics
                 group.Max(window => window.WorstLatency),
                 group.Max(window => window.LongestSilence),
                 group.Sum(window => window.Answered),
-                group.SelectMany(window => window.Errors).GroupBy(error => error.Key).OrderBy(error => error.Key).ToDictionary(error => error.Key, error => error.Sum(pair => pair.Value)))),
+                group.SelectMany(window => window.Errors).GroupBy(error => error.Key).OrderBy(error => error.Key)
+                    .ToDictionary(error => error.Key, error => error.Sum(pair => pair.Value)))),
         ];
     }
 
@@ -68,12 +69,13 @@ internal sealed class FaultStatistics
 
             window.Answered++;
             var datacenter = _datacenterOf(record.Client);
-            ForEachOverlapping(record.BeginTime, record.EndTime, datacenter, (overlapping, time) => overlapping.WorstLatency = Max(overlapping.WorstLatency, time));
+            ForEachOverlapping(
+                record.BeginTime, record.EndTime, datacenter, (overlapping, time) => overlapping.WorstLatency = Max(overlapping.WorstLatency, time));
             AddGap(lastAnswer ?? record.BeginTime, record.EndTime, datacenter);
             lastAnswer = record.EndTime;
         }
 
-        // A client that was not answered again has a gap up to the end.
+        // The time from a client's last response to the end of the run also counts as a gap.
         if (log.Count > 0)
         {
             AddGap(lastAnswer ?? log[0].BeginTime, _end, _datacenterOf(log[0].Client));
@@ -91,8 +93,10 @@ internal sealed class FaultStatistics
         }
     });
 
-    /// <summary>Gives a time to every window that it reaches into. It counts from its beginning, also where that is before the window, but only to the end of the window: what comes then is the next
-    /// fault's.</summary>
+    /// <summary>
+    /// Attributes an interval to every window that it overlaps. The interval is measured from its own start, even if that precedes the window. It is cut off at
+    /// the end of the window, because the rest belongs to the next fault.
+    /// </summary>
     private void ForEachReached(TimeSpan from, TimeSpan to, Action<Window, TimeSpan> action)
     {
         for (var i = IndexOf(from); i < _windows.Length && (_windows[i].Start < to || i == 0); i++)
@@ -103,7 +107,7 @@ internal sealed class FaultStatistics
 
     private void TakeSilence(IReadOnlyList<OperationLog> logs)
     {
-        // Answers in steps of a millisecond: which of them had one.
+        // One bit per millisecond, set if any client received a response in it.
         var answered = new System.Collections.BitArray((int)_end.TotalMilliseconds + 2);
         foreach (var log in logs)
         {
@@ -121,7 +125,8 @@ internal sealed class FaultStatistics
         {
             if (answered[at] || at == answered.Length - 1)
             {
-                ForEachReached(TimeSpan.FromMilliseconds(last), TimeSpan.FromMilliseconds(at), (window, time) => window.LongestSilence = Max(window.LongestSilence, time));
+                ForEachReached(
+                    TimeSpan.FromMilliseconds(last), TimeSpan.FromMilliseconds(at), (window, time) => window.LongestSilence = Max(window.LongestSilence, time));
                 last = at;
             }
         }

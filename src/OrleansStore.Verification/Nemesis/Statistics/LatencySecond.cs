@@ -1,8 +1,8 @@
 namespace OrleansStore.Verification.Nemesis.Statistics;
 
-/// <summary>Latency of the operations that were sent in one second of a run and answered, and how many were not.</summary>
+/// <summary>The latency and failure count of the operations that were sent in one second of a run.</summary>
 /// <param name="Answered">How many were answered.</param>
-/// <param name="Failed">How many were not, or without an outcome.</param>
+/// <param name="Failed">How many failed or had an unknown outcome.</param>
 /// <param name="P50">The median; zero if none was answered.</param>
 /// <param name="P99">The 99th percentile.</param>
 /// <param name="Max">The longest.</param>

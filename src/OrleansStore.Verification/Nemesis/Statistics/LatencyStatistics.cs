@@ -2,12 +2,12 @@ using OrleansStore.Verification.Nemesis.Workload;
 
 namespace OrleansStore.Verification.Nemesis.Statistics;
 
-/// <summary>Latency over the time of a run, and over the kinds of operations. Exact: from every single operation. Pure.</summary>
+/// <summary>Computes exact latency percentiles, without sampling, for each second of a run and each kind of operation.</summary>
 internal static class LatencyStatistics
 {
     /// <summary>Latency by the second in which operations were sent.</summary>
-    /// <param name="logs">What the clients did.</param>
-    /// <param name="end">When they stopped: what was sent afterwards does not count.</param>
+    /// <param name="logs">The operation logs of the clients.</param>
+    /// <param name="end">The time at which the clients stopped. Later operations are ignored.</param>
     public static IReadOnlyList<LatencySecond> BySecond(IReadOnlyList<OperationLog> logs, TimeSpan end)
     {
         var seconds = Enumerable.Range(0, (int)Math.Ceiling(end.TotalSeconds)).Select(_ => (Latencies: new List<long>(), Failed: new int[1])).ToArray();
@@ -36,9 +36,9 @@ internal static class LatencyStatistics
         return [.. seconds.Select(second => Summarize(second.Latencies, second.Failed[0]))];
     }
 
-    /// <summary>Latency by what was done.</summary>
-    /// <param name="logs">What the clients did.</param>
-    /// <param name="end">When they stopped: what was sent afterwards does not count.</param>
+    /// <summary>Latency by kind of operation.</summary>
+    /// <param name="logs">The operation logs of the clients.</param>
+    /// <param name="end">The time at which the clients stopped. Later operations are ignored.</param>
     public static IReadOnlyList<OperationSummary> ByKind(IReadOnlyList<OperationLog> logs, TimeSpan end) =>
         [.. new (string Name, WorkKind[] Kinds)[]
         {
@@ -84,7 +84,7 @@ internal static class LatencyStatistics
             name, latencies.Count, rejected, unknown, failed, Percentile(latencies, 0.5), Percentile(latencies, 0.99), Percentile(latencies, 1));
     }
 
-    // The smallest one with at least that share at or below it.
+    // Nearest-rank percentile: the smallest value with at least this fraction of the values at or below it.
     private static TimeSpan Percentile(List<long> sorted, double share) =>
         sorted.Count == 0 ? TimeSpan.Zero : TimeSpan.FromTicks(sorted[Math.Max((int)Math.Ceiling(share * sorted.Count), 1) - 1]);
 }

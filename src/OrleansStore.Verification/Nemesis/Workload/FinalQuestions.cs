@@ -1,27 +1,27 @@
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>What is asked at the end of a run. Tells a store that says something wrong from one that says nothing.</summary>
+/// <summary>Runs the final queries of a run, and separates wrong responses from missing ones.</summary>
 internal sealed class FinalQuestions
 {
-    /// <summary>After so many questions in a row without an answer no more are asked: each takes as long as a call may.</summary>
+    /// <summary>The number of consecutive unanswered queries after which the rest are skipped, because each costs a full call timeout.</summary>
     public const int MaxInARow = 3;
 
-    /// <summary>How many questions are under way at most.</summary>
+    /// <summary>The maximum number of concurrent queries.</summary>
     public const int AtATime = 16;
 
     private readonly List<string> _violations = [];
     private readonly List<string> _unanswered = [];
 
-    /// <summary>What the store said that must not be, one sentence each.</summary>
+    /// <summary>One sentence for each wrong response.</summary>
     public IReadOnlyList<string> Violations => _violations;
 
-    /// <summary>What had no answer, one sentence for each kind of question.</summary>
+    /// <summary>One sentence for each kind of query that went unanswered.</summary>
     public IReadOnlyList<string> Unanswered => _unanswered;
 
-    /// <summary>Asks the same about several things.</summary>
-    /// <param name="expected">What should be so.</param>
-    /// <param name="things">The things.</param>
-    /// <param name="ask">Returns what is wrong with one of them, in a sentence; null for nothing.</param>
+    /// <summary>Runs the same query for several items.</summary>
+    /// <param name="expected">The expected condition, for messages.</param>
+    /// <param name="things">The items to check.</param>
+    /// <param name="ask">Checks one item. Returns a description of the violation, or null if there is none.</param>
     public async Task AskAsync<T>(string expected, IEnumerable<T> things, Func<T, Task<string?>> ask)
     {
         var (unanswered, inARow, reason) = (0, 0, "");

@@ -3,11 +3,13 @@ using System.Text;
 
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>The keys of a run: families of a few that share a bucket. A family that has been used much retires, and another takes its place. Safe for concurrent use.</summary>
-/// <remarks>So many clients meet on few keys, as long as the run may be, and yet no part of the history grows beyond what the checker decides in a moment.</remarks>
+/// <summary>
+/// The keys of a run, in small families that each share a bucket. A family is replaced by a new one after a fixed number of operations. Thread-safe.
+/// </summary>
+/// <remarks>This keeps contention high in a run of any length, while each family's history stays small enough to check quickly.</remarks>
 internal sealed class KeyFamilies
 {
-    /// <summary>The keys of a family.</summary>
+    /// <summary>The number of keys in a family.</summary>
     public const int Size = 4;
 
     /// <summary>After how many operations a family retires.</summary>
@@ -18,7 +20,7 @@ internal sealed class KeyFamilies
     private readonly int[] _used;
     private int _count;
 
-    /// <param name="prefix">What every key begins with; without braces.</param>
+    /// <param name="prefix">The prefix of every key. It must not contain braces.</param>
     /// <param name="keys">How many keys are in use at a time, rounded up to whole families; above 0.</param>
     public KeyFamilies(string prefix, int keys)
     {
@@ -28,7 +30,7 @@ internal sealed class KeyFamilies
         _used = new int[_count];
     }
 
-    /// <summary>What the keys of all families begin with, and no others of the run do.</summary>
+    /// <summary>The prefix of the keys of all families. No other key of the run has it.</summary>
     public string Prefix => $"{_prefix}{{";
 
     /// <summary>How many families there have been.</summary>
@@ -44,7 +46,7 @@ internal sealed class KeyFamilies
         var family = Volatile.Read(ref _current[place]);
         if (Interlocked.Increment(ref _used[place]) == MaxOperations)
         {
-            // Exactly one caller gets here for each family; those who read the old number in between use it a little longer.
+            // Exactly one caller gets here for each family. Callers that have already read the old number use that family a little longer.
             Volatile.Write(ref _current[place], Interlocked.Increment(ref _count) - 1);
             Volatile.Write(ref _used[place], 0);
         }
@@ -60,6 +62,6 @@ internal sealed class KeyFamilies
         return (int.Parse(text.AsSpan(1, end - 1), CultureInfo.InvariantCulture) * Size) + int.Parse(text.AsSpan(end + 2), CultureInfo.InvariantCulture);
     }
 
-    /// <summary>The key of a number: family times <see cref="Size"/>, and the place in the family.</summary>
+    /// <summary>Returns the key for a number, which is the family times <see cref="Size"/> plus the index within the family.</summary>
     public StoreKey KeyOf(int key) => StoreKey.FromText(string.Create(CultureInfo.InvariantCulture, $"{_prefix}{{{key / Size}}}/{key % Size}"));
 }

@@ -7,15 +7,15 @@ internal static class KeyRemoval
 {
     private const int AtATime = 32;
 
-    // The first try may be the one that finds a datacenter gone.
+    // The first attempt may go to a datacenter that is down.
     private const int Tries = 3;
 
-    // A store that does not serve is left alone: each try takes as long as a call may.
+    // Give up on a store that does not respond, because each attempt costs a full call timeout.
     private const int MaxInARow = 2 * AtATime;
 
     /// <summary>Removes every key of every family there has been.</summary>
     /// <param name="families">The keys.</param>
-    /// <param name="stores">Ways to the store; each family goes through one of them, and through the next where that does not serve.</param>
+    /// <param name="stores">One client per datacenter. Each family is deleted through one of them, and through the next if that fails.</param>
     /// <returns>How many keys may be left.</returns>
     public static async Task<int> RunAsync(KeyFamilies families, IReadOnlyList<IStore> stores)
     {
@@ -48,7 +48,7 @@ internal static class KeyRemoval
         }
         catch (StoreException)
         {
-            // Not served: what is left is counted.
+            // The caller counts the keys that remain.
             return false;
         }
     }

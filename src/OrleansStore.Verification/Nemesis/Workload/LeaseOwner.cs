@@ -2,19 +2,22 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>Makes one lease after the other, puts records of many buckets under it and looks whether they are there; ends it, forgets it, or stands still until it is over and puts all the same.</summary>
+/// <summary>
+/// A workload that repeatedly creates a lease, attaches records in many buckets to it, and checks that they exist. It then revokes the lease, abandons it, or
+/// pauses until it has expired and still tries to write.
+/// </summary>
 /// <param name="store">The store.</param>
-/// <param name="prefix">What its keys begin with; no other owner uses it.</param>
-/// <param name="random">What its choices follow from.</param>
+/// <param name="prefix">The prefix of its keys. No other owner uses it.</param>
+/// <param name="random">The source of its random choices.</param>
 /// <param name="clock">The time of the run.</param>
 internal sealed class LeaseOwner(HttpStore store, string prefix, SplitMix64 random, NemesisClock clock)
 {
     private int _lastKey;
 
-    /// <summary>All leases there were.</summary>
+    /// <summary>All leases that it created.</summary>
     public List<LeaseId> Leases { get; } = [];
 
-    /// <summary>Answers that should not have come, one sentence each.</summary>
+    /// <summary>One sentence for each incorrect response.</summary>
     public List<string> Violations { get; } = [];
 
     private ILeaseSource Source => store;
@@ -53,7 +56,7 @@ internal sealed class LeaseOwner(HttpStore store, string prefix, SplitMix64 rand
         }
     }
 
-    /// <summary>Puts a record under a key that was never used: what comes late can change no other one.</summary>
+    /// <summary>Puts a record under a new key, so that a delayed write cannot affect any other record.</summary>
     private async Task PutAsync(LeaseId lease, WriteOptions options, List<StoreKey> records, TimeSpan believedUntil, CancellationToken stop)
     {
         var key = StoreKey.FromText($"{prefix}{++_lastKey}");

@@ -1,9 +1,11 @@
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>How long somebody held a lock, as far as it was told. Written by its holder alone; read once that has ended.</summary>
-/// <param name="fence">The fence of the holder.</param>
-/// <param name="askedAt">When the question was sent whose answer said first that the lock is held.</param>
-/// <param name="heldFrom">When that answer came.</param>
+/// <summary>
+/// The period in which a client held a lock, according to the responses it received. Only the holder writes it; read it after the holder has stopped.
+/// </summary>
+/// <param name="fence">The fencing token of the holder.</param>
+/// <param name="askedAt">The send time of the request whose response first reported the lock as held.</param>
+/// <param name="heldFrom">The time at which that response arrived.</param>
 internal sealed class LockTenure(ulong fence, TimeSpan askedAt, TimeSpan heldFrom)
 {
     public ulong Fence => fence;
@@ -12,7 +14,7 @@ internal sealed class LockTenure(ulong fence, TimeSpan askedAt, TimeSpan heldFro
 
     public TimeSpan HeldFrom { get; } = heldFrom;
 
-    /// <summary>Until when the holder may count on the lock; the moment at which it gave it back, if that was earlier.</summary>
+    /// <summary>The time until which the holder may rely on the lock, or the time of its release if that was earlier.</summary>
     public TimeSpan BelievedUntil { get; set; } = heldFrom;
 
     /// <summary>The revisions of the writes that the lock protected and the store acknowledged.</summary>

@@ -3,15 +3,17 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>Takes one lock after the other and writes under it; gives it back, forgets it, or stands still until it is lost and writes all the same.</summary>
+/// <summary>
+/// A workload that repeatedly acquires a lock and writes under it. It then releases the lock, abandons it, or pauses until it is lost and still tries to write.
+/// </summary>
 internal sealed class LockUser(HttpStore store, IReadOnlyList<StoreKey> names, SplitMix64 random, NemesisClock clock)
 {
     private static readonly LockOptions Terms = new() { TimeToLive = HolderTerms.TimeToLive };
 
-    /// <summary>Who held which lock.</summary>
+    /// <summary>The locks that this client held, and when.</summary>
     public List<(StoreKey Name, LockTenure Tenure)> Tenures { get; } = [];
 
-    /// <summary>Answers that should not have come, one sentence each.</summary>
+    /// <summary>One sentence for each incorrect response.</summary>
     public List<string> Violations { get; } = [];
 
     private ILockSource Locks => store;
@@ -30,7 +32,7 @@ internal sealed class LockUser(HttpStore store, IReadOnlyList<StoreKey> names, S
             return;
         }
 
-        // Also where it seems to be held, if that answer is old.
+        // If the response was slow, confirm the lock with a keep-alive even though it was reported as held.
         var standing = place.IsHeld && clock.Now - askedAt < HolderTerms.TimeToLive / 2 ? LockStanding.Held : LockStanding.Waiting;
         while (standing == LockStanding.Waiting)
         {
@@ -66,7 +68,8 @@ internal sealed class LockUser(HttpStore store, IReadOnlyList<StoreKey> names, S
 
             try
             {
-                var written = await fenced.PutAsync(ProtectedBy(token.Name), tenure.Fence.ToString(CultureInfo.InvariantCulture), cancellationToken: stop).ConfigureAwait(false);
+                var written = await fenced.PutAsync(
+                    ProtectedBy(token.Name), tenure.Fence.ToString(CultureInfo.InvariantCulture), cancellationToken: stop).ConfigureAwait(false);
                 if (written is WriteOutcome.Applied applied)
                 {
                     tenure.Writes.Add(applied.Revision.Value);
@@ -81,7 +84,7 @@ internal sealed class LockUser(HttpStore store, IReadOnlyList<StoreKey> names, S
 
         if (random.Next(3) > 0)
         {
-            // From here on the next one may have it.
+            // From this point on, the next waiter may hold the lock.
             tenure.BelievedUntil = Min(tenure.BelievedUntil, clock.Now);
             await Locks.ReleaseLockAsync(token, timeout: null, stop).ConfigureAwait(false);
         }
@@ -92,7 +95,8 @@ internal sealed class LockUser(HttpStore store, IReadOnlyList<StoreKey> names, S
         var now = clock.Now;
         if (now < tenure.BelievedUntil)
         {
-            Violations.Add($"{what} under the lock {token.Name.GetText()} with the fence {tenure.Fence} was told that the lock is lost {(tenure.BelievedUntil - now).TotalSeconds:F3} s before its holder had to reckon with it.");
+            Violations.Add(
+                $"{what} under the lock {token.Name.GetText()} with the fence {tenure.Fence} was told that the lock is lost {(tenure.BelievedUntil - now).TotalSeconds:F3} s before its holder had to reckon with it.");
         }
 
         tenure.BelievedUntil = Min(tenure.BelievedUntil, now);

@@ -1,7 +1,7 @@
 namespace OrleansStore.Verification.Nemesis.Workload;
 
 /// <summary>The operations of one client in the order in which they ended. Written by that client alone; read once it has ended.</summary>
-/// <remarks>Pieces of a fixed size: a log of millions is never copied in order to grow.</remarks>
+/// <remarks>The log is stored in fixed-size chunks, so growing it never copies millions of records.</remarks>
 internal sealed class OperationLog
 {
     private const int PieceBits = 12;
@@ -11,7 +11,7 @@ internal sealed class OperationLog
 
     public int Count { get; private set; }
 
-    /// <summary>A record, in place: not to be changed.</summary>
+    /// <summary>Returns a read-only reference to a record.</summary>
     public ref readonly OperationRecord this[int index] => ref _pieces[index >> PieceBits][index & (PieceLength - 1)];
 
     public void Add(in OperationRecord record)

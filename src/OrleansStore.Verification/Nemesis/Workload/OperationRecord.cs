@@ -6,13 +6,13 @@ internal struct OperationRecord
     /// <summary>When it was sent, in ticks from the beginning of the run.</summary>
     public long Begin;
 
-    /// <summary>When it ended, in ticks; for <see cref="WorkStatus.Unknown"/> when the client went on without knowing.</summary>
+    /// <summary>When it ended, in ticks. For <see cref="WorkStatus.Unknown"/>, when the client stopped waiting.</summary>
     public long End;
 
-    /// <summary>The revision of the answer; for a read that of the record; 0 where none was told.</summary>
+    /// <summary>The revision in the response, or the record's revision for a read. 0 if none was returned.</summary>
     public ulong Revision;
 
-    /// <summary>For <see cref="WorkKind.SwapRevision"/> the revision demanded.</summary>
+    /// <summary>For <see cref="WorkKind.SwapRevision"/>, the expected revision.</summary>
     public ulong ExpectedRevision;
 
     /// <summary>The key; for two keys the first.</summary>
@@ -27,28 +27,28 @@ internal struct OperationRecord
     /// <summary>The number of the value that is put under the second key.</summary>
     public int OtherValue;
 
-    /// <summary>For <see cref="WorkKind.SwapValue"/> and <see cref="WorkKind.Move"/> the number of the value demanded.</summary>
+    /// <summary>For <see cref="WorkKind.SwapValue"/> and <see cref="WorkKind.Move"/>, the number of the expected value.</summary>
     public int ExpectedValue;
 
-    /// <summary>Who sent it.</summary>
+    /// <summary>The number of the client that sent it.</summary>
     public ushort Client;
 
-    /// <summary>What it is.</summary>
+    /// <summary>The kind of operation.</summary>
     public WorkKind Kind;
 
     /// <summary>How it ended.</summary>
     public WorkStatus Status;
 
-    /// <summary>What became of the first change; 0 where that is not known.</summary>
+    /// <summary>The outcome of the first change, or 0 if unknown.</summary>
     public OperationOutcome Outcome;
 
-    /// <summary>What became of the second change; 0 where that is not known.</summary>
+    /// <summary>The outcome of the second change, or 0 if unknown.</summary>
     public OperationOutcome OtherOutcome;
 
-    /// <summary>The <see cref="ErrorCode"/> of one that is unknown or failed; 0 where it was answered.</summary>
+    /// <summary>The <see cref="ErrorCode"/> if the operation failed or its outcome is unknown. Otherwise 0.</summary>
     public byte Error;
 
-    /// <summary>Whether the store answered it, so that its client can go on knowing.</summary>
+    /// <summary>Whether the store returned a definite result.</summary>
     public readonly bool IsAnswered => Status is not (WorkStatus.Unknown or WorkStatus.Failed);
 
     public readonly TimeSpan BeginTime => TimeSpan.FromTicks(Begin);

@@ -3,7 +3,7 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>Follows all keys of a run, and remembers what it is told. The client library goes on at another datacenter where one fails.</summary>
+/// <summary>Watches all keys of a run and records the changes it receives. The client library fails over between datacenters.</summary>
 internal sealed class WatchClient(IStore store, KeyFamilies families, NemesisClock clock)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
@@ -11,21 +11,21 @@ internal sealed class WatchClient(IStore store, KeyFamilies families, NemesisClo
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<int, ulong> _last = new();
 
-    /// <summary>What it was told, in order. To be read once <see cref="RunAsync"/> has ended.</summary>
+    /// <summary>The received changes, in order. Read this only after <see cref="RunAsync"/> has completed.</summary>
     public List<WatchedChange> Told { get; } = [];
 
-    /// <summary>Why the watch ended before it was told to; null where it did not.</summary>
+    /// <summary>The error that ended the watch early, or null if there was none.</summary>
     public StoreException? Failure { get; private set; }
 
-    /// <summary>Whether it was told anything, be it only that it has begun.</summary>
+    /// <summary>Whether any event has arrived, including the one that opens the watch.</summary>
     public bool HasBegun { get; private set; }
 
-    /// <summary>Completes when changes are followed, or the watch has failed.</summary>
+    /// <summary>Completes when the watch is open or has failed.</summary>
     public Task Opened => _opened.Task;
 
-    /// <summary>Watches until it is told to stop.</summary>
-    /// <param name="patience">For how long it asks again where the store cannot begin the watch yet.</param>
-    /// <param name="stop">Ends it.</param>
+    /// <summary>Watches until it is cancelled.</summary>
+    /// <param name="patience">How long to retry if the store cannot open the watch yet.</param>
+    /// <param name="stop">Stops the watch.</param>
     public async Task RunAsync(TimeSpan patience, CancellationToken stop)
     {
         var deadline = clock.Now + patience;
@@ -38,7 +38,7 @@ internal sealed class WatchClient(IStore store, KeyFamilies families, NemesisClo
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // That is how it ends.
+            // Normal shutdown.
         }
         catch (StoreException failure)
         {
@@ -50,14 +50,15 @@ internal sealed class WatchClient(IStore store, KeyFamilies families, NemesisClo
         }
     }
 
-    /// <summary>Whether it has been told of a change of a family, or of a later one.</summary>
+    /// <summary>Returns whether the watch has received a change of the family at or after the given revision.</summary>
     public bool HasReached(int family, ulong revision) => _last.GetValueOrDefault(family) >= revision;
 
     private async Task<bool> TryFollowAsync(TimeSpan deadline, CancellationToken stop)
     {
         try
         {
-            await foreach (var each in store.WatchAsync(WatchRequest.ForRange(NamespaceId.Default, System.Text.Encoding.ASCII.GetBytes(families.Prefix)), stop).ConfigureAwait(false))
+            await foreach (var each in store.WatchAsync(
+                WatchRequest.ForRange(NamespaceId.Default, System.Text.Encoding.ASCII.GetBytes(families.Prefix)), stop).ConfigureAwait(false))
             {
                 HasBegun = true;
                 _opened.TrySetResult();
@@ -71,7 +72,8 @@ internal sealed class WatchClient(IStore store, KeyFamilies families, NemesisClo
         }
         catch (StoreException refusal) when (refusal.IsTransient && !HasBegun && clock.Now < deadline)
         {
-            // A watch promises nothing before it has begun. The first one of a new store loads all buckets, which on a busy machine takes longer than a call may.
+            // A watch guarantees nothing before it opens, so retrying is safe. The first watch of a new store loads all buckets, which can exceed the call
+            // timeout on a busy machine.
             return false;
         }
     }

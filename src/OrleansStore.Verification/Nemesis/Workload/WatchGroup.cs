@@ -3,10 +3,10 @@ using OrleansStore.Verification.Nemesis.Checks;
 
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>One watch of all keys for each datacenter, which goes on at the others where its own fails.</summary>
+/// <summary>One watch of all keys per datacenter. Each fails over to the other datacenters.</summary>
 internal sealed class WatchGroup : IAsyncDisposable
 {
-    // For a cluster that may know no watches.
+    // Short timeout: an older cluster may not support watches.
     private static readonly TimeSpan OpenPatience = TimeSpan.FromSeconds(2);
 
     private readonly IReadOnlyList<Uri> _endpoints;
@@ -22,9 +22,9 @@ internal sealed class WatchGroup : IAsyncDisposable
     private Dictionary<int, ulong> _ends = [];
     private Task _running = Task.CompletedTask;
 
-    /// <param name="target">The cluster. One that was not started for this run may be of a release without watches, or of more buckets than can be watched together.</param>
+    /// <param name="target">The cluster. An external cluster may run a release without watches, or have more buckets than one watch can cover.</param>
     /// <param name="families">The keys.</param>
-    /// <param name="options">Those of the run.</param>
+    /// <param name="options">The options of the run.</param>
     /// <param name="clock">The time of the run.</param>
     public WatchGroup(IFaultTarget target, KeyFamilies families, NemesisOptions options, NemesisClock clock)
     {
@@ -35,14 +35,14 @@ internal sealed class WatchGroup : IAsyncDisposable
         _watches = [.. _stores.Select(store => new WatchClient(store, families, clock))];
     }
 
-    /// <summary>Returns when all that is written from now on is followed.</summary>
+    /// <summary>Starts the watches and returns when each is open or has failed.</summary>
     public async Task BeginAsync()
     {
         _running = Task.WhenAll(_watches.Select(watch => watch.RunAsync(_mayLackWatches ? TimeSpan.Zero : _options.RecoveryBound, _stop.Token)));
         await Task.WhenAll(_watches.Select(watch => watch.Opened)).ConfigureAwait(false);
     }
 
-    /// <summary>Waits until the watches have come to the end, and ends them.</summary>
+    /// <summary>Waits until the watches have received the last writes, then stops them.</summary>
     /// <param name="last">The last writes, one of each family at least.</param>
     public async Task EndAsync(IReadOnlyList<OperationLog> last)
     {
@@ -68,8 +68,8 @@ internal sealed class WatchGroup : IAsyncDisposable
         await StopAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Compares what the watches were told with what has happened.</summary>
-    /// <param name="logs">All that was done.</param>
+    /// <summary>Compares the changes that the watches received with the recorded operations.</summary>
+    /// <param name="logs">The operation logs of all clients.</param>
     public WatchVerdict Check(IReadOnlyList<OperationLog> logs)
     {
         if (_watches.Find(watch => !watch.HasBegun) is { Failure: { } refusal } && (_mayLackWatches || refusal.Code == ErrorCode.BadRequest))
@@ -88,7 +88,8 @@ internal sealed class WatchGroup : IAsyncDisposable
             else if (_late.Count == 0)
             {
                 violations.AddRange(WatchCheck.Check(name, watch.Told, logs, _families).Take(HistoryVerdict.MaxSentences));
-                violations.AddRange(WatchCheck.Compare(name, watch.Told, _watches[(number + 1) % _watches.Count].Told, _ends, _families).Take(HistoryVerdict.MaxSentences));
+                violations.AddRange(
+                    WatchCheck.Compare(name, watch.Told, _watches[(number + 1) % _watches.Count].Told, _ends, _families).Take(HistoryVerdict.MaxSentences));
             }
         }
 

@@ -3,10 +3,10 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>What the answers of the client library mean for a record. Pure.</summary>
+/// <summary>Translates results of the client library into operation records. Pure.</summary>
 internal static class WorkAnswer
 {
-    /// <summary>The record of a write with the answer in it.</summary>
+    /// <summary>Returns the record of a write, updated with its result.</summary>
     public static OperationRecord Apply(OperationRecord operation, WriteOutcome outcome)
     {
         switch (outcome)
@@ -25,13 +25,14 @@ internal static class WorkAnswer
         return operation;
     }
 
-    /// <summary>The record of a write of unknown outcome with what the store told of it afterwards.</summary>
+    /// <summary>Returns the record of a write with an unknown outcome, updated with the result of an outcome query.</summary>
     public static OperationRecord Apply(OperationRecord operation, OutcomeResult outcome)
     {
         operation = outcome switch
         {
             { Status: OutcomeStatus.Applied, Result: { } result } => Decide(operation, WorkStatus.Applied, result.Revision, result.Operations),
-            { Status: OutcomeStatus.Rejected, Result: { Status: WriteStatus.NotFound } result } => Decide(operation, WorkStatus.Missing, result.Revision, result.Operations),
+            { Status: OutcomeStatus.Rejected, Result: { Status: WriteStatus.NotFound } result } =>
+                Decide(operation, WorkStatus.Missing, result.Revision, result.Operations),
             { Status: OutcomeStatus.Rejected } => Decide(operation, WorkStatus.Rejected, Revision.None, []),
             { Status: OutcomeStatus.NeverApplied } => Decide(operation, WorkStatus.Failed, Revision.None, []),
             _ => operation,
@@ -48,7 +49,7 @@ internal static class WorkAnswer
         _ => false,
     };
 
-    /// <summary>The code of a failure as it stands in a record.</summary>
+    /// <summary>Returns the error code in the form that a record stores.</summary>
     public static byte CodeOf(StoreException failure) => (byte)failure.Code;
 
     private static OperationRecord Decide(OperationRecord operation, WorkStatus status, Revision revision, ImmutableArray<OperationOutcome> outcomes)

@@ -1,6 +1,6 @@
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>What a client of the workload does. The values stand in <see cref="OperationRecord"/>.</summary>
+/// <summary>The kinds of workload operation, as stored in <see cref="OperationRecord"/>.</summary>
 internal enum WorkKind : byte
 {
     /// <summary>A linearizable read.</summary>
@@ -24,6 +24,6 @@ internal enum WorkKind : byte
     /// <summary>Two puts as one step.</summary>
     PutPair = 7,
 
-    /// <summary>If the first record has the value that this client saw last: it is deleted, and the second one put.</summary>
+    /// <summary>Deletes the first record and puts the second, if the first has the value that this client saw last.</summary>
     Move = 8,
 }

@@ -1,6 +1,6 @@
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>What all clients share while they work. Safe for concurrent use.</summary>
+/// <summary>The state shared by all clients of a run. Thread-safe.</summary>
 /// <param name="clients">How many clients there are.</param>
 internal sealed class WorkProgress(int clients)
 {
@@ -21,10 +21,10 @@ internal sealed class WorkProgress(int clients)
         set => Interlocked.Exchange(ref _intervalTicks, value.Ticks);
     }
 
-    /// <summary>A number that no value has had.</summary>
+    /// <summary>Returns a value number that has not been used before.</summary>
     public int NextValue() => Interlocked.Increment(ref _lastValue);
 
-    /// <summary>Takes note that somebody was answered. Who is no client, because they read at the end, only counts.</summary>
+    /// <summary>Records a response. Responses to probes and final reads only add to the total count.</summary>
     public void Answer(int client, TimeSpan now)
     {
         Interlocked.Increment(ref _answered);
@@ -36,10 +36,12 @@ internal sealed class WorkProgress(int clients)
 
     /// <summary>Waits until every client has been answered since a moment.</summary>
     /// <param name="moment">The moment.</param>
-    /// <param name="bound">How long a client may go without an answer; it counts from its first turn after the moment, for nobody is answered who asks nothing.</param>
+    /// <param name="bound">
+    /// The maximum wait. It starts at a client's first scheduled operation after the moment, because a client that sends nothing gets no response.
+    /// </param>
     /// <param name="clock">The time of the run.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>How many clients were not; 0 if all were.</returns>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The number of clients that received no response.</returns>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<int> AwaitAllSinceAsync(TimeSpan moment, TimeSpan bound, NemesisClock clock, CancellationToken cancellationToken)
     {

@@ -1,6 +1,6 @@
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>The transaction that an operation of the workload is.</summary>
+/// <summary>Converts workload operations to transactions.</summary>
 internal static class WorkRequest
 {
     /// <summary>Makes the transaction of a write.</summary>
@@ -18,7 +18,8 @@ internal static class WorkRequest
             WorkKind.Delete => Transaction.Of(Operation.Delete(key)),
             WorkKind.PutPair => new Transaction([], [Put(key, operation.Value), Put(families.KeyOf(operation.OtherKey), operation.OtherValue)]),
             WorkKind.Move => new Transaction(
-                [Guard.ValueEquals(key, WorkValue.Encode(operation.ExpectedValue))], [Operation.Delete(key), Put(families.KeyOf(operation.OtherKey), operation.OtherValue)]),
+                [Guard.ValueEquals(key, WorkValue.Encode(operation.ExpectedValue))],
+                [Operation.Delete(key), Put(families.KeyOf(operation.OtherKey), operation.OtherValue)]),
             _ => throw new ArgumentException($"{operation.Kind} is no write.", nameof(operation)),
         };
     }

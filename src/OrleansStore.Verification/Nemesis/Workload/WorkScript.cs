@@ -1,16 +1,17 @@
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>Decides what one client does next, from a seed and from what the client saw. Not safe for concurrent use.</summary>
+/// <summary>Decides what one client does next, from a seed and from what the client saw. Not thread-safe.</summary>
 internal sealed class WorkScript(ushort client, KeyFamilies families, SplitMix64 random, Func<int> nextValue)
 {
-    // Out of 100. Reads see what writes did; unconditional writes are most of the rest; the conditional ones mostly act on what the client saw last.
+    // Percentages. Reads observe the effects of writes. Most other operations are unconditional writes. Conditional writes mostly use the record that the
+    // client saw last.
     private const int Gets = 40;
     private const int Puts = 20;
     private const int PutsIfAbsent = 8;
     private const int Deletes = 8;
     private const int Pairs = 6;
 
-    // Out of 100 conditional writes: those that act on the key that was seen last, however much it is used besides.
+    // The percentage of conditional writes that target the key seen last, regardless of how often that key has been used.
     private const int Followed = 70;
 
     private static readonly WorkKind[] Guarded = [WorkKind.SwapRevision, WorkKind.SwapValue, WorkKind.Move];
@@ -44,7 +45,7 @@ internal sealed class WorkScript(ushort client, KeyFamilies families, SplitMix64
         return operation;
     }
 
-    /// <summary>Takes note of an answer: what is known of a record, later conditions build on.</summary>
+    /// <summary>Remembers the record in a response, as the basis for later conditions.</summary>
     public void Observe(in OperationRecord operation)
     {
         if (operation.Status is WorkStatus.Found or WorkStatus.Applied && operation.Value > 0)
@@ -53,7 +54,7 @@ internal sealed class WorkScript(ushort client, KeyFamilies families, SplitMix64
         }
     }
 
-    /// <summary>Draws whether something happens that does so in this many cases out of 100.</summary>
+    /// <summary>Returns true with the given probability, in percent.</summary>
     public bool Draw(int chances) => random.Next(100) < chances;
 
     private WorkKind DrawKind()

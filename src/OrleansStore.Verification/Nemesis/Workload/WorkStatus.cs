@@ -21,6 +21,6 @@ internal enum WorkStatus : byte
     /// <summary>A read that found none.</summary>
     NotFound = 6,
 
-    /// <summary>It failed for certain: nothing was changed, nothing is known.</summary>
+    /// <summary>The operation definitely failed. It changed nothing and returned no data.</summary>
     Failed = 7,
 }

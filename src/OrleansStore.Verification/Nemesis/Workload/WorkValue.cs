@@ -2,13 +2,15 @@ using System.Buffers.Binary;
 
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>The values that the workload writes: each is written once, names its writer by a number, and every byte of it is checked when it is read.</summary>
+/// <summary>
+/// Encodes the values that the workload writes. Each is written once and has a unique number that identifies its write. Every byte is verified on read.
+/// </summary>
 internal static class WorkValue
 {
     /// <summary>The length of every value.</summary>
     public const int Bytes = 128;
 
-    /// <summary>What stands for a value that no client wrote.</summary>
+    /// <summary>The number that represents a value that no client wrote.</summary>
     public const int Foreign = -1;
 
     /// <summary>The value of a number.</summary>
@@ -19,7 +21,7 @@ internal static class WorkValue
         return value;
     }
 
-    /// <summary>The number of a value; <see cref="Foreign"/> where a byte of it is another one than was written.</summary>
+    /// <summary>Returns the number of a value, or <see cref="Foreign"/> if any byte differs from what was written.</summary>
     public static int Decode(ReadOnlySpan<byte> value)
     {
         if (value.Length != Bytes)
