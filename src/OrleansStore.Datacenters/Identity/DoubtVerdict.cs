@@ -1,6 +1,6 @@
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>What a datacenter does with a database that may lack acknowledged writes.</summary>
+/// <summary>The decision about a database that may lack acknowledged writes.</summary>
 internal enum DoubtVerdict
 {
     /// <summary>Stay silent until more datacenters have answered.</summary>

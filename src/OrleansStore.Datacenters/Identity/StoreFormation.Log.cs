@@ -46,6 +46,9 @@ public sealed partial class StoreFormation
     [LoggerMessage(EventId = 6111, Message = "{Own}: the data are at feature level {Level} from now on; releases before {Release} cannot open them")]
     private static partial void LogFloorRose(ILogger logger, LogLevel severity, string own, ushort level, string release);
 
+    [LoggerMessage(6115, LogLevel.Warning, "{Own} cannot write its formation record. Its links are down until the database is available again: {Reason}")]
+    private static partial void LogInterrupted(ILogger logger, string own, string reason);
+
     [LoggerMessage(6103, LogLevel.Critical, "{Own} cannot write its formation record and serves nothing until it is restarted")]
     private static partial void LogFailed(ILogger logger, Exception exception, string own);
 }

@@ -101,7 +101,12 @@ public sealed partial class StoreFormation
         catch (Exception exception)
         {
             // What the folder holds now is not known, or it must not be used any more: only a new start can go on. Nothing more is decided, and no link is up from here on.
-            if (exception is not StoreException { Code: ErrorCode.DataOutdated })
+            if (exception is StoreException { IsTransient: true, Code: ErrorCode.Unavailable })
+            {
+                // Only a shared database passes an outage on. SharedUplink opens a new formation when the database is back.
+                LogInterrupted(_logger, _own.Name, exception.Message);
+            }
+            else if (exception is not StoreException { Code: ErrorCode.DataOutdated })
             {
                 LogFailed(_logger, exception, _own.Name);
             }
