@@ -25,8 +25,20 @@ public sealed partial class StoreRouter
             throw new StoreException(ErrorCode.BadRequest, "No key can be in this range.");
         }
 
-        var events = changes.WatchAsync(request, BucketsOf(_map, request), cancellationToken);
+        var events = WithReadinessAsync(changes.WatchAsync(request, BucketsOf(_map, request), cancellationToken));
         return request.IncludePrevious ? WithPreviousAsync(events, request.IncludeValues, cancellationToken) : events;
+    }
+
+    /// <summary>Adds to the end of an unavailable watch why this datacenter is not ready, for example because it was removed.</summary>
+    private async IAsyncEnumerable<WatchEvent> WithReadinessAsync(
+        IAsyncEnumerable<WatchEvent> events, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        await foreach (var each in events.WithCancellation(cancellationToken))
+        {
+            yield return each.Kind == WatchEventKind.Unavailable && NotReadyReason is { } reason
+                ? each with { Detail = $"{each.Detail} This datacenter is not ready: {reason}" }
+                : each;
+        }
     }
 
     /// <summary>Few want the records before the changes, so events come without them: they are still in what the changes were made of.</summary>

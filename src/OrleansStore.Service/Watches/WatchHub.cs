@@ -77,7 +77,12 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
             var reader = new WatchReader(watch, buckets, request.IncludeValues);
             await foreach (var told in reader.ReadAsync(positions, request.Initial, cancellationToken))
             {
-                yield return told.Kind == WatchEventKind.Unavailable && watch.Failure is { } failure ? throw failure : told;
+                var next = request.IncludePrevious ? await new PreviousRecords(buckets).CompleteAsync(told, cancellationToken) : told;
+                yield return next.Kind == WatchEventKind.Unavailable && watch.Failure is { } failure ? throw failure : next;
+                if (next.Kind == WatchEventKind.Unavailable)
+                {
+                    yield break;
+                }
             }
         }
         finally

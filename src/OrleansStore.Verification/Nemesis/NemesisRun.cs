@@ -195,7 +195,8 @@ public sealed class NemesisRun
 
         var restores = _planned.Contains(FaultKind.Kill) || _planned.Contains(FaultKind.AllKilled);
         var violations = await new WatchEndCheck(cluster, _options, _clock).RunAsync(restores).ConfigureAwait(false);
-        return verdict with { Violations = [.. verdict.Violations, .. violations], EndsChecked = restores ? "a deleted keyspace and a restore" : "a deleted keyspace" };
+        var ends = restores ? "a deleted keyspace and a restore" : "a deleted keyspace";
+        return verdict with { Violations = [.. verdict.Violations, .. violations], EndsChecked = ends };
     }
 
     private async Task InjectAsync(ReadinessProbe probe, ServiceProbe service, SplitMix64 random, CancellationToken cancellationToken)

@@ -40,7 +40,7 @@ public sealed class LargeWriteTests : IDisposable
         }
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Slow")]
     public void Watch_Survives_TheDeletionOfManyLargeRecordsAtOneRevision()
     {
         Put(_store, 1, new KeyspaceWish(Space) { Buckets = 1 });
@@ -77,14 +77,14 @@ public sealed class LargeWriteTests : IDisposable
     public void Watch_Survives_AtADatacenterWithoutAReplica()
     {
         Put(_store, 1, new KeyspaceWish(Space) { Buckets = 1, Policy = new KeyspacePolicy { Synchronous = ["dc1", "dc2"] } });
-        var watcher = Watch(_store, Everything, 3, Space);
+        var watcher = Watch(_store, WithPrevious, 3, Space);
 
         WriteDocuments(0);
         WriteDocuments(0);
         Write(_store, 1, Space, "config/a", "after");
 
         AwaitValue(_store, watcher, "after");
-        Assert.Equal(7, watcher.Changes.Count());
+        Assert.Equal([0, 0, 0, ValueBytes, ValueBytes, ValueBytes, 0], watcher.Changes.Select(each => each.Change.Previous?.Value.Length ?? 0));
     }
 
     private static StoreKey KeyOf(int number) => StoreKey.FromText($"doc/{number}");

@@ -12,7 +12,7 @@ public sealed class RestoredStoreTests
 {
     private const int Keys = 6;
 
-    [Fact]
+    [Fact, Trait("Category", "Slow")]
     public async Task Token_IsRefused_ExactlyIfItCoversALostWrite()
     {
         var (_, failures) = await SeedRange.Read(1, 6).RunAsync(Run);

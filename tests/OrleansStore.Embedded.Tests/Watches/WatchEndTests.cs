@@ -150,6 +150,7 @@ public sealed class WatchEndTests : IDisposable
         Change(store, DatacenterChangeKind.Remove, "dc4");
 
         Assert.InRange(TimeOf(store, () => RunUntil(store, () => watcher.Events[^1].Kind == WatchEventKind.Unavailable)).TotalSeconds, 0, 10);
+        Assert.EndsWith(store[4]!.Store.NotReadyReason!, watcher.Events[^1].Detail, StringComparison.Ordinal);
         Write(store, 1, "default", "a", "removed");
         watcher.Connect(2);
         AwaitValue(store, watcher, "removed");
