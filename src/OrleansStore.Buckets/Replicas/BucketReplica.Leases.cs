@@ -8,8 +8,9 @@ namespace OrleansStore.Buckets.Replicas;
 
 /// <content>Leases whose home is this bucket: when they end.</content>
 /// <remarks>
-/// <para>A keep-alive is a linearizable read and writes no log, as long as the end of the lease stands in none: then only the leader knows until when it waits. Where half of the time went by without one, and before the
-/// bucket falls asleep, the leader writes the end down, as the expiry of the lease's record. So the lease of a dead client ends, however often leaders change.</para>
+/// <para>A keep-alive is a linearizable read that writes no log, as long as only the leader's memory holds the deadline. The leader writes the deadline as
+/// the expiry of the lease's record when half of the time passed in silence, before the bucket sleeps, and when it begins to lead. So the lease of a dead
+/// client ends however often leaders change.</para>
 /// <para>From the proposal of that on a keep-alive has to take it back in the log, and is answered from what the log says then: either the end came first, or it never comes.</para>
 /// </remarks>
 public sealed partial class BucketReplica
@@ -23,18 +24,23 @@ public sealed partial class BucketReplica
     // Where the end of a lease stands in the log, while it is not applied. A keep-alive before it in the log does not take it back.
     private readonly Dictionary<StoreKey, LogIndex> _leaseEndsUnderWay = [];
 
-    private void ExtendAllLeases()
+    // Leases that this leader took over without a written end. It writes their ends at once, because its term may be shorter than half of their time.
+    private readonly Queue<StoreKey> _inheritedLeases = new();
+
+    private void InheritLeases()
     {
         _leaseDeadlines.Clear();
         _leaseEndsUnderWay.Clear();
+        _inheritedLeases.Clear();
         if (_state.LeaseCount == 0)
         {
             return;
         }
 
-        foreach (var record in _state.ReadLeases())
+        foreach (var lease in _state.ReadLeases().Where(static lease => lease.EndsAt is null))
         {
-            ExtendLease(record);
+            ExtendLease(lease);
+            _inheritedLeases.Enqueue(lease.Key);
         }
     }
 
@@ -140,25 +146,36 @@ public sealed partial class BucketReplica
         return left < TimeSpan.Zero ? TimeSpan.Zero : left;
     }
 
-    /// <summary>Writes down when leases end of which nothing was heard for half of their time; before the bucket sleeps, of all.</summary>
+    /// <summary>Writes the ends of inherited leases and of those that were silent for half of their time. Before the bucket sleeps, it writes all.</summary>
     private void WriteLeaseEnds(bool isBeforeSleep)
     {
-        if (_core.Role != RaftRole.Leader || !LeadsLocks() || _leaseDeadlines.FindOver(isBeforeSleep ? MonotonicTime.Never : _time.Now, StoreLimits.MaxOperations) is not { } silent)
+        if (_core.Role != RaftRole.Leader || !LeadsLocks())
         {
             return;
         }
 
-        foreach (var key in silent)
+        _leaseDeadlines.FindOver(isBeforeSleep ? MonotonicTime.Never : _time.Now, StoreLimits.MaxOperations)?.ForEach(WriteLeaseEnd);
+        while (_unproposedLeaseEnds.Count < StoreLimits.MaxOperations && _inheritedLeases.TryDequeue(out var key))
         {
-            var half = _leaseDeadlines.EndOf(key)!.Value;
-            _leaseDeadlines.Remove(key);
-            if (_state.Records.TryGet(key, out var record))
-            {
-                var left = half - _time.Now + (new PackedLease(record).TimeToLive / 2);
-                var end = Operation.Put(key, record.Value, expiry: Expiry.At(ReadBucketTime() + left + _options.MaxClockDifference));
-                _unproposedLeaseEnds.Add((key, _unproposed.Count, half));
-                _unproposed.Add((new PendingProposal(0, null, Term.None), CommandCodec.Encode(new TransactionCommand(ReadBucketTime(), default, Transaction.Of(end, Guard.Exists(key))))));
-            }
+            WriteLeaseEnd(key);
+        }
+    }
+
+    private void WriteLeaseEnd(StoreKey key)
+    {
+        if (_leaseDeadlines.EndOf(key) is not { } half)
+        {
+            return;
+        }
+
+        _leaseDeadlines.Remove(key);
+        if (_state.Records.TryGet(key, out var record))
+        {
+            var left = half - _time.Now + (new PackedLease(record).TimeToLive / 2);
+            var end = Operation.Put(key, record.Value, expiry: Expiry.At(ReadBucketTime() + left + _options.MaxClockDifference));
+            var command = new TransactionCommand(ReadBucketTime(), default, Transaction.Of(end, Guard.Exists(key)));
+            _unproposedLeaseEnds.Add((key, _unproposed.Count, half));
+            _unproposed.Add((new PendingProposal(0, null, Term.None), CommandCodec.Encode(command)));
         }
     }
 

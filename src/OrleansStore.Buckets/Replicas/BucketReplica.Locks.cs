@@ -2,15 +2,18 @@ using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Locks;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>Locks: the leader ends those of whose holders it hears nothing.</content>
+/// <content>Locks: the leader deletes queue entries whose owners send no keep-alives.</content>
 /// <remarks>
-/// <para>A linearizable read of a place in a line is a keep-alive of its owner, and writes no log. It is answered once that one holds the lock, or a little later with the advice to ask again.</para>
-/// <para>A holder counts its time from before it asked, a leader from when it answers, and a new leader from when it may serve, which is later than every answer of the one before (invariant "lease safety"). So no
-/// lock ends while its holder may believe in it, if their clocks run alike.</para>
+/// <para>A linearizable read of a queue entry is a keep-alive of its owner. A waiter's read is kept for a moment and then answered with the advice to ask
+/// again. Only a read that arrives while its entry holds the lock earns the full time to live, so a waiter that has died never gets it.</para>
+/// <para>A holder counts its time from before its request, and a leader from its answer. A new leader continues from a checkpoint
+/// (<see cref="LockCheckpoints"/>), or else counts from when it may serve, which is later than every answer of the previous leader (invariant
+/// "lease safety"). So no lock ends while its holder may rely on it, provided that their clocks run at the same rate.</para>
 /// </remarks>
 public sealed partial class BucketReplica
 {
@@ -20,6 +23,9 @@ public sealed partial class BucketReplica
     // How long a question is kept for which there is no lock yet: less than a caller takes for a sign that the leader is gone.
     private static readonly TimeSpan MaxAnswerDelay = TimeSpan.FromMilliseconds(500);
 
+    // How long a waiter may be silent before it gets a checkpoint, and the shortest time between two checkpoints of a queue entry.
+    private static readonly TimeSpan CheckpointDelay = TimeSpan.FromSeconds(1);
+
     // Locks that come and go quickly need not change the stored due time each time.
     private static readonly TimeSpan DueTimeDelay = TimeSpan.FromSeconds(1);
 
@@ -27,6 +33,7 @@ public sealed partial class BucketReplica
     private static readonly WallTime AlwaysDue = new(1);
 
     private readonly RecordDeadlines _lockDeadlines = new();
+    private readonly LockCheckpoints _lockCheckpoints = new();
 
     // Questions of those who wait for a lock.
     private readonly List<(ulong Token, ReadRequest Request, MonotonicTime Since)> _lockWaiters = [];
@@ -42,7 +49,7 @@ public sealed partial class BucketReplica
     // The delay ends with the sleep: a replica that slept on it would be due at once, read the old locks in its log again, and never rest.
     private bool IsAlwaysDue => _state.NeedsLeader || (_core.Hibernation != HibernationPhase.Asleep && _neededLeaderAt is { } seen && _time.Now - seen < DueTimeDelay);
 
-    /// <summary>Whether this replica decides which locks and leases end. A replica that begins to decide gives all of them their full time.</summary>
+    /// <summary>Whether this replica decides which locks and leases end. A new leader takes their deadlines over in the first call.</summary>
     private bool LeadsLocks()
     {
         if (_core.Role != RaftRole.Leader || _appliedTerm != _core.Term)
@@ -58,25 +65,66 @@ public sealed partial class BucketReplica
         {
             (_lockTerm, _leadsSince) = (_core.Term, _time.Now);
             _lockDeadlines.Clear();
+            _lockCheckpoints.BeginTerm();
             var cursor = _state.LockCount > 0 ? LockRecords.Begin(_state.Records) : default;
             while (_state.LockCount > 0 && LockRecords.TryNext(ref cursor, out var record))
             {
-                ExtendLock(record);
+                InheritLock(record);
             }
 
-            ExtendAllLeases();
+            InheritLeases();
         }
 
         return _lockTerm != Term.None;
     }
 
+    /// <summary>Takes over a queue entry from the previous leader. Its checkpoint is due at once, because this term may be short too.</summary>
+    private void InheritLock(PackedRecord record)
+    {
+        var place = new StoreKey(record.Namespace, record.Key);
+        if (_lockCheckpoints.FindDeadline(_state.Records, place, _time.Now) is { } deadline)
+        {
+            _lockDeadlines.Extend(place, deadline);
+        }
+        else
+        {
+            ExtendLock(record);
+        }
+
+        _lockCheckpoints.Schedule(place, _time.Now);
+    }
+
+    /// <summary>Counts the time of a queue entry from now, and returns whether it holds the lock.</summary>
     private bool ExtendLock(PackedRecord record)
     {
         var place = new StoreKey(record.Namespace, record.Key);
         var isHeld = _state.HoldsLock(place);
         var timeToLive = LockState.TimeToLiveOf(record.Value.Span);
         _lockDeadlines.Extend(place, _time.Now + (isHeld || timeToLive < WaiterPatience ? timeToLive : WaiterPatience));
+        _lockCheckpoints.Schedule(place, _time.Now + (isHeld ? timeToLive / 2 : CheckpointDelay));
         return isHeld;
+    }
+
+    /// <summary>Proposes the checkpoints that are due. The interval grows with the term, so a stable leader writes few of them.</summary>
+    private void WriteLockCheckpoints()
+    {
+        // A leader of an earlier release would answer keep-alives without deleting the checkpoint.
+        if (_state.LockCount == 0 || _state.FeatureLevel < FeatureLevels.Restore || RefusesWritesWith is not null || !LeadsLocks())
+        {
+            return;
+        }
+
+        var interval = _time.Now - _leadsSince;
+        if (_lockCheckpoints.TakeDue(_time.Now, _time.Now + (interval > CheckpointDelay ? interval : CheckpointDelay)) is not { } due)
+        {
+            return;
+        }
+
+        foreach (var place in due)
+        {
+            var checkpoint = LockCheckpoint.Write(place, _lockDeadlines.EndOf(place)!.Value - _time.Now);
+            _unproposed.Add((new PendingProposal(0, null, Term.None), CommandCodec.Encode(new TransactionCommand(ReadBucketTime(), default, checkpoint))));
+        }
     }
 
     /// <summary>Takes in what a command has changed.</summary>
@@ -86,6 +134,11 @@ public sealed partial class BucketReplica
         if (_state.NeedsLeader && (_time.Wall - _state.AppliedTime).Duration() < DueTimeDelay)
         {
             _neededLeaderAt = _time.Now;
+        }
+
+        foreach (ref readonly var change in events)
+        {
+            _lockCheckpoints.Observe(change, _time.Now);
         }
 
         if (_lockTerm == Term.None)
@@ -108,7 +161,9 @@ public sealed partial class BucketReplica
             }
             else
             {
-                _lockDeadlines.Remove(new StoreKey(change.Record.Namespace, change.Record.Key));
+                var place = new StoreKey(change.Record.Namespace, change.Record.Key);
+                _lockDeadlines.Remove(place);
+                _lockCheckpoints.Remove(place);
                 _hasLineMoved = true;
             }
         }
@@ -128,6 +183,12 @@ public sealed partial class BucketReplica
         {
             Reply(token, null);
         }
+        else if (_lockCheckpoints.MayExist(_state.Records, read.Key, _applied))
+        {
+            // The read is accepted again once the checkpoint is deleted. The entry must not expire meanwhile.
+            ExtendLock(record);
+            Enqueue(token, read, new TransactionCommand(ReadBucketTime(), default, LockCheckpoint.Clear(read.Key)));
+        }
         else if (ExtendLock(record))
         {
             Reply(token, record.ToRecord());
@@ -138,7 +199,7 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Answers those who have waited long enough for one question, those whose turn has come, and all where this replica leads no longer.</summary>
+    /// <summary>Answers the reads of waiters that were kept long enough or whose turn has come. A former leader redirects all of them.</summary>
     private void AnswerLockWaiters()
     {
         if (_lockWaiters.Count == 0)
@@ -146,28 +207,35 @@ public sealed partial class BucketReplica
             return;
         }
 
-        // What they are told must be as good as a new read; and who leads no longer sends them on.
-        var called = !LeadsLocks() ? [.. _lockWaiters] : _hasLineMoved ? _lockWaiters.FindAll(HasNews) : [];
-        _hasLineMoved = false;
-        _lockWaiters.RemoveAll(waiter => called.Contains(waiter) || TryAnswerInTime(waiter));
-        foreach (var (token, request, _) in called)
+        if (LeadsLocks())
         {
-            AcceptRead(token, request);
+            _lockWaiters.RemoveAll(TryAnswerWaiter);
         }
-
-        bool TryAnswerInTime((ulong Token, ReadRequest Request, MonotonicTime Since) waiter)
+        else
         {
-            var isTime = _time.Now - waiter.Since >= MaxAnswerDelay || _time.Now + (2 * _options.Raft.TickInterval) >= waiter.Request.Deadline;
-            if (isTime)
+            var waiters = _lockWaiters.ToArray();
+            _lockWaiters.Clear();
+            foreach (var (token, request, _) in waiters)
             {
-                Reply(waiter.Token, _state.Records.TryGet(waiter.Request.Key, out var record) ? record.ToRecord() : null, TimeSpan.Zero);
+                AcceptRead(token, request);
             }
-
-            return isTime;
         }
 
-        bool HasNews((ulong Token, ReadRequest Request, MonotonicTime Since) waiter) =>
-            !_state.Records.TryGet(waiter.Request.Key, out _) || _state.HoldsLock(waiter.Request.Key);
+        _hasLineMoved = false;
+    }
+
+    private bool TryAnswerWaiter((ulong Token, ReadRequest Request, MonotonicTime Since) waiter)
+    {
+        var place = waiter.Request.Key;
+        var isDue = _time.Now - waiter.Since >= MaxAnswerDelay || _time.Now + (2 * _options.Raft.TickInterval) >= waiter.Request.Deadline
+            || (_hasLineMoved && (!_state.Records.TryGet(place, out _) || _state.HoldsLock(place)));
+        if (isDue)
+        {
+            // Even a waiter whose turn has come must ask again: its caller may have gone since this read arrived.
+            Reply(waiter.Token, _state.Records.TryGet(place, out var record) ? record.ToRecord() : null, TimeSpan.Zero);
+        }
+
+        return isDue;
     }
 
     /// <summary>The end of the locks whose time is over; null for none.</summary>

@@ -220,6 +220,7 @@ public sealed partial class BucketReplica
 
         _unproposed.Clear();
         ConcludeLeaseEnds(result);
+        _lockCheckpoints.ObserveProposals(_core.LastEntry.Index);
     }
 
     private void Register(LogIndex index, PendingProposal proposal)

@@ -67,6 +67,7 @@ public sealed partial class BucketReplica
     private void AdvanceTimeIfDue()
     {
         WriteLeaseEnds(isBeforeSleep: false);
+        WriteLockCheckpoints();
         if (_core.Role == RaftRole.Leader && !_isAdvancingTime && EndLocks() is { } end)
         {
             _isAdvancingTime = true;

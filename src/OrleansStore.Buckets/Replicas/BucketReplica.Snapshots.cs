@@ -119,6 +119,7 @@ public sealed partial class BucketReplica
         _ordered = default;
         Latest = snapshot;
         _areLocksGone = true;
+        _lockCheckpoints.ObserveSnapshot();
         _refills.Clear();
         ObserveStateless();
         SettleOvertakenProposals();

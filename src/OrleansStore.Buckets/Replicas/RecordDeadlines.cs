@@ -1,6 +1,6 @@
 namespace OrleansStore.Buckets.Replicas;
 
-/// <summary>Until when a leader waits for the next keep-alive for each of some records: places in lines for locks, and leases. It stands in no log: a new leader gives everybody the full time anew.</summary>
+/// <summary>Deadlines of lock queue entries or leases, ordered by time. They exist only in the memory of the leader.</summary>
 internal sealed class RecordDeadlines
 {
     private readonly Dictionary<StoreKey, MonotonicTime> _ends = [];

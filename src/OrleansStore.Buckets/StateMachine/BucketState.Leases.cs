@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Leases;
+using OrleansStore.Buckets.Locks;
 using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.StateMachine;
@@ -89,7 +90,7 @@ public sealed partial class BucketState
         }
     }
 
-    /// <summary>Ends a lease with its record, here and in the buckets that were noted; or what it has here, with the reference.</summary>
+    /// <summary>Removes the dependents of a system record: the records of a lease, here and in other buckets, or the checkpoint of a lock.</summary>
     private void FollowRemoval(PackedRecord removed)
     {
         if (removed.Namespace != NamespaceId.System)
@@ -98,7 +99,11 @@ public sealed partial class BucketState
         }
 
         var key = new StoreKey(removed.Namespace, removed.Key);
-        if (LeaseReference.TryRead(key.Bytes.Span, out var lease))
+        if (LockRecords.IsLock(removed))
+        {
+            DeleteRecord(LockCheckpoint.KeyOf(key));
+        }
+        else if (LeaseReference.TryRead(key.Bytes.Span, out var lease))
         {
             RemoveOwned(lease);
         }

@@ -125,8 +125,22 @@ public sealed class LockReplicaTests
 
         _group.Write(1, Transaction.Of(Operation.Delete(holder.Key)));
 
-        var answer = _group[1].TakeReply(question).Read!;
+        Assert.Equal(ReadStatus.Found, _group[1].TakeReply(question).Read!.Status);
+        var answer = KeepAlive(waiter);
         Assert.Equal((ReadStatus.Found, null), (answer.Status, answer.RetryAfter));
+    }
+
+    [Fact]
+    public void Waiter_ThatDiedWithAReadPending_DoesNotGetItsTimeToLive()
+    {
+        var holder = Take("job", seconds: 30);
+        var question = Ask(Take("job", seconds: 3600, waits: true));
+
+        _group.Write(1, Transaction.Of(Operation.Delete(holder.Key)));
+
+        Assert.Equal(TimeSpan.Zero, _group[1].TakeReply(question).Read!.RetryAfter);
+        _group.Tick(6 * Second);
+        Assert.Equal(0, Locks);
     }
 
     [Fact]
