@@ -93,6 +93,7 @@ internal static class CliApplication
             new TxnCommand(runner),
             new OutcomeCommand(runner),
             new LockCommand(runner),
+            new LocksCommand(runner),
             new ElectCommand(runner),
             new LeaseCommand(runner),
             new StatusCommand(runner),

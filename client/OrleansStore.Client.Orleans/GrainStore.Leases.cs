@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using OrleansStore.Client.Orleans.Calls;
 
 namespace OrleansStore.Client.Orleans;
@@ -20,11 +21,26 @@ public sealed partial class GrainStore : ILeaseSource
 
     /// <inheritdoc/>
     async ValueTask<bool> ILeaseSource.KeepLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        await new GetCall(_router, lease.KeepAliveKey, options: null).RunAsync(_settings, timeout ?? _settings.Options.Timeout, cancellationToken) is not null;
+        await new GetCall(_router, lease.KeepAliveKey, options: null) { KeepAliveTimeout = timeout }
+            .RunAsync(_settings, timeout ?? _settings.Options.Timeout, cancellationToken) is not null;
 
     /// <inheritdoc/>
     ValueTask<ImmutableArray<bool?>> ILeaseSource.KeepLeasesAsync(ImmutableArray<LeaseId> leases, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        new KeepLeasesCall(_router, leases).RunAsync(_settings, timeout ?? _settings.Options.Timeout, cancellationToken);
+        new KeepLeasesCall(_router, leases) { KeepAliveTimeout = timeout }.RunAsync(_settings, timeout ?? _settings.Options.Timeout, cancellationToken);
+
+    /// <inheritdoc/>
+    async IAsyncEnumerable<ListedLease> ILeaseSource.ScanLeasesAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        for (byte[]? position = []; position is not null;)
+        {
+            var page = await Run(new PageCall(_router, CoordinationListing.ScanLeases(position)), options: null, cancellationToken);
+            (var leases, position) = CoordinationListing.SelectLeases(page.Records, page.Next, ScanRequest.MaxLimit);
+            foreach (var (id, timeToLive) in leases)
+            {
+                yield return new ListedLease(id, timeToLive);
+            }
+        }
+    }
 
     /// <inheritdoc/>
     ValueTask<bool> ILeaseSource.KeepLeaseWithOthersAsync(LeaseId lease, TimeSpan timeout, CancellationToken cancellationToken) => _leaseKeeper.KeepAsync(lease, timeout, cancellationToken);

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace OrleansStore.Client;
 
 /// <summary>How the records of a prefix are removed. The deadline is that of each request: a large prefix takes several. Immutable.</summary>
@@ -29,6 +31,6 @@ public sealed record DeletePrefixOptions : CallOptions
         init => field = new WriteOptions { IdempotencyKey = value }.IdempotencyKey;
     }
 
-    /// <summary>The lock that protects the deletion; null for none.</summary>
-    internal LockToken? Lock { get; init; }
+    /// <summary>The locks that protect the deletion.</summary>
+    internal ImmutableArray<LockToken> Locks { get; init; } = [];
 }

@@ -5,7 +5,7 @@ namespace OrleansStore.Client;
 /// <summary>A store whose every write carries a lock.</summary>
 /// <param name="store">The store.</param>
 /// <param name="token">The lock.</param>
-/// <param name="onLost">Called when the store refuses the lock; null for nobody.</param>
+/// <param name="onLost">Called when the store refuses a write because this lock, or another lock of the write, is lost. May be null.</param>
 internal sealed class FencedStore(IStore store, LockToken token, Func<Task>? onLost) : IStore, ILockSource, ILeaseSource
 {
     private readonly Guard _guard = Guard.HoldsLock(token);
@@ -26,8 +26,14 @@ internal sealed class FencedStore(IStore store, LockToken token, Func<Task>? onL
         return await FenceAsync(() => store.CommitAsync(fenced, options, cancellationToken)).ConfigureAwait(false);
     }
 
-    public ValueTask<DeletePrefixOutcome> DeletePrefixAsync(ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options = null, CancellationToken cancellationToken = default) =>
-        FenceAsync(() => store.DeletePrefixAsync(prefix, (options ?? new DeletePrefixOptions()) with { Lock = token }, cancellationToken));
+    public ValueTask<DeletePrefixOutcome> DeletePrefixAsync(
+        ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        options ??= new DeletePrefixOptions();
+        return FenceAsync(() => store.DeletePrefixAsync(prefix, options with { Locks = options.Locks.Add(token) }, cancellationToken));
+    }
+
+    public IStore InKeyspace(string name) => new FencedStore(store.InKeyspace(name), token, onLost);
 
     private async ValueTask<T> FenceAsync<T>(Func<ValueTask<T>> write)
     {
@@ -57,6 +63,11 @@ internal sealed class FencedStore(IStore store, LockToken token, Func<Task>? onL
     public ValueTask<bool> ReleaseLockAsync(LockToken place, TimeSpan? timeout, CancellationToken cancellationToken) => Locks.ReleaseLockAsync(place, timeout, cancellationToken);
 
     public ValueTask<LockInfo?> FindLockAsync(StoreKey name, TimeSpan? timeout, CancellationToken cancellationToken) => Locks.FindLockAsync(name, timeout, cancellationToken);
+
+    public IAsyncEnumerable<ListedLock> ScanLocksAsync(ReadOnlyMemory<byte> prefix, CancellationToken cancellationToken) =>
+        Locks.ScanLocksAsync(prefix, cancellationToken);
+
+    public IAsyncEnumerable<ListedLease> ScanLeasesAsync(CancellationToken cancellationToken) => Leases.ScanLeasesAsync(cancellationToken);
 
     public TimeProvider LeaseClock => Leases.LeaseClock;
 

@@ -24,11 +24,15 @@ public sealed partial class HttpStore : ILeaseSource
 
     /// <inheritdoc/>
     async ValueTask<bool> ILeaseSource.KeepLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        (await new CallRun<LeaseLife>(_environment, new KeepLeaseCall(lease, _options.MaxAnswerBytes), timeout ?? _options.Timeout, cancellationToken).RunAsync().ConfigureAwait(false)).IsAlive;
+        (await KeepAliveAsync(new KeepLeaseCall(lease, _options.MaxAnswerBytes), timeout, cancellationToken).ConfigureAwait(false)).IsAlive;
 
     /// <inheritdoc/>
     async ValueTask<ImmutableArray<bool?>> ILeaseSource.KeepLeasesAsync(ImmutableArray<LeaseId> leases, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        (await new CallRun<KeptLeases>(_environment, new KeepLeasesCall(leases, _options.MaxAnswerBytes), timeout ?? _options.Timeout, cancellationToken).RunAsync().ConfigureAwait(false)).Lives;
+        (await KeepAliveAsync(new KeepLeasesCall(leases, _options.MaxAnswerBytes), timeout, cancellationToken).ConfigureAwait(false)).Lives;
+
+    /// <inheritdoc/>
+    IAsyncEnumerable<ListedLease> ILeaseSource.ScanLeasesAsync(CancellationToken cancellationToken) =>
+        ListAsync(cursor => ListingCall.ForLeases(cursor, _options.MaxAnswerBytes), cancellationToken);
 
     /// <inheritdoc/>
     ValueTask<bool> ILeaseSource.KeepLeaseWithOthersAsync(LeaseId lease, TimeSpan timeout, CancellationToken cancellationToken) => _leaseKeeper.KeepAsync(lease, timeout, cancellationToken);

@@ -16,6 +16,7 @@ public interface ILeaseSource
     ValueTask<LeaseId> MakeLeaseAsync(TimeSpan timeToLive, TimeSpan? timeout, CancellationToken cancellationToken);
 
     /// <summary>Gives a keep-alive.</summary>
+    /// <remarks>Pass the time to live as the timeout: an address that takes more than a sixth of it is abandoned for the next.</remarks>
     /// <returns>Whether the lease lives: for its whole time to live, counted from before this call.</returns>
     /// <exception cref="StoreException">There was no answer in time.</exception>
     ValueTask<bool> KeepLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken);
@@ -46,6 +47,11 @@ public interface ILeaseSource
     /// <returns>Null where it has ended.</returns>
     /// <exception cref="StoreException">There was no answer in time.</exception>
     ValueTask<LeaseState?> FindLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken);
+
+    /// <summary>Lists all leases.</summary>
+    /// <exception cref="StoreException">There was no answer in time.</exception>
+    IAsyncEnumerable<ListedLease> ScanLeasesAsync(CancellationToken cancellationToken) =>
+        throw new NotSupportedException($"{GetType().Name} cannot list leases.");
 
     /// <summary>Ends a lease.</summary>
     /// <returns>False where it had ended before.</returns>

@@ -16,7 +16,8 @@ public interface ILockSource
     /// <exception cref="StoreException">The store could not take the request, or refused it.</exception>
     ValueTask<LockPlace?> TakeLockAsync(StoreKey name, LockOptions options, bool waits, TimeSpan? timeout, CancellationToken cancellationToken);
 
-    /// <summary>Sends a keep-alive for a place in the line. Where its owner waits the answer takes half a second, or until its turn has come.</summary>
+    /// <summary>Sends a keep-alive. A waiter gets <see cref="LockStanding.Waiting"/> after half a second or when its turn comes, and asks again.</summary>
+    /// <remarks>Pass the time to live as the timeout: an address that takes more than a sixth of it is abandoned for the next.</remarks>
     /// <exception cref="StoreException">There was no answer in time.</exception>
     ValueTask<LockStanding> KeepLockAsync(LockToken place, TimeSpan? timeout, CancellationToken cancellationToken);
 
@@ -29,4 +30,9 @@ public interface ILockSource
     /// <returns>Null where nobody does.</returns>
     /// <exception cref="StoreException">There was no answer in time.</exception>
     ValueTask<LockInfo?> FindLockAsync(StoreKey name, TimeSpan? timeout, CancellationToken cancellationToken);
+
+    /// <summary>Lists the held locks whose names start with a prefix.</summary>
+    /// <exception cref="StoreException">There was no answer in time.</exception>
+    IAsyncEnumerable<ListedLock> ScanLocksAsync(ReadOnlyMemory<byte> prefix, CancellationToken cancellationToken) =>
+        throw new NotSupportedException($"{GetType().Name} cannot list locks.");
 }

@@ -1,6 +1,6 @@
 namespace OrleansStore.Client;
 
-/// <summary>The loop behind <see cref="LockExtensions.RunAsLeaderAsync"/>: wins the lock, runs the work for one term, and campaigns again.</summary>
+/// <summary>The loop behind <c>RunAsLeaderAsync</c>: wins the lock, runs the work for one term, and campaigns again.</summary>
 internal static class LeaderCampaign
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);

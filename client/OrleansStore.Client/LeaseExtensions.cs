@@ -82,6 +82,14 @@ public static class LeaseExtensions
     public static ValueTask<LeaseState?> FindLeaseAsync(this IStore store, LeaseId lease, CancellationToken cancellationToken = default) =>
         SourceOf(store).FindLeaseAsync(lease, timeout: null, cancellationToken);
 
+    /// <summary>Lists the leases of the keyspace in the order of their ids, page by page. Listing extends no lease.</summary>
+    /// <param name="store">The store.</param>
+    /// <param name="cancellationToken">Ends the listing.</param>
+    /// <remarks>The result is not a snapshot: a lease that is granted or ends during the listing may or may not be in it.</remarks>
+    /// <exception cref="StoreException">There was no answer in time, or the datacenter runs a release that cannot list leases.</exception>
+    public static IAsyncEnumerable<ListedLease> ListLeasesAsync(this IStore store, CancellationToken cancellationToken = default) =>
+        SourceOf(store).ScanLeasesAsync(cancellationToken);
+
     /// <summary>Ends a lease that somebody else keeps.</summary>
     /// <param name="store">The store.</param>
     /// <param name="lease">The lease.</param>

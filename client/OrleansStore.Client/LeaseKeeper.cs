@@ -14,7 +14,7 @@ internal sealed class LeaseKeeper(ILeaseSource source)
     /// <inheritdoc cref="ILeaseSource.KeepLeaseWithOthersAsync"/>
     public async ValueTask<bool> KeepAsync(LeaseId lease, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var waiter = new Waiter(lease, new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously));
+        var waiter = new Waiter(lease, timeout, new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously));
         bool isFirst;
         lock (_lock)
         {
@@ -23,13 +23,13 @@ internal sealed class LeaseKeeper(ILeaseSource source)
         }
 
         // The first one sends for all, and does not end with its own caller.
-        var sending = isFirst ? SendAsync(timeout) : Task.CompletedTask;
+        var sending = isFirst ? SendAsync() : Task.CompletedTask;
         var lives = await waiter.Answer.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
         await sending.ConfigureAwait(false);
         return lives;
     }
 
-    private async Task SendAsync(TimeSpan timeout)
+    private async Task SendAsync()
     {
         await Task.Delay(GatherTime, source.LeaseClock).ConfigureAwait(false);
         List<Waiter> due;
@@ -38,7 +38,9 @@ internal sealed class LeaseKeeper(ILeaseSource source)
             (due, _due) = (_due, []);
         }
 
-        await Task.WhenAll(due.Chunk(StoreLimits.MaxKeptLeases).Select(part => SendAsync(part, timeout))).ConfigureAwait(false);
+        // The shortest lease of a request decides how soon another address is tried.
+        var parts = due.Chunk(StoreLimits.MaxKeptLeases);
+        await Task.WhenAll(parts.Select(part => SendAsync(part, part.Min(static waiter => waiter.Timeout)))).ConfigureAwait(false);
     }
 
     /// <summary>Sends some keep-alives. Whatever becomes of them is told to those who wait, and to nobody else.</summary>
@@ -67,7 +69,7 @@ internal sealed class LeaseKeeper(ILeaseSource source)
         ? [await source.KeepLeaseAsync(single.Lease, timeout, CancellationToken.None).ConfigureAwait(false)]
         : await source.KeepLeasesAsync([.. part.Select(static waiter => waiter.Lease)], timeout, CancellationToken.None).ConfigureAwait(false);
 
-    private readonly record struct Waiter(LeaseId Lease, TaskCompletionSource<bool> Answer)
+    private readonly record struct Waiter(LeaseId Lease, TimeSpan Timeout, TaskCompletionSource<bool> Answer)
     {
         public void Fail(Exception reason)
         {

@@ -1,28 +1,43 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+
 namespace OrleansStore.Client;
 
 /// <summary>Locks, semaphores and elections that the store itself enforces.</summary>
 public static class LockExtensions
 {
-    private static readonly TimeSpan QuestionTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
     private static readonly LockOptions Default = new();
 
     /// <summary>Takes a lock: <c>await using var l = await store.AcquireLockAsync("{order-17}");</c>, and then writes through <c>l.Store</c>.</summary>
     /// <param name="store">The store.</param>
     /// <param name="name">The lock's name, at most <see cref="StoreLimits.MaxLockNameBytes"/> as UTF-8. Locks and records do not meet: <c>{order-17}</c> can be both.</param>
     /// <param name="options">How to take it; null for a time to live of 30 s and waiting without limit.</param>
-    /// <param name="cancellationToken">Ends the waiting. A lock that was taken at that very moment ends after its time to live.</param>
+    /// <param name="cancellationToken">Ends the waiting. The call leaves the queue, or releases a lock that was just granted, which takes up to 2 s.</param>
     /// <exception cref="StoreException">With <see cref="ErrorCode.LockHeld"/> where others hold it for longer than <see cref="LockOptions.Wait"/>; else the store refused the request, or could not take it.</exception>
     /// <exception cref="NotSupportedException">This flavour of the store has no locks.</exception>
     public static Task<StoreLock> AcquireLockAsync(this IStore store, string name, LockOptions? options = null, CancellationToken cancellationToken = default) =>
         store.AcquireLockAsync(StoreKey.FromText(name), options, cancellationToken);
 
     /// <inheritdoc cref="AcquireLockAsync(IStore, string, LockOptions?, CancellationToken)"/>
-    public static async Task<StoreLock> AcquireLockAsync(this IStore store, StoreKey name, LockOptions? options = null, CancellationToken cancellationToken = default) =>
-        await store.TryAcquireLockAsync(name, options ?? Default, cancellationToken).ConfigureAwait(false)
+    public static async Task<StoreLock> AcquireLockAsync(
+        this IStore store, StoreKey name, LockOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(store);
+        return await new LockAcquisition(store, name, options ?? Default, options?.Wait).RunAsync(cancellationToken).ConfigureAwait(false)
             ?? throw new StoreException(ErrorCode.LockHeld, "Others hold the lock.");
+    }
 
-    /// <summary>Takes a lock, or gives up after <see cref="LockOptions.Wait"/>.</summary>
+    /// <summary>Takes a lock with the default options, and waits for it until the token is cancelled.</summary>
+    [OverloadResolutionPriority(-1)]
+    public static Task<StoreLock> AcquireLockAsync(this IStore store, string name, CancellationToken cancellationToken) =>
+        store.AcquireLockAsync(name, options: null, cancellationToken);
+
+    /// <inheritdoc cref="AcquireLockAsync(IStore, string, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public static Task<StoreLock> AcquireLockAsync(this IStore store, StoreKey name, CancellationToken cancellationToken) =>
+        store.AcquireLockAsync(name, options: null, cancellationToken);
+
+    /// <summary>Takes a lock if it is free. It waits only if <see cref="LockOptions.Wait"/> is set.</summary>
     /// <param name="store">The store.</param>
     /// <param name="name">The lock's name.</param>
     /// <param name="options">How to take it; null for a time to live of 30 s and no waiting.</param>
@@ -37,42 +52,18 @@ public static class LockExtensions
     public static async Task<StoreLock?> TryAcquireLockAsync(this IStore store, StoreKey name, LockOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(store);
-        options ??= Default with { Wait = TimeSpan.Zero };
-        var source = SourceOf(store);
-        var clock = source.LockClock;
-        var started = clock.GetTimestamp();
-        while (true)
-        {
-            var sentAt = clock.GetTimestamp();
-            var place = await source.TakeLockAsync(name, options, waits: options.Wait != TimeSpan.Zero, timeout: null, cancellationToken).ConfigureAwait(false);
-            if (place is null)
-            {
-                return null;
-            }
-
-            var standing = place.IsHeld ? LockStanding.Held : LockStanding.Waiting;
-
-            // A slow answer may be outdated: ask once more.
-            while (standing == LockStanding.Waiting || (standing == LockStanding.Held && clock.GetElapsedTime(sentAt) > options.TimeToLive / 2))
-            {
-                if (standing == LockStanding.Waiting && options.Wait is { } wait && clock.GetElapsedTime(started) >= wait)
-                {
-                    await source.ReleaseLockAsync(place.Token, QuestionTimeout, cancellationToken).ConfigureAwait(false);
-                    return null;
-                }
-
-                sentAt = clock.GetTimestamp();
-                standing = await AskAsync(source, place.Token, standing, cancellationToken).ConfigureAwait(false);
-            }
-
-            if (standing == LockStanding.Held)
-            {
-                return new StoreLock(store, source, place.Token, options.TimeToLive, sentAt);
-            }
-
-            // This process, or all datacenters, stood still for so long that the place is gone: to the end of the line.
-        }
+        return await new LockAcquisition(store, name, options ?? Default, options?.Wait ?? TimeSpan.Zero).RunAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Takes a lock with the default options if it is free, and returns null if it is not.</summary>
+    [OverloadResolutionPriority(-1)]
+    public static Task<StoreLock?> TryAcquireLockAsync(this IStore store, string name, CancellationToken cancellationToken) =>
+        store.TryAcquireLockAsync(name, options: null, cancellationToken);
+
+    /// <inheritdoc cref="TryAcquireLockAsync(IStore, string, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public static Task<StoreLock?> TryAcquireLockAsync(this IStore store, StoreKey name, CancellationToken cancellationToken) =>
+        store.TryAcquireLockAsync(name, options: null, cancellationToken);
 
     /// <summary>Runs work in one process at a time. It takes a lock and runs the work while it holds the lock. If the lock is lost, it campaigns again.</summary>
     /// <param name="store">The store.</param>
@@ -96,6 +87,26 @@ public static class LockExtensions
         this IStore store, string name, Func<StoreLock, CancellationToken, Task> work, LockOptions? options = null, CancellationToken cancellationToken = default) =>
         LeaderCampaign.RunAsync(store, name, work, options, cancellationToken);
 
+    /// <summary>Runs work in one process at a time, under a lock with the default options.</summary>
+    [OverloadResolutionPriority(-1)]
+    public static Task RunAsLeaderAsync(this IStore store, string name, Func<StoreLock, CancellationToken, Task> work, CancellationToken cancellationToken) =>
+        store.RunAsLeaderAsync(name, work, options: null, cancellationToken);
+
+    /// <summary>Lists the locks that are held in the keyspace, page by page. Shorter names come first. Listing extends no lock.</summary>
+    /// <param name="store">The store.</param>
+    /// <param name="prefix">Only locks whose names start with this text; empty for all.</param>
+    /// <param name="cancellationToken">Ends the listing.</param>
+    /// <remarks>The result is not a snapshot: a lock that is taken or released during the listing may or may not be in it.</remarks>
+    /// <exception cref="StoreException">There was no answer in time, or the datacenter runs a release that cannot list locks.</exception>
+    public static IAsyncEnumerable<ListedLock> ListLocksAsync(this IStore store, string prefix = "", CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(store);
+        ArgumentNullException.ThrowIfNull(prefix);
+        var bytes = Encoding.UTF8.GetBytes(prefix);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(bytes.Length, StoreLimits.MaxLockNameBytes, nameof(prefix));
+        return SourceOf(store).ScanLocksAsync(bytes, cancellationToken);
+    }
+
     /// <summary>Returns who holds a lock.</summary>
     /// <param name="store">The store.</param>
     /// <param name="name">The lock's name.</param>
@@ -115,18 +126,4 @@ public static class LockExtensions
     public static IStore ProtectedBy(this IStore store, LockToken token) => new FencedStore(store, token, onLost: null);
 
     internal static ILockSource SourceOf(IStore store) => store as ILockSource ?? throw new NotSupportedException($"{store.GetType().Name} has no locks: it does not implement {nameof(ILockSource)}.");
-
-    /// <summary>Asks how a place stands. Where there is no answer it stands as before: it outlives several questions.</summary>
-    private static async ValueTask<LockStanding> AskAsync(ILockSource source, LockToken place, LockStanding before, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await source.KeepLockAsync(place, QuestionTimeout, cancellationToken).ConfigureAwait(false);
-        }
-        catch (StoreException e) when (e.IsTransient)
-        {
-            await Task.Delay(RetryPause, source.LockClock, cancellationToken).ConfigureAwait(false);
-            return before == LockStanding.Held ? LockStanding.Waiting : before;
-        }
-    }
 }

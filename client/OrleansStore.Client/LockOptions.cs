@@ -19,7 +19,8 @@ public sealed record LockOptions
         }
     } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long to wait while others hold the lock: first come, first served. Null, the default, for as long as the cancellation token lets it.</summary>
+    /// <summary>How long to wait while others hold the lock: first come, first served.</summary>
+    /// <remarks>If it is null, the default, <c>AcquireLockAsync</c> waits until it is cancelled, and <c>TryAcquireLockAsync</c> does not wait.</remarks>
     /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
     public TimeSpan? Wait
     {

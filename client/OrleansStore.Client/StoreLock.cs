@@ -24,7 +24,7 @@ public sealed class StoreLock : IAsyncDisposable
         _source = source;
         Token = token;
         _keepAlive = new KeepAliveLoop(source.LockClock, timeToLive, sentAt, async (timeout, end) => await source.KeepLockAsync(token, timeout, end).ConfigureAwait(false) == LockStanding.Held);
-        Store = new FencedStore(store, token, _keepAlive.LoseAsync);
+        Store = new FencedStore(store, token, ConfirmLossAsync);
         _keepAlive.Start(sentAt);
     }
 
@@ -48,6 +48,7 @@ public sealed class StoreLock : IAsyncDisposable
 
     /// <summary>The store, with every write protected by this lock. Cheapest are keys that share the bucket of the lock's name, as <c>{order-17}/total</c> does with <c>{order-17}</c>.
     /// A write after the lock was lost changes nothing and throws <see cref="StoreException"/> with <see cref="ErrorCode.LockLost"/>.</summary>
+    /// <remarks>It also protects writes in other keyspaces. A lock that is acquired through it is nested: writes under that lock need both.</remarks>
     public IStore Store { get; }
 
     /// <summary>Releases the lock.</summary>
@@ -89,5 +90,23 @@ public sealed class StoreLock : IAsyncDisposable
         }
 
         _keepAlive.Dispose();
+    }
+
+    /// <summary>Called when the store refuses a write for a lost lock. Under nested locks the lost one may be another, so the store is asked.</summary>
+    private async Task ConfirmLossAsync()
+    {
+        try
+        {
+            if (await _source.KeepLockAsync(Token, ReleaseTimeout, _keepAlive.Lost).ConfigureAwait(false) == LockStanding.Held)
+            {
+                return;
+            }
+        }
+        catch (Exception e) when (e is StoreException or OperationCanceledException)
+        {
+            // Without an answer, the safe assumption is that this lock is the lost one.
+        }
+
+        await _keepAlive.LoseAsync().ConfigureAwait(false);
     }
 }

@@ -138,6 +138,13 @@ public sealed class StoreSession(IStore store, StorePosition position) : IStore,
     public ValueTask<LockInfo?> FindLockAsync(StoreKey name, TimeSpan? timeout, CancellationToken cancellationToken) => Locks.FindLockAsync(name, timeout, cancellationToken);
 
     /// <inheritdoc/>
+    public IAsyncEnumerable<ListedLock> ScanLocksAsync(ReadOnlyMemory<byte> prefix, CancellationToken cancellationToken) =>
+        Locks.ScanLocksAsync(prefix, cancellationToken);
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<ListedLease> ScanLeasesAsync(CancellationToken cancellationToken) => Leases.ScanLeasesAsync(cancellationToken);
+
+    /// <inheritdoc/>
     public TimeProvider LeaseClock => Leases.LeaseClock;
 
     private ILeaseSource Leases => LeaseExtensions.SourceOf(store);

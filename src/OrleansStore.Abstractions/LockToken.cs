@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
+using System.Collections.Immutable;
 
 namespace OrleansStore;
 
@@ -41,7 +42,7 @@ public readonly struct LockToken : IEquatable<LockToken>
     /// <summary>The fencing token: who takes the lock later has a higher one, also after the lock was free, and after restarts.</summary>
     public Revision Fence { get; }
 
-    /// <summary>Tells holders apart whose fences are equal by chance.</summary>
+    /// <summary>Tells holders apart whose fences are equal by chance, and lets the store find the keyspace of the lock.</summary>
     public ulong Nonce { get; }
 
     /// <summary>The key of the record that is this place.</summary>
@@ -119,6 +120,28 @@ public readonly struct LockToken : IEquatable<LockToken>
 
         token = OfKey(new StoreKey(NamespaceId.System, bytes));
         return token.Fence != Revision.None && token.ToString() == text;
+    }
+
+    /// <summary>Reads tokens that are separated by commas, as in the variable <c>OSTORE_LOCK</c> under nested locks.</summary>
+    /// <returns>False if an element is not the token of a holder, or if there are more than <see cref="StoreLimits.MaxLocksPerWrite"/>.</returns>
+    public static bool TryParseList(string? text, out ImmutableArray<LockToken> tokens)
+    {
+        tokens = [];
+        var parsed = ImmutableArray.CreateBuilder<LockToken>();
+
+        // With too many elements the last one keeps its commas, which no token has.
+        foreach (var element in (text ?? string.Empty).Split(',', StoreLimits.MaxLocksPerWrite))
+        {
+            if (!TryParse(element, out var token))
+            {
+                return false;
+            }
+
+            parsed.Add(token);
+        }
+
+        tokens = parsed.DrainToImmutable();
+        return true;
     }
 
     /// <inheritdoc/>

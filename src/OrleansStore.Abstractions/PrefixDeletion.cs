@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace OrleansStore;
 
 /// <summary>Asks to remove all records whose keys begin alike. Immutable.</summary>
@@ -39,8 +41,24 @@ public sealed record PrefixDeletion
     /// <summary>Whether the records are only counted.</summary>
     public bool IsDryRun { get; init; }
 
-    /// <summary>The lock that protects the deletion; null for none. Its bucket must be that of all keys.</summary>
-    public LockToken? Lock { get; init; }
+    /// <summary>The first of <see cref="Locks"/>; null if there is none. Setting it replaces all of them.</summary>
+    public LockToken? Lock
+    {
+        get => Locks.IsEmpty ? null : Locks[0];
+        init => Locks = value is { } token ? [token] : [];
+    }
+
+    /// <summary>The locks that protect the deletion. They can be in any bucket and keyspace.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">There are more than <see cref="StoreLimits.MaxLocksPerWrite"/>.</exception>
+    public ImmutableArray<LockToken> Locks
+    {
+        get;
+        init
+        {
+            field = value.IsDefault ? [] : value;
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(field.Length, StoreLimits.MaxLocksPerWrite, nameof(Locks));
+        }
+    } = [];
 
     /// <summary>What <see cref="PrefixDeletionResult.Next"/> of the answer before said; null to begin.</summary>
     public string? From { get; init; }

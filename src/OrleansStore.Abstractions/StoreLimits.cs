@@ -43,10 +43,13 @@ public static class StoreLimits
     /// <summary>The most holders and waiters of one lock: who comes later is refused.</summary>
     public const int MaxLockLine = 2000;
 
+    /// <summary>The most locks that can protect a put, delete, increment or deletion by prefix.</summary>
+    public const int MaxLocksPerWrite = 16;
+
     /// <summary>The shortest time to live of a lock: a new leader is found in about a second.</summary>
     public static readonly TimeSpan MinLockTimeToLive = TimeSpan.FromSeconds(1);
 
-    /// <summary>The longest time to live of a lock. Every new leader gives it anew, so it bounds how long the lock of a dead holder may stay.</summary>
+    /// <summary>The longest time to live of a lock. It bounds how long the lock of a dead holder may stay.</summary>
     public static readonly TimeSpan MaxLockTimeToLive = TimeSpan.FromHours(1);
 
     /// <summary>The shortest time to live of a lease: a new leader is found in about a second.</summary>

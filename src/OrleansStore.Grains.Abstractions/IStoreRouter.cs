@@ -5,6 +5,9 @@ namespace OrleansStore.Grains.Abstractions;
 /// Arguments and answers are not copied within a silo: nobody may change their bytes.</remarks>
 public interface IStoreRouter
 {
+    /// <summary>The name of the keyspace that this router serves. If it is null, locks taken through the router protect writes only in that keyspace.</summary>
+    string? KeyspaceName => null;
+
     /// <summary>Reads one record.</summary>
     /// <param name="key">The key.</param>
     /// <param name="consistency">Linearizable, or from the local replica as it is.</param>

@@ -41,9 +41,10 @@ internal sealed record Route(RouteId Id, string Template, string Methods, bool I
     private static readonly Route Scan = new(RouteId.Scan, "/v1/kv", "GET, HEAD, DELETE", IsGuarded: true);
     private static readonly Route Transaction = new(RouteId.Transaction, "/v1/txn", "POST", IsGuarded: true);
     private static readonly Route Outcomes = new(RouteId.Outcomes, "/v1/outcomes", "POST", IsGuarded: true);
+    private static readonly Route Locks = new(RouteId.Locks, "/v1/locks", ReadMethods, IsGuarded: true);
     private static readonly Route Lock = new(RouteId.Lock, "/v1/locks/{name}", "GET, HEAD, POST, DELETE", IsGuarded: true);
     private static readonly Route LockKeepAlive = new(RouteId.LockKeepAlive, "/v1/locks/{name}/keep-alive", "POST", IsGuarded: true);
-    private static readonly Route Leases = new(RouteId.Leases, "/v1/leases", "POST", IsGuarded: true);
+    private static readonly Route Leases = new(RouteId.Leases, "/v1/leases", "GET, HEAD, POST", IsGuarded: true);
     private static readonly Route Lease = new(RouteId.Lease, "/v1/leases/{id}", "GET, HEAD, DELETE", IsGuarded: true);
     private static readonly Route LeaseKeepAlive = new(RouteId.LeaseKeepAlive, "/v1/leases/{id}/keep-alive", "POST", IsGuarded: true);
     private static readonly Route LeasesKeepAlive = new(RouteId.LeasesKeepAlive, KeepAlivesPath, "POST", IsGuarded: true);
@@ -66,7 +67,7 @@ internal sealed record Route(RouteId Id, string Template, string Methods, bool I
     private static readonly Route Root = new(RouteId.Root, "/", ReadMethods, IsGuarded: false);
 
     /// <summary>All resources.</summary>
-    public static IReadOnlyList<Route> All { get; } = [Key, Scan, Transaction, Outcomes, Lock, LockKeepAlive, Leases, Lease, LeaseKeepAlive, LeasesKeepAlive, Watch, Status, Endpoints, Version, FinalizeVersion, Topology, DatacenterChange, Operation, Keyspaces, Keyspace, AdvanceRevisions, Live, Ready, OkToStop, Metrics, OpenApi, Root];
+    public static IReadOnlyList<Route> All { get; } = [Key, Scan, Transaction, Outcomes, Locks, Lock, LockKeepAlive, Leases, Lease, LeaseKeepAlive, LeasesKeepAlive, Watch, Status, Endpoints, Version, FinalizeVersion, Topology, DatacenterChange, Operation, Keyspaces, Keyspace, AdvanceRevisions, Live, Ready, OkToStop, Metrics, OpenApi, Root];
 
     /// <summary>Finds the resource that a target names. Paths are compared as they were sent, byte by byte.</summary>
     /// <param name="target">The target.</param>
@@ -114,6 +115,7 @@ internal sealed record Route(RouteId Id, string Template, string Methods, bool I
             "/v1/kv" => QueryParameters.Has(target.Query, KeyRequest.Base64Parameter) || method is "PUT" or "PATCH" || (method == "DELETE" && !QueryParameters.Has(target.Query, PrefixParameter)) ? Key : Scan,
             "/v1/txn" => Transaction,
             "/v1/outcomes" => Outcomes,
+            "/v1/locks" => Locks,
             "/v1/leases" => Leases,
             "/v1/watch" => Watch,
             "/v1/status" => Status,

@@ -86,4 +86,7 @@ internal enum RouteId
 
     /// <summary>Advances the revisions of a keyspace.</summary>
     AdvanceRevisions = 27,
+
+    /// <summary>The list of locks.</summary>
+    Locks = 28,
 }

@@ -7,6 +7,7 @@ using OrleansStore.Http.Keyspaces;
 using OrleansStore.Http.KeyValue;
 using OrleansStore.Http.Listening;
 using OrleansStore.Http.Leases;
+using OrleansStore.Http.Listings;
 using OrleansStore.Http.Locks;
 using OrleansStore.Http.Metrics;
 using OrleansStore.Http.Observation;
@@ -183,10 +184,12 @@ internal sealed partial class StoreFacade : IDisposable
             (RouteId.Scan, "DELETE") => PrefixDeletionHandler.HandleAsync(exchange),
             (RouteId.Transaction, "POST") => TransactionHandler.HandleAsync(exchange),
             (RouteId.Outcomes, "POST") => OutcomeHandler.HandleAsync(exchange),
+            (RouteId.Locks, "GET" or "HEAD") => ListingHandler.ListLocksAsync(exchange),
             (RouteId.Lock, "POST") => LockHandler.TakeAsync(exchange),
             (RouteId.Lock, "GET" or "HEAD") => HeldLockHandler.ShowAsync(exchange),
             (RouteId.Lock, "DELETE") => HeldLockHandler.ReleaseAsync(exchange),
             (RouteId.LockKeepAlive, "POST") => HeldLockHandler.KeepAliveAsync(exchange),
+            (RouteId.Leases, "GET" or "HEAD") => ListingHandler.ListLeasesAsync(exchange),
             (RouteId.Leases, "POST") => LeaseHandler.GrantAsync(exchange),
             (RouteId.Lease, "GET" or "HEAD") => LeaseHandler.ShowAsync(exchange),
             (RouteId.Lease, "DELETE") => LeaseHandler.RevokeAsync(exchange),

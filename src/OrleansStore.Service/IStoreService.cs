@@ -25,7 +25,8 @@ public interface IStoreService
     /// <summary>What this datacenter lacks for writes, such as room on its disk, in words; null while it lacks nothing. It serves all the same. Asking wakes nothing.</summary>
     string? Shortage => null;
 
-    /// <summary>Performs a transaction. When the status is <see cref="WriteStatus.Applied"/> it is durable on a majority of the voters of each bucket. Where there are several the answer has no revision, for each counts its own.</summary>
+    /// <summary>Performs a transaction. If it is applied, it is durable on a majority of the voters of each bucket.</summary>
+    /// <remarks>The answer has no revision if the transaction changes several buckets, because each bucket counts its own.</remarks>
     /// <param name="transaction">What to do.</param>
     /// <param name="callersId">The caller's own id for the request, the same for all copies of it that the caller sends; the default to be given one.</param>
     /// <param name="context">Deadline and principal.</param>

@@ -17,6 +17,7 @@ public sealed class LeaseTests(RealStore real)
         (await _ostore.RunAsync("put", _key, "1", "--lease", lease)).Ends(ExitCode.Ok);
         Assert.Contains(_key, (await _ostore.RunAsync("lease", "show", lease)).Ends(ExitCode.Ok).Output);
         Assert.Contains("\"count\":1", (await _ostore.RunAsync("lease", "show", lease, "--output", "json")).Ends(ExitCode.Ok).Output);
+        Assert.Contains($"{lease}  50s", (await _ostore.RunAsync("lease", "list")).Ends(ExitCode.Ok).Output);
         (await _ostore.RunAsync("lease", "keep-alive", lease, "--once")).Ends(ExitCode.Ok);
         (await _ostore.RunAsync("lease", "revoke", lease)).Ends(ExitCode.Ok);
         (await _ostore.RunAsync("lease", "revoke", lease)).Ends(ExitCode.NotFound);
@@ -29,6 +30,7 @@ public sealed class LeaseTests(RealStore real)
     [Theory]
     [InlineData("lease")]
     [InlineData("lease", "show")]
+    [InlineData("lease", "list", "5f1c0d2e9b7a4c3d8e6f1a2b3c4d5e6f")]
     [InlineData("lease", "show", "x")]
     [InlineData("lease", "grant", "--ttl", "10ms")]
     [InlineData("lease", "grant", "5f1c0d2e9b7a4c3d8e6f1a2b3c4d5e6f")]

@@ -43,6 +43,24 @@ public abstract class SpanningBehaviour : StoreBehaviour
         Assert.Equal(ErrorCode.LockLost, (await Assert.ThrowsAsync<StoreException>(async () => await write.CommitAsync())).Code);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Token_ProtectsWritesThroughTheStoreOfAnotherKeyspace(bool isLockInDefault)
+    {
+        var (lockKeyspace, keyspace) = isLockInDefault ? (Other, "tests") : ("tests", Other);
+        var held = await Store.InKeyspace(lockKeyspace).AcquireLockAsync(TestKeys.Unique());
+        var fenced = held.Store.InKeyspace(keyspace);
+        (await fenced.PutAsync(_key, "1"u8.ToArray())).ThrowIfNotApplied();
+        Assert.Equal(1, (await fenced.DeletePrefixAsync(_key.Bytes)).Count);
+        var put = (await fenced.PutAsync(_key, "2"u8.ToArray())).ThrowIfNotApplied();
+        await held.DisposeAsync();
+
+        Assert.Equal(ErrorCode.LockLost, (await Assert.ThrowsAsync<StoreException>(async () => await fenced.DeleteAsync(_key))).Code);
+        Assert.Equal(ErrorCode.LockLost, (await Assert.ThrowsAsync<StoreException>(async () => await fenced.DeletePrefixAsync(_key.Bytes))).Code);
+        Assert.Equal(put.Revision, (await Store.InKeyspace(keyspace).GetAsync(_key))!.Revision);
+    }
+
     [Fact]
     public async Task Transact_ReadsAndWritesTwoKeyspaces_AndIsRepeatedForEither()
     {

@@ -65,6 +65,74 @@ public sealed class LockTests : IAsyncLifetime
         Assert.Equal((201, "2"), (taken.Status, taken.Member("fence")));
     }
 
+    // The store of these tests never expires a queue entry, so only the facade can have removed it.
+    [Fact]
+    public async Task Waiter_LeavesTheQueue_WhenItHangsUp()
+    {
+        await TakeAsync("job");
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using (var caller = await _host.ConnectAsync())
+        {
+            await caller.SendAsync("POST /v1/locks/job HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 14\r\n\r\n{\"wait\":\"60s\"}");
+            await AwaitWaitersAsync("1");
+        }
+
+        await AwaitWaitersAsync("0");
+
+        async Task AwaitWaitersAsync(string count)
+        {
+            while ((await _host.GetAsync("/v1/locks/job")).Member("waiters") != count)
+            {
+                await Task.Delay(10, limit.Token);
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("&lock=")]
+    [InlineData(",")]
+    [InlineData("%2C")]
+    public async Task Write_NeedsAllOfItsLocks(string separator)
+    {
+        var outer = await TakeAsync("{job}outer");
+        var both = $"{outer}{separator}{await TakeAsync("{job}inner")}";
+        Assert.Equal(201, (await _host.SendAsync("PUT", $"/v1/kv/{{job}}/a?lock={both}", "1")).Status);
+
+        Assert.Equal(204, (await _host.SendAsync("DELETE", $"/v1/locks/{{job}}outer?lock={both}")).Status);
+
+        (await _host.SendAsync("PUT", $"/v1/kv/{{job}}/a?lock={both}", "2")).AssertProblem(412, "lock-lost");
+        (await _host.SendAsync("PATCH", $"/v1/kv/{{job}}/a?increment=1&lock={both}")).AssertProblem(412, "lock-lost");
+        (await _host.SendAsync("DELETE", $"/v1/kv/{{job}}/a?lock={both}")).AssertProblem(412, "lock-lost");
+        Assert.Equal(200, (await _host.SendAsync("POST", $"/v1/locks/{{job}}inner/keep-alive?lock={both}")).Status);
+    }
+
+    [Theory]
+    [InlineData("/v1/locks?prefix=job&limit=2", "name")]
+    [InlineData("/v1/leases?limit=2", "lease")]
+    public async Task Listing_ReturnsEachItemOnce_PageByPage(string target, string member)
+    {
+        List<string> expected = [];
+        await TakeAsync("other");
+        foreach (var name in (string[])["job1", "job2", "job3", "job10", "job11"])
+        {
+            await TakeAsync(name);
+            await _host.SendAsync("POST", $"/v1/locks/{name}", """{"queue":true}""");
+            var lease = (await _host.SendAsync("POST", "/v1/leases", """{"ttl":"1h"}""")).Member("lease")!;
+            expected.Add(member == "name" ? name : lease);
+        }
+
+        List<string> listed = [];
+        for (var cursor = ""; cursor is not null;)
+        {
+            var page = (await _host.GetAsync($"{target}&cursor={cursor}")).Json;
+            Assert.InRange(page["items"]!.AsArray().Count, 0, 2);
+            listed.AddRange(page["items"]!.AsArray().Select(item => (string)item![member]!));
+            cursor = (string?)page["next"];
+        }
+
+        Assert.Equal(member == "name" ? expected : [.. expected.Order(StringComparer.Ordinal)], listed);
+    }
+
     [Fact]
     public async Task Lock_HasAPlaceInTheLine_ForWhoWaitsByItself()
     {
@@ -156,6 +224,11 @@ public sealed class LockTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("GET", "/v1/locks?limit=0", null)]
+    [InlineData("GET", "/v1/locks?limit=1001", null)]
+    [InlineData("GET", "/v1/locks?cursor=!", null)]
+    [InlineData("GET", "/v1/leases?cursor=TA", null)]
+    [InlineData("GET", "/v1/leases?prefix=a", null)]
     [InlineData("POST", "/v1/locks/", null)]
     [InlineData("POST", "/v1/locks/a?x=1", null)]
     [InlineData("POST", "/v1/locks/a", """{"ttl":"10ms"}""")]

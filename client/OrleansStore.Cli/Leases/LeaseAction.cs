@@ -7,4 +7,5 @@ internal enum LeaseAction
     KeepAlive = 2,
     Show = 3,
     Revoke = 4,
+    List = 5,
 }

@@ -90,11 +90,13 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
     public IStore StoreIn(string? name)
     {
         var keyspace = name is null ? Connection : Connection.InKeyspace(name);
-        IStore store = Namespace is null ? keyspace : keyspace.Namespace(Namespace.Name);
-
-        // A command that `ostore lock` has started: its writes stop when that one has lost the lock.
-        return host.Variable(ProtectedCommand.LockVariable) is not { Length: > 0 } text ? store
-            : LockToken.TryParse(text, out var token) ? store.ProtectedBy(token)
-            : throw new UsageException($"{ProtectedCommand.LockVariable} does not hold the token of a lock.");
+        return Protect(Namespace is null ? keyspace : keyspace.Namespace(Namespace.Name));
     }
+
+    /// <summary>Returns a store whose writes need all locks of the <c>ostore lock</c> commands that this process runs under.</summary>
+    /// <exception cref="UsageException">The variable with the tokens is malformed.</exception>
+    private IStore Protect(IStore store) => host.Variable(ProtectedCommand.LockVariable) is not { Length: > 0 } text ? store
+        : LockToken.TryParseList(text, out var tokens) ? tokens.Aggregate(store, static (inner, token) => inner.ProtectedBy(token))
+        : throw new UsageException(
+            $"{ProtectedCommand.LockVariable} does not hold the token of a lock, or up to {StoreLimits.MaxLocksPerWrite} tokens separated by commas.");
 }

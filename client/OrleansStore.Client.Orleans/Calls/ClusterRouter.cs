@@ -33,6 +33,8 @@ internal sealed class ClusterRouter(IGrainFactory grains, TimeProvider time, str
     public IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync(WatchRequest request, CancellationToken cancellationToken) =>
         grains.GetGrain<IWatchGrain>(Guid.NewGuid()) is var watch && keyspace is null ? watch.WatchAsync(request, cancellationToken) : watch.WatchInAsync(keyspace!, request, cancellationToken);
 
+    public string KeyspaceName => keyspace ?? StoreKeyspace.DefaultName;
+
     public IStoreRouter InKeyspace(string name) => new ClusterRouter(grains, time, name);
 
     private async ValueTask<RouterAnswer<T>> BoundAsync<T>(ValueTask<RouterAnswer<T>> call, TimeSpan timeout)

@@ -18,6 +18,9 @@ internal abstract class GrainCall<TAnswer, TResult>
     /// <summary>Takes in what answers show of the store; null for nobody.</summary>
     public StorePosition? Seen { get; init; }
 
+    /// <summary>For a keep-alive, the timeout that its caller has set. The attempts are shortened to fit it.</summary>
+    public TimeSpan? KeepAliveTimeout { get; init; }
+
     /// <summary>The terms of a read; null where its level says everything.</summary>
     protected ReadTerms? TermsOf(ReadConsistency consistency, TimeSpan? maxStaleness) => Seen is null && consistency != ReadConsistency.Bounded ? null
         : new ReadTerms { Consistency = consistency, After = Seen?.ToString(), MaxStaleness = consistency == ReadConsistency.Bounded ? maxStaleness ?? ReadOptions.DefaultStaleness : TimeSpan.Zero };
@@ -29,7 +32,7 @@ internal abstract class GrainCall<TAnswer, TResult>
         cancellationToken.ThrowIfCancellationRequested();
         var started = settings.Time.GetTimestamp();
         var mayBeUnderWay = false;
-        var attemptTimeout = settings.Options.AttemptTimeout;
+        var attemptTimeout = KeepAliveAttempts.TimeoutFor(KeepAliveTimeout, settings.Options.AttemptTimeout);
         for (var copies = 1; ; copies++)
         {
             var sentAt = settings.Time.GetTimestamp();

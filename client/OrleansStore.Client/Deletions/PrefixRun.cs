@@ -16,14 +16,15 @@ internal static class PrefixRun
             Id = options.IdempotencyKey ?? Guid.NewGuid().ToString("N"),
             Expected = options.ExpectedCount,
             IsDryRun = options.IsDryRun,
-            Lock = options.Lock,
+            Locks = options.Locks,
         };
         for (var count = 0L; ;)
         {
             PrefixDeletionResult answer;
             try
             {
-                answer = await sendAsync(request).ConfigureAwait(false);
+                // Progress is reported on the caller's scheduler.
+                answer = await sendAsync(request).ConfigureAwait(options.Progress is not null);
             }
             catch (StoreException fault) when (count > 0)
             {

@@ -53,6 +53,14 @@ internal sealed class CallRun<TResult>(CallEnvironment environment, StoreCall<TR
         }
     }
 
+    /// <summary>Runs a call for a lock or lease. Its attempts are shortened to fit its timeout if there is another address to try.</summary>
+    /// <param name="givenTimeout">The timeout that the caller has set; null if it has set none.</param>
+    public ValueTask<TResult> RunWithinAsync(TimeSpan? givenTimeout)
+    {
+        _attemptTimeout = _route.Count > 1 ? KeepAliveAttempts.TimeoutFor(givenTimeout, _attemptTimeout) : _attemptTimeout;
+        return RunAsync();
+    }
+
     private async ValueTask<TResult> DecideAsync()
     {
         while (true)

@@ -25,5 +25,7 @@ internal sealed partial class NamespacedStore
         return state is null ? null : state with { Keys = [.. state.Keys.Where(IsOwn).Select(space.Strip)] };
     }
 
+    public IAsyncEnumerable<ListedLease> ScanLeasesAsync(CancellationToken cancellationToken) => Leases.ScanLeasesAsync(cancellationToken);
+
     private bool IsOwn(StoreKey key) => key.Namespace == NamespaceId.Default && key.Bytes.Length > space.Prefix.Length && key.Bytes.Span.StartsWith(space.Prefix.Span);
 }

@@ -21,6 +21,11 @@ internal sealed partial class NamespacedStore(IStore store, StoreNamespace space
 
     public IStore InKeyspace(string name) => new NamespacedStore(store.InKeyspace(name), space);
 
+    public IAsyncEnumerable<ListedLock> ScanLocksAsync(ReadOnlyMemory<byte> prefix, CancellationToken cancellationToken) =>
+        Locks.ScanLocksAsync(Bound(prefix, StoreLimits.MaxLockNameBytes), cancellationToken)
+            .Where(listed => IsOwn(listed.Name))
+            .Select(listed => listed with { Name = space.Strip(listed.Name) });
+
     public async ValueTask<StoreItem?> GetAsync(StoreKey key, ReadOptions? options = null, CancellationToken cancellationToken = default)
     {
         var item = await store.GetAsync(space.Qualify(key), options, cancellationToken).ConfigureAwait(false);

@@ -9,7 +9,9 @@ internal sealed class PrefixDeletionConverter : IConverter<PrefixDeletion, Prefi
         Id = surrogate.RequestId,
         Expected = surrogate.Expected,
         IsDryRun = surrogate.IsDryRun,
-        Lock = surrogate.Lock is null ? null : LockToken.TryParse(surrogate.Lock, out var held) ? held : throw new CorruptionException("a message has a lock without a token"),
+        Locks = surrogate.Lock is null ? []
+            : LockToken.TryParseList(surrogate.Lock, out var held) ? held
+            : throw new CorruptionException("a message has a lock without a token"),
         From = surrogate.From,
     };
 
@@ -20,7 +22,9 @@ internal sealed class PrefixDeletionConverter : IConverter<PrefixDeletion, Prefi
         RequestId = value.Id,
         Expected = value.Expected,
         IsDryRun = value.IsDryRun,
-        Lock = value.Lock?.ToString(),
+
+        // A silo of an earlier release fails on a list, instead of ignoring all locks but one.
+        Lock = value.Locks.IsEmpty ? null : string.Join(',', value.Locks),
         From = value.From,
     };
 }

@@ -190,6 +190,8 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
         }
     }
 
+    public string KeyspaceName => keyspace ?? global::OrleansStore.Placement.Keyspace.DefaultName;
+
     public IStoreRouter InKeyspace(string name) => new LocalRouter(engine, name);
 
     private ValueTask<IStoreService> OpenAsync() => keyspace is null ? new(engine.Store) : engine.Store.OpenKeyspaceAsync(keyspace, CancellationToken.None);

@@ -57,7 +57,7 @@ internal static class PrefixDeletionHandler
 
         problem = KeyText.TryReadBytes(parameters[0], Names[0], StoreLimits.MaxKeyBytes, out var prefix) ?? RequestHeaders.ReadIdentity(exchange);
         var expected = default(long?);
-        var held = default(LockToken?);
+        var lockProblem = LockParameter.Read(parameters[3], out var held);
         if (problem is not null)
         {
             return false;
@@ -69,8 +69,7 @@ internal static class PrefixDeletionHandler
             : id.Form == RequestIdForm.Session ? Problem.BadRequest($"A deletion by prefix is many writes: name it with {HeaderNames.IdempotencyKey}.")
             : parameters[1] is not (null or "true" or "false") ? Problem.BadRequest("dry-run must be true or false.")
             : !TryReadCount(parameters[2], out expected) ? Problem.BadRequest("expect must be a whole number of records.")
-            : !TryReadLock(parameters[3], out held) ? Problem.BadRequest(LockTarget.Mistake)
-            : null;
+            : lockProblem;
         if (problem is not null)
         {
             return false;
@@ -81,7 +80,7 @@ internal static class PrefixDeletionHandler
             Id = id.Key,
             IsDryRun = parameters[1] == "true",
             Expected = expected,
-            Lock = held,
+            Locks = held,
             From = parameters[4] is { Length: > 0 } cursor ? cursor : null,
         };
         return true;
@@ -92,12 +91,5 @@ internal static class PrefixDeletionHandler
         var isNumber = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number);
         count = isNumber ? number : null;
         return isNumber || text is null;
-    }
-
-    private static bool TryReadLock(string? text, out LockToken? held)
-    {
-        var isToken = LockToken.TryParse(text, out var token);
-        held = isToken ? token : null;
-        return isToken || text is null;
     }
 }

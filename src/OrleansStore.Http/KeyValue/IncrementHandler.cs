@@ -30,7 +30,8 @@ internal static class IncrementHandler
             return;
         }
 
-        var transaction = new Transaction([.. held, .. conditions.ToGuards(increment.Key)], [increment], exchange.Facade.Options.MaxValueBytes);
+        var transaction = new Transaction(
+            [.. held.Select(Guard.HoldsLock), .. conditions.ToGuards(increment.Key)], [increment], exchange.Facade.Options.MaxValueBytes);
         var reply = await exchange.Store.WriteAsync(transaction, exchange.Identity, exchange.Enter(isWrite: true), exchange.Http.RequestAborted);
         exchange.Identify(reply.Bucket, reply.RequestId);
         if (reply.Result is not { Status: WriteStatus.Applied, Steps: [{ Number: { } sum }] })
@@ -50,7 +51,8 @@ internal static class IncrementHandler
         });
     }
 
-    private static bool TryRead(RequestTarget target, [NotNullWhen(true)] out Operation? increment, out ImmutableArray<Guard> held, [NotNullWhen(false)] out Problem? problem)
+    private static bool TryRead(
+        RequestTarget target, [NotNullWhen(true)] out Operation? increment, out ImmutableArray<LockToken> held, [NotNullWhen(false)] out Problem? problem)
     {
         increment = null;
         held = [];
@@ -67,9 +69,9 @@ internal static class IncrementHandler
         {
             problem = Problem.BadRequest("increment, min and max are whole numbers of 64 bits.");
         }
-        else if (parameters[4] is { } lockText && !TryReadLock(lockText, out held))
+        else if (LockParameter.Read(parameters[4], out held) is { } lockProblem)
         {
-            problem = Problem.BadRequest(LockTarget.Mistake);
+            problem = lockProblem;
         }
         else if (min > max)
         {
@@ -81,12 +83,6 @@ internal static class IncrementHandler
         }
 
         return increment is not null;
-    }
-
-    private static bool TryReadLock(string text, out ImmutableArray<Guard> held)
-    {
-        held = LockToken.TryParse(text, out var token) ? [Guard.HoldsLock(token)] : [];
-        return !held.IsEmpty;
     }
 
     private static bool TryReadNumber(string? text, long absent, out long number)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using OrleansStore.Http.Leases;
 using OrleansStore.Http.Locks;
@@ -10,9 +11,9 @@ namespace OrleansStore.Http.KeyValue;
 /// <param name="Key">The key.</param>
 /// <param name="Consistency">What a read may miss.</param>
 /// <param name="Expiry">When the record of a put ends.</param>
-/// <param name="Lock">The lock that protects a change; null for none.</param>
+/// <param name="Locks">The locks that protect a change.</param>
 /// <param name="Lease">The lease that the record of a put belongs to; null for none.</param>
-internal readonly record struct KeyRequest(StoreKey Key, ReadConsistency Consistency, Expiry Expiry, LockToken? Lock, LeaseId? Lease)
+internal readonly record struct KeyRequest(StoreKey Key, ReadConsistency Consistency, Expiry Expiry, ImmutableArray<LockToken> Locks, LeaseId? Lease)
 {
     /// <summary>The moment that a read shows.</summary>
     public ReadMoment Moment { get; private init; }
@@ -57,16 +58,10 @@ internal readonly record struct KeyRequest(StoreKey Key, ReadConsistency Consist
             return false;
         }
 
-        LockToken? held = null;
-        if (kind is not null && parameters[1] is { } token)
+        problem = LockParameter.Read(kind is null ? null : parameters[1], out var held);
+        if (problem is not null)
         {
-            if (!LockToken.TryParse(token, out var parsed))
-            {
-                problem = Problem.BadRequest(LockTarget.Mistake);
-                return false;
-            }
-
-            held = parsed;
+            return false;
         }
 
         LeaseId? lease = null;

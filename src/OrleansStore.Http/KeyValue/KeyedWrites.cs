@@ -7,7 +7,7 @@ namespace OrleansStore.Http.KeyValue;
 internal static class KeyedWrites
 {
     /// <summary>Names the revision of the record that was written.</summary>
-    /// <remarks>A write under a lock of another bucket is answered before it has one. Its tag must not be "0", which stands for no record.</remarks>
+    /// <remarks>A write under a lock of another bucket has none if its bucket fails after voting. The tag "0" would mean that there is no record.</remarks>
     public static void Tag(Exchange exchange, WriteResult result)
     {
         if (result.Revision != Revision.None)

@@ -38,7 +38,8 @@ internal static class WriteHandler
             return;
         }
 
-        await WriteAsync(exchange, request.Key, Operation.Put(request.Key, body.Bytes, contentType, request.Expiry, request.Lease?.Owner), conditions, request.Lock);
+        var put = Operation.Put(request.Key, body.Bytes, contentType, request.Expiry, request.Lease?.Owner);
+        await WriteAsync(exchange, request.Key, put, conditions, request.Locks);
     }
 
     public static async Task DeleteAsync(Exchange exchange)
@@ -57,13 +58,13 @@ internal static class WriteHandler
             return;
         }
 
-        await WriteAsync(exchange, request.Key, Operation.Delete(request.Key), conditions, request.Lock);
+        await WriteAsync(exchange, request.Key, Operation.Delete(request.Key), conditions, request.Locks);
     }
 
-    private static async Task WriteAsync(Exchange exchange, StoreKey key, Operation operation, RequestConditions conditions, LockToken? held)
+    private static async Task WriteAsync(Exchange exchange, StoreKey key, Operation operation, RequestConditions conditions, ImmutableArray<LockToken> held)
     {
         var facade = exchange.Facade;
-        ImmutableArray<Guard> guards = held is { } token ? [Guard.HoldsLock(token), .. conditions.ToGuards(key)] : conditions.ToGuards(key);
+        ImmutableArray<Guard> guards = held.IsEmpty ? conditions.ToGuards(key) : [.. held.Select(Guard.HoldsLock), .. conditions.ToGuards(key)];
         var transaction = new Transaction(guards, [operation], facade.Options.MaxValueBytes);
         var reply = await exchange.Store.WriteAsync(transaction, exchange.Identity, exchange.Enter(isWrite: true), exchange.Http.RequestAborted);
         exchange.Identify(reply.Bucket, reply.RequestId);

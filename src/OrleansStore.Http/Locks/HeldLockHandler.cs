@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Problems;
@@ -8,7 +9,7 @@ namespace OrleansStore.Http.Locks;
 /// <summary>Keeping a lock, looking at it and giving it back.</summary>
 internal static class HeldLockHandler
 {
-    /// <summary>A keep-alive of a holder, or of a caller in the line: then it is answered when that one holds the lock, or after a moment with 202.</summary>
+    /// <summary>A keep-alive. A holder gets 200. A waiter gets 202 after a moment, or as soon as its turn comes, and must ask again.</summary>
     public static async Task KeepAliveAsync(Exchange exchange)
     {
         await UnreadBody.LeaveAsync(exchange, exchange.Facade.Options.DrainLimitBytes);
@@ -44,18 +45,21 @@ internal static class HeldLockHandler
             return;
         }
 
-        await Reply.JsonAsync(exchange, StatusCodes.Status200OK, LockState.Of(record), static (json, state) =>
-        {
-            json.Writer.WriteStartObject();
-            JsonText.WriteKey(json.Writer, "name"u8, state.First.Name);
-            json.Writer.WriteNumber("holder"u8, state.First.Fence.Value);
-            json.Writer.WriteBase64String("value"u8, state.Value.Span);
-            json.Writer.WriteString("since"u8, state.Since.ToString());
-            json.Writer.WriteString("ttl"u8, Durations.Format(state.TimeToLive));
-            json.Writer.WriteNumber("holders"u8, state.Holders);
-            json.Writer.WriteNumber("waiters"u8, state.Waiters);
-            json.Writer.WriteEndObject();
-        });
+        await Reply.JsonAsync(exchange, StatusCodes.Status200OK, LockState.Of(record), static (json, state) => WriteState(json.Writer, state));
+    }
+
+    /// <summary>Writes the holders and waiters of a lock as a JSON object.</summary>
+    public static void WriteState(Utf8JsonWriter writer, LockState state)
+    {
+        writer.WriteStartObject();
+        JsonText.WriteKey(writer, "name"u8, state.First.Name);
+        writer.WriteNumber("holder"u8, state.First.Fence.Value);
+        writer.WriteBase64String("value"u8, state.Value.Span);
+        writer.WriteString("since"u8, state.Since.ToString());
+        writer.WriteString("ttl"u8, Durations.Format(state.TimeToLive));
+        writer.WriteNumber("holders"u8, state.Holders);
+        writer.WriteNumber("waiters"u8, state.Waiters);
+        writer.WriteEndObject();
     }
 
     public static async Task ReleaseAsync(Exchange exchange)

@@ -5,6 +5,7 @@ using OrleansStore.Http.KeyValue;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
 using OrleansStore.Http.Transactions;
+using OrleansStore.Service;
 
 namespace OrleansStore.Http.Locks;
 
@@ -39,9 +40,7 @@ internal static class LockHandler
 
     private static async Task TakeAsync(Exchange exchange, StoreKey name, LockRequest request)
     {
-        var asked = new LockToken(name, Revision.None, BinaryPrimitives.ReadUInt64BigEndian(RequestBits.Of(exchange.Identity.Id)));
-        var operation = Operation.Lock(asked, request.TimeToLive, request.Permits, request.Waits, request.Value);
-        var reply = await exchange.Store.WriteAsync(Transaction.Of(operation), exchange.Identity, exchange.Enter(isWrite: true), exchange.Http.RequestAborted);
+        var (nonce, reply) = await JoinAsync(exchange, name, request);
         exchange.Identify(reply.Bucket, reply.RequestId);
         if (reply.Result.Status != WriteStatus.Applied)
         {
@@ -49,7 +48,7 @@ internal static class LockHandler
             return;
         }
 
-        var token = new LockToken(name, reply.Result.Revision, asked.Nonce);
+        var token = new LockToken(name, reply.Result.Revision, nonce);
         var isHeld = reply.Result.Operations is [OperationOutcome.Created];
 
         // A repeated request gets the answer of the first one, and the lock may be over since. Asking is a keep-alive, too.
@@ -65,13 +64,49 @@ internal static class LockHandler
             }
         }
 
-        if (!isHeld && !request.IsQueued && !await LockWait.WaitAsync(exchange, token, request.Wait))
+        if (!await AwaitAnswerAsync(exchange, token, isHeld || request.IsQueued ? null : request.Wait))
         {
             await RefuseAsync(exchange, name, new WriteResult(WriteStatus.LockHeld, Revision.None));
             return;
         }
 
         await AnswerAsync(exchange, isHeld || !request.IsQueued ? StatusCodes.Status201Created : StatusCodes.Status202Accepted, token, request.TimeToLive);
+    }
+
+    /// <summary>Takes the lock or a place in its queue, and returns the nonce of the queue entry.</summary>
+    private static async Task<(ulong Nonce, StoreReply<WriteResult> Reply)> JoinAsync(Exchange exchange, StoreKey name, LockRequest request)
+    {
+        var bits = BinaryPrimitives.ReadUInt64BigEndian(RequestBits.Of(exchange.Identity.Id));
+        var joined = await WriteAsync(LockNonce.Create(exchange.Target.Keyspace ?? Placement.Keyspace.DefaultName, bits));
+
+        // During an upgrade, a datacenter of the previous release may have served the first copy. It used the bits as the nonce.
+        return joined.Reply.Result.Status == WriteStatus.IdempotencyMismatch ? await WriteAsync(bits) : joined;
+
+        async Task<(ulong Nonce, StoreReply<WriteResult> Reply)> WriteAsync(ulong nonce)
+        {
+            // The write is awaited even if the caller hangs up, because its answer tells which queue entry to release.
+            var operation = Operation.Lock(new LockToken(name, Revision.None, nonce), request.TimeToLive, request.Permits, request.Waits, request.Value);
+            var context = exchange.Enter(isWrite: true);
+            return (nonce, await exchange.Store.WriteAsync(Transaction.Of(operation), exchange.Identity, context, CancellationToken.None));
+        }
+    }
+
+    /// <summary>Waits for the lock if <paramref name="wait"/> is given, and releases the queue entry if the caller hangs up before it gets the token.</summary>
+    /// <remarks>The entry of a request with an id stays. The caller may have repeated the request over another connection, and may hold the lock.</remarks>
+    /// <returns>False if the wait ended without the lock.</returns>
+    private static async Task<bool> AwaitAnswerAsync(Exchange exchange, LockToken token, TimeSpan? wait)
+    {
+        try
+        {
+            var hasPlace = wait is not { } time || await LockWait.WaitAsync(exchange, token, time);
+            exchange.Http.RequestAborted.ThrowIfCancellationRequested();
+            return hasPlace;
+        }
+        catch (OperationCanceledException) when (exchange.IsAbandoned && exchange.Identity.Id.Form == RequestIdForm.None)
+        {
+            await LockWait.LeaveAsync(exchange, token);
+            throw;
+        }
     }
 
     /// <summary>Tells the token: 201 or 200 where the lock is held, 202 where others hold it.</summary>

@@ -12,11 +12,12 @@ namespace OrleansStore.Http.Locks;
 /// <param name="Fence">Which holder loses it then; null for whichever there is.</param>
 internal readonly record struct LockTarget(StoreKey Name, LockToken? Token, bool IsForced, Revision? Fence)
 {
-    public const string TokenParameter = "lock";
+    public const string TokenParameter = QueryParameters.LockList;
     public const string ForceParameter = "force";
     public const string FenceParameter = "fence";
 
-    public const string Mistake = "lock must be a token as it was given with the lock.";
+    public static readonly string Mistake =
+        $"lock must be a token as it was given with the lock, or up to {StoreLimits.MaxLocksPerWrite} tokens separated by commas.";
 
     /// <summary>Reads the target of a request.</summary>
     /// <param name="target">The target.</param>
@@ -43,8 +44,10 @@ internal readonly record struct LockTarget(StoreKey Name, LockToken? Token, bool
         LockToken? token = null;
         if (names.Length > 0 && parameters[0] is { } text)
         {
-            token = LockToken.TryParse(text, out var parsed) && parsed.Name == name ? parsed : null;
-            problem = token is null ? Problem.BadRequest(Mistake) : null;
+            // Under nested locks OSTORE_LOCK lists the tokens of the outer locks too.
+            problem = LockParameter.Read(text, out var tokens);
+            token = tokens.Where(each => each.Name == name).ToArray() is [var only] ? only : null;
+            problem ??= token is null ? Problem.BadRequest("lock must include exactly one token of the lock that the path names.") : null;
         }
 
         var force = names.Length > 1 ? parameters[1] : null;

@@ -9,7 +9,6 @@ internal static class LockWait
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Waits until the caller holds the lock. One that does not get it in time gives its place back.</summary>
-    /// <remarks>Where the caller goes away its place stays for some seconds: the same request may come again, over another connection.</remarks>
     /// <param name="exchange">The request.</param>
     /// <param name="place">Its place in the line.</param>
     /// <param name="wait">How long to wait.</param>
@@ -39,8 +38,14 @@ internal static class LockWait
             }
         }
 
-        // Nobody waits for a place that was not given back for long either: it ends where nobody asks for it.
-        await store.WriteAsync(Transaction.Of(Operation.Delete(place.Key)), default, context with { Timeout = ReleaseTimeout }, aborted);
+        await LeaveAsync(exchange, place);
         return false;
+    }
+
+    /// <summary>Deletes a queue entry, whether or not the caller is still connected. If that fails, the entry expires for lack of keep-alives.</summary>
+    public static async Task LeaveAsync(Exchange exchange, LockToken place)
+    {
+        var context = exchange.Enter(isWrite: true) with { Timeout = ReleaseTimeout };
+        await exchange.Store.WriteAsync(Transaction.Of(Operation.Delete(place.Key)), default, context, CancellationToken.None);
     }
 }

@@ -6,6 +6,9 @@ namespace OrleansStore.Http.Targets;
 /// <summary>The parameters of a query, in the order of the names that were asked for. Values are still percent-encoded; a plus sign is a plus sign.</summary>
 internal readonly struct QueryParameters
 {
+    /// <summary>The parameter for lock tokens. It is the only one that may be repeated; its values are then joined with commas.</summary>
+    public const string LockList = "lock";
+
     private readonly string?[]? _values;
 
     private QueryParameters(string?[] values) => _values = values;
@@ -77,7 +80,7 @@ internal readonly struct QueryParameters
                 continue;
             }
 
-            if (values[i] is not null)
+            if (values[i] is not null && names[i] != LockList)
             {
                 return Problem.BadRequest($"The parameter {names[i]} is given twice.");
             }
@@ -87,7 +90,8 @@ internal readonly struct QueryParameters
                 return Problem.BadRequest($"The parameter {names[i]} has no value.");
             }
 
-            values[i] = piece[(name.Length + 1)..].ToString();
+            var value = piece[(name.Length + 1)..];
+            values[i] = values[i] is { } earlier ? string.Concat(earlier, ",", value) : value.ToString();
             return null;
         }
 

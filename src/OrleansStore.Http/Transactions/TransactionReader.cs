@@ -50,7 +50,8 @@ internal sealed partial class TransactionReader(int maxValueBytes)
                 case "lock":
                     for (var i = 0; json.TryReadElement(i, StoreLimits.MaxGuards); i++)
                     {
-                        _locks.Add(LockToken.TryParse(json.ReadText(), out var token) ? Guard.HoldsLock(token) : throw json.Error(LockTarget.Mistake));
+                        var tokens = LockToken.TryParseList(json.ReadText(), out var parsed) ? parsed : throw json.Error(LockTarget.Mistake);
+                        _locks.AddRange(tokens.Select(Guard.HoldsLock));
                     }
 
                     break;

@@ -5,6 +5,7 @@ using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Deletions;
 using OrleansStore.Service.Routing.Scans;
+using OrleansStore.Service.Routing.Transactions;
 
 namespace OrleansStore.Service.Routing;
 
@@ -18,12 +19,6 @@ public sealed partial class StoreRouter
         CheckTimeout(context);
         Demand(context.Principal, new AccessRequest(request.IsDryRun ? StoreAction.Scan : StoreAction.DeleteRange, request.Namespace, request.Prefix));
         var map = _map;
-        if (request.Lock is not null)
-        {
-            // A lock protects writes in its own bucket. Found out before anything is removed.
-            _ = BucketOf(map, DeletionRun.CommandOf(request, count: null));
-        }
-
         if (!_scans.TryEnter())
         {
             _metrics.CountRequest("delete-prefix", nameof(WriteStatus.Throttled), TimeSpan.Zero);
@@ -36,7 +31,7 @@ public sealed partial class StoreRouter
         {
             using var clock = StartClock(started, context, cancellationToken);
             var deletion = new PendingDeletion(request, map, ScanRun.BucketsOf(map, new ScanRequest(request.Namespace, request.Prefix)), context, clock);
-            var result = request.IsDryRun ? await CountAsync(deletion) : await DeleteAsync(deletion, started + (context.Timeout / 2));
+            var result = request.IsDryRun ? await CountAsync(deletion) : await DeleteAsync(deletion, started + (context.Timeout / 2), cancellationToken);
             status = result.Status.ToString();
             return result;
         }
@@ -47,7 +42,7 @@ public sealed partial class StoreRouter
         }
     }
 
-    private async ValueTask<PrefixDeletionResult> DeleteAsync(PendingDeletion deletion, MonotonicTime end)
+    private async ValueTask<PrefixDeletionResult> DeleteAsync(PendingDeletion deletion, MonotonicTime end, CancellationToken cancellationToken)
     {
         var (request, buckets) = (deletion.Request, deletion.Buckets);
         DeletionPosition position;
@@ -78,11 +73,37 @@ public sealed partial class StoreRouter
             }
         }
 
-        var run = new DeletionRun(request, buckets, () => _client.Now < end, (bucket, command, id) => WriteAsync(deletion, bucket, command, id));
+        var run = new DeletionRun(
+            request, buckets, () => _client.Now < end, (bucket, command, id) => RemoveAsync(deletion, bucket, command, id, cancellationToken));
         var (result, next) = await run.RunAsync(position, guarded);
         return result.Status == WriteStatus.PreconditionFailed ? CountDiffers(await CountAsync(deletion))
             : next is null ? result
             : result with { Next = next.Encode(request, _client.Wall) };
+    }
+
+    /// <summary>Performs a command that removes records of one bucket, wherever its locks are.</summary>
+    private async ValueTask<WriteResult> RemoveAsync(
+        PendingDeletion deletion, BucketId bucket, Transaction command, RequestId id, CancellationToken cancellationToken)
+    {
+        var (context, clock) = (deletion.Context, deletion.Clock);
+        command = await LocateLocksAsync(command, cancellationToken);
+        if (!command.NamesKeyspaces && deletion.Request.Locks.All(held => deletion.Map.BucketOf(held.Name.Namespace, held.Name.Bytes.Span) == bucket))
+        {
+            return await WriteAsync(deletion, bucket, command, id);
+        }
+
+        // The commands of all buckets meet in the bucket of the lock, where their ids must differ.
+        id = RequestId.ForKey($"{id.Key}-{bucket.Number:x}");
+        var fenced = new FencedDeletion(
+            page => _caller.CallAsync(Plan(), new PageFate(page, _options), context, clock),
+            async batch => (await TransactAsync(SplitTransaction.Create(MapOf, batch), new RequestIdentity(id), context, clock, cancellationToken)).Result,
+            () => _caller.CallAsync(Plan(), new OutcomeFate(id, _client.Wall, _options), context, clock));
+        return await fenced.RunAsync(command);
+
+        RoutePlan Plan() => PlanFor(deletion.Map, bucket, ReadConsistency.Linearizable);
+
+        PlacementMap MapOf(string? keyspace) => keyspace is null ? deletion.Map
+            : Open(keyspace)?._map ?? throw new StoreException(ErrorCode.LockLost, $"The lock was deleted with its keyspace '{keyspace}'.");
     }
 
     // By then buckets may have forgotten what they removed under ids that follow from it, and would take copies of those commands for new ones.

@@ -17,6 +17,7 @@ public sealed partial class StoreRouter
     {
         ArgumentNullException.ThrowIfNull(transaction);
         CheckTimeout(context);
+        transaction = transaction.UsesLocks ? await LocateLocksAsync(transaction, cancellationToken) : transaction;
         if (transaction.NamesKeyspaces)
         {
             return await WriteSpanningAsync(transaction, callersId, context, cancellationToken);
@@ -79,7 +80,8 @@ public sealed partial class StoreRouter
     /// <remarks>A caller who gives up ends the waiting, not the attempt: its keys would stay locked until the buckets take this router for dead.</remarks>
     private Task<StoreReply<WriteResult>> PerformOverBucketsAsync(
         SplitTransaction split, BucketId bucket, Task weighing, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken) =>
-        PerformAsync(split.Whole, bucket, split, weighing, callersId, context, cancellationToken).AsTask().WaitAsync(cancellationToken);
+        PerformAsync(split.Whole, split.OnlyWriter is { } writer ? split.Shares[writer].Bucket : bucket, split, weighing, callersId, context, cancellationToken)
+            .AsTask().WaitAsync(cancellationToken);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<StoreReply<WriteResult>> PerformAsync(
@@ -201,11 +203,6 @@ public sealed partial class StoreRouter
             }
         }
     }
-
-    /// <exception cref="StoreException">The keys do not share a bucket, or a range lies in several.</exception>
-    private static BucketId BucketOf(PlacementMap map, Transaction transaction) => ShareBucket(map, transaction, out var bucket, out var other)
-        ? bucket
-        : throw new StoreException(ErrorCode.CrossBucket, $"The keys are in buckets {bucket} and {other}; they must share one.");
 
     /// <summary>Whether all keys of a transaction are in one bucket.</summary>
     /// <param name="map">Where keys are.</param>

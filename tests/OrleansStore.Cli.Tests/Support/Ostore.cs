@@ -14,6 +14,9 @@ internal sealed class Ostore(params IEnumerable<Uri> endpoints)
     /// <summary>The clock of commands. With <see cref="SteppedTime"/> no request comes too late.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>The value of <c>OSTORE_LOCK</c>, as under <c>ostore lock</c>; null for none.</summary>
+    public string? Locks { get; init; }
+
     public Task<CliResult> RunAsync(params string[] arguments) => RunAsync([], CancellationToken.None, arguments);
 
     public Task<CliResult> RunAsync(byte[] input, CancellationToken cancellationToken, params string[] arguments) => RunAsync(new MemoryStream(input), cancellationToken, arguments);
@@ -31,7 +34,7 @@ internal sealed class Ostore(params IEnumerable<Uri> endpoints)
             IsInputRedirected = IsPiped,
             IsOutputTerminal = IsTerminal,
             IsErrorTerminal = IsTerminal,
-            Variable = name => name == "OSTORE_ENDPOINTS" ? _endpoints : null,
+            Variable = name => name == "OSTORE_ENDPOINTS" ? _endpoints : name == "OSTORE_LOCK" ? Locks : null,
             Time = Time,
 
             // On a busy machine even a refusal takes seconds.

@@ -87,14 +87,13 @@ public sealed class DeletionTests
     }
 
     [Fact]
-    public void Lock_ProtectsRecordsOfItsOwnBucketOnly()
+    public void Deletion_RemovesNothing_WhenItsLockIsLost()
     {
         using var run = new Run(7, buckets: 32, faultPercent: 0);
         run.Put("{x}/", 3);
         var token = new LockToken(StoreKey.FromText("{x}"), new Revision(1), 1);
 
         Assert.Equal(WriteStatus.LockLost, run.Send(new PrefixDeletion(NamespaceId.Default, "{x}/"u8.ToArray()) { Lock = token }).Status);
-        Assert.Equal(ErrorCode.CrossBucket, Assert.Throws<StoreException>(() => run.Send(new PrefixDeletion(NamespaceId.Default, "x"u8.ToArray()) { Lock = token })).Code);
         Assert.Equal(3, run.Count("{x}/"));
     }
 

@@ -29,7 +29,8 @@ internal sealed class FindLockCall(StoreKey name, int maxAnswerBytes) : ReadCall
         return problem.Code == ErrorCode.NotFound;
     }
 
-    private static LockInfo Read(ReadOnlySpan<byte> body)
+    /// <summary>Reads the JSON object that describes a lock.</summary>
+    public static LockInfo Read(ReadOnlySpan<byte> body)
     {
         ulong? holder = null;
         DateTimeOffset? since = null;

@@ -69,7 +69,7 @@ internal sealed class PrefixDeletionCall(PrefixDeletion request, int maxAnswerBy
             target.Append(CultureInfo.InvariantCulture, $"&expect={expected}");
         }
 
-        if (request.Lock is { } held)
+        foreach (var held in request.Locks)
         {
             target.Append("&lock=").Append(held);
         }

@@ -33,7 +33,7 @@ internal sealed class DeletionRun(
         }
 
         // What was removed is said, whatever happened then: who goes on hears of the fault, if it lasts.
-        return _fault is { } fault && _answers == 0
+        return _fault is { } fault && (_answers == 0 || (fault.Status == WriteStatus.LockLost && _deleted == 0))
             ? (new PrefixDeletionResult(fault.Status, 0) { RetryAfter = fault.RetryAfter }, null)
             : (new PrefixDeletionResult(WriteStatus.Applied, _deleted), position.Count == 0 ? null : position);
     }
@@ -69,7 +69,7 @@ internal sealed class DeletionRun(
     public static Transaction CommandOf(PrefixDeletion request, long? count)
     {
         var prefix = new StoreKey(request.Namespace, request.Prefix);
-        ImmutableArray<Guard> guards = request.Lock is { } held ? [Guard.HoldsLock(held)] : [];
+        ImmutableArray<Guard> guards = [.. request.Locks.Select(static held => Guard.HoldsLock(held))];
         return new Transaction(
             count is { } expected ? guards.Add(Guard.CompareRange(prefix, CompareField.Count, CompareOperator.Equal, (ulong)expected)) : guards,
             [Operation.DeleteRange(prefix)]);

@@ -9,6 +9,10 @@ namespace OrleansStore.Service.Routing.Transactions;
 /// <param name="Shares">What each bucket does, in ascending order.</param>
 internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<TransactionShare> Shares)
 {
+    /// <summary>The index of the share that has all changes, as in a write under a lock of another bucket; null if none or several have changes.</summary>
+    public int? OnlyWriter { get; } =
+        Enumerable.Range(0, Shares.Length).Where(share => !Shares[share].Transaction.IsReadOnly).ToArray() is [var only] ? only : null;
+
     /// <summary>Splits a transaction.</summary>
     /// <exception cref="StoreException">It says what only one bucket alone can do, or has too many buckets.</exception>
     public static SplitTransaction Create(PlacementMap map, Transaction transaction) => Create(_ => map, transaction);
@@ -57,7 +61,8 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
 
     /// <summary>The answer to the whole, from what all shares gave; an unknown outcome where one of them can no longer say.</summary>
     /// <param name="results">The results, in the order of the shares.</param>
-    public WriteResult Merge(IReadOnlyList<WriteResult> results)
+    /// <param name="revision">The revision of the changes if there is an <see cref="OnlyWriter"/>. Several buckets have no common revision.</param>
+    public WriteResult Merge(IReadOnlyList<WriteResult> results, Revision revision = default)
     {
         var outcomes = new OperationOutcome[Whole.Operations.Length];
         var steps = new StepResult[outcomes.Length];
@@ -75,8 +80,8 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
             }
         }
 
-        // Each bucket has revisions of its own, so that the whole has none.
-        return new WriteResult(!Whole.IsExtended && outcomes.Length > 0 && outcomes.All(static outcome => outcome == OperationOutcome.Missing) ? WriteStatus.NotFound : WriteStatus.Applied, Revision.None)
+        var isNotFound = !Whole.IsExtended && outcomes.Length > 0 && outcomes.All(static outcome => outcome == OperationOutcome.Missing);
+        return new WriteResult(isNotFound ? WriteStatus.NotFound : WriteStatus.Applied, revision)
         {
             Operations = [.. outcomes],
             Steps = outcomes.Any(StepResult.IsGivenWith) ? Bound(steps) : [],

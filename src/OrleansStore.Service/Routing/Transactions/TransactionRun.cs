@@ -37,8 +37,9 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             await SettleAsync(ids, votes);
             if (Array.TrueForAll(votes, static vote => vote.Status is VoteStatus.Yes or VoteStatus.Committed))
             {
+                var revision = CommitOnlyWriterAsync(ids);
                 port.Tell(split, ids, PartVerdict.Commit);
-                return split.Merge(Array.ConvertAll(votes, static vote => vote.Result));
+                return split.Merge(Array.ConvertAll(votes, static vote => vote.Result), await revision);
             }
 
             if (Array.TrueForAll(votes, static vote => vote.Status != VoteStatus.No && !IsDead(vote)))
@@ -137,6 +138,26 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
         }
     }
 
+    /// <summary>Commits the only part with changes, and returns their revision. A part has no revision before it is committed.</summary>
+    /// <returns>No revision if several buckets change, or if the bucket does not answer in time. The transaction is committed in either case.</returns>
+    private async Task<Revision> CommitOnlyWriterAsync(PartId[] ids)
+    {
+        if (split.OnlyWriter is not { } writer)
+        {
+            return Revision.None;
+        }
+
+        var bucket = split.Shares[writer].Bucket;
+        var vote = await port.AskAsync(bucket, new ResolveCommand(WallTime.Zero, ids[writer], PartVerdict.Commit), waits: false);
+        if (vote is { Status: VoteStatus.Committed, Result.Status: not WriteStatus.Applied })
+        {
+            // Another request committed the part first. The bucket returns its remembered answer to a request that includes the part.
+            vote = await port.AskAsync(bucket, Prepare(ids, writer), waits: false);
+        }
+
+        return vote is { Status: VoteStatus.Committed, Result.Status: WriteStatus.Applied } ? vote.Result.Revision : Revision.None;
+    }
+
     private PrepareCommand Prepare(PartId[] ids, int share)
     {
         var others = ImmutableArray.CreateBuilder<Participant>(_count - 1);
@@ -162,7 +183,8 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
 
         if (Array.Exists(votes, IsDone))
         {
-            return Array.TrueForAll(votes, IsDone) ? split.Merge(Array.ConvertAll(votes, static vote => vote.Result)) : null;
+            var revision = split.OnlyWriter is { } writer ? votes[writer].Result.Revision : Revision.None;
+            return Array.TrueForAll(votes, IsDone) ? split.Merge(Array.ConvertAll(votes, static vote => vote.Result), revision) : null;
         }
 
         // What binds the request goes before what is wrong with this attempt.
