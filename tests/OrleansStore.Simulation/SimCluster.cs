@@ -27,6 +27,7 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
 
     private readonly List<SimDatacenter> _datacenters = [];
     private readonly PlacementMap _work;
+    private readonly SimAbandonment? _abandonment;
     private readonly Dictionary<string, int> _reached = new(StringComparer.Ordinal);
 
     public SimCluster(ulong seed, SimEdition edition)
@@ -49,6 +50,7 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
         Placement = FirstPlacement = PlacementMap.Create(Policies?.AddTo(topology) ?? topology);
         _work = Placement.In(Placement.Topology.LastKeyspace)!;
         Buckets = [.. Placement.AllBuckets.Where(bucket => bucket.Keyspace == _work.Keyspace)];
+        _abandonment = edition >= SimEdition.Abandoning && seed % 8 == 0 ? new SimAbandonment(this) : null;
         Checks = new SimChecks(this);
         Nemesis = new SimNemesis(this);
         for (var number = 1; number <= Faults.Datacenters; number++)
@@ -251,6 +253,7 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
             AwaitReadiness();
         }
 
+        _abandonment?.Run();
         Checks.CheckEnd();
         if (Placement.HasChanged && HasSettled)
         {

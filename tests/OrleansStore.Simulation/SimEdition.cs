@@ -62,4 +62,7 @@ internal enum SimEdition
 
     /// <summary>Also watches of the keyspaces that are deleted and created again.</summary>
     WatchedKeyspaces = 20,
+
+    /// <summary>Also, in every eighth run, clients that cancel or die while leaders change every second (<see cref="SimAbandonment"/>).</summary>
+    Abandoning = 21,
 }

@@ -21,6 +21,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         "activated again", "activation refused", "damage found", "poisoned log", "flipped bit", "awake again in a partition", "awake again in memory", "quorum without the others", "disks full everywhere",
         "replaced in turn", "quorum with room", "lock held", "lock of a dead holder", "protected put Applied", "protected put LockLost", "past Found", "past compared", "deletion by prefix Applied",
         "lease over", "lease of a dead client", "leased put Applied", "leased put LeaseEnded", "lease described",
+        "abandoned under leader changes", "waiter cancelled before its turn",
         "topology changed", "datacenter drained", "all buckets moved",
         "read of all accounts Applied", "transfer Applied", "wide count Applied", "wide transaction Applied", "wide transaction PreconditionFailed", "wide transaction sent again", "wide outcome Applied", "wide outcome NeverApplied",
         "keyspace created", "keyspace deleted", "put in a keyspace Applied", "read in a keyspace", "watch ended with its keyspace",
@@ -170,7 +171,8 @@ public sealed class SimulationTests(ITestOutputHelper output)
         }
     }
 
-    private static SimCluster Run(ulong seed, Action<SimCluster>? faultsEnded = null) => Run(seed, SimEdition.WatchedKeyspaces, nameof(Store_KeepsItsPromises_WhenEverythingFails), faultsEnded);
+    private static SimCluster Run(ulong seed, Action<SimCluster>? faultsEnded = null) =>
+        Run(seed, SimEdition.Abandoning, nameof(Store_KeepsItsPromises_WhenEverythingFails), faultsEnded);
 
     private static SimCluster Run(ulong seed, SimEdition edition, string replay, Action<SimCluster>? faultsEnded = null)
     {

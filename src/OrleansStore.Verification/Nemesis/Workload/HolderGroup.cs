@@ -22,6 +22,8 @@ internal sealed class HolderGroup : IAsyncDisposable
     private readonly List<LockUser> _users;
     private readonly List<LeaseOwner> _owners;
     private readonly List<AccountMover> _movers;
+    private readonly List<CancellingWaiter> _waiters;
+    private readonly List<DeadLeaseObserver> _observers;
     private readonly CancellationTokenSource _stop = new();
     private readonly FinalQuestions _questions = new();
     private string? _leftOut;
@@ -44,6 +46,8 @@ internal sealed class HolderGroup : IAsyncDisposable
         _users = [.. places.Select(number => new LockUser(_stores[number % _stores.Count], _names, random.Fork(), clock))];
         _owners = [.. places.Select(number => new LeaseOwner(_stores[number % _stores.Count], $"{_leased}{number}/", random.Fork(), clock))];
         _movers = [.. _stores.Select(store => new AccountMover(store, $"{options.KeyPrefix}accounts/", random.Fork(), clock))];
+        _waiters = [.. _stores.Select((store, number) => new CancellingWaiter(store, $"{options.KeyPrefix}cancelled/{number}/", random.Fork(), clock))];
+        _observers = [.. places.Select(number => new DeadLeaseObserver(_stores[number % _stores.Count], clock))];
     }
 
     /// <summary>Lets them work, unless the cluster knows no locks or leases.</summary>
@@ -63,7 +67,14 @@ internal sealed class HolderGroup : IAsyncDisposable
             }
         }
 
-        _running = Task.WhenAll([.. _users.Select(user => user.RunAsync(_stop.Token)), .. _owners.Select(owner => owner.RunAsync(_stop.Token)), .. _movers.Select(mover => mover.RunAsync(_stop.Token))]);
+        _running = Task.WhenAll(
+        [
+            .. _users.Select(user => user.RunAsync(_stop.Token)),
+            .. _owners.Select(owner => owner.RunAsync(_stop.Token)),
+            .. _movers.Select(mover => mover.RunAsync(_stop.Token)),
+            .. _waiters.Select(waiter => waiter.RunAsync(_stop.Token)),
+            .. _observers.Select(observer => observer.RunAsync(_stop.Token)),
+        ]);
     }
 
     /// <summary>Ends them as if they had died, and waits until nothing is left of them: every lock can be taken, and no leased record is there.</summary>
@@ -124,6 +135,7 @@ internal sealed class HolderGroup : IAsyncDisposable
 
         var tenures = _users.SelectMany(user => user.Tenures).ToLookup(tenure => tenure.Name, tenure => tenure.Tenure);
         var violations = _questions.Violations.Concat(_users.SelectMany(user => user.Violations)).Concat(_owners.SelectMany(owner => owner.Violations)).Concat(_movers.SelectMany(mover => mover.Violations))
+            .Concat(_waiters.SelectMany(waiter => waiter.Violations)).Concat(_observers.SelectMany(observer => observer.Violations))
             .Concat(tenures.SelectMany(ofLock => LockCheck.Check(ofLock.Key.GetText(), [.. ofLock])));
         return new HolderVerdict(tenures.Sum(ofLock => ofLock.Count()), _owners.Sum(owner => owner.Leases.Count), [.. violations.Take(HistoryVerdict.MaxSentences)])
         {
