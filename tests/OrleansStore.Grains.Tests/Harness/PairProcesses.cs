@@ -29,19 +29,23 @@ internal sealed class PairProcesses : IAsyncDisposable
     public static async Task<PairProcesses> StartAsync()
     {
         var processes = new PairProcesses();
-        await Task.WhenAll(Enumerable.Range(0, Datacenters).Select(processes.StartServerAsync));
-        for (var i = 0; i < processes._runs.Length; i++)
+        try
         {
-            processes.Start(i);
-        }
+            await Task.WhenAll(Enumerable.Range(0, Datacenters).Select(processes.StartServerAsync));
+            for (var i = 0; i < processes._runs.Length; i++)
+            {
+                processes.Start(i);
+            }
 
-        foreach (var run in processes._runs)
-        {
             // Six processes start at once, on as many cores as there are.
-            await Until.TrueAsync("a silo is ready", () => run!.Output.Contains("ready: ", StringComparison.Ordinal), seconds: 120);
+            await Until.TrueAsync("all silos are ready", processes.AreReadyAsync, seconds: 300);
+            return processes;
         }
-
-        return processes;
+        catch
+        {
+            await processes.DisposeAsync();
+            throw;
+        }
     }
 
     /// <summary>The process of a silo.</summary>
@@ -86,6 +90,21 @@ internal sealed class PairProcesses : IAsyncDisposable
         }
 
         _folder.Dispose();
+    }
+
+    /// <summary>Checks whether all silos are ready. Like a supervisor, it restarts a silo that was too slow and was declared dead by its partner.</summary>
+    private async Task<bool> AreReadyAsync()
+    {
+        for (var i = 0; i < _runs.Length; i++)
+        {
+            if (this[i].Errors.Contains("cannot go on and has to be started again", StringComparison.Ordinal))
+            {
+                await this[i].DisposeAsync();
+                Start(i);
+            }
+        }
+
+        return _runs.All(static run => run!.Output.Contains("ready: ", StringComparison.Ordinal));
     }
 
     private async Task StartServerAsync(int datacenter)
