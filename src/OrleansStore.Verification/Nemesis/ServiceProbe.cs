@@ -23,9 +23,8 @@ internal sealed class ServiceProbe(IReadOnlyList<IReadOnlyList<WorkClient>> aske
         var unserved = await Task.WhenAll(datacenters.Select(async datacenter =>
         {
             var own = askers[datacenter];
-            var missing = await Task.WhenAll(
-                own.Select(
-                    (asker, i) => AskAsync(asker, wanted.Where((_, place) => place % own.Count == i), deadline, cancellationToken))).ConfigureAwait(false);
+            var missing = await Task.WhenAll(own.Select(
+                (asker, i) => AskAsync(asker, wanted.Where((_, place) => place % own.Count == i), deadline, cancellationToken))).ConfigureAwait(false);
             return (Datacenter: datacenter, Writes: missing.Sum(one => one.Writes), Reads: missing.Sum(one => one.Reads));
         })).ConfigureAwait(false);
         var sentences = unserved.Where(one => one.Writes + one.Reads > 0)

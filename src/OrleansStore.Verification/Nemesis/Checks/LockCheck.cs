@@ -22,8 +22,9 @@ internal static class LockCheck
         }
 
         var newest = (Fence: 0UL, Revision: 0UL);
-        foreach (var (fence, revision) in tenures.SelectMany(
-            tenure => tenure.Writes.Select(revision => (tenure.Fence, revision))).OrderBy(write => write.revision))
+        foreach (var (fence, revision) in tenures
+            .SelectMany(tenure => tenure.Writes.Select(revision => (tenure.Fence, revision)))
+            .OrderBy(write => write.revision))
         {
             if (fence < newest.Fence)
             {

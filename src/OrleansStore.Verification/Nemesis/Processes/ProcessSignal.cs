@@ -19,18 +19,18 @@ internal static class ProcessSignal
     /// <summary>Whether this system has signals.</summary>
     public static bool IsSupported => !OperatingSystem.IsWindows();
 
-    /// <summary>Makes a process stand still. Harmless where it has ended.</summary>
+    /// <summary>Pauses a process. Does nothing if it has exited.</summary>
     public static void Stop(Process process) => Send(process, StopNumber);
 
-    /// <summary>Lets it go on. Harmless where it has ended.</summary>
+    /// <summary>Resumes a paused process. Does nothing if it has exited.</summary>
     public static void Continue(Process process) => Send(process, ContinueNumber);
 
-    /// <summary>Asks a process to end in good order. Harmless where it has ended.</summary>
+    /// <summary>Asks a process to shut down gracefully. Does nothing if it has exited.</summary>
     public static void Terminate(Process process) => Send(process, TerminateNumber);
 
     private static void Send(Process process, int signal)
     {
-        // Asked first: the number of a process that has ended may be another one's by now.
+        // Check first, because the id of an exited process may have been reused.
         if (!process.HasExited && SendSignal(process.Id, signal) != 0 && Marshal.GetLastPInvokeError() is not NoSuchProcess and var error)
         {
             throw new Win32Exception(error);

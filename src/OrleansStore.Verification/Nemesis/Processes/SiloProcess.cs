@@ -4,18 +4,19 @@ using System.Globalization;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
-/// <summary>One run of the store's program as a process of its own. The last lines that it wrote are kept for messages.</summary>
+/// <summary>One silo process. Its last lines of output are kept for error messages.</summary>
 internal sealed class SiloProcess : IAsyncDisposable
 {
     private const int MaxLines = 40;
 
-    // Makes a session and then becomes the program, under the same process id. A Ctrl-C in the terminal is so for this tool alone: it would be a fault that no schedule has.
+    // setsid starts a new session and then executes the program under the same process id. Ctrl-C in the terminal therefore reaches only this tool, and does
+    // not cause an unscheduled fault.
     private const string SessionLauncher = "/usr/bin/setsid";
 
-    // What the system says of a process that was killed: 128 and the number of SIGKILL.
+    // The exit code of a killed process: 128 plus the number of SIGKILL.
     private static readonly int KilledCode = OperatingSystem.IsWindows() ? -1 : 128 + 9;
 
-    // What a service manager gives a process that it stops.
+    // The grace period that a service manager typically allows for a shutdown.
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(30);
 
     private readonly Process _process;
@@ -25,11 +26,13 @@ internal sealed class SiloProcess : IAsyncDisposable
 
     /// <param name="program">A <c>.dll</c>, which is run by <c>dotnet</c>, or a program.</param>
     /// <param name="arguments">Its arguments.</param>
-    /// <param name="maxHeapBytes">How large its managed heap may become; null for what the machine has.</param>
+    /// <param name="maxHeapBytes">The limit of its managed heap, or null for no limit.</param>
     /// <exception cref="System.ComponentModel.Win32Exception">It cannot be started.</exception>
     public SiloProcess(string program, IEnumerable<string> arguments, long? maxHeapBytes)
     {
-        IEnumerable<string> command = program.EndsWith(".dll", StringComparison.OrdinalIgnoreCase) ? ["dotnet", program, .. arguments] : [program, .. arguments];
+        IEnumerable<string> command = program.EndsWith(".dll", StringComparison.OrdinalIgnoreCase)
+            ? ["dotnet", program, .. arguments]
+            : [program, .. arguments];
         if (File.Exists(SessionLauncher))
         {
             command = command.Prepend(SessionLauncher);
@@ -42,7 +45,7 @@ internal sealed class SiloProcess : IAsyncDisposable
             RedirectStandardError = true,
         };
 
-        // Where the store is meant to be is said by flags alone.
+        // Remove inherited settings, so that only the command line configures the silo.
         foreach (var name in start.Environment.Keys.Where(name => name.StartsWith("ORLEANSSTORE__", StringComparison.OrdinalIgnoreCase)).ToList())
         {
             start.Environment.Remove(name);
@@ -63,31 +66,31 @@ internal sealed class SiloProcess : IAsyncDisposable
 
     public bool HasExited => _process.HasExited;
 
-    /// <summary>Whether it has ended, and neither because of <see cref="KillAsync"/> nor in good order after <see cref="EndAsync"/>.</summary>
+    /// <summary>Whether the process exited for a reason other than <see cref="KillAsync"/> or a clean shutdown after <see cref="EndAsync"/>.</summary>
     public bool HasEndedByItself => _process.HasExited && !_wasKilled && !(_wasAskedToEnd && _process.ExitCode == 0);
 
     public int ExitCode => _process.ExitCode;
 
-    /// <summary>What it wrote last.</summary>
+    /// <summary>The last lines of output.</summary>
     public string LastWords => string.Join('\n', _lines);
 
     public void Stop() => ProcessSignal.Stop(_process);
 
     public void Continue() => ProcessSignal.Continue(_process);
 
-    /// <summary>Ends it as <c>kill -9</c> does, and waits until it is gone. Harmless where it has ended.</summary>
+    /// <summary>Kills the process like <c>kill -9</c> and waits for it to exit. Does nothing if it has already exited.</summary>
     public async Task KillAsync()
     {
         var wasRunning = !_process.HasExited;
         _process.Kill();
         await _process.WaitForExitAsync().ConfigureAwait(false);
 
-        // The code tells of a process that ended by itself at the very moment in which it was to be killed.
+        // The exit code distinguishes a process that exited by itself just before the kill.
         _wasKilled |= wasRunning && _process.ExitCode == KilledCode;
     }
 
-    /// <summary>Asks it to end in good order, and waits until it has.</summary>
-    /// <returns>Whether it did in time.</returns>
+    /// <summary>Asks the process to shut down gracefully and waits for it to exit.</summary>
+    /// <returns>Whether it exited within the grace period.</returns>
     public async Task<bool> EndAsync(TimeProvider time)
     {
         _wasAskedToEnd |= !_process.HasExited;
@@ -104,10 +107,10 @@ internal sealed class SiloProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until all that a process wrote which has ended is in <see cref="LastWords"/>.</summary>
+    /// <summary>Waits until the remaining output of an exited process has been added to <see cref="LastWords"/>.</summary>
     public Task AwaitLastWordsAsync() => _process.WaitForExitAsync();
 
-    /// <summary>Ends it as <c>kill -9</c> does, and waits for nothing.</summary>
+    /// <summary>Kills the process like <c>kill -9</c>, without waiting.</summary>
     public void Abandon()
     {
         try
@@ -116,7 +119,7 @@ internal sealed class SiloProcess : IAsyncDisposable
         }
         catch (InvalidOperationException)
         {
-            // It was disposed of, which ends it.
+            // The process was already disposed, which kills it.
         }
     }
 

@@ -5,13 +5,16 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
-/// <summary>Clients on thin lines: at every datacenter some upload a value and some read a scan, a few kilobytes a second each. Nobody checks what they are told; it is the others who must not suffer.</summary>
+/// <summary>
+/// Slow clients that upload values and read scans at every datacenter, at a few kilobytes per second each. Their results are not checked: the point is that
+/// other clients must not be affected.
+/// </summary>
 internal sealed class SlowClients : IAsyncDisposable
 {
     private const int UploadsPerEndpoint = 64;
     private const int ScansPerEndpoint = 32;
 
-    // What is scanned is much more than sockets buffer.
+    // The scanned data is much larger than the socket buffers.
     private const int Records = 8;
     private const int RecordBytes = 1 << 19;
     private const int UploadBytes = 1 << 20;
@@ -26,18 +29,21 @@ internal sealed class SlowClients : IAsyncDisposable
 
     private SlowClients(TimeProvider time) => _time = time;
 
-    /// <summary>Puts what is to be scanned, and lets the clients begin.</summary>
+    /// <summary>Writes the records to be scanned and starts the clients.</summary>
     /// <param name="endpoints">The HTTP address of each datacenter.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="cancellationToken">Ends the preparation.</param>
+    /// <param name="cancellationToken">Cancels the preparation.</param>
     /// <exception cref="StoreException">The store did not take the records.</exception>
     public static async Task<SlowClients> StartAsync(IReadOnlyList<Uri> endpoints, TimeProvider time, CancellationToken cancellationToken)
     {
-        // They stay: the folder of the cluster goes with all that is in it.
+        // The records need no cleanup, because the cluster's folder is deleted after the run.
         using var store = new HttpStore(new StoreClientOptions { Endpoints = [.. endpoints], Timeout = CallOptions.MaxTimeout }, time);
         for (var record = 0; record < Records; record++)
         {
-            await store.PutAsync(StoreKey.FromText(string.Create(CultureInfo.InvariantCulture, $"{Prefix}{record}")), new byte[RecordBytes], cancellationToken: cancellationToken).ConfigureAwait(false);
+            await store.PutAsync(
+                StoreKey.FromText(string.Create(CultureInfo.InvariantCulture, $"{Prefix}{record}")),
+                new byte[RecordBytes],
+                cancellationToken: cancellationToken).ConfigureAwait(false);
         }
 
         var clients = new SlowClients(time);
@@ -56,7 +62,7 @@ internal sealed class SlowClients : IAsyncDisposable
 
     private static string UploadOf(int number) => string.Create(CultureInfo.InvariantCulture, $"PUT /v1/kv/{Prefix}upload-{number}");
 
-    /// <summary>Sends a request, and again after it was answered or refused, until all are told to stop.</summary>
+    /// <summary>Repeats a request until the clients are stopped.</summary>
     private async Task RepeatAsync(Uri endpoint, string request, int bodyBytes)
     {
         while (!_stop.IsCancellationRequested)
@@ -67,7 +73,7 @@ internal sealed class SlowClients : IAsyncDisposable
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException)
             {
-                // The server may end what is too slow for it; then it comes again.
+                // The server may close a connection that is too slow. The client then reconnects.
             }
 
             await Task.Delay(PieceInterval, _time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
-/// <summary>A file system of its own in memory, small enough to be filled. Making one takes the right to mount.</summary>
+/// <summary>An in-memory file system that is small enough to fill. Creating one requires permission to mount.</summary>
 internal sealed class SmallDisk : IAsyncDisposable
 {
-    /// <summary>Its size in bytes: what a store keeps in reserve, and room for the log of a run.</summary>
+    /// <summary>The size in bytes. It covers the store's disk reserve and the log of a run.</summary>
     public const long Bytes = 1L << 30;
 
     private const string FillerName = "filler";
@@ -21,14 +21,16 @@ internal sealed class SmallDisk : IAsyncDisposable
         _filler = Path.Combine(folder, FillerName);
     }
 
-    /// <summary>Where it is mounted.</summary>
+    /// <summary>The mount point.</summary>
     public string Folder { get; }
 
     /// <summary>Mounts a new one.</summary>
     /// <param name="folder">An empty folder, which becomes the file system's root.</param>
-    /// <returns>The disk; null where this process may not mount.</returns>
+    /// <returns>The disk, or null if this process cannot mount one.</returns>
     public static async Task<SmallDisk?> TryMountAsync(string folder) =>
-        OperatingSystem.IsLinux() && await RunAsync("mount", "-t", "tmpfs", "-o", $"size={Bytes}", "tmpfs", folder).ConfigureAwait(false) ? new SmallDisk(folder) : null;
+        OperatingSystem.IsLinux() && await RunAsync("mount", "-t", "tmpfs", "-o", $"size={Bytes}", "tmpfs", folder).ConfigureAwait(false)
+            ? new SmallDisk(folder)
+            : null;
 
     /// <summary>Fills it step by step, as fast as a runaway log would, up to its last byte.</summary>
     public async Task FillAsync(TimeProvider time, CancellationToken cancellationToken)
@@ -45,15 +47,15 @@ internal sealed class SmallDisk : IAsyncDisposable
         }
         catch (IOException)
         {
-            // Full, up to less than a step: what is left goes byte by halved step.
+            // Less than one step is free. Fill the rest with writes of halving size.
             FillRest(filler, zeros);
         }
     }
 
-    /// <summary>Gives the room back.</summary>
+    /// <summary>Frees the filled space.</summary>
     public void Empty() => File.Delete(_filler);
 
-    /// <summary>Unmounts it, and does not look whether that worked.</summary>
+    /// <summary>Unmounts the disk without checking the result.</summary>
     public void Abandon()
     {
         using var process = Process.Start("umount", ["-l", Folder]);
@@ -82,7 +84,8 @@ internal sealed class SmallDisk : IAsyncDisposable
         try
         {
             using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-            await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync(), process.WaitForExitAsync()).ConfigureAwait(false);
+            await Task.WhenAll(
+                process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync(), process.WaitForExitAsync()).ConfigureAwait(false);
             return process.ExitCode == 0;
         }
         catch (System.ComponentModel.Win32Exception)

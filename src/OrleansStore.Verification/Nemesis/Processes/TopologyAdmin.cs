@@ -12,19 +12,20 @@ internal sealed class TopologyAdmin(TimeProvider time) : IDisposable
 
     private readonly HttpClient _client = new() { Timeout = Timeout.InfiniteTimeSpan };
 
-    /// <summary>Asks for the topology, and how far the buckets have followed it.</summary>
-    public Task<TopologyAnswer> ReadAsync(IPEndPoint datacenter, CancellationToken cancellationToken) => SendAsync(HttpMethod.Get, $"http://{datacenter}/v1/topology", cancellationToken);
+    /// <summary>Reads the topology and the progress of the bucket moves.</summary>
+    public Task<TopologyAnswer> ReadAsync(IPEndPoint datacenter, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Get, $"http://{datacenter}/v1/topology", cancellationToken);
 
-    /// <summary>Asks for a change.</summary>
-    /// <param name="datacenter">Who is asked.</param>
+    /// <summary>Requests a topology change.</summary>
+    /// <param name="datacenter">The datacenter to send the request to.</param>
     /// <param name="change">Name and action, with a query: <c>dc4/add?address=…</c>.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <param name="cancellationToken">Cancels the request.</param>
     public Task<TopologyAnswer> ChangeAsync(IPEndPoint datacenter, string change, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Post, $"http://{datacenter}/v1/datacenters/{change}", cancellationToken);
 
     public void Dispose() => _client.Dispose();
 
-    /// <returns>With <see cref="TopologyAnswer.Detail"/> where it is refused, or nobody answers.</returns>
+    /// <returns>The response. <see cref="TopologyAnswer.Detail"/> is set if the request was rejected or failed.</returns>
     private async Task<TopologyAnswer> SendAsync(HttpMethod method, string address, CancellationToken cancellationToken)
     {
         using var patience = new CancellationTokenSource(AnswerPatience, time);
@@ -34,9 +35,12 @@ internal sealed class TopologyAdmin(TimeProvider time) : IDisposable
             using var request = new HttpRequestMessage(method, address);
             using var response = await _client.SendAsync(request, either.Token).ConfigureAwait(false);
             var answer = await response.Content.ReadFromJsonAsync<TopologyAnswer>(JsonSerializerOptions.Web, either.Token).ConfigureAwait(false);
-            return answer is null || (!response.IsSuccessStatusCode && answer.Detail is null) ? new TopologyAnswer { Detail = $"the answer was {response.StatusCode}" } : answer;
+            return answer is null || (!response.IsSuccessStatusCode && answer.Detail is null)
+                ? new TopologyAnswer { Detail = $"the answer was {response.StatusCode}" }
+                : answer;
         }
-        catch (Exception reason) when (!cancellationToken.IsCancellationRequested && (TransportFailure.Is(reason) || reason is JsonException or OperationCanceledException))
+        catch (Exception reason)
+            when (!cancellationToken.IsCancellationRequested && (TransportFailure.Is(reason) || reason is JsonException or OperationCanceledException))
         {
             return new TopologyAnswer { Detail = reason.Message };
         }

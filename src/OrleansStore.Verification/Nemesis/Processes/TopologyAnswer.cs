@@ -1,6 +1,6 @@
 namespace OrleansStore.Verification.Nemesis.Processes;
 
-/// <summary>What a datacenter says of the topology, or why it refuses to change it.</summary>
+/// <summary>A datacenter's response to a topology request.</summary>
 internal sealed record TopologyAnswer
 {
     /// <summary>Whether all buckets are where they should be.</summary>
@@ -10,9 +10,9 @@ internal sealed record TopologyAnswer
 
     public int Buckets { get; init; }
 
-    /// <summary>What a datacenter that was added is started with.</summary>
+    /// <summary>The <c>--join</c> argument for a newly added datacenter.</summary>
     public string? Join { get; init; }
 
-    /// <summary>Why not; null where nothing is wrong.</summary>
+    /// <summary>The error message, or null on success.</summary>
     public string? Detail { get; init; }
 }

@@ -3,9 +3,9 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>Moves money between accounts in many buckets, and reads all of them at one instant: nothing may ever be missing.</summary>
+/// <summary>A workload that transfers money between accounts in many buckets and reads all accounts atomically. The total must never change.</summary>
 /// <param name="store">The store.</param>
-/// <param name="prefix">What the keys of the accounts begin with; movers share them.</param>
+/// <param name="prefix">The key prefix of the accounts, which all movers share.</param>
 /// <param name="random">Chooses accounts and amounts.</param>
 /// <param name="clock">The time of the run.</param>
 internal sealed class AccountMover(HttpStore store, string prefix, SplitMix64 random, NemesisClock clock)
@@ -20,7 +20,7 @@ internal sealed class AccountMover(HttpStore store, string prefix, SplitMix64 ra
     /// <summary>How often all accounts were read.</summary>
     public int Sums { get; private set; }
 
-    /// <summary>Answers that should not have come, one sentence each.</summary>
+    /// <summary>One sentence for each incorrect response.</summary>
     public List<string> Violations { get; } = [];
 
     /// <summary>The accounts.</summary>
@@ -40,19 +40,22 @@ internal sealed class AccountMover(HttpStore store, string prefix, SplitMix64 ra
 
         try
         {
-            if (await read.CommitAsync(cancellationToken: cancellationToken).ConfigureAwait(false) is WriteOutcome.Applied applied && applied.Results.All(static result => !result.IsCompacted))
+            if (await read.CommitAsync(cancellationToken: cancellationToken).ConfigureAwait(false) is WriteOutcome.Applied applied
+                && applied.Results.All(static result => !result.IsCompacted))
             {
                 Sums++;
-                var balances = applied.Results.Select(static result => result.Items.IsEmpty ? 0 : long.Parse(result.Items[0].Value.Span, CultureInfo.InvariantCulture)).ToArray();
+                var balances = applied.Results.Select(
+                    static result => result.Items.IsEmpty ? 0 : long.Parse(result.Items[0].Value.Span, CultureInfo.InvariantCulture)).ToArray();
                 if (balances.Sum() != 0)
                 {
-                    Violations.Add($"at {clock.Now.TotalSeconds:F3} s a transaction read {string.Join(", ", balances)} on the accounts {prefix}0 to {AccountCount - 1}: their sum is {balances.Sum()}, though money was only moved between them.");
+                    Violations.Add(
+                        $"at {clock.Now.TotalSeconds:F3} s a transaction read {string.Join(", ", balances)} on the accounts {prefix}0 to {AccountCount - 1}: their sum is {balances.Sum()}, though money was only moved between them.");
                 }
             }
         }
         catch (StoreException refusal) when (IsUnknown(refusal))
         {
-            // Nothing was moved either.
+            // The cluster does not support these transactions, so no transfer has happened either.
         }
     }
 
@@ -70,8 +73,9 @@ internal sealed class AccountMover(HttpStore store, string prefix, SplitMix64 ra
         var (from, amount) = (random.Next(AccountCount), 1 + random.Next(100));
         var to = (from + 1 + random.Next(AccountCount - 1)) % AccountCount;
 
-        // Where the outcome is unknown all of it was moved, or nothing.
-        var outcome = await store.Transact().Increment(KeyOf(from), -amount).Increment(KeyOf(to), amount).CommitAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        // An unknown outcome needs no handling, because the transfer is atomic either way.
+        var outcome = await store.Transact().Increment(KeyOf(from), -amount).Increment(KeyOf(to), amount)
+            .CommitAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
         Transfers += outcome is WriteOutcome.Applied ? 1 : 0;
     }
 
