@@ -1,5 +1,5 @@
 namespace OrleansStore.Buckets.Commands;
 
-/// <summary>Does nothing but bring the leader's stamp: due expirations happen.</summary>
+/// <summary>Carries only the leader's timestamp, so that due records expire.</summary>
 /// <param name="stamp">The leader's wall-clock time.</param>
 public sealed class AdvanceTimeCommand(WallTime stamp) : BucketCommand(CommandKind.AdvanceTime, stamp);

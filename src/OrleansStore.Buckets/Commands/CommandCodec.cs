@@ -4,7 +4,9 @@ using OrleansStore.Buckets.Parts;
 
 namespace OrleansStore.Buckets.Commands;
 
-/// <summary>The bytes of a <see cref="BucketCommand"/>: the data of a log entry. Each command has exactly one encoding, and no bytes can be read in two ways.</summary>
+/// <summary>
+/// Encodes a <see cref="BucketCommand"/> as the data of a log entry. Each command has exactly one encoding, and each encoding has one meaning.
+/// </summary>
 /// <remarks>
 /// <code>
 /// little-endian; the log record around it carries length and CRC32C
@@ -19,14 +21,14 @@ namespace OrleansStore.Buckets.Commands;
 /// SetPolicy          epoch 8 | default time to live 8, milliseconds | history age 8, milliseconds | history bytes 8
 /// SetStateless       witness 8 | held index 8 | count of unfilled replicas 2 | each 8
 /// </code>
-/// Empty data is no command: the entry with which a leader opens its term.
+/// Empty data is not a command. It is the entry with which a leader starts its term.
 /// </remarks>
 public static class CommandCodec
 {
     /// <summary>The format version that this version writes and reads.</summary>
     public const byte FormatVersion = 1;
 
-    /// <summary>What a transaction command adds to the length of its transaction, in bytes, at most.</summary>
+    /// <summary>The maximum bytes that a transaction command adds to the length of its transaction.</summary>
     public const int MaxOverheadBytes = HeaderBytes + 2 + RequestId.MaxKeyLength;
 
     private const string Subject = "A command";
@@ -81,7 +83,9 @@ public static class CommandCodec
     }
 
     /// <summary>Decodes a command.</summary>
-    /// <param name="bytes">The encoding, all of it and nothing more. Keys and values of the result are slices of it: nobody may change it afterwards.</param>
+    /// <param name="bytes">
+    /// Exactly one encoded command. Keys and values of the result are slices of this memory, so the caller must not modify it afterwards.
+    /// </param>
     /// <exception cref="CorruptionException">The bytes are not the encoding of a command.</exception>
     /// <exception cref="UnknownCommandException">Format version, kind, or a kind within the command is not known to this version.</exception>
     public static BucketCommand Decode(ReadOnlyMemory<byte> bytes)
@@ -121,7 +125,7 @@ public static class CommandCodec
         }
         catch (ArgumentException e)
         {
-            // The types of a request validate what they are made of; here that is not the caller's mistake but damage.
+            // The request types validate their arguments. Here a failure means corrupt data, not a caller's mistake.
             throw new CorruptionException($"{Subject} breaks a rule of requests: {e.Message}", e);
         }
     }

@@ -2,7 +2,7 @@ using OrleansStore.Buckets.Binary;
 
 namespace OrleansStore.Buckets.Commands;
 
-/// <summary>128 bits that stand for the content of a request, to tell a retry from another request under the same id.</summary>
+/// <summary>A 128-bit hash of a request's content. It distinguishes a retry from a different request with the same id.</summary>
 /// <remarks>Two XXH64 with different seeds. A caller who constructs a collision makes two of its own requests share an answer, and nothing else.</remarks>
 internal readonly record struct Fingerprint(UInt128 Value)
 {

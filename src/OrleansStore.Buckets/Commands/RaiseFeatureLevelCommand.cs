@@ -1,6 +1,9 @@
 namespace OrleansStore.Buckets.Commands;
 
-/// <summary>Raises the feature level of the bucket, after which commands and snapshots of that level may be written (invariant "versioned formats"). A lower level changes nothing.</summary>
+/// <summary>
+/// Raises the feature level of the bucket, after which commands and snapshots of that level may be written (invariant "versioned formats"). A lower level
+/// changes nothing.
+/// </summary>
 /// <remarks>Proposed only after every member announced at least this level.</remarks>
 public sealed class RaiseFeatureLevelCommand : BucketCommand
 {

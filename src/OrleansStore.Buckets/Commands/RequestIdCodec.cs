@@ -49,7 +49,7 @@ public static class RequestIdCodec
         }
         catch (ArgumentException e)
         {
-            // Request ids validate what they are made of; here that is not the caller's mistake but damage.
+            // Request ids validate their arguments. Here a failure means corrupt data, not a caller's mistake.
             throw new CorruptionException($"{Subject} breaks a rule of request ids: {e.Message}", e);
         }
     }

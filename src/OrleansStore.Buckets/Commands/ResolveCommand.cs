@@ -3,7 +3,7 @@ using OrleansStore.Buckets.Parts;
 
 namespace OrleansStore.Buckets.Commands;
 
-/// <summary>Tells a bucket how a transaction over several buckets ends, or settles how this one has voted. From feature level 2 on.</summary>
+/// <summary>Commits or aborts a bucket's part of a cross-bucket transaction, or queries its vote. From feature level 2 on.</summary>
 public sealed class ResolveCommand : BucketCommand
 {
     /// <summary>The most attempts that one command can name as finished.</summary>
@@ -12,8 +12,8 @@ public sealed class ResolveCommand : BucketCommand
     /// <summary>Creates the command.</summary>
     /// <param name="stamp">The leader's wall-clock time.</param>
     /// <param name="id">The attempt.</param>
-    /// <param name="verdict">What is said of it.</param>
-    /// <param name="finished">Other attempts of which all buckets have performed their parts; at most <see cref="MaxFinished"/>.</param>
+    /// <param name="verdict">The decision or query.</param>
+    /// <param name="finished">Other attempts that all buckets have committed. At most <see cref="MaxFinished"/>.</param>
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
     public ResolveCommand(WallTime stamp, PartId id, PartVerdict verdict, ImmutableArray<PartId> finished = default)
         : base(CommandKind.Resolve, stamp)
@@ -31,7 +31,7 @@ public sealed class ResolveCommand : BucketCommand
     /// <summary>The attempt.</summary>
     public PartId Id { get; }
 
-    /// <summary>What is said of it.</summary>
+    /// <summary>The decision or query.</summary>
     public PartVerdict Verdict { get; }
 
     /// <summary>Other attempts that can be forgotten when their time is over.</summary>

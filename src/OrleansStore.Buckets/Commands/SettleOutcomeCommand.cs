@@ -1,13 +1,17 @@
 namespace OrleansStore.Buckets.Commands;
 
-/// <summary>Settles what became of a request: where nothing is known of it, it never happens from now on (invariant "unknown is not failed").</summary>
+/// <summary>
+/// Makes the outcome of a request final. If the bucket does not know the request, it will never apply it (invariant "unknown is not failed").
+/// </summary>
 public sealed class SettleOutcomeCommand : BucketCommand
 {
     /// <summary>Creates the command.</summary>
     /// <param name="stamp">The leader's wall-clock time.</param>
-    /// <param name="requestId">The request asked for; of the session or the opaque form.</param>
-    /// <param name="firstSent">When the first copy of the request was sent, by the asker's clock; null if the asker does not know. It tells a request that
-    /// never came from one that was decided and forgotten: without it that cannot be told once the bucket has forgotten any key. Session ids hold their own time and need none.</param>
+    /// <param name="requestId">The request's id, in the session or the opaque form.</param>
+    /// <param name="firstSent">
+    /// When the first attempt was sent, by the caller's clock, or null if unknown. It distinguishes a request that never arrived from one that was decided and
+    /// forgotten, which is otherwise impossible once the bucket has forgotten any key. Session ids contain their own time and do not need it.
+    /// </param>
     /// <exception cref="ArgumentException">A time cannot be stored, or <paramref name="requestId"/> has no identity.</exception>
     public SettleOutcomeCommand(WallTime stamp, RequestId requestId, WallTime? firstSent = null)
         : base(CommandKind.SettleOutcome, stamp)
@@ -26,9 +30,9 @@ public sealed class SettleOutcomeCommand : BucketCommand
         FirstSent = firstSent;
     }
 
-    /// <summary>The request asked for.</summary>
+    /// <summary>The request's id.</summary>
     public RequestId RequestId { get; }
 
-    /// <summary>When its first copy was sent, by the asker's clock; null if the asker does not know.</summary>
+    /// <summary>When the first attempt was sent, by the caller's clock, or null if unknown.</summary>
     public WallTime? FirstSent { get; }
 }

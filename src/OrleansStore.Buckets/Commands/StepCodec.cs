@@ -3,7 +3,7 @@ using OrleansStore.Buckets.Binary;
 
 namespace OrleansStore.Buckets.Commands;
 
-/// <summary>The bytes of what extended transactions have beside the first kinds of guards and operations; what follows kind and key.</summary>
+/// <summary>Encodes the guards and operations that only extended transactions have. These bytes follow the kind and the key.</summary>
 /// <remarks>
 /// <code>
 /// little-endian
@@ -90,7 +90,7 @@ internal static class StepCodec
             guard = isRange ? Guard.CompareRange(key, field, op, number) : Guard.Compare(key, field, op, number);
         }
 
-        // What an older kind says as well has the encoding of that kind only.
+        // A guard that an older kind can express must use that kind's encoding, so that the encoding is unique.
         reader.Require(guard.Kind == kind, "guard kind for its content", (long)kind);
         return guard;
     }

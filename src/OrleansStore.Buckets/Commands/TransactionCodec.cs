@@ -9,13 +9,14 @@ namespace OrleansStore.Buckets.Commands;
 /// <code>
 /// little-endian
 /// transaction   guard count 1 (0..128) | operation count 1 (0..128) | guards | operations
-/// extended      255 | guard count 1 | operation count 1 | second branch 1: 0 for none, else 1 more than its operations | guards | operations | those of the second branch
+/// extended      255 | guard count 1 | operation count 1 | second branch 1: 0 for none, else its operation count + 1
+///               | guards | operations | operations of the second branch
 /// key           namespace 4 | length 2 (1..1,024) | bytes
 /// guard         kind 1 | key | RevisionIn, RevisionNotIn: count 1 (1..128), revisions 8 each
 ///                            | ValueEquals: length 4, bytes
 /// put           kind 1 | key | flags 4 | expiry kind 1 | milliseconds 8 unless the expiry is Never
 ///               | owner kind 1, 0 for none | owner id 16 unless none | content type length 1, bytes | value length 4, bytes
-/// lock          as a put, without owner and content type; the key is the place that is asked for (LockToken)
+/// lock          as a put, without owner and content type; the key is the requested queue entry (LockToken)
 /// delete        kind 1 | key
 /// others        StepCodec
 /// </code>
@@ -46,7 +47,8 @@ public static class TransactionCodec
 
         foreach (var operation in transaction.AllOperations)
         {
-            bytes += 1 + KeyOverheadBytes + operation.Key.Bytes.Length + (operation.Kind is OperationKind.Put or OperationKind.Lock ? MeasurePut(operation) : StepCodec.Measure(operation));
+            bytes += 1 + KeyOverheadBytes + operation.Key.Bytes.Length
+                + (operation.Kind is OperationKind.Put or OperationKind.Lock ? MeasurePut(operation) : StepCodec.Measure(operation));
         }
 
         return bytes;
@@ -93,7 +95,9 @@ public static class TransactionCodec
     }
 
     /// <summary>Decodes a transaction.</summary>
-    /// <param name="bytes">The encoding, all of it and nothing more. Keys and values of the result are slices of it: nobody may change it afterwards.</param>
+    /// <param name="bytes">
+    /// Exactly one encoded transaction. Keys and values of the result are slices of this memory, so the caller must not modify it afterwards.
+    /// </param>
     /// <exception cref="CorruptionException">The bytes are not the encoding of a transaction.</exception>
     /// <exception cref="UnknownCommandException">A guard, operation, expiry or owner is of a kind that this version does not know.</exception>
     public static Transaction Decode(ReadOnlyMemory<byte> bytes)
@@ -124,7 +128,7 @@ public static class TransactionCodec
         }
         catch (ArgumentException e)
         {
-            // The types of a request validate what they are made of; here that is not the caller's mistake but damage.
+            // The request types validate their arguments. Here a failure means corrupt data, not a caller's mistake.
             throw new CorruptionException($"{Subject} breaks a rule of requests: {e.Message}", e);
         }
     }

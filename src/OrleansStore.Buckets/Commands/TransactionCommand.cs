@@ -7,8 +7,8 @@ public sealed class TransactionCommand : BucketCommand
 
     /// <summary>Creates the command.</summary>
     /// <param name="stamp">The leader's wall-clock time.</param>
-    /// <param name="identity">What makes copies of the request one request; the default value for none.</param>
-    /// <param name="transaction">What is to be done.</param>
+    /// <param name="identity">The identity that all attempts of the request share, or the default value for none.</param>
+    /// <param name="transaction">The transaction to apply.</param>
     /// <exception cref="ArgumentException">The stamp cannot be stored, or <paramref name="transaction"/> is null.</exception>
     public TransactionCommand(WallTime stamp, RequestIdentity identity, Transaction transaction)
         : base(KindOf(transaction), stamp)
@@ -26,13 +26,13 @@ public sealed class TransactionCommand : BucketCommand
         }
     }
 
-    /// <summary>What makes copies of the request one request.</summary>
+    /// <summary>The identity that all attempts of the request share.</summary>
     public RequestIdentity Identity { get; }
 
-    /// <summary>What is to be done.</summary>
+    /// <summary>The transaction to apply.</summary>
     public Transaction Transaction { get; }
 
-    /// <summary>What two requests with one id must share: equal for equal guards and operations, whatever stamp and identity are.</summary>
+    /// <summary>The fingerprint that requests with the same id must share. It covers the guards and operations, but not the stamp or the identity.</summary>
     internal Fingerprint Content => _content ??= Fingerprint.Of(TransactionCodec.Encode(Transaction));
 
     private static CommandKind KindOf(Transaction transaction)

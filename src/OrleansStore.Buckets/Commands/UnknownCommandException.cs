@@ -1,6 +1,9 @@
 namespace OrleansStore.Buckets.Commands;
 
-/// <summary>A committed command is of a format, kind or level that this version does not know: the replica stops, because skipping it would make it differ from the others (invariant "versioned formats").</summary>
+/// <summary>
+/// A committed command has a format, kind or level that this version does not know. The replica stops, because skipping the command would make it diverge from
+/// the others (invariant "versioned formats").
+/// </summary>
 public sealed class UnknownCommandException : Exception
 {
     /// <summary>Creates the exception without a message.</summary>
@@ -9,15 +12,15 @@ public sealed class UnknownCommandException : Exception
     }
 
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">What is not known.</param>
+    /// <param name="message">The error message.</param>
     public UnknownCommandException(string message)
         : base(message)
     {
     }
 
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">What is not known.</param>
-    /// <param name="innerException">What led here.</param>
+    /// <param name="message">The error message.</param>
+    /// <param name="innerException">The cause.</param>
     public UnknownCommandException(string message, Exception innerException)
         : base(message, innerException)
     {

@@ -4,11 +4,13 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.Errands;
 
-/// <summary>Changes that one bucket has to make in another: a record that waits in the outbox until the other bucket has it.</summary>
+/// <summary>
+/// An outbox message, called an errand in the code: changes that one bucket must make in another. It is stored as a record until the target confirms it.
+/// </summary>
 /// <remarks>
 /// The value of the record:
 /// <code>
-/// mark of the errand before 16, 0 for none | mark 16 | a transaction without guards (TransactionCodec)
+/// mark of the previous message 16, 0 for none | mark 16 | a transaction without guards (TransactionCodec)
 /// </code>
 /// </remarks>
 /// <param name="Record">The record.</param>
@@ -32,7 +34,7 @@ internal readonly record struct Errand(PackedRecord Record)
         return value;
     }
 
-    /// <summary>The same errand behind another one.</summary>
+    /// <summary>Encodes the same message with a different predecessor.</summary>
     public byte[] EncodeBehind(ErrandMark previous)
     {
         var value = Record.Value.ToArray();

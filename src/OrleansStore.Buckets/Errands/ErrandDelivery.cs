@@ -2,15 +2,17 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Buckets.Errands;
 
-/// <summary>The next errands of a bucket for another one, to be performed there together. The driver sends <see cref="ToTransaction"/> to the leader of the target, as often as it takes, and reports what the
-/// target had then with <see cref="Replicas.BucketReplica.CompleteErrands"/>.</summary>
-/// <param name="Target">For whom they are.</param>
-/// <param name="Previous">The errand before them; the target must have performed it last.</param>
-/// <param name="Last">The last of them.</param>
-/// <param name="Operations">What they change.</param>
+/// <summary>
+/// A batch of outbox messages that the target bucket applies atomically. The driver sends <see cref="ToTransaction"/> to the target's leader, retrying as
+/// needed, and reports the target's position with <see cref="Replicas.BucketReplica.CompleteErrands"/>.
+/// </summary>
+/// <param name="Target">The target bucket.</param>
+/// <param name="Previous">The message before the batch. It must be the last one that the target applied.</param>
+/// <param name="Last">The last message of the batch.</param>
+/// <param name="Operations">The operations of all messages in the batch.</param>
 public sealed record ErrandDelivery(BucketId Target, ErrandMark Previous, ErrandMark Last, ImmutableArray<Operation> Operations)
 {
-    /// <summary>The delivery as the target performs it: once, in order, however many copies arrive.</summary>
+    /// <summary>Returns the transaction for the target. Its guard ensures that the batch is applied once and in order, however often it is sent.</summary>
     /// <param name="source">The bucket that sends it.</param>
     public Transaction ToTransaction(BucketId source)
     {
@@ -22,7 +24,7 @@ public sealed record ErrandDelivery(BucketId Target, ErrandMark Previous, Errand
             StoreLimits.MaxValueBytes);
     }
 
-    /// <summary>The last errand that the target had performed when it answered; null where it did not take the delivery, or nobody knows.</summary>
+    /// <summary>Returns the last message that the target had applied when it answered, or null if it rejected the delivery or the outcome is unknown.</summary>
     /// <param name="answer">The answer to <see cref="ToTransaction"/>.</param>
     public ErrandMark? ReadAnswer(WriteResult answer)
     {

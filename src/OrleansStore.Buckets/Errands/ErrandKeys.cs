@@ -2,15 +2,15 @@ using System.Buffers.Binary;
 
 namespace OrleansStore.Buckets.Errands;
 
-/// <summary>The keys of what a bucket keeps for its errands, in the namespace of the store's own records.</summary>
+/// <summary>The keys of a bucket's outbox and inbox records, in the system namespace.</summary>
 /// <remarks>
 /// <code>
-/// big-endian, so that the errands for one bucket stand together in their order
-/// 'O' 1 | target 8 | number 8   an errand that the target may not have yet
-/// 'S' 1 | target 8              the mark of the last errand that was made for it
-/// 'I' 1 | source 8              the mark of the last errand that came from there
+/// big-endian, so that the messages for one bucket are adjacent and in order
+/// 'O' 1 | target 8 | number 8   a message that the target has not confirmed yet
+/// 'S' 1 | target 8              the mark of the last message created for the target
+/// 'I' 1 | source 8              the mark of the last message received from the source
 /// </code>
-/// None of them is placed by its hash.
+/// These keys are not assigned to buckets by their hash.
 /// </remarks>
 internal static class ErrandKeys
 {
@@ -19,7 +19,7 @@ internal static class ErrandKeys
     private const byte InboxTag = (byte)'I';
     private const int BucketKeyBytes = 1 + sizeof(ulong);
 
-    /// <summary>What all errands have in front.</summary>
+    /// <summary>The key prefix of outbox messages.</summary>
     public static readonly StoreKey Outbox = new(NamespaceId.System, new[] { OutboxTag });
 
     public static StoreKey OutboxOf(BucketId target) => Create(OutboxTag, target);
@@ -36,16 +36,19 @@ internal static class ErrandKeys
         return new StoreKey(NamespaceId.System, key);
     }
 
-    /// <summary>Whether the key of one of the store's own records is that of an errand.</summary>
+    /// <summary>Whether a key in the system namespace belongs to an outbox message.</summary>
     public static bool IsErrand(ReadOnlySpan<byte> key) => key.Length == BucketKeyBytes + sizeof(ulong) && key[0] == OutboxTag;
 
-    /// <summary>Whether a transaction brings errands: it comes from another bucket, which has reserved what it needs.</summary>
+    /// <summary>Whether a transaction delivers outbox messages. The sending bucket has already reserved the capacity it needs.</summary>
     public static bool IsDelivery(Transaction transaction) =>
-        transaction.Operations is [.., { Kind: OperationKind.Put, Key: var key }] && key.Namespace == NamespaceId.System && key.Bytes.Length == BucketKeyBytes && key.Bytes.Span[0] == InboxTag;
+        transaction.Operations is [.., { Kind: OperationKind.Put, Key: var key }] && key.Namespace == NamespaceId.System && key.Bytes.Length == BucketKeyBytes
+            && key.Bytes.Span[0] == InboxTag;
 
-    /// <summary>For whom an errand is.</summary>
+    /// <summary>Returns the target bucket of an outbox message.</summary>
     public static BucketId TargetOf(ReadOnlySpan<byte> errand) =>
-        BucketId.TryUnpack(BinaryPrimitives.ReadUInt64BigEndian(errand[1..]), out var target) ? target : throw new CorruptionException("An errand is for no bucket.");
+        BucketId.TryUnpack(BinaryPrimitives.ReadUInt64BigEndian(errand[1..]), out var target)
+            ? target
+            : throw new CorruptionException("An errand is for no bucket.");
 
     private static StoreKey Create(byte tag, BucketId bucket)
     {

@@ -2,15 +2,18 @@ using System.Buffers.Binary;
 
 namespace OrleansStore.Buckets.Errands;
 
-/// <summary>Names an errand among those of one bucket for another one.</summary>
-/// <remarks>The time tells apart errands of a store that was put back to an earlier state, and numbers anew from there. 16 bytes, little-endian: number 8 | applied time 8.</remarks>
-/// <param name="Number">From 1 on, without a gap.</param>
+/// <summary>Identifies an outbox message among those from one bucket to another.</summary>
+/// <remarks>
+/// The time distinguishes messages whose numbers are reused after the store was restored to an earlier state. 16 bytes, little-endian: number 8 | applied time
+/// 8.
+/// </remarks>
+/// <param name="Number">The sequence number. It starts at 1 and has no gaps.</param>
 /// <param name="Time">The applied time at which it was made.</param>
 public readonly record struct ErrandMark(ulong Number, WallTime Time)
 {
     internal const int Bytes = 2 * sizeof(ulong);
 
-    /// <summary>Whether this is the mark of an errand; false for what stands before the first.</summary>
+    /// <summary>Whether this identifies a message. False for the default value, which precedes the first message.</summary>
     public bool IsErrand => Number > 0;
 
     internal static ErrandMark Read(ReadOnlySpan<byte> bytes) =>

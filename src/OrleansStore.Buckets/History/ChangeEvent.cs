@@ -3,15 +3,17 @@ using OrleansStore.Buckets.Records;
 namespace OrleansStore.Buckets.History;
 
 /// <summary>One change of one key.</summary>
-/// <param name="Kind">What happened.</param>
-/// <param name="Record">The record after the change; a tombstone where it was removed.</param>
+/// <param name="Kind">The kind of change.</param>
+/// <param name="Record">The record after the change, or a tombstone if it was removed.</param>
 /// <param name="Time">The applied time of the change.</param>
 public readonly record struct ChangeEvent(ChangeKind Kind, PackedRecord Record, WallTime Time)
 {
-    /// <summary>What an event costs beside its record where the history is limited by bytes.</summary>
+    /// <summary>The bytes that an event counts against the history limit in addition to its records.</summary>
     public const int OverheadBytes = 13;
 
-    /// <summary>The record before the change; not valid where there was none. Known of changes that were applied from feature level 2 on. The bytes are shared with whoever else has the record.</summary>
+    /// <summary>
+    /// The record before the change. Not valid if there was none, or if the change was applied below feature level 2. The bytes are shared, not copied.
+    /// </summary>
     public PackedRecord Previous { get; init; }
 
     /// <summary>Whether there was a record before and <see cref="Previous"/> does not have it.</summary>

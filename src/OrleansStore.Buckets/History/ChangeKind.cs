@@ -1,6 +1,6 @@
 namespace OrleansStore.Buckets.History;
 
-/// <summary>What happened to a key. The values stand in snapshots and on the wire: append only, 0 is never valid.</summary>
+/// <summary>The kind of change to a key. The values are part of the snapshot and wire formats: append only, 0 is never valid.</summary>
 public enum ChangeKind : byte
 {
     /// <summary>The record was created or replaced.</summary>
@@ -9,6 +9,6 @@ public enum ChangeKind : byte
     /// <summary>The record was deleted.</summary>
     Delete = 2,
 
-    /// <summary>The record's time was over.</summary>
+    /// <summary>The record expired.</summary>
     Expired = 3,
 }

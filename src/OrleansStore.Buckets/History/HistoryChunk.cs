@@ -5,7 +5,7 @@ internal sealed class HistoryChunk(long era)
 {
     public const int Capacity = 32;
 
-    // Grows to the capacity: of thousands of buckets most see few changes. A reader of the old array sees the same events.
+    // The array grows on demand, because most of the thousands of buckets see few changes. A reader of the old array sees the same events.
     private ChangeEvent[] _events = new ChangeEvent[4];
 
     /// <summary>The era of the log in which the chunk was made; views of later eras may see it.</summary>
@@ -29,7 +29,7 @@ internal sealed class HistoryChunk(long era)
 
     public void Clear(int index) => _events[index] = default;
 
-    /// <summary>Copies the chunk with the events behind an index; those up to it are empty.</summary>
+    /// <summary>Copies the chunk, keeping only the events after an index.</summary>
     public HistoryChunk CopyBehind(int index, long copyEra)
     {
         var copy = new HistoryChunk(copyEra) { _events = new ChangeEvent[_events.Length], Count = Count, Next = Next };

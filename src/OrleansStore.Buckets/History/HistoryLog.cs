@@ -3,8 +3,10 @@ using OrleansStore.Diagnostics;
 namespace OrleansStore.Buckets.History;
 
 /// <summary>The latest change events of a bucket, without gaps, bounded by count, bytes and age; older revisions are dropped as a whole.</summary>
-/// <remarks>Events stand in a list of chunks that is only ever appended to and dropped from the front, so that a view is two references and a count, and is not
-/// disturbed by what comes later.</remarks>
+/// <remarks>
+/// Events are stored in a linked list of chunks that only grows at the end and shrinks at the front. A view is therefore just a position and a count, and later
+/// changes do not affect it.
+/// </remarks>
 internal sealed class HistoryLog
 {
     private HistoryChunk _first;
@@ -12,7 +14,7 @@ internal sealed class HistoryLog
     private int _offset;
     private long _era = 1;
 
-    // How many events the first revision has; 0 where they were not counted yet.
+    // The number of events in the first revision, or 0 if they have not been counted yet.
     private int _firstLength;
 
     // The part of Bytes that is previous records.
@@ -30,10 +32,10 @@ internal sealed class HistoryLog
     /// <summary>Receives the events that are dropped; null if they are discarded.</summary>
     public EvictedChanges? Evicted { get; set; }
 
-    /// <summary>The history as it is; valid until the next change.</summary>
+    /// <summary>The current history. Valid until the next change.</summary>
     public HistoryView Current => new(_first, _offset, Count, Compacted);
 
-    /// <summary>The history as it is, for good.</summary>
+    /// <summary>Returns an immutable view of the current history.</summary>
     public HistoryView View()
     {
         _era++;
@@ -62,7 +64,9 @@ internal sealed class HistoryLog
         }
     }
 
-    /// <summary>Drops the revisions that are older than a time, all but the last of them: it says how the records stood at that time, and until the next change.</summary>
+    /// <summary>
+    /// Drops the revisions older than a time, except the newest of them. That one is needed to read the state from that time until the next change.
+    /// </summary>
     public void TrimBefore(WallTime time)
     {
         while (Count > 0 && _first[_offset].Time <= time && FindSecond() is { } second && second <= time)
@@ -80,14 +84,14 @@ internal sealed class HistoryLog
         }
     }
 
-    /// <summary>Sets what a snapshot says of dropped events, before any is appended.</summary>
+    /// <summary>Sets the compacted revision from a snapshot. Call this before appending any event.</summary>
     public void RestoreCompacted(Revision compacted)
     {
         Invariant.Check(Count == 0, $"count={Count}");
         Compacted = compacted;
     }
 
-    /// <returns>The time of the second revision; null where there is none.</returns>
+    /// <returns>The time of the second revision, or null if there is none.</returns>
     private WallTime? FindSecond()
     {
         if (_firstLength == 0)
@@ -131,7 +135,7 @@ internal sealed class HistoryLog
         _previousBytes -= _first[_offset].Previous.Bytes.Length;
         Evicted?.Add(_first[_offset]);
 
-        // The event's value goes now, not with its chunk: a chunk of large ones would hold a multiple of what the history may have.
+        // Release the event's value now instead of with its chunk. A chunk of large values would otherwise hold several times the history limit.
         if (_first.Era == _era)
         {
             _first.Clear(_offset);
@@ -158,7 +162,7 @@ internal sealed class HistoryLog
         }
     }
 
-    /// <summary>Goes on with a copy of the first chunk, without the event that is being dropped: views may see the old one.</summary>
+    /// <summary>Replaces the first chunk with a copy that lacks the dropped event, because views may still read the original.</summary>
     private void LeaveFirstToViews()
     {
         var copy = _first.CopyBehind(_offset, _era);

@@ -3,14 +3,14 @@ using OrleansStore.Buckets.Steps;
 
 namespace OrleansStore.Buckets.History;
 
-/// <summary>Reads records as they were at an earlier moment: what has changed since is taken from the history.</summary>
-/// <param name="records">The records as they are.</param>
+/// <summary>Reads records as of an earlier moment. Records that have changed since are taken from the history.</summary>
+/// <param name="records">The current records.</param>
 /// <param name="history">The changes up to now.</param>
 /// <param name="revision">The revision of the state.</param>
 /// <param name="appliedTime">The time of the state.</param>
 internal readonly struct PastReader(RecordReader records, HistoryView history, Revision revision, WallTime appliedTime)
 {
-    /// <summary>The moment that stands for all deletions that the history has, however far back it reaches.</summary>
+    /// <summary>The special moment that selects all deletions in the history, however far back it reaches.</summary>
     public static ReadMoment AllKnownDeletions => ReadMoment.DeletedSince(WallTime.Zero);
 
     /// <summary>Collects a page.</summary>
@@ -44,7 +44,7 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
         return new PageRead(ReadStatus.Found, moment, null);
     }
 
-    /// <summary>The revision after which the records stood at a moment; null where nobody knows any more.</summary>
+    /// <summary>Returns the revision that was current at a moment, or null if the history no longer covers it.</summary>
     private Revision? FindRevision(ReadMoment moment)
     {
         if (moment.Time is not { } time)
@@ -52,7 +52,7 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
             return moment.Revision < history.Compacted || WasSkipped(moment.Revision) ? null : moment.Revision;
         }
 
-        // When the last change was made that the history does not have is not known: only that it was not later than the first one that it has.
+        // The time of the last compacted change is unknown, except that it is not after the first retained change.
         var found = history.Compacted == Revision.None || (history.Count == 0 && appliedTime <= time) ? history.Compacted : default(Revision?);
         for (var cursor = history.Start(); cursor.MoveNext() && cursor.Current.Time <= time;)
         {

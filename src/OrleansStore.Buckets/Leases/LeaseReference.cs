@@ -2,8 +2,11 @@ using System.Buffers.Binary;
 
 namespace OrleansStore.Buckets.Leases;
 
-/// <summary>The record by which a bucket other than its home knows a lease. Only errands of the home make and delete it, in their order: so it never comes back after the end of the lease.</summary>
-/// <remarks>Its key is <c>'R' 1 | lease id 16</c> in the namespace of the store's own records. It is not placed by its hash.</remarks>
+/// <summary>
+/// The record that registers a lease in a bucket other than its owning bucket. Only outbox messages from the owning bucket create and delete it. They are
+/// applied in order, so it never reappears after the lease has ended.
+/// </summary>
+/// <remarks>Its key is <c>'R' 1 | lease id 16</c> in the system namespace. It is not assigned to a bucket by its hash.</remarks>
 internal static class LeaseReference
 {
     private const byte Tag = (byte)'R';
@@ -17,7 +20,7 @@ internal static class LeaseReference
         return new StoreKey(NamespaceId.System, key);
     }
 
-    /// <summary>Whether the key of one of the store's own records is that of a reference.</summary>
+    /// <summary>Parses a key in the system namespace. Returns false if it is not a lease reference.</summary>
     public static bool TryRead(ReadOnlySpan<byte> key, out LeaseId lease)
     {
         var isReference = key.Length == KeyBytes && key[0] == Tag;

@@ -2,7 +2,7 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.Leases;
 
-/// <summary>The record of a lease, in its home.</summary>
+/// <summary>The record of a lease in its owning bucket.</summary>
 /// <param name="Record">The record.</param>
 internal readonly record struct PackedLease(PackedRecord Record)
 {
@@ -10,6 +10,6 @@ internal readonly record struct PackedLease(PackedRecord Record)
 
     public TimeSpan TimeToLive => LeaseState.TimeToLiveOf(Record.Value.Span);
 
-    /// <summary>When it ends unless a keep-alive takes that back; null where that is not written down.</summary>
+    /// <summary>The logged expiry, which a keep-alive can cancel. Null if no expiry is in the log.</summary>
     public WallTime? EndsAt => Record.ExpiresAt;
 }

@@ -3,20 +3,23 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.Locks;
 
-/// <summary>Who stands in line for a lock. The first so many hold it, as many as they gave it permits; those who named another number never hold it together with them.</summary>
-/// <param name="Count">How many stand in line.</param>
+/// <summary>
+/// A summary of a lock's wait queue (its line). The first entries hold the lock, up to the number of permits they requested. Entries that requested different
+/// numbers never hold it together.
+/// </summary>
+/// <param name="Count">The number of entries.</param>
 /// <param name="Holders">How many of them hold the lock.</param>
-/// <param name="First">The first of them; not valid where nobody stands there.</param>
+/// <param name="First">The first entry. Not valid if the queue is empty.</param>
 internal readonly record struct LockLine(int Count, int Holders, PackedRecord First)
 {
     private bool IsHeldByAll => Count == Holders;
 
-    /// <summary>Whether who asks now would hold the lock.</summary>
+    /// <summary>Whether a new request would get the lock immediately.</summary>
     public bool HasRoomFor(int permits) => IsHeldByAll && Count < permits && (Count == 0 || First.Flags == permits);
 
-    /// <summary>Looks at the whole line.</summary>
+    /// <summary>Scans the whole queue.</summary>
     /// <param name="records">The records.</param>
-    /// <param name="place">Any place in it, taken or not.</param>
+    /// <param name="place">The key of any entry in the queue. The entry need not exist.</param>
     public static LockLine Of(RecordReader records, StoreKey place)
     {
         var line = default(LockLine);
@@ -31,7 +34,7 @@ internal readonly record struct LockLine(int Count, int Holders, PackedRecord Fi
         return line;
     }
 
-    /// <summary>Whether who stands at a place holds the lock. Looks at no more places than there are permits.</summary>
+    /// <summary>Whether this queue entry holds the lock. Examines at most as many entries as there are permits.</summary>
     public static bool IsHeldFrom(RecordReader records, StoreKey place)
     {
         if (!records.TryGet(place, out var own))

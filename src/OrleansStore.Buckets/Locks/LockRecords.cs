@@ -3,13 +3,13 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.Locks;
 
-/// <summary>The records of locks among all records.</summary>
+/// <summary>Finds the lock records among all records.</summary>
 internal static class LockRecords
 {
-    /// <summary>Whether a record, or the tombstone of one, is a place in the line for a lock.</summary>
+    /// <summary>Whether a record or tombstone is an entry in a lock's wait queue.</summary>
     public static bool IsLock(PackedRecord record) => record.Namespace == NamespaceId.System && LockToken.TryGetName(record.Key.Span, out _);
 
-    /// <summary>Stands before the first of them.</summary>
+    /// <summary>Returns a cursor positioned before the first lock record.</summary>
     public static TreeCursor<ByKey> Begin(RecordReader records)
     {
         Span<byte> start = stackalloc byte[PackedRecord.NamespaceBytes];

@@ -2,8 +2,8 @@ using OrleansStore.Buckets.Leases;
 
 namespace OrleansStore.Buckets.Parts;
 
-/// <summary>The keys that some transactions read and change, whether or not they have records: what two transactions may not do at a time.</summary>
-/// <remarks>Nothing depends on the order of its content, so that replicas agree.</remarks>
+/// <summary>Read and write locks on the keys and ranges that transactions use, whether or not the records exist.</summary>
+/// <remarks>No result depends on iteration order, so all replicas agree.</remarks>
 internal sealed class KeyLocks
 {
     private readonly Dictionary<StoreKey, (int Readers, int Writers)> _keys = [];
@@ -26,7 +26,7 @@ internal sealed class KeyLocks
         _ranges.Clear();
     }
 
-    /// <summary>Whether a transaction would read what is being changed, or change what is being read or changed.</summary>
+    /// <summary>Whether a transaction would read a write-locked key, or write a key that has any lock.</summary>
     public bool Blocks(Transaction transaction)
     {
         if (IsEmpty)
@@ -79,7 +79,7 @@ internal sealed class KeyLocks
         OperationKind.GetRange => AreWritten(operation.Key),
         OperationKind.DeleteRange => AreLocked(operation.Key),
 
-        // The store's own records are locked against removal only: a lock, and a lease, must not end under who counts on it.
+        // System records are locked only against removal: a lock or lease must not end while a prepared transaction depends on it.
         OperationKind.Put or OperationKind.Lock when operation.Key.Namespace == NamespaceId.System => false,
         _ => IsLocked(operation.Key),
     };
@@ -130,7 +130,7 @@ internal sealed class KeyLocks
 
             if (operation.Owner is { Kind: RecordOwnerKind.Lease } owner)
             {
-                // What is put after the end of its lease would stay for ever.
+                // Lock the lease too. A record attached to a lease that has ended would never be deleted.
                 CountKey(new LeaseId(owner.Id).Key, change, 0);
                 CountKey(LeaseReference.KeyOf(new LeaseId(owner.Id)), change, 0);
             }

@@ -9,7 +9,7 @@ namespace OrleansStore.Buckets.Parts;
 /// <code>
 /// little-endian
 /// id      made 8, Unix milliseconds | attempt 16
-/// part    id | patience 4, milliseconds | others | identity (RequestIdCodec) | transaction (TransactionCodec), to the end
+/// part    id | sender timeout 4, milliseconds | others | identity (RequestIdCodec) | transaction (TransactionCodec), to the end
 /// others  count 1 (1..127) | bucket 8, made 8 each, in ascending order
 /// </code>
 /// </remarks>
@@ -55,8 +55,8 @@ internal static class PartCodec
     }
 
     /// <summary>Reads a part that reaches to the end.</summary>
-    /// <param name="reader">Stands before it.</param>
-    /// <param name="bytes">What <paramref name="reader"/> reads, from its start; the part keeps it.</param>
+    /// <param name="reader">Positioned at the start of the part.</param>
+    /// <param name="bytes">The whole buffer that <paramref name="reader"/> reads. The part keeps a reference to it.</param>
     /// <exception cref="ArgumentException">The bytes break a rule of requests.</exception>
     public static TransactionPart Read(ref SpanReader reader, ReadOnlyMemory<byte> bytes)
     {

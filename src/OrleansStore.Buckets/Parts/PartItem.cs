@@ -5,14 +5,14 @@ using OrleansStore.Buckets.Map;
 
 namespace OrleansStore.Buckets.Parts;
 
-/// <summary>An attempt as kept and snapshotted.</summary>
+/// <summary>An attempt at a cross-bucket transaction, in the form used in memory and in snapshots.</summary>
 /// <remarks>
 /// <code>
 /// offset  size  field
-///      0     8  made, Unix milliseconds, big-endian: so that the oldest stand first
+///      0     8  made, Unix milliseconds, big-endian so that the oldest sort first
 ///      8    16  attempt, big-endian
 ///     24     1  state
-///     25     *  Prepared: when others may conclude it, applied time 8, little-endian | part (PartCodec)
+///     25     *  Prepared: when others may force an outcome, applied time 8, little-endian | part (PartCodec)
 ///               Committed: others (PartCodec)
 /// </code>
 /// </remarks>
@@ -21,7 +21,7 @@ internal readonly struct PartItem(byte[] bytes)
     public const int KeyBytes = 24;
     private const int BodyOffset = KeyBytes + 1;
 
-    /// <summary>The longest item: a transaction, with everything around keys and values.</summary>
+    /// <summary>The maximum size of an item: the largest transaction plus its encoding overhead.</summary>
     public const int MaxBytes = StoreLimits.MaxTransactionBytes + (1024 * 1024);
 
     public byte[] Bytes { get; } = bytes;
@@ -58,7 +58,7 @@ internal readonly struct PartItem(byte[] bytes)
     }
 
     /// <summary>Reads an item of a snapshot.</summary>
-    /// <exception cref="CorruptionException">The bytes are none.</exception>
+    /// <exception cref="CorruptionException">The bytes are not a valid item.</exception>
     public static PartItem Parse(byte[] bytes, out PreparedPart? prepared)
     {
         var reader = new SpanReader(bytes, "A part of a transaction");

@@ -1,17 +1,17 @@
 namespace OrleansStore.Buckets.Parts;
 
-/// <summary>What a bucket knows of an attempt. The values stand in snapshots: append only, 0 is never valid.</summary>
+/// <summary>The state of an attempt in one bucket. The values are part of the snapshot format: append only, 0 is never valid.</summary>
 internal enum PartState : byte
 {
     /// <summary>The bucket has voted yes, and keeps the locks until it hears how the others have voted.</summary>
     Prepared = 1,
 
-    /// <summary>The part was performed. Others may still have to be told.</summary>
+    /// <summary>The part is committed. Other buckets may not know the outcome yet.</summary>
     Committed = 2,
 
-    /// <summary>The part was performed, and so were all others: nobody has to be told any more.</summary>
+    /// <summary>All buckets have committed their parts.</summary>
     Finished = 3,
 
-    /// <summary>The bucket has voted no, or has given up what it was prepared for because another one had. It will never vote yes.</summary>
+    /// <summary>The bucket voted no, or aborted because another bucket did. It will never vote yes again.</summary>
     Refused = 4,
 }

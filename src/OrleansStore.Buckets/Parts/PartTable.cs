@@ -5,11 +5,13 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.Parts;
 
-/// <summary>The attempts at transactions over several buckets that a bucket has voted on, and the locks of those that are not concluded.</summary>
+/// <summary>The attempts at cross-bucket transactions that a bucket has voted on, and the locks of the prepared ones.</summary>
 /// <remarks>
-/// <para><strong>A vote is given once.</strong> An attempt is voted on only while it is at most <see cref="Window"/> old, and remembered for longer. Applied time never falls, so that a late copy finds the vote, or is too
-/// old.</para>
-/// <para>What was performed is remembered until all buckets have performed theirs: one that is away for long asks for it when it is back.</para>
+/// <para>
+/// <strong>A vote is given once.</strong> An attempt is voted on only while it is at most <see cref="Window"/> old, and is remembered for longer. Applied time
+/// never decreases, so a delayed request either finds the vote or is too old.
+/// </para>
+/// <para>A committed part is remembered until all buckets have committed, because a bucket that returns from a long outage will ask for the outcome.</para>
 /// </remarks>
 internal sealed class PartTable(BucketLimits limits)
 {
@@ -18,7 +20,7 @@ internal sealed class PartTable(BucketLimits limits)
 
     private const int MaxForgetsPerCommand = 16;
 
-    // How many are looked at where the oldest have to stay.
+    // The maximum number of attempts examined per command, in case the oldest ones cannot be forgotten yet.
     private const int MaxLooksPerCommand = 64;
     private static readonly TimeSpan LongestWindow = TimeSpan.FromMinutes(2);
 
@@ -31,10 +33,12 @@ internal sealed class PartTable(BucketLimits limits)
 
     public IReadOnlyCollection<PreparedPart> Prepared => _prepared.Values;
 
-    /// <summary>What the prepared parts have locked.</summary>
+    /// <summary>The locks held by prepared parts.</summary>
     public KeyLocks Locks { get; } = new();
 
-    /// <summary>How long an attempt may be voted on. Requests are remembered for several times as long: a late attempt must find what an earlier one has done.</summary>
+    /// <summary>
+    /// How long an attempt may be voted on. Requests are remembered several times as long, because a late attempt must find the result of an earlier one.
+    /// </summary>
     public TimeSpan Window { get; } = limits.KeyRetention / 4 < LongestWindow ? limits.KeyRetention / 4 : LongestWindow;
 
     public TreeView<PartById> View() => _items.View();
@@ -57,12 +61,12 @@ internal sealed class PartTable(BucketLimits limits)
     /// <summary>Whether an attempt that is not remembered will never be voted on.</summary>
     public bool IsOver(PartId id, WallTime now) => now - id.Made > Window;
 
-    /// <summary>What is known of an attempt; null for nothing.</summary>
+    /// <summary>Returns the state of an attempt, or null if it is unknown.</summary>
     public PartState? Find(PartId id) => FindItem(id)?.State;
 
     public PreparedPart? FindPrepared(PartId id) => _prepared.GetValueOrDefault(id);
 
-    /// <summary>Whether a request waits for its conclusion here.</summary>
+    /// <summary>Whether a request has a prepared part here.</summary>
     public bool IsPending(RequestId request)
     {
         if (request.Form != RequestIdForm.None)
@@ -105,7 +109,7 @@ internal sealed class PartTable(BucketLimits limits)
         _items.Put(PartItem.CreateCommitted(prepared.Part.Id, prepared.Part.Others).Bytes);
     }
 
-    /// <summary>Notes that the bucket does not take part in an attempt, whatever it has voted.</summary>
+    /// <summary>Records a no vote or an abort, and releases the attempt's locks.</summary>
     public void Refuse(PartId id)
     {
         if (FindPrepared(id) is { } prepared)
@@ -116,7 +120,7 @@ internal sealed class PartTable(BucketLimits limits)
         _items.Put(PartItem.Create(id, PartState.Refused).Bytes);
     }
 
-    /// <summary>Notes that all buckets have performed their parts.</summary>
+    /// <summary>Records that all buckets have committed their parts.</summary>
     public void Finish(PartId id)
     {
         if (Find(id) == PartState.Committed)
@@ -125,7 +129,7 @@ internal sealed class PartTable(BucketLimits limits)
         }
     }
 
-    /// <summary>The oldest parts that were performed while others may not know it, and that are old enough for their sender to have told them.</summary>
+    /// <summary>Returns the oldest committed parts that are past the voting window and whose other buckets may still not know the outcome.</summary>
     public IEnumerable<(PartId Id, ImmutableArray<Participant> Others)> FindUnfinished(WallTime now)
     {
         var cursor = _items.Current.Seek([]);
@@ -144,7 +148,7 @@ internal sealed class PartTable(BucketLimits limits)
         }
     }
 
-    /// <summary>All parts that were performed while other buckets may not know it, however young.</summary>
+    /// <summary>Returns all committed parts, of any age, whose other buckets may not know the outcome.</summary>
     public IEnumerable<(PartId Id, ImmutableArray<Participant> Others)> FindAllUnfinished()
     {
         for (var cursor = _items.Current.Seek([]); cursor.MoveNext();)
@@ -156,7 +160,7 @@ internal sealed class PartTable(BucketLimits limits)
         }
     }
 
-    /// <summary>Forgets what nobody will ask for any more, the oldest first, as much as one command may.</summary>
+    /// <summary>Forgets finished and refused attempts that are past the voting window, oldest first, up to the limit for one command.</summary>
     public void ForgetOld(WallTime now)
     {
         if (_items.Count == 0)

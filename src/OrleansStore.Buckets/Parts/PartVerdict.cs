@@ -1,17 +1,17 @@
 namespace OrleansStore.Buckets.Parts;
 
-/// <summary>What a bucket is told of an attempt, or asked. The values stand in logs and on the wire: append only, 0 is never valid.</summary>
+/// <summary>A decision or query about an attempt, sent to a bucket. The values are part of the log and wire formats: append only, 0 is never valid.</summary>
 public enum PartVerdict : byte
 {
-    /// <summary>All buckets have voted yes: the part is performed.</summary>
+    /// <summary>Commits the part, because all buckets have voted yes.</summary>
     Commit = 1,
 
-    /// <summary>A bucket has voted no, and that stands in its log: the part is given up. Never because of a time that is up.</summary>
+    /// <summary>Aborts the part, because a bucket has a no vote in its log. A timeout alone never justifies this.</summary>
     Abort = 2,
 
-    /// <summary>What has the bucket voted? Where it has not it votes no.</summary>
+    /// <summary>Queries the vote. A bucket that has not voted now votes no.</summary>
     Settle = 3,
 
-    /// <summary>What has the bucket voted? Where it has not it may still vote yes.</summary>
+    /// <summary>Queries the vote without forcing one. A bucket that has not voted may still vote yes.</summary>
     Ask = 4,
 }

@@ -1,6 +1,6 @@
 namespace OrleansStore.Buckets.Parts;
 
 /// <summary>A part for which a bucket has voted yes.</summary>
-/// <param name="Part">What is to be done once all have voted so.</param>
-/// <param name="SettleAt">When others than its sender may conclude it, by the time of the bucket.</param>
+/// <param name="Part">The part to commit once all buckets have voted yes.</param>
+/// <param name="SettleAt">The bucket time from which parties other than the sender may force an outcome.</param>
 internal sealed record PreparedPart(TransactionPart Part, WallTime SettleAt);

@@ -4,13 +4,13 @@ using OrleansStore.Buckets.Commands;
 
 namespace OrleansStore.Buckets.Parts;
 
-/// <summary>What one attempt at a transaction over several buckets does in one of them. Immutable.</summary>
+/// <summary>One bucket's share of an attempt at a cross-bucket transaction. Immutable.</summary>
 public sealed class TransactionPart
 {
     /// <summary>The most buckets that a transaction can have.</summary>
     public const int MaxBuckets = 128;
 
-    /// <summary>The longest time that a part can be left alone.</summary>
+    /// <summary>The maximum value of <c>Patience</c>.</summary>
     public static readonly TimeSpan MaxPatience = TimeSpan.FromMinutes(10);
 
     private Fingerprint? _content;
@@ -18,9 +18,11 @@ public sealed class TransactionPart
     /// <summary>Creates a part.</summary>
     /// <param name="id">The attempt.</param>
     /// <param name="others">The other buckets, in ascending order; 1 to <see cref="MaxBuckets"/> - 1.</param>
-    /// <param name="patience">For how long after the vote nobody but the sender concludes the transaction; whole milliseconds up to <see cref="MaxPatience"/>.</param>
-    /// <param name="identity">What makes all attempts one request.</param>
-    /// <param name="transaction">The guards and operations of this bucket: without a second branch, and without what only one bucket alone can do (<see cref="CanBePart"/>).</param>
+    /// <param name="patience">How long after the vote only the sender may force an outcome. Whole milliseconds, up to <see cref="MaxPatience"/>.</param>
+    /// <param name="identity">The identity that all attempts of the request share.</param>
+    /// <param name="transaction">
+    /// The guards and operations for this bucket. It must have no second branch and no single-bucket operations (<see cref="CanBePart"/>).
+    /// </param>
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
     public TransactionPart(PartId id, ImmutableArray<Participant> others, TimeSpan patience, RequestIdentity identity, Transaction transaction)
     {
@@ -53,20 +55,24 @@ public sealed class TransactionPart
     /// <summary>The other buckets, in ascending order.</summary>
     public ImmutableArray<Participant> Others { get; }
 
-    /// <summary>For how long after the vote nobody but the sender concludes the transaction.</summary>
+    /// <summary>How long after the vote only the sender may force an outcome.</summary>
     public TimeSpan Patience { get; }
 
-    /// <summary>What makes all attempts one request.</summary>
+    /// <summary>The identity that all attempts of the request share.</summary>
     public RequestIdentity Identity { get; }
 
     /// <summary>The guards and operations of this bucket.</summary>
     public Transaction Transaction { get; }
 
-    /// <summary>What two requests with one id must share: the steps here, and which other buckets take part. Those compare their own steps.</summary>
+    /// <summary>
+    /// The fingerprint that requests with the same id must share. It covers this bucket's steps and the list of other buckets, which compare their own steps.
+    /// </summary>
     internal Fingerprint Content => _content ??= Fingerprint.Of(EncodeContent());
 
-    /// <summary>Whether a transaction could be one over several buckets. No bucket knows whether the guards of all hold, so there is no second branch; and locks, leases and ranges are taken, made and removed in one
-    /// bucket alone.</summary>
+    /// <summary>
+    /// Whether a transaction may span several buckets. It must have no second branch, because no bucket knows whether all guards hold. Taking locks, writing
+    /// leases and deleting ranges are single-bucket operations.
+    /// </summary>
     public static bool CanBePart(Transaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);

@@ -1,19 +1,22 @@
 namespace OrleansStore.Buckets.Parts;
 
-/// <summary>What a bucket says of an attempt at a transaction over several buckets.</summary>
-/// <param name="status">What it says.</param>
-/// <param name="result">With <see cref="VoteStatus.Yes"/> what the part will give, with <see cref="VoteStatus.Committed"/> what it gave. With <see cref="VoteStatus.No"/> the reason: <see cref="WriteStatus.Throttled"/> where another
-/// attempt may do better; <see cref="WriteStatus.Applied"/> where an earlier attempt was performed, and the result is its; else what binds the request. With <see cref="VoteStatus.None"/> why there is no vote.</param>
-/// <param name="time">The time of the bucket; <see cref="WallTime.Zero"/> where it does not say.</param>
+/// <summary>A bucket's vote on an attempt at a cross-bucket transaction.</summary>
+/// <param name="status">The vote.</param>
+/// <param name="result">
+/// With <see cref="VoteStatus.Yes"/>, the result that the part will have. With <see cref="VoteStatus.Committed"/>, the result it had. With
+/// <see cref="VoteStatus.No"/>, the reason: <see cref="WriteStatus.Throttled"/> if another attempt may succeed, <see cref="WriteStatus.Applied"/> with the
+/// original result if an earlier attempt committed, or else a rejection of the request. With <see cref="VoteStatus.None"/>, the reason there is no vote.
+/// </param>
+/// <param name="time">The bucket's applied time, or <see cref="WallTime.Zero"/> if not reported.</param>
 public sealed class Vote(VoteStatus status, WriteResult result, WallTime time = default)
 {
-    /// <summary>What the bucket says.</summary>
+    /// <summary>The vote.</summary>
     public VoteStatus Status => status;
 
-    /// <summary>What the part gives, or why it does not.</summary>
+    /// <summary>The result of the part, or the reason it was not accepted.</summary>
     public WriteResult Result => result;
 
-    /// <summary>The time of the bucket; <see cref="WallTime.Zero"/> where it does not say.</summary>
+    /// <summary>The bucket's applied time, or <see cref="WallTime.Zero"/> if not reported.</summary>
     public WallTime Time => time;
 
     /// <inheritdoc/>

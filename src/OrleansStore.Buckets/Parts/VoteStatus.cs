@@ -1,17 +1,17 @@
 namespace OrleansStore.Buckets.Parts;
 
-/// <summary>What a bucket says of an attempt. The values stand on the wire: append only, 0 is never valid.</summary>
+/// <summary>A bucket's vote on an attempt. The values are part of the wire format: append only, 0 is never valid.</summary>
 public enum VoteStatus : byte
 {
     /// <summary>The bucket has not voted, and may or may not do so later. Nothing follows from that.</summary>
     None = 1,
 
-    /// <summary>The part will be performed if all others have voted yes, too. That stands in the log.</summary>
+    /// <summary>The part will commit if all other buckets vote yes too. This vote is in the log.</summary>
     Yes = 2,
 
-    /// <summary>The part was performed, so that all others will be.</summary>
+    /// <summary>The part has committed, so all other parts will commit too.</summary>
     Committed = 3,
 
-    /// <summary>The bucket never votes yes on this attempt, so that no part of it will be performed.</summary>
+    /// <summary>The bucket will never vote yes on this attempt, so no part of it will commit.</summary>
     No = 4,
 }

@@ -2,7 +2,7 @@ using OrleansStore.Buckets.Map;
 
 namespace OrleansStore.Buckets.Records;
 
-/// <summary>Orders packed records that have an owner by that, and then by expiry, namespace and key.</summary>
+/// <summary>Orders packed records that have an owner by owner, expiry, namespace and key.</summary>
 internal readonly struct ByOwner : IItemKey
 {
     public static ReadOnlySpan<byte> Of(byte[] item) => item.AsSpan(

@@ -3,7 +3,7 @@ using OrleansStore.Buckets.Locks;
 
 namespace OrleansStore.Buckets.Records;
 
-/// <summary>How many of the store's own records there are that something depends on.</summary>
+/// <summary>Counts of a bucket's system records, in total and by kind.</summary>
 internal struct OwnRecordCounts
 {
     /// <summary>All records of the system namespace.</summary>
@@ -12,19 +12,19 @@ internal struct OwnRecordCounts
     /// <summary>The packed size of all records of the system namespace.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Places in lines for locks.</summary>
+    /// <summary>Entries in the wait queues of locks.</summary>
     public int Locks { get; private set; }
 
-    /// <summary>Errands for other buckets.</summary>
+    /// <summary>Outbox messages for other buckets.</summary>
     public int Errands { get; private set; }
 
-    /// <summary>Leases whose home is this bucket.</summary>
+    /// <summary>Leases that this bucket owns.</summary>
     public int Leases { get; private set; }
 
-    /// <summary>Those of them whose end is not written down.</summary>
+    /// <summary>Owned leases that have no expiry in the log.</summary>
     public int OpenLeases { get; private set; }
 
-    /// <summary>Counts a record that came, or was removed.</summary>
+    /// <summary>Counts a record that was added or removed.</summary>
     /// <param name="record">The record.</param>
     /// <param name="change">1 or -1.</param>
     public void Count(PackedRecord record, int change)

@@ -4,9 +4,12 @@ using OrleansStore.Buckets.Binary;
 
 namespace OrleansStore.Buckets.Records;
 
-/// <summary>A record, or the tombstone that a change event carries for a removed one, as one byte array: the form in which it is kept, indexed, snapshotted and sent.</summary>
+/// <summary>
+/// A record, or the tombstone of a removed record in a change event, packed into one byte array. The same form is used in memory, in indexes, in snapshots and
+/// on the wire.
+/// </summary>
 /// <remarks>
-/// <para>The bytes are never changed. A record costs one object, and a snapshot copies it as it stands.</para>
+/// <para>The bytes are immutable. A record costs one object, and a snapshot copies it unchanged.</para>
 /// <code>
 /// offset  size  field (little-endian unless noted)
 ///      0     8  create revision; 0 in a tombstone
@@ -27,7 +30,8 @@ namespace OrleansStore.Buckets.Records;
 public readonly struct PackedRecord : IEquatable<PackedRecord>
 {
     /// <summary>The most bytes a packed record can have.</summary>
-    public const int MaxBytes = HeaderBytes + OwnerBytes + ExpiryBytes + NamespaceBytes + StoreLimits.MaxKeyBytes + StoreLimits.MaxContentTypeBytes + StoreLimits.MaxValueBytes;
+    public const int MaxBytes = HeaderBytes + OwnerBytes + ExpiryBytes + NamespaceBytes + StoreLimits.MaxKeyBytes + StoreLimits.MaxContentTypeBytes
+        + StoreLimits.MaxValueBytes;
 
     internal const int ExpiryBytes = 8;
     internal const int NamespaceBytes = 4;
@@ -52,16 +56,16 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
     /// <summary>The revision that made the record; <see cref="Revision.None"/> in a tombstone.</summary>
     public Revision CreateRevision => new(BinaryPrimitives.ReadUInt64LittleEndian(_bytes));
 
-    /// <summary>The revision that last changed the record: its ETag; of a tombstone the revision that removed it.</summary>
+    /// <summary>The revision that last changed the record, which is its ETag. In a tombstone, the revision that removed it.</summary>
     public Revision ModifyRevision => new(BinaryPrimitives.ReadUInt64LittleEndian(_bytes.AsSpan(ModifyOffset)));
 
     /// <summary>How often the record was put since it was made, from 1; 0 in a tombstone.</summary>
     public ulong Version => BinaryPrimitives.ReadUInt64LittleEndian(_bytes.AsSpan(VersionOffset));
 
-    /// <summary>Whether this stands for a record that was removed.</summary>
+    /// <summary>Whether this is the tombstone of a removed record.</summary>
     public bool IsTombstone => Version == 0;
 
-    /// <summary>Bits that the put gave.</summary>
+    /// <summary>The flags supplied with the put.</summary>
     public uint Flags => BinaryPrimitives.ReadUInt32LittleEndian(_bytes.AsSpan(FlagsOffset));
 
     /// <summary>The namespace.</summary>
@@ -100,7 +104,7 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
 
     /// <summary>Reads the packed form.</summary>
     /// <param name="bytes">The bytes; they belong to the record from here on.</param>
-    /// <exception cref="CorruptionException">The bytes are not what a packed record can be.</exception>
+    /// <exception cref="CorruptionException">The bytes are not a valid packed record.</exception>
     public static PackedRecord Parse(byte[] bytes)
     {
         var reader = new SpanReader(bytes, "A record");
@@ -195,7 +199,7 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
     }
 
     /// <summary>Packs the tombstone of a key.</summary>
-    /// <param name="mapKey">Namespace and key as they stand in a packed record.</param>
+    /// <param name="mapKey">The namespace and key, encoded as in a packed record.</param>
     /// <param name="removed">The revision that removed the record.</param>
     internal static PackedRecord PackTombstone(ReadOnlySpan<byte> mapKey, Revision removed)
     {

@@ -2,7 +2,9 @@ using OrleansStore.Buckets.Map;
 
 namespace OrleansStore.Buckets.Records;
 
-/// <summary>Reads records in key order. A reader of a view is valid for good and on any thread; one of a live state ends with the state's next command.</summary>
+/// <summary>
+/// Reads records in key order. A reader of a view stays valid and can be used on any thread. A reader of a live state is valid until the next command.
+/// </summary>
 public readonly struct RecordReader
 {
     private const int MaxMapKeyBytes = PackedRecord.NamespaceBytes + StoreLimits.MaxKeyBytes + 1;
@@ -29,7 +31,7 @@ public readonly struct RecordReader
     /// <summary>Collects a page of records in key order.</summary>
     /// <param name="request">The range and the bounds of the page.</param>
     /// <param name="page">Receives the records, after those that it already holds.</param>
-    /// <returns>Where the next page starts, inclusive; null where the range is exhausted.</returns>
+    /// <returns>The first key of the next page, or null if the range is exhausted.</returns>
     public ReadOnlyMemory<byte>? Scan(ScanRequest request, List<PackedRecord> page)
     {
         ArgumentNullException.ThrowIfNull(request);
@@ -64,10 +66,10 @@ public readonly struct RecordReader
 
     internal TreeCursor<ByKey> Seek(ReadOnlySpan<byte> mapKey) => _records.Seek(mapKey);
 
-    /// <summary>The records whose keys begin with a prefix, in key order; to be gone through before the state's next command.</summary>
+    /// <summary>Returns the records with a key prefix, in key order. Enumerate them before the state's next command.</summary>
     internal IEnumerable<PackedRecord> Range(StoreKey prefix) => Range(prefix, prefix);
 
-    /// <summary>The records of a range, in key order; to be gone through before the state's next command.</summary>
+    /// <summary>Returns the records of a range, in key order. Enumerate them before the state's next command.</summary>
     internal IEnumerable<PackedRecord> Range(KeyRange range)
     {
         var start = new byte[PackedRecord.NamespaceBytes + range.Start.Length];
@@ -85,7 +87,7 @@ public readonly struct RecordReader
         }
     }
 
-    /// <summary>The same from a key on.</summary>
+    /// <summary>Returns the records with a key prefix, starting at a given key.</summary>
     internal IEnumerable<PackedRecord> Range(StoreKey prefix, StoreKey start)
     {
         var common = MapKeyOf(prefix);

@@ -3,7 +3,7 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.Records;
 
-/// <summary>The records of a bucket, and which of them end when.</summary>
+/// <summary>The records of a bucket, indexed by key, expiry and owner.</summary>
 internal sealed class RecordTable
 {
     private ByteTree<ByKey> _records = new();
@@ -20,7 +20,7 @@ internal sealed class RecordTable
     /// <summary>The bytes of all packed records.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>How many of the store's own records there are.</summary>
+    /// <summary>The counts of system records.</summary>
     public OwnRecordCounts Own => _own;
 
     /// <summary>The records that belong to leases.</summary>
@@ -69,10 +69,10 @@ internal sealed class RecordTable
         return true;
     }
 
-    /// <summary>The record that ended first.</summary>
+    /// <summary>Gets the record with the earliest expiry, if it is due.</summary>
     /// <param name="now">The applied time.</param>
     /// <param name="record">The record, if the result is true.</param>
-    /// <returns>False where no record's expiry is at or before <paramref name="now"/>.</returns>
+    /// <returns>False if no record's expiry is at or before <paramref name="now"/>.</returns>
     public bool TryGetDue(WallTime now, out PackedRecord record)
     {
         record = default;
@@ -85,7 +85,7 @@ internal sealed class RecordTable
         return record.ExpiresAt <= now;
     }
 
-    /// <summary>The record that ends first among those that are wanted; null for none.</summary>
+    /// <summary>Returns the matching record with the earliest expiry, or null if there is none.</summary>
     public PackedRecord? FindNext(Func<PackedRecord, bool> isWanted)
     {
         var cursor = _expiring.Current.Seek([]);

@@ -2,24 +2,26 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>What a replica finds in its log when it comes into memory, and does not need yet.</content>
-/// <remarks>Votes and acknowledgements rest on the log; only who leads, or is read from, needs the state. When many buckets come into memory at once, as after all datacenters have failed, the
-/// leaders would otherwise wait for the state of followers that nobody asks for.</remarks>
+/// <content>Defers applying the log that a replica recovers on activation until the state is needed.</content>
+/// <remarks>
+/// Votes and acknowledgements depend only on the log. A replica needs the state only to lead or to serve reads. When many buckets activate at once, as after an
+/// outage of all datacenters, leaders would otherwise wait while followers build state that no request needs.
+/// </remarks>
 public sealed partial class BucketReplica
 {
-    // A follower has all of it applied after so many ticks.
+    // A follower spreads the deferred entries over this many ticks.
     private const int CatchUpTicks = 200;
 
-    // Less than this is applied at once.
+    // A smaller backlog is applied immediately.
     private const long MinCatchUpBytes = 64 * 1024;
 
-    // What was committed when the replica came into memory. Invariant: while less is applied, and this is not None, the state is that of an earlier time, and nothing is decided by it.
+    // The commit index at activation. Invariant: while this is not None and the applied index is below it, the state is stale and no decision is based on it.
     private LogIndex _catchUpTo;
     private long _catchUpBytesPerTick;
 
     private bool IsCatchingUp => _catchUpTo != LogIndex.None;
 
-    /// <summary>Puts off applying what the log holds.</summary>
+    /// <summary>Defers applying the recovered log.</summary>
     private void BeginCatchUp(RaftStartState start)
     {
         var bytes = 0L;
@@ -32,7 +34,7 @@ public sealed partial class BucketReplica
 
             if (entry.Type == EntryType.ConfigChange)
             {
-                // Who the members are must be known before a vote is asked for, also where it is not stored yet that the change is committed.
+                // The membership must be current before the replica campaigns, even if storage does not yet record that the change is committed.
                 return;
             }
 
@@ -55,7 +57,10 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Has all applied that is committed if it is time for that: this replica leads or wants to, or all that was put off is done, or memory is short, for what is applied need not be kept twice.</summary>
+    /// <summary>
+    /// Stops deferring if the backlog is applied, the replica leads or is about to campaign, the bucket has moved away, or memory is short. Applying saves
+    /// memory, because applied entries need not be kept in the log as well.
+    /// </summary>
     private void EndCatchUpIfDue()
     {
         if (IsCatchingUp && (_applied >= _catchUpTo || _core.Role != RaftRole.Follower || CampaignsFirst || IsMemoryShort || _applied <= LeftUpTo))

@@ -4,22 +4,22 @@ using OrleansStore.Buckets.History;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>Errands: the leader brings them to other buckets until these say that they have them.</content>
+/// <content>Outbox messages (errands): the leader delivers them to other buckets until those confirm them.</content>
 public sealed partial class BucketReplica
 {
-    // How long after a delivery that failed, and after one whose acknowledgement is proposed, the next one begins.
+    // The delay before the next delivery to a bucket, after a delivery failed or its acknowledgement was proposed.
     private static readonly TimeSpan ErrandRetryDelay = TimeSpan.FromMilliseconds(200);
 
-    // Deliveries under way at a time.
+    // The maximum number of concurrent deliveries.
     private const int MaxDeliveries = 16;
 
-    // Buckets that are being served, or are not to be asked again before a time. Null while a delivery is under way.
+    // The earliest time of the next delivery to each target bucket, or null while a delivery is in flight.
     private readonly Dictionary<BucketId, MonotonicTime?> _served = [];
 
-    /// <summary>Takes in how a delivery ended.</summary>
+    /// <summary>Records the result of a delivery.</summary>
     /// <param name="time">The time.</param>
-    /// <param name="target">For whom it was.</param>
-    /// <param name="performed">What <see cref="ErrandDelivery.ReadAnswer"/> says; null where the target could not be reached, or did not say.</param>
+    /// <param name="target">The target bucket.</param>
+    /// <param name="performed">The result of <see cref="ErrandDelivery.ReadAnswer"/>, or null if the target was unreachable or gave no definite answer.</param>
     public void CompleteErrands(ReplicaTime time, BucketId target, ErrandMark? performed)
     {
         Observe(time);
@@ -28,7 +28,8 @@ public sealed partial class BucketReplica
         {
             if (_state.Acknowledge(target, mark) is { } acknowledgement)
             {
-                _unproposed.Add((new PendingProposal(0, null, Term.None), CommandCodec.Encode(new TransactionCommand(ReadBucketTime(), default, acknowledgement))));
+                _unproposed.Add(
+                    (new PendingProposal(0, null, Term.None), CommandCodec.Encode(new TransactionCommand(ReadBucketTime(), default, acknowledgement))));
             }
             else
             {
@@ -62,9 +63,10 @@ public sealed partial class BucketReplica
     private void ObserveErrand(in ChangeEvent change)
     {
         var key = change.Record.Key.Span;
-        if (change.Kind != ChangeKind.Put && change.Record.Namespace == NamespaceId.System && ErrandKeys.IsErrand(key) && _served.GetValueOrDefault(ErrandKeys.TargetOf(key)) is not null)
+        if (change.Kind != ChangeKind.Put && change.Record.Namespace == NamespaceId.System && ErrandKeys.IsErrand(key)
+            && _served.GetValueOrDefault(ErrandKeys.TargetOf(key)) is not null)
         {
-            // The acknowledgement is in the log: the next ones can go.
+            // The acknowledgement has been applied, so the next messages can be sent.
             _served.Remove(ErrandKeys.TargetOf(key));
         }
     }

@@ -6,21 +6,21 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>From the core to the effects, and from completed writes back to the core.</content>
+/// <content>Turns the output of the Raft core into effects, and reports completed writes back to the core.</content>
 public sealed partial class BucketReplica
 {
-    // Readys whose writes, or whose messages that wait for earlier writes, are not done; in order.
+    // The Readys that wait for their own write, or whose messages wait for an earlier write, in order.
     private readonly Queue<WriteInFlight> _writesInFlight = new();
     private readonly Stack<Ready> _idleReadys = new();
     private ulong _lastWrite;
 
-    // When leadership was last offered because this replica should not have it.
+    // The time of the last leadership transfer that HandOverIfUnfit started.
     private MonotonicTime _handedOverAt;
 
     // The commit index of the last write that carried one.
     private LogIndex _storedCommit;
 
-    // A commit index that is only worth writing together with something else.
+    // A hard state in which only the commit index changed. It is written with the next write.
     private HardState? _unwrittenHardState;
 
     // Whether the members have changed since the commit index was stored.
@@ -79,12 +79,15 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Lets another replica lead where this datacenter must not, where it is spared, and while storage stands still here. A leader applies nothing, and so answers nothing, that is not durable here,
-    /// whatever the others hold; its heartbeats would keep everybody waiting for as long as the disk does.</summary>
+    /// <summary>
+    /// Transfers leadership if this replica must not lead, has low election priority, or its storage has stalled. A leader applies and answers only entries
+    /// that are durable locally, whatever the followers hold. Its heartbeats would otherwise block all clients for as long as the disk stalls.
+    /// </summary>
     private void HandOverIfUnfit()
     {
-        // One that sleeps leads nobody, and the driver drops it from memory before it could.
-        if (_core.Role != RaftRole.Leader || _core.Hibernation == HibernationPhase.Asleep || _core.TransferTarget != ReplicaId.None || (!_state.IsHollow && _time.Now - _handedOverAt < _options.StallPatience))
+        // A sleeping leader serves no requests, and the driver deactivates it before a transfer could finish.
+        if (_core.Role != RaftRole.Leader || _core.Hibernation == HibernationPhase.Asleep || _core.TransferTarget != ReplicaId.None
+            || (!_state.IsHollow && _time.Now - _handedOverAt < _options.StallPatience))
         {
             return;
         }
@@ -116,7 +119,7 @@ public sealed partial class BucketReplica
             RedirectWaiting();
         }
 
-        // Writing may be done with the Ready.
+        // Read this first, because Write may recycle the Ready.
         var committed = ready.CommittedEntries;
         Write(ready);
         if (!committed.IsEmpty)
@@ -134,7 +137,7 @@ public sealed partial class BucketReplica
         }
         else if (ready.MessagesAfterAppend.Count == 0)
         {
-            // Only the commit index moved. Nothing depends on its being durable: a replica that forgets it learns it again. Earlier writes acknowledge the rest.
+            // Only the commit index changed. It need not be durable, because a replica that loses it learns it again. Earlier writes acknowledge the entries.
             Rest(ready);
         }
         else if (_writesInFlight.Count == 0)
@@ -143,12 +146,12 @@ public sealed partial class BucketReplica
         }
         else
         {
-            // There is nothing to write, but what is to be sent rests on writes that are under way.
+            // There is nothing to write, but the messages depend on writes that are still in flight.
             _writesInFlight.Enqueue(new WriteInFlight(0, ready, _time.Now));
         }
     }
 
-    /// <summary>Writes what a Ready asks for in pieces that storage takes. Only the last piece completes the Ready.</summary>
+    /// <summary>Splits the write of a Ready into pieces that storage accepts. Only the last piece completes the Ready.</summary>
     private void WriteAll(Ready ready, EntryId? snapshot)
     {
         var entries = ready.Entries;
@@ -156,8 +159,8 @@ public sealed partial class BucketReplica
         _unwrittenHardState = null;
         for (var count = CountOfNextPiece(entries.Span); count < entries.Length; count = CountOfNextPiece(entries.Span))
         {
-            // Term and vote come first: a log must never hold entries of a later term than its hard state. The commit index comes last: it must never be
-            // beyond the log. A crash in between leaves entries that nobody was promised.
+            // Term and vote are written first, because a log must never hold entries of a later term than its hard state. The commit index is written last,
+            // because it must never exceed the log. A crash in between leaves only entries that were not acknowledged.
             Emit(null, new ReplicaWrite(0, hardState is { } early ? early with { Commit = _storedCommit } : null, snapshot, entries[..count], null, null));
             entries = entries[count..];
             snapshot = null;
@@ -249,7 +252,9 @@ public sealed partial class BucketReplica
             if (entry.Type == EntryType.ConfigChange || !ReferenceEquals(stateless, _state.Stateless))
             {
                 ObserveStateless();
-                Invariant.Check(_core.Config.Voters.Count(_state.Stateless.Contains) < Math.Min(2, _core.Config.Voters.Length), $"too many voters of {_core.Config} may lack the records");
+                Invariant.Check(
+                    _core.Config.Voters.Count(_state.Stateless.Contains) < Math.Min(2, _core.Config.Voters.Length),
+                    $"too many voters of {_core.Config} may lack the records");
             }
 
             if (_proposed.Remove(entry.Index, out var proposal))
@@ -269,17 +274,17 @@ public sealed partial class BucketReplica
         }
         else if (proposal.Term != entry.Term)
         {
-            // Another leader's entry stands here for good, so the proposal never will.
+            // Another leader's entry was committed at this index, so the proposal can never commit.
             Refuse(proposal.Token, request, Refusal.NotLeader);
         }
         else if (request is ReadRequest)
         {
-            // A keep-alive that had to take back what stood in the log.
+            // This is a keep-alive that had to cancel an expiry in the log first.
             AcceptRead(proposal.Token, request);
         }
         else if (result.IsBlocked)
         {
-            // A part that stood before it in the log has locked what it needs. It did nothing, and nobody remembers it.
+            // A prepared transaction earlier in the log has locked a key that the command needs. The command had no effect and was not remembered.
             Block(proposal.Token, request);
         }
         else if (result.Vote is { } vote)
@@ -300,19 +305,24 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>The answer to a write whose key is too old to be new, after its outcome was settled: the first answer, if the content is the same.</summary>
+    /// <summary>
+    /// Returns the result of a write whose idempotency key is too old to be new, after its outcome was settled. This is the original result if the content
+    /// matches.
+    /// </summary>
     private WriteResult FindOldAnswer(WriteRequest request, OutcomeResult settled) =>
         settled.Status == OutcomeStatus.Throttled ? new WriteResult(WriteStatus.Throttled, Revision.None) { RetryAfter = _options.ThrottleDelay }
-        : _state.FindAnswer(new TransactionCommand(_state.AppliedTime, request.Identity, request.Transaction)) ?? new WriteResult(WriteStatus.RequestExpired, Revision.None);
+        : _state.FindAnswer(new TransactionCommand(_state.AppliedTime, request.Identity, request.Transaction))
+            ?? new WriteResult(WriteStatus.RequestExpired, Revision.None);
 
-    /// <summary>Adds to the answer of a write what is known only now, and not remembered with it.</summary>
+    /// <summary>Adds the fields of a write result that are computed at reply time and not remembered with it.</summary>
     /// <param name="write">The answer.</param>
     /// <param name="request">The request.</param>
-    /// <param name="index">An entry that is no older than that of the write.</param>
+    /// <param name="index">The index of the write's entry, or of a later one.</param>
     private WriteResult Describe(WriteResult write, BucketRequest request, LogIndex index) => write with
     {
         DurableCopies = _core.CountDurableCopies(index),
-        ExpiresAt = write.Status == WriteStatus.Applied && request is WriteRequest { Transaction.Operations: [{ Kind: OperationKind.Put } put] } && (put.Expiry.Kind != ExpiryKind.Never || _state.Policy.DefaultTimeToLive > TimeSpan.Zero)
+        ExpiresAt = write.Status == WriteStatus.Applied && request is WriteRequest { Transaction.Operations: [{ Kind: OperationKind.Put } put] }
+            && (put.Expiry.Kind != ExpiryKind.Never || _state.Policy.DefaultTimeToLive > TimeSpan.Zero)
             && _state.Records.TryGet(put.Key, out var record) && record.ModifyRevision == write.Revision ? record.VisibleExpiry : null,
     };
 

@@ -3,12 +3,15 @@ using OrleansStore.Buckets.History;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>What has changed, for those who watch.</content>
+/// <content>Serves the change history to watches.</content>
 public sealed partial class BucketReplica
 {
     private const int HistoryPageEvents = 256;
 
-    /// <summary>Whether somebody waits for what changes here. The leader is then asked to tell of each commit at once, and all that is committed is applied with the next flush.</summary>
+    /// <summary>
+    /// Whether a watch is waiting for this replica's changes. If so, the leader is asked to announce each commit immediately, and the next flush applies all
+    /// committed entries.
+    /// </summary>
     public bool IsFollowed
     {
         get => _core.AwaitsCommits;
@@ -53,7 +56,7 @@ public sealed partial class BucketReplica
         return new HistoryAnswer(HistoryAnswerStatus.Read, changes.DrainToImmutable(), through, oldest, through == _state.Revision ? _applied : LogIndex.None);
     }
 
-    /// <returns>The last revision that was looked at.</returns>
+    /// <returns>The last revision that was examined.</returns>
     private Revision Collect(HistoryRequest request, ImmutableArray<RevisionChanges>.Builder changes)
     {
         var (next, count, bytes) = (request.From, 0, 0L);

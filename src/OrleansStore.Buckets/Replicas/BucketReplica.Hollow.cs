@@ -3,30 +3,36 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>A replica that drops its records: a witness, or one that its bucket has left. It keeps term, vote and the end of its log, so it votes as safely as any other.</content>
+/// <content>
+/// A log-only (hollow) replica: a witness, or a replica whose bucket has moved away. It drops its records but keeps its term, its vote and the tail of its log,
+/// so it votes as safely as any other replica.
+/// </content>
 public sealed partial class BucketReplica
 {
-    // What a witness keeps for a voter that is away, and what it keeps where its memory or disk is short. Older entries are then with the other voters alone.
+    // The log that a witness retains for an absent voter: normally, and when memory or disk space is short. Only the other voters hold older entries.
     private const long MaxWitnessLogBytes = 16 * 1024 * 1024;
     private const long MinWitnessLogBytes = 1024 * 1024;
 
-    // What was applied when the bucket was known to have left this replica.
+    // The applied index at which this replica dropped its records because the bucket had moved away.
     private LogIndex? _leftAt;
 
-    /// <summary>What all members knew to be committed while none of them counted this replica as one; null where the bucket has not moved away. The replica gives its room back as soon as it can.</summary>
+    /// <summary>
+    /// The index that all members knew to be committed while none of them listed this replica as a member. Null if the bucket has not moved away. Once it is
+    /// set, the replica frees its records as soon as it can.
+    /// </summary>
     public LogIndex? LeftUpTo { get; set; }
 
     /// <summary>Whether the log names this replica as the witness.</summary>
     public bool IsWitness => _state.Stateless.Witness == _core.Id;
 
-    // A hollow snapshot anywhere else could replace the full one that a leader sends.
+    // A log-only snapshot taken at any other point could replace the full one that a leader sends.
     private bool MayTakeSnapshot => !_state.IsHollow || IsWitness || _leftAt == _applied;
 
     private bool CanDropRecords => _core.Role != RaftRole.Leader && PendingRequests == 0 && !_isTakingSnapshot && _received.Count == 0;
 
     private void VacateIfDue()
     {
-        // Later entries may come from a leader that has taken this replica in again.
+        // Later entries may come from a leader that has added this replica again.
         if (!(_applied <= LeftUpTo) || _leftAt == _applied || !CanDropRecords || _state.FeatureLevel < FeatureLevels.Coordination)
         {
             return;
@@ -40,7 +46,7 @@ public sealed partial class BucketReplica
         }
     }
 
-    // Not before the log here reaches back to what the others hold: until then one of them may need a snapshot from this replica.
+    // Wait until the local log reaches back to the index that the other voters hold. Until then, one of them may need a snapshot from this replica.
     private void DropRecordsIfDue()
     {
         if (IsWitness && !_state.IsHollow && CanDropRecords && _core.FirstIndex <= _state.Stateless.Held.Next)
@@ -55,7 +61,7 @@ public sealed partial class BucketReplica
         ObserveStateless();
     }
 
-    /// <summary>The last entry that a witness drops under a snapshot.</summary>
+    /// <summary>Returns the last entry that a witness may drop after a snapshot.</summary>
     private LogIndex FindWitnessCompactionPoint(LogIndex covered)
     {
         var room = IsMemoryShort || IsSpaceShort ? MinWitnessLogBytes : MaxWitnessLogBytes;

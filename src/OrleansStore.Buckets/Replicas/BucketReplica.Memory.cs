@@ -4,24 +4,27 @@ using OrleansStore.Consensus.Messages;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>How much of the log stays in memory. All of it is in storage until a snapshot covers it, and applied entries are in the state as well: kept in memory until the next snapshot they would
-/// double what records cost.</content>
+/// <content>
+/// Limits how much of the log stays in memory. Storage holds all entries until a snapshot covers them, and the state contains the applied ones. Keeping them in
+/// memory until the next snapshot would double the memory cost of records.
+/// </content>
 public sealed partial class BucketReplica
 {
-    // What is kept for a member that lags a little when this replica comes to lead: a part of the state, for by more than that a snapshot is cheaper.
+    // Recent entries are kept for members that lag slightly when this replica becomes leader. The amount is a fraction of the state size, because a snapshot is
+    // cheaper for a larger lag.
     private const long MinRecentLogBytes = 64 * 1024;
     private const long MaxRecentLogBytes = 4 * 1024 * 1024;
     private const int RecentLogDivisor = 16;
 
     private long _appliedBytesSinceTrim;
 
-    // A member needs entries that are no longer in memory, and the newest snapshot is older than those that are. Until one has been taken, or could not be.
+    // Set when a member needs entries that are no longer in memory and the newest snapshot does not cover them. Cleared when a snapshot completes or fails.
     private bool _isSnapshotWanted;
 
-    // The entry up to which storage was told to drop the log.
+    // The last entry that storage was asked to drop.
     private LogIndex _storedFrom;
 
-    /// <summary>Whether memory is short. Then entries are not kept for members that are away: when they come back they are sent a snapshot.</summary>
+    /// <summary>Whether memory is short. If so, entries are not retained for unreachable members, which receive a snapshot when they return.</summary>
     public bool IsMemoryShort { get; set; }
 
     /// <summary>Whether a message has entries that would make the state larger.</summary>
@@ -44,7 +47,7 @@ public sealed partial class BucketReplica
         return false;
     }
 
-    /// <summary>Whether a transaction puts a value where there is none, or only a shorter one.</summary>
+    /// <summary>Whether a transaction creates a record or replaces a value with a longer one.</summary>
     private bool MakesLarger(Transaction transaction)
     {
         foreach (var operation in transaction.AllOperations)
@@ -58,7 +61,7 @@ public sealed partial class BucketReplica
         return false;
     }
 
-    // An increment may add some digits; what counts is whether it makes a record.
+    // An increment counts only if it creates a record. The few digits it may add are ignored.
     private bool MakesLarger(Operation operation) =>
         !operation.IsDeletion && !operation.IsRead && !(_state.Records.TryGet(operation.Key, out var record) && record.ValueBytes >= operation.Value.Length);
 
@@ -88,7 +91,7 @@ public sealed partial class BucketReplica
         var recent = Math.Clamp(_state.RecordBytes / RecentLogDivisor, MinRecentLogBytes, MaxRecentLogBytes);
         if (_appliedBytesSinceTrim < recent || _isSnapshotWanted || IsWitness || _state.IsHollow)
         {
-            // What follows the snapshot that a member waits for stays: without that it would need the next one, and never end to.
+            // Keep the entries after the snapshot that a member is waiting for. Otherwise it would need another snapshot, and might never catch up.
             return;
         }
 
@@ -113,7 +116,8 @@ public sealed partial class BucketReplica
         }
     }
 
-    // A follower does not know what the others hold. While all members are reachable the leader sends them what they lack, and the next leader has the recent entries.
+    // A follower does not know the progress of the others. While all members are reachable, the leader keeps them up to date, and the recent entries are enough
+    // for the next leader.
     private LogIndex FindUnneeded() =>
         _core.Role == RaftRole.Leader ? _core.HeldByAll(countSilent: !IsMemoryShort)
         : Unreachable.Count == 0 || IsMemoryShort ? _core.DurableIndex

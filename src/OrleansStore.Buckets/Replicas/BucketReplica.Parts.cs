@@ -5,35 +5,43 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>Parts of transactions over several buckets, and requests that wait for keys that such parts have locked.</content>
-/// <remarks>Who waits holds nothing: writes, questions for outcomes, reads, and the votes of transactions that go from bucket to bucket in ascending order. So nobody waits in a circle; and whoever comes later waits
-/// behind who wants the same, so that everybody has their turn.</remarks>
+/// <content>This bucket's parts of cross-bucket transactions, and the requests that wait for keys that those parts have locked.</content>
+/// <remarks>
+/// A waiting request holds no locks in this bucket. Only writes, outcome queries, reads, and the votes of transactions that visit buckets in ascending order
+/// wait, so there is no deadlock. A later request queues behind earlier ones for the same keys, so there is no starvation.
+/// </remarks>
 public sealed partial class BucketReplica
 {
-    // How long a part is left to its sender while others wait for its keys, how often its conclusion is tried, and how many are tried at a time.
+    // How long the sender has to resolve a part while other requests wait for its keys, the interval between attempts to resolve it, and the maximum number of
+    // concurrent attempts.
     private static readonly TimeSpan SettlePatience = TimeSpan.FromMilliseconds(150);
     private static readonly TimeSpan SettleRetryDelay = TimeSpan.FromMilliseconds(400);
     private const int MaxSettlements = 32;
 
-    // How long a new leader gives senders to find it, before it votes no on what it has not seen: else whatever wakes buckets would fail, and again once they sleep.
+    // How long a new leader waits for prepare requests before it votes no on an unknown part. Without this delay, a transaction that wakes buckets would fail,
+    // and would fail again once they slept.
     private static readonly TimeSpan ArrivalTime = TimeSpan.FromMilliseconds(500);
 
-    // In the order in which they came.
+    // The blocked requests, in arrival order.
     private readonly List<(ulong Token, BucketRequest Request)> _blocked = [];
 
-    // What those of them want that change something.
+    // The keys that the blocked writes and prepare requests need.
     private readonly KeyLocks _wanted = new();
 
-    // Parts that are proposed, by token: once applied they have their locks.
+    // Parts that are proposed but not yet applied, by token. They take their locks when they are applied.
     private readonly Dictionary<ulong, Transaction> _preparing = [];
     private readonly KeyLocks _preparingLocks = new();
     private readonly Dictionary<PartId, (MonotonicTime At, bool IsLate)> _settledAt = [];
     private bool _areLocksGone;
     private bool _awaitsArrivals;
 
-    /// <summary>The part that has locked its keys for longest; null where there is none, or this replica cannot tell because it knows no leader or has not applied its log.</summary>
+    /// <summary>
+    /// Returns the part that has held its locks longest. Returns null if there is none, or if this replica knows no leader or has not applied its log.
+    /// </summary>
     public TransactionPart? FindOldestPart() =>
-        _state.PreparedParts.Count == 0 || IsCatchingUp || _core.Leader == ReplicaId.None ? null : _state.PreparedParts.MinBy(static prepared => (prepared.SettleAt, prepared.Part.Id.Attempt))!.Part;
+        _state.PreparedParts.Count == 0 || IsCatchingUp || _core.Leader == ReplicaId.None
+            ? null
+            : _state.PreparedParts.MinBy(static prepared => (prepared.SettleAt, prepared.Part.Id.Attempt))!.Part;
 
     private bool IsBlockedRetryDue => _areLocksGone && _blocked.Count > 0;
 
@@ -43,14 +51,16 @@ public sealed partial class BucketReplica
         {
             AcceptPrepare(token, request, part);
         }
-        else if (request.Command is ResolveCommand { Finished.IsEmpty: true } question && _state.FindVote(question.Id) is { } known && (known.Status != VoteStatus.Yes || question.Verdict is PartVerdict.Settle or PartVerdict.Ask))
+        else if (request.Command is ResolveCommand { Finished.IsEmpty: true } question && _state.FindVote(question.Id) is { } known
+            && (known.Status != VoteStatus.Yes || question.Verdict is PartVerdict.Settle or PartVerdict.Ask))
         {
-            // What a bucket has voted stands in its log for good, whoever says it.
+            // A vote in the log is permanent, so any replica may report it.
             Tell(token, known);
         }
-        else if (request.Command is ResolveCommand { Verdict: PartVerdict.Settle } late && _blocked.Exists(waiter => waiter.Request is PartRequest { Command: PrepareCommand prepare } && prepare.Part.Id == late.Id))
+        else if (request.Command is ResolveCommand { Verdict: PartVerdict.Settle } late
+            && _blocked.Exists(waiter => waiter.Request is PartRequest { Command: PrepareCommand prepare } && prepare.Part.Id == late.Id))
         {
-            // It waits for its turn here: its sender is at work.
+            // The prepare request is queued here, so its sender is still active.
             Tell(token, new Vote(VoteStatus.None, new WriteResult(WriteStatus.LockHeld, Revision.None)));
         }
         else if (request.Command is ResolveCommand { Verdict: PartVerdict.Settle } && LevelOfProposals >= FeatureLevels.Coordination && MayStillArrive())
@@ -60,7 +70,7 @@ public sealed partial class BucketReplica
         }
         else if (request.Command is ResolveCommand resolve && LevelOfProposals >= FeatureLevels.Coordination)
         {
-            // Never refused for want of room: a yes has promised it.
+            // Never rejected for lack of space, because the yes vote reserved it.
             Enqueue(token, request, new ResolveCommand(ReadBucketTime(), resolve.Id, resolve.Verdict, resolve.Finished));
         }
         else
@@ -91,25 +101,26 @@ public sealed partial class BucketReplica
         }
         else
         {
-            // The no stands in the log, or nobody may conclude anything from it. A copy that is on its way finds it.
+            // A no vote is binding only once it is in the log. A delayed attempt then finds it there.
             Enqueue(token, request, new ResolveCommand(ReadBucketTime(), part.Id, PartVerdict.Settle));
         }
     }
 
-    /// <summary>Why the bucket does not vote on a part; null where it does.</summary>
+    /// <summary>Returns the reason the bucket cannot vote on a part, or null if it can.</summary>
     private WriteStatus? FindPartObstacle(PartRequest request, TransactionPart part) =>
-        // Another attempt of a request that was performed, or may be, must find that out.
+        // A retry of a request that has committed, or may commit, must learn that outcome instead of failing on the quota.
         FindPartObstacle(part.Transaction) ?? (ExceedsQuota(request, part.Transaction) && !_state.Knows(part) ? WriteStatus.QuotaExceeded : null);
 
     private WriteStatus? FindPartObstacle(Transaction transaction) =>
-        RefusesWritesWith is { } status && (RefusesDeletes || (status == WriteStatus.MemoryFull ? MakesLarger(transaction) : !OnlyDeletes(transaction))) ? IsBeingRelieved() ? WriteStatus.Throttled : status
+        RefusesWritesWith is { } status && (RefusesDeletes || (status == WriteStatus.MemoryFull ? MakesLarger(transaction) : !OnlyDeletes(transaction)))
+            ? IsBeingRelieved() ? WriteStatus.Throttled : status
 
-        // The floor and not the level of this bucket: the others must be able to answer, too.
+        // Check the store-wide floor, not just this bucket's level, because the other participants must also support the protocol.
         : FeatureFloor < FeatureLevels.Coordination && _state.FeatureLevel < FeatureLevels.Coordination ? WriteStatus.NotUpgraded
         : _state.HasTooLargeRange(transaction) ? WriteStatus.RangeTooLarge
         : null;
 
-    /// <summary>Whether a key is locked, or others that came before wait for it.</summary>
+    /// <summary>Whether a key is locked, or an earlier request is waiting for it.</summary>
     private bool IsKeyTaken(Transaction transaction) => _state.IsBlocked(transaction) || _preparingLocks.Blocks(transaction) || _wanted.Blocks(transaction);
 
     private void Block(ulong token, BucketRequest request)
@@ -127,7 +138,7 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Tries those again who wait for locks, in their order, after some have gone.</summary>
+    /// <summary>Retries the blocked requests in arrival order after locks were released.</summary>
     private void RetryBlocked()
     {
         if (!IsBlockedRetryDue)
@@ -189,7 +200,7 @@ public sealed partial class BucketReplica
         _wanted.Clear();
     }
 
-    /// <summary>Takes in that parts were voted on or concluded: those who wait for their keys may go on.</summary>
+    /// <summary>Releases the provisional locks of parts whose prepare request has been answered, so that blocked requests are retried.</summary>
     private void ObserveVotes()
     {
         if (_preparing.Count == 0)
@@ -207,7 +218,7 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Has parts concluded whose sender does not do it.</summary>
+    /// <summary>Starts resolving parts that their sender has not resolved in time.</summary>
     private void SettleParts()
     {
         if (_state.PartCount == 0 || !LeadsLocks())
@@ -241,7 +252,7 @@ public sealed partial class BucketReplica
 
     private void Settle(PartSettlement settlement)
     {
-        // An earlier question could force no vote. Once the time of the sender is over it is asked again at once.
+        // The earlier query could not force a vote. Once the sender's time is up, query again immediately.
         if (settlement.IsLate && _settledAt.TryGetValue(settlement.Id, out var last) && !last.IsLate)
         {
             _settledAt.Remove(settlement.Id);
@@ -256,7 +267,10 @@ public sealed partial class BucketReplica
     private void Tell(ulong token, Vote vote, BucketRequest? request = null)
     {
         var isYes = vote.Status is VoteStatus.Yes or VoteStatus.Committed;
-        var reply = new BucketReply(token) { Vote = isYes ? new Vote(vote.Status, vote.Result with { DurableCopies = _core.CountDurableCopies(_applied) }, vote.Time) : vote };
+        var reply = new BucketReply(token)
+        {
+            Vote = isYes ? new Vote(vote.Status, vote.Result with { DurableCopies = _core.CountDurableCopies(_applied) }, vote.Time) : vote
+        };
         if (isYes && request is PartRequest { Command: PrepareCommand })
         {
             Acknowledge(request, reply);

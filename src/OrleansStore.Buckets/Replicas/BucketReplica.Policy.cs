@@ -4,21 +4,21 @@ using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>The policy of the bucket's keyspace: what goes into the log, and answers that wait for all voters.</content>
+/// <content>Applies the keyspace's policy: replicates it through the log, and delays responses that must wait for all voters.</content>
 public sealed partial class BucketReplica
 {
-    // A voter that takes longer is not waited for until it has caught up with that write.
+    // A voter that takes longer is no longer waited for until it has caught up with that write.
     private static readonly TimeSpan VoterPatience = TimeSpan.FromSeconds(1);
 
-    // Answers of committed writes that wait for the other voters, in the order of the log.
+    // Responses to committed writes that are waiting for the other voters, in log order.
     private readonly Queue<(LogIndex Index, MonotonicTime Until, BucketReply Reply)> _unconfirmed = new();
     private LogIndex _gaveUpAt;
     private (Term Term, Epoch Epoch) _proposedPolicy;
 
-    /// <summary>The policy that the topology has. A leader puts it into the log before its next command.</summary>
+    /// <summary>The policy in the current topology. A leader appends it to the log before its next command.</summary>
     public BucketPolicy Policy { get; set; }
 
-    /// <summary>Whether the answer to a write waits until all voters that can be reached, and keep up, have it on their disks.</summary>
+    /// <summary>Whether the response to a write waits until the write is durable on every voter that is reachable and not lagging.</summary>
     public bool AwaitsAllVoters { get; set; }
 
     // An empty policy is written only where the state has another one, or entries that are not applied yet may bring one.
@@ -71,7 +71,8 @@ public sealed partial class BucketReplica
             Effects.Replies.Add(reply switch
             {
                 { Write: { } write } when copies > write.DurableCopies => reply with { Write = write with { DurableCopies = copies } },
-                { Vote: { } vote } when copies > vote.Result.DurableCopies => reply with { Vote = new Vote(vote.Status, vote.Result with { DurableCopies = copies }, vote.Time) },
+                { Vote: { } vote } when copies > vote.Result.DurableCopies =>
+                    reply with { Vote = new Vote(vote.Status, vote.Result with { DurableCopies = copies }, vote.Time) },
                 _ => reply,
             });
         }

@@ -7,10 +7,12 @@ using OrleansStore.Consensus.Reads;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>Reads: at once under a lease, else after a round that all reads of a turn share (Raft thesis, section 6.4).</content>
+/// <content>
+/// Serves reads: immediately under the leader lease, otherwise after a ReadIndex round that all reads of a turn share (Raft thesis, section 6.4).
+/// </content>
 public sealed partial class BucketReplica
 {
-    // Reads of this turn, for which the next flush asks.
+    // Reads of this turn. The next flush starts their round.
     private readonly List<(ulong Token, BucketRequest Request)> _unasked = [];
 
     // Reads whose round is under way, by round.
@@ -24,7 +26,7 @@ public sealed partial class BucketReplica
 
     private int PendingReads => _unasked.Count + _askedCount + _confirmed.Count + _lockWaiters.Count;
 
-    // Invariant "lease safety". The core has applied what is committed only when we told it so, so both must agree.
+    // Invariant "lease safety". The core's applied index advances only when this replica acknowledges entries, so the two indexes must agree.
     private bool CanReadNow => _applied == _core.AppliedIndex && _core.HasLeaseForReads(_time.Now);
 
     private void AcceptRead(ulong token, BucketRequest request)
@@ -64,7 +66,7 @@ public sealed partial class BucketReplica
         _askedTerm = _core.Term;
     }
 
-    /// <summary>Sends back the reads of a term that is over: the core has forgotten their rounds, also where this replica leads again already.</summary>
+    /// <summary>Rejects the reads of an earlier term. The core has discarded their rounds, even if this replica is the leader again.</summary>
     private void RefuseReadsOfOldTerm()
     {
         if (_asked.Count > 0 && _askedTerm != _core.Term)
@@ -104,7 +106,7 @@ public sealed partial class BucketReplica
         _confirmed.RemoveRange(kept, _confirmed.Count - kept);
     }
 
-    /// <summary>Sends back the reads that wait for a confirmation that will not come. Confirmed reads stay: their index is right under any leader.</summary>
+    /// <summary>Rejects the reads whose round can no longer complete. Confirmed reads stay, because their index is valid under any leader.</summary>
     private void RefuseReads()
     {
         foreach (var (token, request) in _asked.Values.SelectMany(reads => reads).Concat(_unasked))
@@ -144,7 +146,8 @@ public sealed partial class BucketReplica
 
     private void AnswerRead(ulong token, BucketRequest request)
     {
-        if (request is ReadRequest { Consistency: ReadConsistency.Linearizable, Key.Namespace: var space } own && space == NamespaceId.System && TryAnswerOwn(token, own))
+        if (request is ReadRequest { Consistency: ReadConsistency.Linearizable, Key.Namespace: var space } own && space == NamespaceId.System
+            && TryAnswerOwn(token, own))
         {
             return;
         }
@@ -164,11 +167,14 @@ public sealed partial class BucketReplica
         request = request is ReadBehind waited ? waited.Read : request;
         if (request is QueryRequest query)
         {
-            Effects.Replies.Add(new BucketReply(token) { Query = _state.Query(query.Transaction, query.Since) with { DurableCopies = _core.CountDurableCopies(_applied) } });
+            Effects.Replies.Add(
+                new BucketReply(token) { Query = _state.Query(query.Transaction, query.Since) with { DurableCopies = _core.CountDurableCopies(_applied) } });
             return;
         }
 
-        var state = request is ReadRequest { Consistency: ReadConsistency.Uncommitted } or PageRequest { Scan.Consistency: ReadConsistency.Uncommitted } ? ReadWholeLog() : _state;
+        var state = request is ReadRequest { Consistency: ReadConsistency.Uncommitted } or PageRequest { Scan.Consistency: ReadConsistency.Uncommitted }
+            ? ReadWholeLog()
+            : _state;
         if (request is ReadRequest read)
         {
             var found = state.Records.TryGet(read.Key, out var record);
@@ -190,7 +196,7 @@ public sealed partial class BucketReplica
         Effects.Replies.Add(new BucketReply(token, Page: new ScanPage(shown.Status, records, shown.Next, shown.Revision, _applied) { Oldest = shown.Oldest }));
     }
 
-    /// <summary>Whether what is read is being changed by a transaction that its caller may have been told of already.</summary>
+    /// <summary>Whether the read covers keys of a prepared transaction that may already have been reported as committed.</summary>
     private bool MayBeOld(BucketRequest request) => request switch
     {
         ReadRequest { Consistency: ReadConsistency.Linearizable } read => _state.IsBeingChanged(read.Key),
@@ -199,7 +205,8 @@ public sealed partial class BucketReplica
         _ => false,
     };
 
-    private ImmutableArray<PartId> FindChanges(BucketRequest request) => request is QueryRequest query ? _state.FindChanges(query.Transaction) : _state.FindChanges(RangeOf(request));
+    private ImmutableArray<PartId> FindChanges(BucketRequest request) =>
+        request is QueryRequest query ? _state.FindChanges(query.Transaction) : _state.FindChanges(RangeOf(request));
 
     private static KeyRange RangeOf(BucketRequest request) =>
         request is PageRequest { Scan: var scan } ? KeyRange.Of(scan.Namespace, scan.Prefix, scan.Start, scan.End) : KeyRange.Of(((ReadRequest)request).Key);
@@ -231,7 +238,10 @@ public sealed partial class BucketReplica
         return true;
     }
 
-    /// <summary>How long it takes until no more changes can have a time, whoever leads: all pages that show it must show the same.</summary>
+    /// <summary>
+    /// Returns how long it takes until no leader can stamp another change at or before the given time. All pages of a read at that time must see the same
+    /// state.
+    /// </summary>
     private TimeSpan TimeUntilSettled(WallTime time)
     {
         if (_state.AppliedTime > time)

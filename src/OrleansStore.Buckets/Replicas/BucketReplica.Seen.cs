@@ -1,12 +1,12 @@
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>Reads that any replica answers once it has applied what their clients have seen.</content>
+/// <content>Session reads, which any replica serves once it has applied the index that the client has seen.</content>
 public sealed partial class BucketReplica
 {
-    // Up to where the leader was asked to tell what is committed.
+    // The highest index for which this replica has requested the leader's commit index.
     private LogIndex _askedUpTo;
 
-    /// <summary>Answers a read from the state as it is, or as it will be once it contains what the client has seen.</summary>
+    /// <summary>Answers a read now, or once the state includes the index that the client has seen.</summary>
     private void AnswerHere(ulong token, BucketRequest request)
     {
         if (request.After == LogIndex.None)
@@ -19,7 +19,7 @@ public sealed partial class BucketReplica
         }
         else if (request is ReadRequest read ? _state.IsBeingChanged(read.Key) : _state.IsBeingChanged(RangeOf(request)))
         {
-            // The client may have been told that the transaction is performed, which makes its changes something that it wrote. The leader knows how it ends, or finds out.
+            // The client may already have seen this transaction commit, and must then read its changes. Only the leader knows the outcome or can find it out.
             Refuse(token, request, Refusal.NotLeader);
         }
         else
@@ -45,7 +45,8 @@ public sealed partial class BucketReplica
         _confirmed.Add((request.After, token, request));
         if (request.After > _askedUpTo)
         {
-            // The leader tells of a commit when it has other news, unless somebody asks. Where the question is lost it is that, or the next heartbeat.
+            // The leader normally sends its commit index only with other messages, so request it. If the request is lost, the next append or heartbeat carries
+            // it.
             _askedUpTo = request.After;
             _core.ReadIndex(_time.Now, ++_lastRound);
         }

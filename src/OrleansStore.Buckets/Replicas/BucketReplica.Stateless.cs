@@ -5,19 +5,25 @@ using OrleansStore.Consensus.Messages;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>The leader's part in members that hold the log without the records: it names the witness, tells it which entries it may drop, and fills those that need their records back.</content>
-/// <remarks>Invariant "a majority has the records": at most one voter may lack them, and it is never the only voter. So changes of <see cref="StatelessMembers"/> and of the members go one at a time.</remarks>
+/// <content>
+/// The leader's management of log-only members. It appoints the witness, announces which entries the witness may drop, and sends snapshots to members that need
+/// their records back.
+/// </content>
+/// <remarks>
+/// Invariant "a majority has the records": at most one voter may lack them, and it is never the only voter. Changes to <see cref="StatelessMembers"/> and to
+/// the membership are therefore made one at a time.
+/// </remarks>
 public sealed partial class BucketReplica
 {
     private static readonly TimeSpan RefillRetryDelay = TimeSpan.FromMilliseconds(500);
 
-    // Invariant: one for each member that the applied state calls unfilled.
+    // Invariant: one element for each member that the applied state lists as unfilled.
     private readonly List<Refill> _refills = [];
 
     // The last change of the stateless members that this replica proposed.
     private EntryId _statelessChange;
 
-    // The witness is told once all other voters hold this entry; null where nothing is to be told.
+    // Once all other voters hold this entry, the witness is allowed to drop its log. Null if no release is pending.
     private LogIndex? _releaseAt;
     private long _bytesSinceRelease;
     private Term _releaseTerm;
@@ -29,8 +35,8 @@ public sealed partial class BucketReplica
 
     /// <summary>Takes one step towards the witness that the group should have.</summary>
     /// <param name="time">The time.</param>
-    /// <param name="wanted">That witness; <see cref="ReplicaId.None"/> for none.</param>
-    /// <param name="hasItsMembers">Whether the members are as they should be. Until then no witness is named.</param>
+    /// <param name="wanted">The intended witness, or <see cref="ReplicaId.None"/> for none.</param>
+    /// <param name="hasItsMembers">Whether the group has its intended members. No witness is appointed before that.</param>
     public void FollowWitness(ReplicaTime time, ReplicaId wanted, bool hasItsMembers)
     {
         Observe(time);
@@ -50,7 +56,7 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Prepares the group for a replica that is to become a member. It may have been one before, and dropped its records when it left.</summary>
+    /// <summary>Prepares the group for a new member. The replica may have been a member before and dropped its records when it left.</summary>
     /// <returns>Whether it can be added now.</returns>
     public bool TryExpect(ReplicaTime time, ReplicaId newcomer)
     {
@@ -79,11 +85,11 @@ public sealed partial class BucketReplica
     {
         _refills.Find(refill => refill.Member == member)?.SentIn = Term.None;
 
-        // A witness may have all records now, also where its answer was lost.
+        // The witness may have all records now, even if its response was lost.
         _releaseAt = member == _state.Stateless.Witness ? _applied : _releaseAt;
     }
 
-    // Earlier incarnations of the datacenter never come back, which keeps the list short.
+    // Earlier incarnations of the datacenter never return. Removing them keeps the list short.
     private StatelessMembers WithUnfilled(ReplicaId replica) => _state.Stateless with
     {
         Unfilled = _state.Stateless.Unfilled.RemoveAll(each => each.Datacenter == replica.Datacenter && !_core.Config.IsMember(each)).Add(replica),
@@ -147,12 +153,21 @@ public sealed partial class BucketReplica
             return;
         }
 
-        // A member that is further behind may get a snapshot from the core, which does as well.
-        var isDue = refill.SentIn != _core.Term && _time.Now >= refill.RetryAt && _core.MatchIndexOf(refill.Member) >= refill.From && !Unreachable.Contains(refill.Member);
+        // A member that lags further may receive a snapshot from the core, which serves the same purpose.
+        var isDue = refill.SentIn != _core.Term && _time.Now >= refill.RetryAt && _core.MatchIndexOf(refill.Member) >= refill.From
+            && !Unreachable.Contains(refill.Member);
         if (isDue && ((ISnapshotSource)this).Latest is { } snapshot)
         {
             (refill.SentIn, refill.RetryAt) = (_core.Term, _time.Now + RefillRetryDelay);
-            Effects.Messages.Add(new RaftMessage { Type = RaftMessageType.InstallSnapshot, From = _core.Id, To = refill.Member, Term = _core.Term, Snapshot = snapshot, SentAt = _time.Now });
+            Effects.Messages.Add(new RaftMessage
+            {
+                Type = RaftMessageType.InstallSnapshot,
+                From = _core.Id,
+                To = refill.Member,
+                Term = _core.Term,
+                Snapshot = snapshot,
+                SentAt = _time.Now
+            });
         }
     }
 
@@ -179,7 +194,10 @@ public sealed partial class BucketReplica
     {
         public ReplicaId Member => member;
 
-        /// <summary>The oldest snapshot that will do: before this entry the member may have stored a hollow one, which would win.</summary>
+        /// <summary>
+        /// The lowest acceptable snapshot index. The member may have stored a log-only snapshot before this entry, which would take precedence over an older
+        /// full one.
+        /// </summary>
         public LogIndex From => from;
 
         /// <summary>The term of the transfer that is under way.</summary>

@@ -3,21 +3,23 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>What the log says beyond what is known to be committed.</content>
-/// <remarks>A follower hears that an entry is committed after the callers did, and what it heard is stored with the next entry only. So the last writes that the others had acknowledged may stand at the end of
-/// the log of the one replica that is left, and no election will ever commit them.</remarks>
+/// <content>Serves reads that include entries not known to be committed.</content>
+/// <remarks>
+/// A follower learns of a commit later than the clients do, and persists the commit index only with the next entry. The last acknowledged writes may therefore
+/// be at the tail of the only surviving replica's log, where no election can ever commit them.
+/// </remarks>
 public sealed partial class BucketReplica
 {
-    // The state after every entry of the log; null where nobody asked for it. Invariant: a state of its own, so that what may never be committed does not get into _state.
+    // The state after applying the whole log, or null if no read has needed it. Invariant: it is a separate copy, so uncommitted entries never reach _state.
     private (EntryId Last, BucketState State)? _wholeLog;
 
-    /// <summary>The state as it would be if all of the log were committed. It is made once for all reads, until an entry is added or applied.</summary>
+    /// <summary>Returns the state that results from applying the whole log. It is cached until an entry is appended or applied.</summary>
     private BucketState ReadWholeLog()
     {
         var last = _core.LastEntry;
         if (last.Index == _applied || _core.FirstIndex > _applied.Next)
         {
-            // In the second case the log begins behind a snapshot that is being made durable, and is applied then.
+            // In the second case, the log starts after a snapshot that is still being persisted and has not been installed yet.
             return _state;
         }
 

@@ -4,25 +4,31 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <summary>How a replica of a bucket behaves.</summary>
+/// <summary>The settings of a bucket replica.</summary>
 public sealed class BucketReplicaOptions
 {
-    /// <summary>How it takes part in its Raft group; storage is asynchronous.</summary>
+    /// <summary>The Raft settings. Asynchronous storage writes must be enabled.</summary>
     public required RaftOptions Raft { get; init; }
 
     /// <summary>Requests that may wait for an answer; past it they are throttled. 8,192 by default.</summary>
     public int MaxPendingRequests { get; init; } = 8192;
 
-    /// <summary>What a throttled client is told to wait. 50 ms by default.</summary>
+    /// <summary>The retry delay returned to a throttled client. 50 ms by default.</summary>
     public TimeSpan ThrottleDelay { get; init; } = TimeSpan.FromMilliseconds(50);
 
     /// <summary>How long a bucket without requests stays awake. 10 s by default.</summary>
     public TimeSpan HibernateAfter { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long a leader waits for a write of its own storage before it hands over to a replica that holds the whole log. 1 s by default: longer than a healthy disk takes.</summary>
+    /// <summary>
+    /// How long a leader waits for a write of its own storage before it hands over to a replica that holds the whole log. 1 s by default: longer than a healthy
+    /// disk takes.
+    /// </summary>
     public TimeSpan StallPatience { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>By how much the wall clocks of two leaders may differ at most: both are off by half a second at most, or they do not lead. 1 s by default.</summary>
+    /// <summary>
+    /// The maximum difference between the wall clocks of two leaders. 1 s by default, because a datacenter whose clock is off by more than half a second does
+    /// not lead.
+    /// </summary>
     public TimeSpan MaxClockDifference { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>A snapshot is taken once the log since the last one has more bytes than this, and more than the state. 1 MiB by default. Larger
@@ -32,10 +38,13 @@ public sealed class BucketReplicaOptions
     /// <summary>Bytes of log that are kept behind a snapshot, so that a follower that is only slow needs none. 256 KiB by default.</summary>
     public long TrailingLogBytes { get; init; } = 256 * 1024;
 
-    /// <summary>Bytes of entries in one write; more are split over several, a single larger entry is written alone. 2 MiB by default. Storage must take as much in one piece.</summary>
+    /// <summary>
+    /// The maximum bytes of entries in one write. A larger batch is split, and a single larger entry is written alone. 2 MiB by default. Storage must accept
+    /// writes of this size.
+    /// </summary>
     public long MaxWriteBytes { get; init; } = 2 * 1024 * 1024;
 
-    /// <summary>Returns all mistakes, each with the values that make it one; none if the options can be used.</summary>
+    /// <summary>Returns all errors, each with the offending values. The list is empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate()
     {
         var mistakes = new List<string>(Raft.Validate());
@@ -49,7 +58,7 @@ public sealed class BucketReplicaOptions
         Require(MaxWriteBytes > 0, $"MaxWriteBytes = {MaxWriteBytes} must be above 0.");
         return mistakes;
 
-        // Built only for a mistake: every replica that comes into memory checks its options.
+        // The message is formatted only on failure, because every replica validates its options on activation.
         void Require(bool condition, [InterpolatedStringHandlerArgument(nameof(condition))] InvariantMessage mistake)
         {
             if (!condition)

@@ -8,7 +8,7 @@ namespace OrleansStore.Buckets.Replicas;
 /// <param name="Outcome">The answer to an <see cref="OutcomeRequest"/>.</param>
 /// <param name="Read">The answer to a <see cref="ReadRequest"/>.</param>
 /// <param name="Page">The answer to a <see cref="PageRequest"/>.</param>
-/// <param name="Leader">Where to ask instead, if the status says that this replica does not lead; <see cref="ReplicaId.None"/> if it does not know.</param>
+/// <param name="Leader">The replica to try instead if the status is NotLeader, or <see cref="ReplicaId.None"/> if the leader is unknown.</param>
 public readonly record struct BucketReply(
     ulong Token, WriteResult? Write = null, OutcomeResult? Outcome = null, ReadResult? Read = null, ScanPage? Page = null, ReplicaId Leader = default)
 {
@@ -21,13 +21,17 @@ public readonly record struct BucketReply(
     /// <summary>The answer to a <see cref="QueryRequest"/>.</summary>
     public WriteResult? Query { get; init; }
 
-    /// <summary>The log index that the replica had applied when it answered: who has it has all that the answer tells of. <see cref="LogIndex.None"/> where that is not known.</summary>
+    /// <summary>
+    /// The replica's applied index when it answered, or <see cref="LogIndex.None"/> if unknown. Any replica that has applied this index reflects everything in
+    /// the answer.
+    /// </summary>
     public LogIndex Applied
     {
         get => Read?.AppliedIndex ?? Page?.AppliedIndex ?? field;
         init;
     }
 
-    /// <summary>Whether there is an answer: without one the replica failed while the request was under way.</summary>
-    public bool IsAnswer => Write is not null || Outcome is not null || Read is not null || Page is not null || History is not null || Vote is not null || Query is not null;
+    /// <summary>Whether the reply has an answer. If not, the replica failed while the request was in progress.</summary>
+    public bool IsAnswer =>
+        Write is not null || Outcome is not null || Read is not null || Page is not null || History is not null || Vote is not null || Query is not null;
 }

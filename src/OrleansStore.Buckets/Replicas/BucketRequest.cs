@@ -1,12 +1,18 @@
 namespace OrleansStore.Buckets.Replicas;
 
-/// <summary>Something a client wants of a bucket. Immutable.</summary>
+/// <summary>A client request to a bucket. Immutable.</summary>
 /// <param name="Deadline">When the client stops waiting, by the clock of this process. A request whose time is up is dropped before it is proposed.</param>
 public abstract record BucketRequest(MonotonicTime Deadline)
 {
-    /// <summary>What a replica must have applied before it answers an eventual read, so that its client sees what it has seen; <see cref="LogIndex.None"/> for nothing.</summary>
+    /// <summary>
+    /// The index that a replica must apply before it answers an eventual read, so that the client never sees an older state than before.
+    /// <see cref="LogIndex.None"/> for no requirement.
+    /// </summary>
     public LogIndex After { get; init; }
 
-    /// <summary>Whether the keyspace has used up its quota, so that the bucket refuses a write that makes it larger. The bucket decides, because only it knows a repeated write from a new one.</summary>
+    /// <summary>
+    /// Whether the keyspace has exhausted its quota, so that the bucket rejects writes that make it larger. The bucket decides, because only it can distinguish
+    /// a retry from a new write.
+    /// </summary>
     public bool IsOverQuota { get; init; }
 }

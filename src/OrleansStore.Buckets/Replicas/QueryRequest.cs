@@ -1,7 +1,12 @@
 namespace OrleansStore.Buckets.Replicas;
 
-/// <summary>A transaction that changes nothing, or the share that a bucket has in it: answered like a linearizable read, without the log. Answered with <see cref="BucketReply.Query"/>.</summary>
+/// <summary>
+/// A read-only transaction, or one bucket's share of it. It is served like a linearizable read, without the log, and answered with
+/// <see cref="BucketReply.Query"/>.
+/// </summary>
 /// <param name="Transaction">Guards and reads; all keys are in this bucket.</param>
-/// <param name="Since">The revision of an earlier answer. Where nothing that the transaction reads was touched since, the answer has this revision again, and nothing else. Null for the first question.</param>
+/// <param name="Since">
+/// The revision of an earlier answer, or null for the first request. If none of the keys read has changed since, the answer contains only this revision.
+/// </param>
 /// <param name="Deadline">When the client stops waiting.</param>
 public sealed record QueryRequest(Transaction Transaction, Revision? Since, MonotonicTime Deadline) : BucketRequest(Deadline);

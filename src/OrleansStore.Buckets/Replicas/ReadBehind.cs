@@ -3,9 +3,12 @@ using OrleansStore.Buckets.Parts;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <summary>A read that met transactions over several buckets under way, whose callers may have been told that they are performed.</summary>
-/// <remarks>It waits for these and for no later ones: those were not performed anywhere when the read came, so that it may go before them. Else a range that is always being changed could never be read.</remarks>
+/// <summary>A read that is blocked by prepared cross-bucket transactions, which may already have been reported as committed.</summary>
+/// <remarks>
+/// The read waits only for these transactions. Later ones had not committed when it arrived, so it may be ordered before them. Otherwise a range that changes
+/// constantly could never be read.
+/// </remarks>
 /// <param name="Read">The read.</param>
 /// <param name="Parts">The parts that it waits for.</param>
-/// <param name="Deadline">That of the read.</param>
+/// <param name="Deadline">The deadline of the read.</param>
 internal sealed record ReadBehind(BucketRequest Read, ImmutableArray<PartId> Parts, MonotonicTime Deadline) : BucketRequest(Deadline);

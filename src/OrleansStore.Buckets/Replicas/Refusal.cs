@@ -1,6 +1,6 @@
 namespace OrleansStore.Buckets.Replicas;
 
-/// <summary>Why a request is sent back untouched.</summary>
+/// <summary>The reason a request is rejected without any effect.</summary>
 internal enum Refusal
 {
     /// <summary>Another replica leads, or this one stopped leading.</summary>
@@ -13,7 +13,7 @@ internal enum Refusal
     Throttled = 3,
 }
 
-/// <summary>The refusal in the words of each kind of request.</summary>
+/// <summary>Maps a refusal to the status type of each kind of request.</summary>
 internal static class RefusalStatuses
 {
     public static WriteStatus ForWrite(this Refusal refusal) => refusal switch

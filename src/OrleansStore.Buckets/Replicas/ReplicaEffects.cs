@@ -4,10 +4,10 @@ using OrleansStore.Consensus.Messages;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <summary>What a <see cref="BucketReplica"/> asks its driver to do. The driver takes the contents out after each input and clears them.</summary>
+/// <summary>The work that a <see cref="BucketReplica"/> asks its driver to do. The driver processes and clears it after each flush.</summary>
 public sealed class ReplicaEffects
 {
-    /// <summary>Messages to other replicas that may leave at once.</summary>
+    /// <summary>Messages to other replicas that may be sent immediately.</summary>
     public List<RaftMessage> Messages { get; } = [];
 
     /// <summary>Writes, in order.</summary>
@@ -16,10 +16,10 @@ public sealed class ReplicaEffects
     /// <summary>Answers to requests.</summary>
     public List<BucketReply> Replies { get; } = [];
 
-    /// <summary>Errands to bring to other buckets. Each is reported with <see cref="BucketReplica.CompleteErrands"/>.</summary>
+    /// <summary>Outbox messages to deliver to other buckets. Report each result with <see cref="BucketReplica.CompleteErrands"/>.</summary>
     public List<ErrandDelivery> Errands { get; } = [];
 
-    /// <summary>Transactions over several buckets that are to be concluded, because nobody else does it.</summary>
+    /// <summary>Cross-bucket transactions that the driver must commit or abort, because their sender has not.</summary>
     public List<PartSettlement> Settlements { get; } = [];
 
     /// <summary>A snapshot to take; null for none.</summary>

@@ -4,8 +4,8 @@ using OrleansStore.Consensus.Membership;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <summary>What a replica knows of itself and its group.</summary>
-/// <param name="Role">Its part.</param>
+/// <summary>The status of a replica and its view of the group.</summary>
+/// <param name="Role">Its Raft role.</param>
 /// <param name="Term">Its term.</param>
 /// <param name="Leader">The leader; <see cref="ReplicaId.None"/> while it is not known.</param>
 /// <param name="Commit">The last entry known to be committed.</param>
@@ -16,14 +16,16 @@ namespace OrleansStore.Buckets.Replicas;
 public readonly record struct ReplicaStatus(
     RaftRole Role, Term Term, ReplicaId Leader, LogIndex Commit, LogIndex Applied, LogIndex LastIndex, HibernationPhase Hibernation, GroupConfig Config)
 {
-    /// <summary>The entry that has made <see cref="Config"/> what it is; <see cref="LogIndex.None"/> where a snapshot holds it, or it never changed. A crash does not undo the change once it is stored
-    /// that this entry is committed.</summary>
+    /// <summary>
+    /// The index of the entry that established <see cref="Config"/>, or <see cref="LogIndex.None"/> if it came from a snapshot or never changed. The change
+    /// survives a crash once the stored commit index covers this entry.
+    /// </summary>
     public LogIndex ConfigIndex { get; init; }
 
     /// <summary>Whether the log holds a change of the members that is not applied yet, committed or not.</summary>
     public bool HasNewerConfig { get; init; }
 
-    /// <summary>The replicas that may lack the records, as of what is applied.</summary>
+    /// <summary>The replicas that may lack the records, as of the applied index.</summary>
     public StatelessMembers Stateless { get; init; } = StatelessMembers.None;
 
     /// <summary>Whether this replica has dropped its records.</summary>

@@ -11,7 +11,10 @@ using OrleansStore.Buckets.StateMachine;
 namespace OrleansStore.Buckets.Snapshots;
 
 /// <summary>Builds a state from its encoding, which comes in pieces of any size.</summary>
-/// <remarks>It never allocates more than one item beyond what it has received, whatever lengths and counts the bytes claim. After an exception a decoder is of no use.</remarks>
+/// <remarks>
+/// The decoder never allocates more than one item beyond the bytes it has received, whatever lengths and counts they declare. It cannot be used after an
+/// exception.
+/// </remarks>
 public sealed class StateDecoder
 {
     private const string Subject = "A state";
@@ -27,7 +30,7 @@ public sealed class StateDecoder
     private Part _part = Part.Count;
     private byte[] _buffer = new byte[StateFormat.HeaderBytes];
 
-    // What holds the headers of items, which nobody keeps; of the size of the section's.
+    // A reusable buffer for item headers, sized for the current section.
     private byte[] _itemHeader = [];
     private int _received;
     private ulong _itemsLeft;
@@ -50,7 +53,7 @@ public sealed class StateDecoder
     public bool IsCompleted => _section == StateSection.End;
 
     /// <summary>Takes the next bytes of the encoding.</summary>
-    /// <param name="bytes">As many as there are; copied.</param>
+    /// <param name="bytes">Any number of bytes. They are copied.</param>
     /// <exception cref="CorruptionException">The bytes are not the encoding of a state, or more follow after its end.</exception>
     /// <exception cref="UnknownStateFormatException">The format or the feature level is not known to this version.</exception>
     public void Append(ReadOnlySpan<byte> bytes)
@@ -73,7 +76,7 @@ public sealed class StateDecoder
         }
     }
 
-    /// <summary>Hands out the state.</summary>
+    /// <summary>Returns the decoded state.</summary>
     /// <exception cref="CorruptionException">The encoding is cut short.</exception>
     public BucketState Complete() => IsCompleted ? _state! : throw new CorruptionException($"{Subject} is cut short in its part {_section}.");
 

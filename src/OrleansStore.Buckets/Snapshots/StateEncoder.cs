@@ -11,7 +11,7 @@ using OrleansStore.Buckets.StateMachine;
 namespace OrleansStore.Buckets.Snapshots;
 
 /// <summary>Encodes a view piece by piece, as the reader of the bytes asks for them. It holds no buffer of its own beyond a header.</summary>
-/// <remarks>One thread uses an encoder; it may be another one than that which applies commands.</remarks>
+/// <remarks>An encoder is used by one thread, which need not be the thread that applies commands.</remarks>
 public sealed class StateEncoder
 {
     private readonly BucketView _view;
@@ -25,7 +25,7 @@ public sealed class StateEncoder
     private HistoryCursor _history;
     private int _settingsWritten;
 
-    // What is written next: first the small buffer, then the item.
+    // The pending output: first the small buffer, then the item.
     private StateSection _section = StateSection.Header;
     private int _smallStart;
     private int _smallEnd;
@@ -55,8 +55,8 @@ public sealed class StateEncoder
     public ulong Hash => IsCompleted ? _hash.Current : throw new InvalidOperationException("The state is not encoded to its end yet.");
 
     /// <summary>Writes the next bytes.</summary>
-    /// <param name="destination">Where to write; filled up unless the encoding ends.</param>
-    /// <returns>How many bytes were written; 0 only where <paramref name="destination"/> is empty or the encoding had ended.</returns>
+    /// <param name="destination">The buffer to write to. It is filled completely unless the encoding ends.</param>
+    /// <returns>The number of bytes written. It is 0 only if <paramref name="destination"/> is empty or the encoding had already ended.</returns>
     public int Write(Span<byte> destination)
     {
         var written = 0;
@@ -99,7 +99,7 @@ public sealed class StateEncoder
         }
     }
 
-    /// <summary>Makes the next item, or the count of the next section, what is written next.</summary>
+    /// <summary>Loads the next item, or the count of the next section, as the pending output.</summary>
     private void Load()
     {
         var hasItem = _section switch
@@ -118,7 +118,9 @@ public sealed class StateEncoder
             return;
         }
 
-        _section = _section == StateSection.Header && StateFormat.VersionOf(_view) == StateFormat.Version ? StateSection.Records : StateFormat.Next(_section, _view.FeatureLevel);
+        _section = _section == StateSection.Header && StateFormat.VersionOf(_view) == StateFormat.Version
+            ? StateSection.Records
+            : StateFormat.Next(_section, _view.FeatureLevel);
         if (_section != StateSection.End)
         {
             SetSmall(_section switch

@@ -9,15 +9,15 @@ public sealed class UnknownStateFormatException : Exception
     }
 
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">What is not known.</param>
+    /// <param name="message">The error message.</param>
     public UnknownStateFormatException(string message)
         : base(message)
     {
     }
 
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">What is not known.</param>
-    /// <param name="innerException">What led here.</param>
+    /// <param name="message">The error message.</param>
+    /// <param name="innerException">The cause.</param>
     public UnknownStateFormatException(string message, Exception innerException)
         : base(message, innerException)
     {

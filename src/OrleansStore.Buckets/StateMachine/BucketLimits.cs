@@ -2,11 +2,14 @@ using OrleansStore.Buckets.Binary;
 
 namespace OrleansStore.Buckets.StateMachine;
 
-/// <summary>The bounds of a bucket's replicated state. They decide answers, so they are part of that state: given once when a bucket is created, then carried by its snapshots.</summary>
+/// <summary>
+/// The limits of a bucket's replicated state. They affect results, so they are part of that state: they are set when the bucket is created and stored in its
+/// snapshots.
+/// </summary>
 /// <remarks>All replicas of a bucket must be created with equal limits.</remarks>
 public sealed record BucketLimits
 {
-    /// <summary>The limits of a bucket unless something else is asked for.</summary>
+    /// <summary>The default limits.</summary>
     public static readonly BucketLimits Default = new();
 
     internal const int EncodedBytes = (3 * sizeof(long)) + (6 * sizeof(uint)) + sizeof(long) + (2 * sizeof(uint));
@@ -14,7 +17,10 @@ public sealed record BucketLimits
     /// <summary>A session ends this long after its last use, in applied time. At least 1 s, at most 100 days. Default 10 minutes.</summary>
     public TimeSpan SessionIdleTimeout { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>How far the clock of a session's maker may run ahead of the leaders'. At most half of <see cref="SessionIdleTimeout"/>. Default 1 minute.</summary>
+    /// <summary>
+    /// How far the clock of a client that creates a session may be ahead of the leaders' clocks. At most half of <see cref="SessionIdleTimeout"/>. Default 1
+    /// minute.
+    /// </summary>
     public TimeSpan AllowedClockLead { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>An idempotency key is remembered this long, in applied time. At least 1 s, at most 100 days. Default 10 minutes.</summary>
@@ -23,7 +29,7 @@ public sealed record BucketLimits
     /// <summary>The most sessions at a time. Default 4,096.</summary>
     public int MaxSessions { get; init; } = 4096;
 
-    /// <summary>How far a session's sequence may be ahead of what it says is answered. Default 1,024.</summary>
+    /// <summary>How far a session's sequence number may be ahead of the last result that its client confirmed. Default 1,024.</summary>
     public int MaxUnansweredPerSession { get; init; } = 1024;
 
     /// <summary>The most answers remembered for all sessions together. Default 131,072.</summary>
@@ -38,7 +44,10 @@ public sealed record BucketLimits
     /// <summary>The most records that one command lets expire. Default 128.</summary>
     public int MaxExpirationsPerCommand { get; init; } = 128;
 
-    /// <summary>The most bytes of change events in the history; four times as many once events carry the records before the changes, from feature level 2 on. Default 1 MiB.</summary>
+    /// <summary>
+    /// The maximum bytes of change events in the history. From feature level 2, events include the previous record and the limit is four times this value.
+    /// Default 1 MiB.
+    /// </summary>
     public long MaxHistoryBytes { get; init; } = 1024 * 1024;
 
     /// <summary>The most idle sessions that one command ends; at least 2, so that ending keeps up with opening. Default 4.</summary>
@@ -48,7 +57,7 @@ public sealed record BucketLimits
     public int MaxKeyForgetsPerCommand { get; init; } = 16;
 
     /// <summary>Checks all limits.</summary>
-    /// <returns>One sentence per mistake; empty if there is none.</returns>
+    /// <returns>One sentence per error. Empty if the limits are valid.</returns>
     public IReadOnlyList<string> FindErrors()
     {
         List<string> errors = [];

@@ -3,19 +3,23 @@ using OrleansStore.Buckets.Errands;
 
 namespace OrleansStore.Buckets.StateMachine;
 
-/// <content>The outbox: changes that this bucket has to make in others. Each is performed there once, in order, however often leaders change and copies arrive.</content>
+/// <content>
+/// The outbox: changes that this bucket must make in other buckets. Each is applied there once and in order, despite leader changes and duplicate deliveries.
+/// </content>
 public sealed partial class BucketState
 {
-    // Operations that go to another bucket at once; together with the guard and the mark they fit into one transaction.
+    // The limit for one delivery. It leaves space in the transaction for the inbox operations.
     private const int MaxOperationsPerDelivery = StoreLimits.MaxOperations - 2;
     private const int MaxBytesPerDelivery = StoreLimits.MaxTransactionBytes / 2;
 
-    /// <summary>How many errands wait for other buckets.</summary>
+    /// <summary>The number of unconfirmed outbox messages.</summary>
     public int ErrandCount => _records.Own.Errands;
 
-    /// <summary>Has another bucket change something. Part of the command that is being applied: it cannot be refused, so whoever admits the cause sees to it that there is room.</summary>
+    /// <summary>
+    /// Adds a message to the outbox as part of the command being applied. It cannot fail, so the code that admits the command must reserve the capacity.
+    /// </summary>
     /// <param name="target">The other bucket.</param>
-    /// <param name="operations">What it changes; one errand is performed as a whole.</param>
+    /// <param name="operations">The operations, which the target applies atomically.</param>
     private void Send(BucketId target, params ImmutableArray<Operation> operations)
     {
         var last = ErrandKeys.LastSentTo(target);
@@ -25,7 +29,7 @@ public sealed partial class BucketState
         PutRecord(Operation.Put(ErrandKeys.Of(target, mark.Number), Errand.Encode(previous, mark, operations)));
     }
 
-    /// <summary>The buckets for which there are errands.</summary>
+    /// <summary>Returns the buckets that have pending outbox messages.</summary>
     internal IEnumerable<BucketId> ErrandTargets()
     {
         var start = ErrandKeys.Outbox;
@@ -37,10 +41,10 @@ public sealed partial class BucketState
         }
     }
 
-    /// <summary>The errands for a bucket, in order; to be gone through before the next command.</summary>
+    /// <summary>Returns the messages for a bucket, in order. Enumerate them before the next command.</summary>
     internal IEnumerable<Errand> ErrandsFor(BucketId target) => Records.Range(ErrandKeys.OutboxOf(target)).Select(static record => new Errand(record));
 
-    /// <summary>The next errands for a bucket that can be performed together, for no key may stand twice among them.</summary>
+    /// <summary>Returns the next batch of messages for a bucket. A key may appear only once in a batch.</summary>
     internal ErrandDelivery NextDelivery(BucketId target)
     {
         var operations = ImmutableArray.CreateBuilder<Operation>();
@@ -50,7 +54,9 @@ public sealed partial class BucketState
         {
             var next = errand.Operations;
             bytes += errand.Record.ValueBytes;
-            if (operations.Count > 0 && (operations.Count + next.Length > MaxOperationsPerDelivery || bytes > MaxBytesPerDelivery || next.Any(operation => keys.Contains(operation.Key))))
+            if (operations.Count > 0
+                && (operations.Count + next.Length > MaxOperationsPerDelivery || bytes > MaxBytesPerDelivery
+                    || next.Any(operation => keys.Contains(operation.Key))))
             {
                 break;
             }
@@ -64,10 +70,10 @@ public sealed partial class BucketState
         return new ErrandDelivery(target, previous, last, operations.DrainToImmutable());
     }
 
-    /// <summary>What is to be written when a bucket has said what it performed last.</summary>
+    /// <summary>Returns the transaction that updates the outbox after a target has reported its position.</summary>
     /// <param name="target">The bucket.</param>
-    /// <param name="performed">The last errand that it has performed.</param>
-    /// <returns>Null where there is nothing to do, or the errands are to be sent again.</returns>
+    /// <param name="performed">The last message that the target has applied.</param>
+    /// <returns>Null if there is nothing to do, or if the messages must be sent again.</returns>
     internal Transaction? Acknowledge(BucketId target, ErrandMark performed)
     {
         var errands = ErrandsFor(target).Take(StoreLimits.MaxOperations).ToArray();
@@ -82,9 +88,11 @@ public sealed partial class BucketState
             return null;
         }
 
-        // The target has performed what this bucket never sent, or lacks what it has acknowledged: one of them was put back to an earlier state. The errands that are left go on from what the target has.
-        // 1. Nothing is deleted here before the target has it, and nothing later than the first errand that stands here was acknowledged. 2. So unless the bucket has made errands since, or another leader
-        // has deleted some, the target cannot have performed the first one. The guards say both where this is applied, whoever leads.
+        // The target has applied a message that this bucket never sent, or lacks one that it acknowledged, so one of the two was restored to an earlier state.
+        // Relink the remaining messages to the target's position. This is safe:
+        // 1. A message is deleted only after the target has applied it, and none from the first remaining one on has been acknowledged.
+        // 2. So the target cannot have applied the first message, unless this bucket has created messages since or another leader has deleted some.
+        // The guards check both conditions when the transaction is applied, under any leader.
         return new Transaction(
             [Guard.RevisionIn(errands[0].Key, [errands[0].Record.ModifyRevision]), Guard.RevisionIn(ErrandKeys.LastSentTo(target), [last.ModifyRevision])],
             [Operation.Put(errands[0].Key, errands[0].EncodeBehind(performed))],

@@ -4,24 +4,26 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.StateMachine;
 
-/// <content>Locks: who asks for one gets a record, which is a place in the line. Deleting it gives the lock to the next.</content>
+/// <content>Locks: each request creates a record, which is an entry in the lock's wait queue. Deleting the record passes the lock to the next entry.</content>
 public sealed partial class BucketState
 {
-    /// <summary>How many places there are in the lines for all locks.</summary>
+    /// <summary>The total number of entries in the wait queues of all locks.</summary>
     public int LockCount => _records.Own.Locks;
 
-    /// <summary>Whether who stands at a place in the line holds the lock.</summary>
+    /// <summary>Whether this queue entry holds the lock.</summary>
     public bool HoldsLock(StoreKey place) => LockLine.IsHeldFrom(Records, place);
 
-    /// <summary>The record of a lock's first holder with a <see cref="LockState"/> as its value; null where the lock is free.</summary>
+    /// <summary>Returns the record of a lock's first holder with a <see cref="LockState"/> as its value, or null if the lock is free.</summary>
     /// <param name="key">As <see cref="LockToken.KeyOf"/> gives it.</param>
     public StoreRecord? DescribeLock(StoreKey key)
     {
         var line = LockLine.Of(Records, key);
-        return line.Count == 0 ? null : line.First.ToRecord() with { Value = LockState.WithCounts(line.First.Value.Span, line.Holders, line.Count - line.Holders) };
+        return line.Count == 0
+            ? null
+            : line.First.ToRecord() with { Value = LockState.WithCounts(line.First.Value.Span, line.Holders, line.Count - line.Holders) };
     }
 
-    /// <summary>Says why a transaction would change nothing; null where it would be applied. Changes nothing.</summary>
+    /// <summary>Returns the result that rejects a transaction, or null if it would be applied. Does not change the state.</summary>
     /// <remarks>As for <see cref="FindFailedGuard"/>.</remarks>
     internal WriteResult? FindRejection(Transaction transaction)
     {
@@ -65,7 +67,8 @@ public sealed partial class BucketState
         var asked = LockToken.OfKey(request.Key);
         var place = new LockToken(asked.Name, revision, asked.Nonce).Key;
         var value = LockState.Encode(AppliedTime, TimeSpan.FromMilliseconds(request.Expiry.Milliseconds), request.Value.Span);
-        var record = PackedRecord.Pack(Operation.Put(place, value, flags: (uint)request.Permits), create: revision, modify: revision, version: 1, expiresAt: null);
+        var record = PackedRecord.Pack(
+            Operation.Put(place, value, flags: (uint)request.Permits), create: revision, modify: revision, version: 1, expiresAt: null);
         _records.Put(record);
         AddEvent(ChangeKind.Put, record);
         return new WriteResult(WriteStatus.Applied, revision) { Operations = [isFree ? OperationOutcome.Created : OperationOutcome.Waiting] };

@@ -8,7 +8,10 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.StateMachine;
 
-/// <content>Parts of transactions over several buckets. Such a transaction is performed exactly when all its buckets have voted yes; each vote stands in a log, so nobody has to coordinate.</content>
+/// <content>
+/// This bucket's parts of cross-bucket transactions. A transaction commits if and only if all its buckets vote yes. Every vote is in a replicated log, so no
+/// coordinator is needed.
+/// </content>
 public sealed partial class BucketState
 {
     private readonly PartTable _parts;
@@ -21,7 +24,7 @@ public sealed partial class BucketState
 
     internal IReadOnlyCollection<PreparedPart> PreparedParts => _parts.Prepared;
 
-    /// <summary>Parts that were performed while other buckets may not know it, and that nobody will tell them any more.</summary>
+    /// <summary>Returns committed parts whose other participants may not know the outcome and will no longer hear it from the sender.</summary>
     internal IEnumerable<(PartId Id, ImmutableArray<Participant> Others)> FindUnfinishedParts() => BucketSurvey.FindSeal(Records) is { } own
         ? _parts.FindUnfinished(AppliedTime).Concat(_parts.FindAllUnfinished().Where(part => Leaves(own, part.Others)))
         : _parts.FindUnfinished(AppliedTime);
@@ -32,14 +35,17 @@ public sealed partial class BucketState
         IsDetached: BucketSurvey.FindSeal(Records) is { } own
             && !_parts.Prepared.Any(prepared => Leaves(own, prepared.Part.Others)) && !_parts.FindAllUnfinished().Any(part => Leaves(own, part.Others)));
 
-    /// <summary>Whether a transaction needs a key that a prepared part has locked. It then changes nothing, and is to be tried again when the lock has gone.</summary>
+    /// <summary>
+    /// Whether a transaction needs a key that a prepared part has locked. If so, it has no effect and must be retried after the lock is released.
+    /// </summary>
     internal bool IsBlocked(Transaction transaction) =>
-        !_parts.Locks.IsEmpty && (_parts.Locks.Blocks(transaction) || transaction.AllOperations.Any(operation => operation.IsDeletion && EndsLockedRecords(operation.Key)));
+        !_parts.Locks.IsEmpty
+            && (_parts.Locks.Blocks(transaction) || transaction.AllOperations.Any(operation => operation.IsDeletion && EndsLockedRecords(operation.Key)));
 
-    /// <summary>Whether a request is a part that waits for its conclusion: nobody knows its outcome yet.</summary>
+    /// <summary>Whether a request has a prepared part here, so that its outcome is not known yet.</summary>
     internal bool IsPending(RequestId request) => _parts.Prepared.Count > 0 && _parts.IsPending(request);
 
-    /// <summary>Whether a key is being changed: its record may be an old one already.</summary>
+    /// <summary>Whether a prepared part writes the key, so that the stored record may already be stale.</summary>
     internal bool IsBeingChanged(StoreKey key) => !_parts.Locks.IsEmpty && _parts.Locks.IsWritten(key);
 
     /// <inheritdoc cref="IsBeingChanged(StoreKey)"/>
@@ -47,7 +53,9 @@ public sealed partial class BucketState
 
     /// <summary>The prepared parts that change something in a range.</summary>
     internal ImmutableArray<PartId> FindChanges(KeyRange range) =>
-        [.. _parts.Prepared.Where(prepared => prepared.Part.Transaction.Operations.Any(operation => !operation.IsRead && range.Contains(operation.Key))).Select(static prepared => prepared.Part.Id)];
+        [.. _parts.Prepared
+            .Where(prepared => prepared.Part.Transaction.Operations.Any(operation => !operation.IsRead && range.Contains(operation.Key)))
+            .Select(static prepared => prepared.Part.Id)];
 
     /// <summary>The prepared parts that change something that a transaction reads.</summary>
     internal ImmutableArray<PartId> FindChanges(Transaction transaction) => [.. _parts.Prepared.Where(prepared =>
@@ -60,12 +68,14 @@ public sealed partial class BucketState
     /// <summary>Whether an earlier attempt of a part's request is prepared or answered.</summary>
     internal bool Knows(TransactionPart part) => IsPending(part.Identity.Id) || FindAnswer(part) is not null;
 
-    /// <summary>Whether an attempt waits for its conclusion.</summary>
+    /// <summary>Whether an attempt is prepared and waiting to commit or abort.</summary>
     internal bool IsPrepared(PartId id) => _parts.FindPrepared(id) is not null;
 
-    /// <summary>What is known of an attempt; null where nothing is. It never changes but from "yes" to an end, so that any replica may say it.</summary>
+    /// <summary>
+    /// Returns the vote on an attempt, or null if it is unknown. A vote only ever changes from yes to a final outcome, so any replica may report it.
+    /// </summary>
     /// <param name="id">The attempt.</param>
-    /// <param name="part">The part, where the asker has it: then the answer tells what it gives.</param>
+    /// <param name="part">The part, if the caller has it. The vote then includes its result.</param>
     internal Vote? FindVote(PartId id, TransactionPart? part = null) => _parts.Find(id) switch
     {
         null => null,
@@ -79,7 +89,9 @@ public sealed partial class BucketState
     private Vote CreateVote(VoteStatus status, WriteResult result) => new(status, result, AppliedTime);
 
     private WriteResult? FindAnswer(TransactionPart? part) =>
-        part is not null && Recall(part.Identity, part.Content, AppliedTime) is { Admission: not (Admission.New or Admission.Throttled) } known ? ReadAgain(part.Transaction, Answer(known)) : null;
+        part is not null && Recall(part.Identity, part.Content, AppliedTime) is { Admission: not (Admission.New or Admission.Throttled) } known
+            ? ReadAgain(part.Transaction, Answer(known))
+            : null;
 
     private Vote Prepare(TransactionPart part)
     {
@@ -93,11 +105,11 @@ public sealed partial class BucketState
             return earlier;
         }
 
-        // The request comes first: an attempt after one that was performed would find the guards false because of that one.
+        // Look up the request before the guards. A retry of a committed transaction would otherwise fail its guards because of its own changes.
         var isInTime = _parts.IsInTime(part.Id, AppliedTime);
         if (!isInTime && !_parts.IsOver(part.Id, AppliedTime))
         {
-            // By the time of this bucket it was made in the future.
+            // The attempt's timestamp is in the future of this bucket's applied time.
             return CreateVote(VoteStatus.None, new WriteResult(WriteStatus.RequestExpired, Revision));
         }
 
@@ -109,11 +121,11 @@ public sealed partial class BucketState
 
         if (!isInTime || _parts.Count >= PartTable.MaxParts)
         {
-            // No vote: it may have been given and forgotten.
+            // Do not vote, because an earlier vote may have been forgotten.
             return CreateVote(VoteStatus.None, new WriteResult(isInTime ? WriteStatus.Throttled : WriteStatus.RequestExpired, Revision));
         }
 
-        // Locks come before guards: what stands behind a lock may be an old record.
+        // Check locks before guards, because a locked record may be stale.
         if (recollection.Admission == Admission.Throttled || IsBlocked(part.Transaction) || IsPending(part.Identity.Id) || IsHeldBack(part.Transaction))
         {
             return Refuse(part.Id, isInTime, new WriteResult(WriteStatus.Throttled, Revision));
@@ -126,15 +138,18 @@ public sealed partial class BucketState
 
         if (BucketSurvey.FindSeal(Records) is { } own && Leaves(own, part.Others))
         {
-            // A yes would be lost with the keyspace, and the others could no longer tell how the transaction ends.
+            // A yes vote would be lost with the keyspace, and the other participants could then not determine the outcome.
             return Refuse(part.Id, isInTime, new WriteResult(WriteStatus.KeyspaceDeleting, Revision));
         }
 
         var answer = FindRejection(part.Transaction)
-            ?? (FindLeaseObstacle(part.Transaction, part.Transaction.Operations) is { } obstacle ? new WriteResult(obstacle, Revision) : Foretell(part.Transaction));
+            ?? (FindLeaseObstacle(part.Transaction, part.Transaction.Operations) is { } obstacle
+                ? new WriteResult(obstacle, Revision)
+                : Foretell(part.Transaction));
         if (answer.Status != WriteStatus.Applied)
         {
-            // Binds all attempts: else another one could be performed after the caller was told that a guard did not hold. Not that a lease is not known here: it is made known.
+            // Remember the rejection so that it binds all attempts. Otherwise another attempt could commit after the caller saw a guard fail. An unknown lease
+            // is the exception, because the router registers it and retries.
             if (answer.Status != WriteStatus.LeaseEnded)
             {
                 Remember(part.Identity, part.Content, answer);
@@ -173,7 +188,7 @@ public sealed partial class BucketState
         var unknown = new WriteResult(WriteStatus.RequestExpired, Revision);
         if (_parts.IsOver(command.Id, AppliedTime))
         {
-            // Nobody will vote on it any more. Had the bucket voted yes, it would know until all others have heard.
+            // The voting period is over. A yes vote would still be remembered, because it is kept until all other participants know the outcome.
             return CreateVote(command.Verdict == PartVerdict.Commit ? VoteStatus.None : VoteStatus.No, unknown);
         }
 
@@ -197,7 +212,7 @@ public sealed partial class BucketState
         _parts.Commit(prepared);
         ReserveAnswers();
 
-        // A session may have ended, or its client may have heard of the commit by the votes.
+        // The session may have ended, or its client may already have learned of the commit from the votes.
         if (part.Identity.Id.Form != RequestIdForm.Session || _sessions.Awaits(part.Identity.Id))
         {
             Remember(part.Identity, part.Content, answer);
@@ -221,7 +236,7 @@ public sealed partial class BucketState
         return CreateVote(VoteStatus.No, reason);
     }
 
-    /// <summary>What a transaction will give while its keys are locked.</summary>
+    /// <summary>Computes the result that a transaction will have. It cannot change while the keys are locked.</summary>
     private WriteResult Foretell(Transaction transaction)
     {
         var steps = new StepResult[transaction.Operations.Length];
@@ -236,25 +251,26 @@ public sealed partial class BucketState
 
     private void ReserveAnswers()
     {
-        // A part is performed whatever the bucket remembers by then, so its answer has a place from the vote on.
+        // A prepared part must be able to commit even if the result tables fill up, so the vote reserves a slot for its result.
         _keys.Reserved = _parts.CountPending(RequestIdForm.Opaque);
         _sessions.Reserved = _parts.CountPending(RequestIdForm.Session);
     }
 
-    /// <summary>Whether a record stays beyond its end, because a prepared part counts on it.</summary>
+    /// <summary>Whether a record must not expire yet, because a prepared part depends on it.</summary>
     private bool IsKept(PackedRecord record)
     {
         var key = new StoreKey(record.Namespace, record.Key);
         return _parts.Locks.IsLocked(key) || EndsLockedRecords(key);
     }
 
-    // What is due and only stays for others takes no new locks, or it would stay for as long as there are new ones.
+    // A record that is overdue and kept only by existing locks takes no new locks. A steady stream of them would otherwise keep it alive forever.
     private bool IsHeldBack(Transaction transaction) => !_parts.Locks.IsEmpty
         && transaction.Guards.Select(static guard => guard.Key).Concat(transaction.Operations.Select(static operation => operation.Key))
             .Any(key => _parts.Locks.IsLocked(key) && Records.TryGet(key, out var record) && record.ExpiresAt <= AppliedTime);
 
-    /// <summary>Whether the end of one of the store's own records is that of a lease of which a record is locked: those of a lease go together.</summary>
+    /// <summary>Whether removing this system record would end a lease that owns a locked record. The records of a lease are removed together.</summary>
     private bool EndsLockedRecords(StoreKey key) =>
-        key.Namespace == NamespaceId.System && ((LeaseId.TryRead(key, out var lease, out var rest) && rest.IsEmpty) || LeaseReference.TryRead(key.Bytes.Span, out lease))
+        key.Namespace == NamespaceId.System
+            && ((LeaseId.TryRead(key, out var lease, out var rest) && rest.IsEmpty) || LeaseReference.TryRead(key.Bytes.Span, out lease))
         && _records.Owned.Of(lease.Owner).Any(record => _parts.Locks.IsLocked(new StoreKey(record.Namespace, record.Key)));
 }

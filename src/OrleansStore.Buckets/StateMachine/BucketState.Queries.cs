@@ -3,13 +3,13 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.StateMachine;
 
-/// <content>Transactions that change nothing.</content>
+/// <content>Read-only transactions.</content>
 public sealed partial class BucketState
 {
-    /// <summary>Answers a transaction that changes nothing. Only where a linearizable read may be answered, and nothing that it reads is locked for a change.</summary>
+    /// <summary>Runs a read-only transaction. Call this only if a linearizable read may be served and none of the keys is write-locked.</summary>
     /// <param name="transaction">Guards and reads.</param>
-    /// <param name="since">The revision of an earlier answer; null where there is none.</param>
-    /// <returns>What a command would give. Only <paramref name="since"/> again where that still stands.</returns>
+    /// <param name="since">The revision of an earlier answer, or null if there is none.</param>
+    /// <returns>The result that the transaction would have as a command, or only <paramref name="since"/> if the earlier answer is still valid.</returns>
     public WriteResult Query(Transaction transaction, Revision? since)
     {
         ArgumentNullException.ThrowIfNull(transaction);
@@ -19,7 +19,7 @@ public sealed partial class BucketState
             : Run(transaction);
     }
 
-    /// <summary>Whether anything that a transaction reads may have changed after a revision, even if it is as before now.</summary>
+    /// <summary>Whether a key that the transaction reads may have changed after a revision, even if it has since changed back.</summary>
     private bool WasTouched(Transaction transaction, Revision since)
     {
         var history = _history.Current;

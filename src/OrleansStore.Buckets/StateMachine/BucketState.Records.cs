@@ -9,10 +9,12 @@ namespace OrleansStore.Buckets.StateMachine;
 /// <content>Transactions on records.</content>
 public sealed partial class BucketState
 {
-    /// <summary>Tries the guards of a transaction on the records as they are; changes nothing.</summary>
+    /// <summary>Evaluates the guards of a transaction against the current records. Does not change the state.</summary>
     /// <returns>The index of the first guard that does not hold; -1 if all hold.</returns>
-    /// <remarks>A leader may answer from this instead of the log only where it could serve a linearizable read and no earlier proposal that is still
-    /// pending touches one of the keys. Such an answer is not remembered.</remarks>
+    /// <remarks>
+    /// A leader may use this to answer without the log only if it could serve a linearizable read and no pending proposal touches one of the keys. Such an
+    /// answer is not remembered.
+    /// </remarks>
     public int FindFailedGuard(Transaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);
@@ -58,7 +60,7 @@ public sealed partial class BucketState
             outcomes.Add(outcome);
         }
 
-        // All operations found nothing to do: a status of its own. A transaction of guards only was applied.
+        // NotFound means that every operation found its key missing. A transaction with only guards counts as applied.
         var status = missing > 0 && missing == outcomes.Count ? WriteStatus.NotFound : WriteStatus.Applied;
         return new WriteResult(status, Revision) { Operations = outcomes.MoveToImmutable() };
     }

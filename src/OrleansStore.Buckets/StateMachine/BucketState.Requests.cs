@@ -3,20 +3,24 @@ using OrleansStore.Buckets.Identity;
 
 namespace OrleansStore.Buckets.StateMachine;
 
-/// <content>Requests: each is decided once, however many copies of it arrive (invariants "exactly once" and "unknown is not failed").</content>
+/// <content>
+/// Request deduplication: each request is decided once, however many attempts arrive (invariants "exactly once" and "unknown is not failed").
+/// </content>
 public sealed partial class BucketState
 {
-    /// <summary>Looks up what is known of a request before it is proposed; changes nothing.</summary>
+    /// <summary>Looks up a request before it is proposed. Does not change the state.</summary>
     /// <param name="command">The command that would be proposed.</param>
-    /// <returns>Its first answer, <see cref="WriteStatus.RequestExpired"/> or <see cref="WriteStatus.IdempotencyMismatch"/>, where no command that may be applied
-    /// meanwhile can make the request new. Null where it must be proposed.</returns>
-    /// <remarks>What is known comes from committed commands only, so any replica may answer from it.</remarks>
+    /// <returns>
+    /// The original result, <see cref="WriteStatus.RequestExpired"/> or <see cref="WriteStatus.IdempotencyMismatch"/>, if no command still in flight can change
+    /// that answer. Null if the request must be proposed.
+    /// </returns>
+    /// <remarks>The lookup uses only committed commands, so any replica may answer from it.</remarks>
     public WriteResult? FindAnswer(TransactionCommand command)
     {
         ArgumentNullException.ThrowIfNull(command);
 
-        // At the applied time, not at the command's stamp: a session that is too old now stays too old, but one that would be too old at
-        // the stamp may be opened by an earlier command that is still on its way.
+        // Use the applied time, not the command's stamp. A session that is too old now stays too old, but one that would be too old at the stamp may still be
+        // opened by an earlier command in flight.
         var recollection = Recall(command, AppliedTime);
         return recollection.Admission switch
         {
@@ -47,7 +51,8 @@ public sealed partial class BucketState
 
         var answer = Run(command.Transaction);
 
-        // Rejections are remembered too: a copy that came later could find its guards true. Not that a lease is not known here: the router has it made known, and sends the next copy.
+        // Rejections are remembered too, because a later attempt could find its guards true. An unknown lease is the exception, because the router registers it
+        // and retries.
         if (answer.Status != WriteStatus.LeaseEnded)
         {
             Remember(command.Identity, command.Content, answer);
@@ -75,7 +80,7 @@ public sealed partial class BucketState
             return Outcome(recollection.Answer);
         }
 
-        // Without the time at which the request was sent it may have any age, so nothing is guessed (invariant "unknown is not failed").
+        // Without a send time the request could be of any age, so assume that it may have been forgotten (invariant "unknown is not failed").
         if (command.RequestId.Form == RequestIdForm.Opaque && _keys.MayHaveForgotten(command.FirstSent ?? WallTime.Zero))
         {
             return new OutcomeResult(OutcomeStatus.Expired);

@@ -5,7 +5,9 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.StateMachine;
 
-/// <content>Building a state from a snapshot. The decoder has checked every item by itself and the order of the items; here is checked what ties them together.</content>
+/// <content>
+/// Builds a state from a snapshot. The decoder has validated each item and the order of the items. This code validates the relations between them.
+/// </content>
 public sealed partial class BucketState
 {
     // While a state is built: the record after the last change of each key in the history.
@@ -74,10 +76,11 @@ public sealed partial class BucketState
         Require(change.Time <= AppliedTime, "an event lies in the future");
         Require(change.Record.IsTombstone == (change.Kind != ChangeKind.Put), "an event does not fit its record");
 
-        // Within a revision a record of the store's own can change more than once: the mark of the last errand, where two leases end at a time.
+        // A system record can change more than once in a revision. For example, the mark of the last outbox message does when two leases end together.
         Require(
             !change.Previous.IsValid || (!change.Previous.IsTombstone && change.Previous.ModifyRevision <= change.Revision
-                && ByKey.Of(change.Previous.Item).SequenceEqual(ByKey.Of(change.Record.Item)) && (change.Kind != ChangeKind.Put || change.Record.Version == change.Previous.Version + 1)),
+                && ByKey.Of(change.Previous.Item).SequenceEqual(ByKey.Of(change.Record.Item))
+                && (change.Kind != ChangeKind.Put || change.Record.Version == change.Previous.Version + 1)),
             "an event does not fit the record before it");
         if (_records.Find(ByKey.Of(change.Record.Item)) is { } live && live.ModifyRevision == change.Revision)
         {

@@ -2,10 +2,10 @@ using OrleansStore.Buckets.Commands;
 
 namespace OrleansStore.Buckets.StateMachine;
 
-/// <content>What the log says about the bucket itself: its policy, and which replicas may lack its records.</content>
+/// <content>The replicated settings of the bucket: its policy, and which replicas may lack its records.</content>
 public sealed partial class BucketState
 {
-    // The limits allow about one event for so many bytes of history. A policy with more bytes keeps that ratio.
+    // The default limits allow about one event per this many bytes of history. A policy with more bytes keeps that ratio.
     private const int HistoryBytesPerEvent = 400;
 
     /// <summary>The policy of the keyspace, as of the last command.</summary>
@@ -14,7 +14,7 @@ public sealed partial class BucketState
     /// <summary>The replicas that may lack the records.</summary>
     public StatelessMembers Stateless { get; private set; } = StatelessMembers.None;
 
-    /// <summary>Whether this state has dropped everything but its settings, and ignores all other commands. It must answer no request.</summary>
+    /// <summary>Whether this is a log-only state, which keeps only its settings and ignores all other commands. It must not answer requests.</summary>
     public bool IsHollow { get; internal set; }
 
     private TimeSpan MaxHistoryAge => Policy.HistoryAge > TimeSpan.Zero ? Policy.HistoryAge : StoreLimits.MaxHistoryAge;
@@ -41,7 +41,7 @@ public sealed partial class BucketState
         }
     }
 
-    // A record of a lease ends with that lease, and the store's own records end by their own rules.
+    // The default time to live does not apply to leased records, which end with their lease, or to system records.
     private Expiry ExpiryOf(Operation put) =>
         put.Expiry.IsPermanent && FeatureLevel >= FeatureLevels.Restore ? Expiry.Never
         : Policy.DefaultTimeToLive > TimeSpan.Zero && put is { Expiry.Kind: ExpiryKind.Never, Owner: null } && put.Key.Namespace != NamespaceId.System

@@ -9,11 +9,14 @@ namespace OrleansStore.Buckets.StateMachine;
 /// <content>Extended transactions: two branches, and steps that read and compute.</content>
 public sealed partial class BucketState
 {
-    // What clients put texts with; a number is one.
+    // The content type that clients use for text. A counter is stored as text.
     private const string NumberContentType = "text/plain; charset=utf-8";
 
     /// <summary>Whether a range that a transaction compares or counts has more records than it may. Changes nothing.</summary>
-    /// <remarks>Asked by a leader before it proposes, and not decided in the log: the bound is for the work of the replicas, and some records more do no harm.</remarks>
+    /// <remarks>
+    /// The leader checks this before it proposes, and the check is not repeated at apply time. The limit only bounds the replicas' work, so a few extra records
+    /// do no harm.
+    /// </remarks>
     internal bool HasTooLargeRange(Transaction transaction)
     {
         var records = Records;
@@ -77,7 +80,7 @@ public sealed partial class BucketState
     };
 
     /// <summary>Reads and computes. All steps see the state before the first change.</summary>
-    /// <returns>Why a step cannot be performed; null where all can.</returns>
+    /// <returns>The result that rejects the transaction, or null if all steps can be performed.</returns>
     private WriteResult? TakeSteps(ImmutableArray<Operation> operations, StepResult[] steps)
     {
         var reader = new StepReader(new RecordsAsOf(Records));
@@ -114,16 +117,20 @@ public sealed partial class BucketState
         var deleted = 0;
         foreach (var record in found)
         {
-            // Where more were due than one command lets end, the rest is still there: it ends now, and nobody has removed it.
+            // Records can be overdue if more expired than one command removes. Report them as expired, not as deleted.
             var isDue = record.ExpiresAt <= AppliedTime;
             RemoveRecord(record, isDue ? ChangeKind.Expired : ChangeKind.Delete);
             deleted += isDue ? 0 : 1;
         }
 
-        return new WriteResult(WriteStatus.Applied, Revision) { Operations = [OperationOutcome.RangeDeleted], Steps = [new StepResult { Number = deleted, HasMore = hasMore }] };
+        return new WriteResult(WriteStatus.Applied, Revision)
+        {
+            Operations = [OperationOutcome.RangeDeleted],
+            Steps = [new StepResult { Number = deleted, HasMore = hasMore }]
+        };
     }
 
-    /// <summary>Completes the answer that an earlier copy of a transaction got by what it read: on the state that the transaction began with.</summary>
+    /// <summary>Adds the read results to the remembered result of an earlier attempt, by reading the state as it was before that transaction.</summary>
     private WriteResult ReadAgain(Transaction transaction, WriteResult answer)
     {
         var operations = answer.Succeeded ? transaction.Operations : transaction.Otherwise;

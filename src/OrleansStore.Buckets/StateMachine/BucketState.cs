@@ -7,10 +7,14 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.StateMachine;
 
-/// <summary>The replicated state of a bucket: a function of its limits and of the commands applied, and of nothing else (invariant "state from the log alone").</summary>
+/// <summary>
+/// The replicated state of a bucket: a function of its limits and of the commands applied, and of nothing else (invariant "state from the log alone").
+/// </summary>
 /// <remarks>
-/// <para>A command first moves the applied time to max(previous, stamp), then lets what is due end (records, sessions, idempotency keys, a bounded number of each), and
-/// then does what it says. Reads take the records as they are: one whose expiry has passed is there until a command removes it.</para>
+/// <para>
+/// A command first advances the applied time to max(previous, stamp). It then expires a bounded number each of records, sessions and idempotency keys, and
+/// finally performs its own action. Reads do not check expiry: an expired record is visible until a command removes it.
+/// </para>
 /// <para>One thread applies commands and reads the live state. An exception other than those of decoding leaves the state unusable: the replica stops.</para>
 /// </remarks>
 public sealed partial class BucketState
@@ -34,7 +38,7 @@ public sealed partial class BucketState
     /// <summary>The bounds of the state.</summary>
     public BucketLimits Limits { get; }
 
-    /// <summary>The feature level that was raised to last.</summary>
+    /// <summary>The current feature level.</summary>
     public ushort FeatureLevel { get; private set; } = FeatureLevels.Initial;
 
     /// <summary>The latest stamp applied; <see cref="WallTime.Zero"/> before the first command.</summary>
@@ -46,7 +50,7 @@ public sealed partial class BucketState
     /// <summary>The records as they are; the reader is valid until the next command.</summary>
     public RecordReader Records => new(_records.Current);
 
-    /// <summary>The bytes of all records, with what is kept beside keys and values.</summary>
+    /// <summary>The total size of all records in bytes, including their metadata.</summary>
     public long RecordBytes => _records.Bytes;
 
     /// <summary>How many sessions are open.</summary>
@@ -67,13 +71,18 @@ public sealed partial class BucketState
     /// <summary>Change events up to this revision are no longer in the history.</summary>
     public Revision CompactedRevision => _history.Compacted;
 
-    /// <summary>The earliest expiry of a record: when a command must come so that it happens in time. Not after <see cref="AppliedTime"/> where more were due than
-    /// one command removes. Null if no record ends. What a prepared part has locked is not due before that has ended.</summary>
+    /// <summary>
+    /// The earliest record expiry, which is when the next command is needed. Null if no record expires. It is at or before <see cref="AppliedTime"/> if more
+    /// records were due than one command removes. Records locked by a prepared part are not due until it commits or aborts.
+    /// </summary>
     public WallTime? NextDueTime => _parts.Locks.IsEmpty ? _records.NextExpiry : _records.FindNext(record => !IsKept(record))?.ExpiresAt;
 
-    /// <summary>The most bytes of change events. With the records before the changes they have twice as many, which mostly are shared with the events before; and a change of the largest value must stay until those
-    /// who watch have read it.</summary>
-    private long MaxHistoryBytes => Policy.HistoryBytes > 0 ? Policy.HistoryBytes : FeatureLevel >= FeatureLevels.Coordination ? 4 * Limits.MaxHistoryBytes : Limits.MaxHistoryBytes;
+    /// <summary>
+    /// The maximum bytes of change events. From feature level 2, events include the previous record, which doubles their counted size although that record is
+    /// usually shared with an earlier event. A change of the largest value must also stay until watches have read it.
+    /// </summary>
+    private long MaxHistoryBytes =>
+        Policy.HistoryBytes > 0 ? Policy.HistoryBytes : FeatureLevel >= FeatureLevels.Coordination ? 4 * Limits.MaxHistoryBytes : Limits.MaxHistoryBytes;
 
     /// <summary>Receives the changes that the history drops. It is not part of the replicated state.</summary>
     internal EvictedChanges? Evicted
@@ -95,9 +104,11 @@ public sealed partial class BucketState
     }
 
     /// <summary>Applies the data of the next committed entry.</summary>
-    /// <param name="data">An encoded command, or nothing: the entry with which a leader opens its term. Not kept.</param>
+    /// <param name="data">An encoded command, or empty for the entry with which a leader starts its term. Not retained.</param>
     /// <exception cref="CorruptionException">The data is not a command. Nothing changed; the replica must stop.</exception>
-    /// <exception cref="UnknownCommandException">The command is of a kind or level that this version does not know. Nothing changed; the replica must stop.</exception>
+    /// <exception cref="UnknownCommandException">
+    /// The command is of a kind or level that this version does not know. Nothing changed; the replica must stop.
+    /// </exception>
     public ApplyResult Apply(ReadOnlyMemory<byte> data)
     {
         Invariant.Check(!_isApplying, "an earlier command failed halfway");
@@ -127,7 +138,7 @@ public sealed partial class BucketState
         return result with { Events = _events.AsMemory(0, _eventCount) };
     }
 
-    /// <summary>The state as it is, for good. Costs O(1); later commands copy what they touch.</summary>
+    /// <summary>Returns an immutable view of the current state in O(1). Later commands use copy-on-write.</summary>
     public BucketView TakeView() => new(Limits, FeatureLevel, AppliedTime, Revision)
     {
         RecordTree = _records.View(),
@@ -142,10 +153,16 @@ public sealed partial class BucketState
         IsHollow = IsHollow,
     };
 
-    /// <summary>A state of its own that goes on from this one, without its history. Costs O(1): what either changes later it copies first.</summary>
+    /// <summary>Returns an independent copy of this state, without its history, in O(1). Both states use copy-on-write afterwards.</summary>
     internal BucketState Fork()
     {
-        var fork = new BucketState(Limits, _records.Fork(), _sessions.Fork(), _keys.Fork(), _parts.Fork()) { FeatureLevel = FeatureLevel, AppliedTime = AppliedTime, Revision = Revision, Policy = Policy };
+        var fork = new BucketState(Limits, _records.Fork(), _sessions.Fork(), _keys.Fork(), _parts.Fork())
+        {
+            FeatureLevel = FeatureLevel,
+            AppliedTime = AppliedTime,
+            Revision = Revision,
+            Policy = Policy
+        };
         fork._history.RestoreCompacted(Revision);
         return fork;
     }
@@ -158,7 +175,7 @@ public sealed partial class BucketState
         return _history.Current.Read(from, maxEvents, page);
     }
 
-    /// <summary>Collects a page of records as they are, or as they were at the moment that is asked for.</summary>
+    /// <summary>Collects a page of records, either current or as of the requested moment.</summary>
     /// <param name="request">The range, the moment, and the bounds of the page.</param>
     /// <param name="page">Receives the records, after those that it already holds.</param>
     public PageRead ReadPage(ScanRequest request, List<PackedRecord> page)
@@ -174,7 +191,7 @@ public sealed partial class BucketState
     {
         AppliedTime = stamp > AppliedTime ? stamp : AppliedTime;
 
-        // What goes with a lease counts, too.
+        // Records removed together with a lease also count towards the limit.
         while (_eventCount < Limits.MaxExpirationsPerCommand && TryGetDue(out var due))
         {
             RemoveRecord(due, ChangeKind.Expired);

@@ -3,9 +3,9 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.StateMachine;
 
-/// <summary>What a bucket tells of itself to a read of <see cref="Key"/>. No such record is stored.</summary>
+/// <summary>The statistics of a bucket, returned by a read of <see cref="Key"/>. No such record is stored.</summary>
 /// <param name="Bytes">The part of <see cref="BucketState.RecordBytes"/> that belongs to the user's records.</param>
-/// <param name="Records">How many records of the user it has.</param>
+/// <param name="Records">The number of user records.</param>
 /// <param name="IsDetached">Whether it is sealed, and no bucket of another keyspace still needs one of its votes.</param>
 public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDetached)
 {
@@ -33,6 +33,14 @@ public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDeta
         BinaryPrimitives.WriteInt64LittleEndian(value, Bytes);
         BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(8), Records);
         value[16] = (byte)(IsDetached ? 1 : 0);
-        return new StoreRecord { Key = Key, Value = value, ValueBytes = value.Length, CreateRevision = Revision.None.Next, ModifyRevision = Revision.None.Next, Version = 1 };
+        return new StoreRecord
+        {
+            Key = Key,
+            Value = value,
+            ValueBytes = value.Length,
+            CreateRevision = Revision.None.Next,
+            ModifyRevision = Revision.None.Next,
+            Version = 1
+        };
     }
 }

@@ -6,7 +6,7 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.StateMachine;
 
-/// <summary>The state of a bucket at one moment, for good: for snapshots, and for reads at a revision while writes go on. Any thread may read it.</summary>
+/// <summary>An immutable view of a bucket's state, for snapshots and for reads at a revision while writes continue. Any thread may read it.</summary>
 public sealed class BucketView
 {
     internal BucketView(BucketLimits limits, ushort featureLevel, WallTime appliedTime, Revision revision)
@@ -20,7 +20,7 @@ public sealed class BucketView
     /// <summary>The bounds of the state.</summary>
     public BucketLimits Limits { get; }
 
-    /// <summary>The feature level that was raised to last.</summary>
+    /// <summary>The feature level.</summary>
     public ushort FeatureLevel { get; }
 
     /// <summary>The latest stamp applied.</summary>

@@ -2,7 +2,7 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.Steps;
 
-/// <summary>Tries compares on records.</summary>
+/// <summary>Evaluates compare guards against records.</summary>
 internal static class Compares
 {
     public static bool Hold(RecordReader records, Guard guard)
@@ -15,7 +15,7 @@ internal static class Compares
         var range = records.Range(guard.Key);
         return guard.Field == CompareField.Count
 
-            // One more than asked for tells as much as all.
+            // Counting one record beyond the operand is enough to decide the comparison.
             ? Holds(guard.Operator, ((ulong)range.Take((int)guard.Number + 1).Count()).CompareTo(guard.Number))
             : range.All(record => Holds(guard, record));
     }

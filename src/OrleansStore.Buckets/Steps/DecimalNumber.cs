@@ -2,13 +2,16 @@ using System.Globalization;
 
 namespace OrleansStore.Buckets.Steps;
 
-/// <summary>Numbers as records hold them: an optional minus and decimal digits. Read here and not by the runtime, whose next version may take more or less, and replicas would differ.</summary>
+/// <summary>
+/// Parses and formats numbers stored in records: an optional minus sign and decimal digits. It does not use the runtime's parser, whose rules could change
+/// between versions and make replicas diverge.
+/// </summary>
 internal static class DecimalNumber
 {
     // The most digits of a 64-bit number; more are refused, even if they are zeros.
     private const int MaxDigits = 19;
 
-    /// <returns>False where the text is no number of 64 bits.</returns>
+    /// <returns>False if the text is not a 64-bit integer.</returns>
     public static bool TryParse(ReadOnlySpan<byte> text, out long number)
     {
         number = 0;

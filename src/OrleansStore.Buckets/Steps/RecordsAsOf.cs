@@ -4,7 +4,7 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.Steps;
 
-/// <summary>The records as they are, or as they were at an earlier moment: those that have changed since are taken from the history.</summary>
+/// <summary>The current records, or the records as of an earlier moment. Records that have changed since are taken from the history.</summary>
 internal sealed class RecordsAsOf
 {
     private readonly RecordReader _records;
@@ -12,19 +12,23 @@ internal sealed class RecordsAsOf
     // The first and the last change since that moment of each key that has changed.
     private readonly Dictionary<StoreKey, (ChangeEvent First, ChangeEvent Last)> _changed = [];
 
-    /// <summary>The records as they are.</summary>
+    /// <summary>Creates a view of the current records.</summary>
     public RecordsAsOf(RecordReader records) => _records = records;
 
-    /// <summary>The records as they were when a command began to change them, after it had let expire what was due.</summary>
-    /// <param name="records">The records as they are.</param>
+    /// <summary>Returns the records as they were after a command's expirations and before its own changes.</summary>
+    /// <param name="records">The current records.</param>
     /// <param name="history">The changes up to now.</param>
     /// <param name="revision">The revision that the command ended at.</param>
-    /// <param name="hasChanged">Whether it is the command's own. Else an earlier one made it, and the command changed nothing.</param>
-    /// <param name="latest">What has changed since, but is not in the history yet: what expired with the command that reads again.</param>
+    /// <param name="hasChanged">
+    /// Whether the command created that revision. If not, the command changed nothing and the revision is an earlier command's.
+    /// </param>
+    /// <param name="latest">Changes that are not in the history yet: the expirations of the command that is being applied.</param>
     public static RecordsAsOf? Begin(RecordReader records, HistoryView history, Revision revision, bool hasChanged, ReadOnlySpan<ChangeEvent> latest)
     {
         var from = hasChanged ? revision : revision.Next;
-        var past = from <= history.Compacted ? null : Collect(records, history, from, change => change.Revision > revision || change.Kind != ChangeKind.Expired);
+        var past = from <= history.Compacted
+            ? null
+            : Collect(records, history, from, change => change.Revision > revision || change.Kind != ChangeKind.Expired);
         foreach (ref readonly var change in latest)
         {
             past?.Add(change);
@@ -33,8 +37,8 @@ internal sealed class RecordsAsOf
         return past;
     }
 
-    /// <summary>The records of a range as they were after a revision, which is not above that of the records.</summary>
-    /// <returns>Null where nobody knows any more.</returns>
+    /// <summary>Returns the records of a range as of a revision, which must not exceed the current one.</summary>
+    /// <returns>Null if the history no longer covers that revision.</returns>
     public static RecordsAsOf? After(RecordReader records, HistoryView history, Revision revision, KeyRange range)
     {
         var past = revision < history.Compacted ? null : Collect(records, history, revision.Next, change => range.Contains(change.StoreKey));
@@ -43,8 +47,8 @@ internal sealed class RecordsAsOf
 
     /// <summary>Finds a record.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="record">The record; not valid where there is none.</param>
-    /// <returns>False where nobody knows any more.</returns>
+    /// <param name="record">The record. Not valid if it did not exist.</param>
+    /// <returns>False if the history lacks the earlier record.</returns>
     public bool TryGet(StoreKey key, out PackedRecord record)
     {
         if (_changed.TryGetValue(key, out var change))
@@ -57,7 +61,7 @@ internal sealed class RecordsAsOf
         return true;
     }
 
-    /// <summary>The records of a range, in key order; null where nobody knows any more.</summary>
+    /// <summary>Returns the records of a range in key order, or null if the history lacks one of the earlier records.</summary>
     public IEnumerable<PackedRecord>? Range(KeyRange range)
     {
         var changed = _changed.Where(change => range.Contains(change.Key)).ToList();
@@ -67,12 +71,15 @@ internal sealed class RecordsAsOf
         }
 
         var previous = changed.Where(change => change.Value.First.Previous.IsValid).OrderBy(change => change.Key).Select(change => change.Value.First.Previous);
-        return changed.Exists(change => change.Value.First.LacksPrevious) ? null : Merge(_records.Range(range).Where(record => !_changed.ContainsKey(KeyOf(record))), previous);
+        return changed.Exists(change => change.Value.First.LacksPrevious)
+            ? null
+            : Merge(_records.Range(range).Where(record => !_changed.ContainsKey(KeyOf(record))), previous);
     }
 
     /// <summary>The records that were deleted since and are not there now, in key order, each as it was when it was deleted.</summary>
     public IEnumerable<PackedRecord> Deleted() =>
-        _changed.Where(static change => change.Value.Last.Kind == ChangeKind.Delete).OrderBy(static change => change.Key).Select(static change => change.Value.Last.Previous);
+        _changed.Where(static change => change.Value.Last.Kind == ChangeKind.Delete).OrderBy(static change => change.Key)
+            .Select(static change => change.Value.Last.Previous);
 
     private static RecordsAsOf Collect(RecordReader records, HistoryView history, Revision from, Func<ChangeEvent, bool> isWanted)
     {

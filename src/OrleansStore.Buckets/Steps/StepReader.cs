@@ -3,13 +3,13 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.Steps;
 
-/// <summary>Performs the reads of a transaction, within what one answer may hold.</summary>
+/// <summary>Performs the reads of a transaction, within the size limits of one response.</summary>
 internal struct StepReader(RecordsAsOf? records)
 {
     private int _recordsLeft = StoreLimits.MaxReadRecords;
     private long _bytesLeft = StoreLimits.MaxReadBytes;
 
-    /// <summary>Reads.</summary>
+    /// <summary>Performs one read step.</summary>
     /// <param name="step">A step that only reads.</param>
     public StepResult Read(Operation step)
     {
