@@ -1,8 +1,8 @@
 namespace OrleansStore.Storage;
 
-/// <summary>The end of one queued append.</summary>
-/// <param name="Bucket">Whose append it was.</param>
-/// <param name="Writer">The writer that queued it; a later activation ignores completions of an earlier one.</param>
-/// <param name="Token">What the caller passed with the append.</param>
-/// <param name="Failure">Null: the append is durable. Otherwise the storage failed and it is unknown whether a restart will find the append.</param>
+/// <summary>The outcome of a queued append.</summary>
+/// <param name="Bucket">The bucket that the append belongs to.</param>
+/// <param name="Writer">The writer that queued it. A later activation ignores the completions of an earlier one.</param>
+/// <param name="Token">The token that the caller passed with the append.</param>
+/// <param name="Failure">Null if the append is durable. Otherwise the storage failed, and the append may or may not be present after a restart.</param>
 public readonly record struct AppendCompletion(BucketId Bucket, WriterEpoch Writer, ulong Token, StoreException? Failure);

@@ -1,15 +1,15 @@
 namespace OrleansStore.Storage;
 
-/// <summary>Whether an append was taken into the queue of the log.</summary>
+/// <summary>Whether the log accepted an append into its queue.</summary>
 public enum AppendStatus
 {
-    /// <summary>It is queued; exactly one completion follows.</summary>
+    /// <summary>The append is queued. Exactly one completion follows.</summary>
     Queued = 1,
 
-    /// <summary>The queue is full. Nothing was queued; <see cref="ILogCompletions.OnCapacity"/> tells when to try again.</summary>
+    /// <summary>The queue is full, and nothing was queued. <see cref="ILogCompletions.OnCapacity"/> signals when to retry.</summary>
     Throttled = 2,
 
-    /// <summary>The disk is nearly full, well below the reserve, and the append carries entries. Nothing was queued; appends without entries are still taken.</summary>
+    /// <summary>Free space is far below the reserve, and the append carries entries. Nothing was queued. Appends without entries are still accepted.</summary>
     DiskFull = 3,
 
     /// <summary>A newer writer of this replica was opened, or this one was closed. Nothing was queued; this activation must stop.</summary>

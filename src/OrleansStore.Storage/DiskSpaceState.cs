@@ -1,14 +1,18 @@
 namespace OrleansStore.Storage;
 
-/// <summary>What the room on the volume allows.</summary>
+/// <summary>The operations that the free space on the volume allows.</summary>
 public enum DiskSpaceState
 {
-    /// <summary>Everything goes on.</summary>
+    /// <summary>All operations are allowed.</summary>
     Ample = 1,
 
-    /// <summary>Below the reserve: client writes are refused with <see cref="ErrorCode.DiskFull"/>; reads, deletes, snapshots and compaction go on.</summary>
+    /// <summary>
+    /// Below the reserve. Client writes are refused with <see cref="ErrorCode.DiskFull"/>. Reads, deletes, snapshots and compaction continue.
+    /// </summary>
     Low = 2,
 
-    /// <summary>Below a quarter of the reserve: the log takes no entries at all, so that what frees space (hard states, compaction, copying forward) still fits.</summary>
+    /// <summary>
+    /// Below a quarter of the reserve. The log accepts no entries, so that the writes that free space (hard states, compaction, copying forward) still fit.
+    /// </summary>
     Critical = 3,
 }

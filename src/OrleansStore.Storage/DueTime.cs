@@ -1,9 +1,9 @@
 namespace OrleansStore.Storage;
 
-/// <summary>When a bucket that is asleep wants to be woken.</summary>
+/// <summary>The time at which a sleeping bucket must be woken.</summary>
 /// <param name="UtcTicks">Units of 100 ns since 0001-01-01 UTC, as in <see cref="DateTimeOffset.UtcTicks"/>; 0 means <see cref="None"/>.</param>
 public readonly record struct DueTime(long UtcTicks)
 {
-    /// <summary>The bucket needs no waking.</summary>
+    /// <summary>The bucket does not need to be woken.</summary>
     public static readonly DueTime None;
 }

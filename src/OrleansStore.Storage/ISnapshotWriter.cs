@@ -4,13 +4,15 @@ namespace OrleansStore.Storage;
 public interface ISnapshotWriter : IAsyncDisposable
 {
     /// <summary>Adds content. Nothing is durable before <see cref="CommitAsync"/>.</summary>
-    /// <param name="data">Any number of bytes; the caller's again on completion.</param>
+    /// <param name="data">Any number of bytes. The caller can reuse the buffer on completion.</param>
     /// <param name="cancellationToken">Checked before anything is written.</param>
-    /// <exception cref="StoreException">The write failed; the snapshot must be disposed and may be taken anew.</exception>
+    /// <exception cref="StoreException">The write failed. Dispose of the writer. The snapshot can then be taken again.</exception>
     ValueTask WriteAsync(ReadOnlyMemory<byte> data, CancellationToken cancellationToken);
 
-    /// <summary>On completion the snapshot, its name included, is durable and the newest of its bucket; older ones are deleted. The log may now be
-    /// compacted up to it (invariant "snapshot before truncation").</summary>
+    /// <summary>
+    /// Commits the snapshot. On completion, the snapshot and its name are durable, it is the bucket's newest snapshot, and older ones are deleted. The log may
+    /// then be compacted up to it (invariant "snapshot before truncation").
+    /// </summary>
     /// <exception cref="StoreException">The snapshot is not durable.</exception>
     ValueTask<SnapshotDescriptor> CommitAsync();
 }

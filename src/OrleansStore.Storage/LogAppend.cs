@@ -2,18 +2,25 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Storage;
 
-/// <summary>What one turn of a bucket makes durable. All parts become durable together or, after a crash, not at all if none was acknowledged.</summary>
+/// <summary>
+/// The changes that one turn of a bucket makes durable. They are atomic: after a crash, an unacknowledged append is either complete or absent.
+/// </summary>
 /// <remarks>The parts take effect in the order of the properties. A part that is null or empty changes nothing.</remarks>
 public readonly record struct LogAppend
 {
-    /// <summary>Forgets all about the bucket: hard state, log, due time. Stands alone in its append. Once it is durable the snapshots are deleted through
-    /// the snapshot store, before anything else is appended; a crash in between is made good when the storage is opened next.</summary>
+    /// <summary>
+    /// Removes the bucket's hard state, log and due time. It must be the only part of its append. Once it is durable, the caller deletes the snapshots through
+    /// the snapshot store before appending anything else. If a crash occurs in between, the removal is completed when the storage is next opened.
+    /// </summary>
     public bool RemovesBucket { get; init; }
 
     /// <summary>The hard state that replaces the stored one.</summary>
     public HardState? HardState { get; init; }
 
-    /// <summary>A snapshot from the leader took the log's place: the log is empty and goes on after this entry. Its snapshot must be durable (invariant "snapshot before truncation").</summary>
+    /// <summary>
+    /// The last entry of a snapshot from the leader that replaces the log. The log becomes empty and continues after this entry. The snapshot must be durable
+    /// (invariant "snapshot before truncation").
+    /// </summary>
     public EntryId? InstalledSnapshot { get; init; }
 
     /// <summary>Consecutive entries. The first one continues the stored log, or overwrites it from that index on (Raft section 5.3). Only read
@@ -23,7 +30,9 @@ public readonly record struct LogAppend
     /// <summary>Drops the log up to and including this entry. A snapshot that covers it must be durable (invariant "snapshot before truncation").</summary>
     public EntryId? CompactedTo { get; init; }
 
-    /// <summary>Whether what follows gives back more room than this takes: then it is taken also where entries are refused because the disk is nearly full.</summary>
+    /// <summary>
+    /// Whether the append leads to freeing more space than it uses. Such an append is accepted even when entries are refused because the disk is nearly full.
+    /// </summary>
     public bool MakesRoom { get; init; }
 
     /// <summary>The due time that replaces the stored one.</summary>

@@ -1,7 +1,9 @@
 namespace OrleansStore.Storage;
 
-/// <summary>What opening a replica's storage gives.</summary>
+/// <summary>The result of opening a replica's storage.</summary>
 /// <param name="Log">The writer; it keeps nothing of <paramref name="State"/> in memory.</param>
-/// <param name="State">What storage holds; the caller's.</param>
-/// <param name="Claim">The right to speak for the replica. Until <see cref="IReplicaClaim.WaitAsync"/> has ended an earlier activation elsewhere may still hold it.</param>
+/// <param name="State">The stored state, which the caller owns.</param>
+/// <param name="Claim">
+/// The ownership lease for the replica. An earlier activation in another process may still hold it until <see cref="IReplicaClaim.WaitAsync"/> completes.
+/// </param>
 public readonly record struct OpenedReplica(IReplicaLog Log, LogState State, IReplicaClaim Claim);

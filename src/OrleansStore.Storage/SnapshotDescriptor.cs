@@ -2,7 +2,7 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Storage;
 
-/// <summary>The handle of a durable snapshot: what consensus and the leader's transfer know of it, never its bytes.</summary>
+/// <summary>The handle of a durable snapshot, as used by consensus and by the leader's snapshot transfer. It does not contain the snapshot's bytes.</summary>
 /// <param name="Bucket">The bucket.</param>
 /// <param name="Revision">The bucket's revision as of the snapshot.</param>
 /// <param name="Metadata">Index, term and configuration as of the snapshot.</param>

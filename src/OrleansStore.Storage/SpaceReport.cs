@@ -1,8 +1,8 @@
 namespace OrleansStore.Storage;
 
-/// <summary>How much room a volume had when it was last measured, and how much is kept free.</summary>
-/// <param name="State">What that allows.</param>
-/// <param name="AvailableBytes">What may still be written.</param>
-/// <param name="ReserveBytes">Below so much client writes are refused.</param>
+/// <summary>The free space of a volume at the last measurement, and its reserve.</summary>
+/// <param name="State">The operations that the free space allows.</param>
+/// <param name="AvailableBytes">The number of bytes that can still be written.</param>
+/// <param name="ReserveBytes">The free space below which client writes are refused.</param>
 /// <param name="VolumeBytes">The size of the volume.</param>
 public readonly record struct SpaceReport(DiskSpaceState State, long AvailableBytes, long ReserveBytes, long VolumeBytes);

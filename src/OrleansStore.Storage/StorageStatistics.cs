@@ -1,6 +1,6 @@
 namespace OrleansStore.Storage;
 
-/// <summary>Counters and gauges of one storage since it was opened; what metrics show.</summary>
+/// <summary>The counters and gauges of a storage since it was opened, as published in the metrics.</summary>
 public readonly record struct StorageStatistics
 {
     /// <summary>Batches made durable, with one fsync each.</summary>
@@ -12,7 +12,7 @@ public readonly record struct StorageStatistics
     /// <summary>Bytes of batches written.</summary>
     public long BytesWritten { get; init; }
 
-    /// <summary>Bytes of live records copied forward so that old segments could go.</summary>
+    /// <summary>Bytes of live records copied forward so that old segments could be deleted.</summary>
     public long BytesCopiedForward { get; init; }
 
     /// <summary>Bytes that wait for the next batch.</summary>
@@ -27,7 +27,7 @@ public readonly record struct StorageStatistics
     /// <summary>Bytes of log records that are still needed.</summary>
     public long LiveBytes { get; init; }
 
-    /// <summary>The room on the volume; the default where storage cannot measure it.</summary>
+    /// <summary>The free space on the volume, or the default value if the storage cannot measure it.</summary>
     public SpaceReport Space { get; init; }
 
     /// <summary>Buckets that storage knows.</summary>

@@ -2,7 +2,9 @@ using System.Text;
 
 namespace OrleansStore.Storage;
 
-/// <summary>Whose data a folder holds. Every file is checked against it before its content is used (invariant "checked before use").</summary>
+/// <summary>
+/// Identifies the owner of the data in a folder. Every file is checked against it before its content is used (invariant "checked before use").
+/// </summary>
 public sealed record StoreIdentity
 {
     /// <summary>The longest datacenter name, in UTF-8 bytes.</summary>
@@ -43,7 +45,7 @@ public sealed record StoreIdentity
     internal static bool IsName(string text) =>
         text.Length is > 0 and <= MaxDatacenterBytes && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
 
-    /// <summary>Refuses a file that belongs to somebody else.</summary>
+    /// <summary>Throws if a file belongs to another store, datacenter or incarnation.</summary>
     internal void Require(string file, StoreId storeId, ulong incarnation, string datacenter)
     {
         RequireEqual(file, "store id", StoreId.ToString(), storeId.ToString());

@@ -1,6 +1,8 @@
 namespace OrleansStore.Storage;
 
-/// <summary>Counts the writers of one replica's storage: each opening takes a higher one, and writes of lower ones are refused (invariant "one writer per replica").</summary>
+/// <summary>
+/// Numbers the writers of a replica's storage. Each open takes a higher epoch, and writes with a lower one are refused (invariant "one writer per replica").
+/// </summary>
 /// <param name="Value">The raw number; 0 is no writer.</param>
 public readonly record struct WriterEpoch(ulong Value)
 {

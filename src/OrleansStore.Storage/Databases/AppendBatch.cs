@@ -4,7 +4,7 @@ using OrleansStore.Storage.Log;
 
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>What waits for the next flush: one change per bucket, and who is told when it is durable.</summary>
+/// <summary>The appends for the next flush: one merged change per bucket, and the completions to report once it is durable.</summary>
 /// <remarks>Not safe for concurrent use: callers hold the log's lock while it fills, and the loop owns it while it is written.</remarks>
 internal sealed class AppendBatch
 {
@@ -14,24 +14,24 @@ internal sealed class AppendBatch
     private readonly List<QueuedCompletion> _completions = [];
     private readonly List<Entry> _copied = [];
 
-    // Entry data are slices of it. One that was full is left to the slices it has, and a larger one takes its place.
+    // The entries' data are slices of this buffer. When it is full, a larger one replaces it, and existing slices keep the old one alive.
     private byte[] _bytes = new byte[InitialBytes];
     private int _used;
 
-    /// <summary>What the appends count for against the bound of the queue.</summary>
+    /// <summary>The size of the appends, as counted against the queue limit.</summary>
     public long SizeBytes { get; private set; }
 
     /// <summary>When the first append came in, as a timestamp of the log's clock.</summary>
     public long FirstQueuedAt { get; set; }
 
-    /// <summary>Whether neither a change nor a completion waits.</summary>
+    /// <summary>Whether the batch has no changes and no completions.</summary>
     public bool IsEmpty => _completions.Count == 0;
 
     public IReadOnlyCollection<BucketChange> Changes => _changes.Values;
 
     public ReadOnlySpan<QueuedCompletion> Completions => CollectionsMarshal.AsSpan(_completions);
 
-    /// <summary>Copies an append, and whom to tell of it.</summary>
+    /// <summary>Copies an append into the batch and records its completion.</summary>
     public void Add(ReplicaWriter writer, in LogAppend append, in AppendRules.CheckedAppend result, in QueuedCompletion completion)
     {
         if (!_changes.TryGetValue(writer.Bucket, out var change))

@@ -3,41 +3,43 @@ using OrleansStore.Storage.Log;
 
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>What the appends of one bucket in one flush come to: the last value of everything, and the entries that are left.</summary>
-/// <remarks>Appends are merged in the order in which they take effect, so that one statement can write what took many.</remarks>
+/// <summary>The net effect of one bucket's appends in a flush: the last value of each field, and the remaining entries.</summary>
+/// <remarks>Appends are merged in the order in which they take effect, so that one statement can write many appends.</remarks>
 internal sealed class BucketChange(ReplicaWriter writer)
 {
-    /// <summary>The writer; a flush never holds two writers of a bucket, because a new one is opened only after what the old one queued is written.</summary>
+    /// <summary>
+    /// The writer. A flush never contains two writers of a bucket, because a new writer is opened only after the old one's queued appends are written.
+    /// </summary>
     public ReplicaWriter Writer => writer;
 
     /// <summary>The hard state that replaces the stored one; null for none.</summary>
     public HardState? HardState { get; private set; }
 
-    /// <summary>The new compaction point; null where it stays.</summary>
+    /// <summary>The new compaction point, or null if it is unchanged.</summary>
     public EntryId? CompactedTo { get; private set; }
 
-    /// <summary>The new due time; null where it stays.</summary>
+    /// <summary>The new due time, or null if it is unchanged.</summary>
     public DueTime? DueTime { get; private set; }
 
     /// <summary>Entries to write, with consecutive indexes. They replace stored ones of the same index.</summary>
     public List<Entry> Entries { get; } = [];
 
-    /// <summary>The last index of the log afterwards: stored entries above it go.</summary>
+    /// <summary>The last index of the log after the change. Stored entries above it are deleted.</summary>
     public LogIndex LastIndex { get; private set; }
 
-    /// <summary>The index of the compaction point afterwards: stored entries up to it go.</summary>
+    /// <summary>The compaction index after the change. Stored entries up to it are deleted.</summary>
     public LogIndex CompactedIndex { get; private set; }
 
-    /// <summary>Whether stored entries may have to go or be replaced; false where entries are only added.</summary>
+    /// <summary>Whether stored entries may need to be deleted or replaced. False if entries are only appended.</summary>
     public bool MustTrim { get; private set; }
 
-    /// <summary>Whether the snapshots go, too.</summary>
+    /// <summary>Whether the bucket is removed, including its snapshots.</summary>
     public bool RemovesBucket { get; private set; }
 
-    /// <summary>Takes the next append in.</summary>
-    /// <param name="append">The append. Of its entries the data are kept.</param>
-    /// <param name="result">What the rules say of it.</param>
-    /// <param name="entries">Its entries, with data that nobody changes.</param>
+    /// <summary>Merges the next append into this change.</summary>
+    /// <param name="append">The append.</param>
+    /// <param name="result">The result of validating the append.</param>
+    /// <param name="entries">The entries of the append. Their data are retained and must not be modified.</param>
     public void Merge(in LogAppend append, in AppendRules.CheckedAppend result, ReadOnlySpan<Entry> entries)
     {
         if (append.RemovesBucket)

@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>Names the claim of one run of one silo. Never used again once it is gone.</summary>
+/// <summary>Identifies a claim of one run of a silo. An id is never reused after its claim has ended.</summary>
 internal readonly record struct ClaimId(Guid Value)
 {
-    /// <summary>Draws one; the source must not repeat in any process.</summary>
+    /// <summary>Generates an id. The random source must not repeat values, even across processes.</summary>
     public static ClaimId Draw(IRandomSource random)
     {
         Span<byte> bytes = stackalloc byte[16];

@@ -2,13 +2,13 @@ using Microsoft.Extensions.Logging;
 
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>What storage on a database is given from outside.</summary>
-/// <param name="Database">The database port; owned by whoever made it.</param>
-/// <param name="Options">The bounds; validated.</param>
+/// <summary>The external dependencies of storage on a database.</summary>
+/// <param name="Database">The database, which is owned by its creator.</param>
+/// <param name="Options">The validated options.</param>
 /// <param name="Scheduler">Runs the loops of claims and flushes. They await the database and never block.</param>
-/// <param name="Time">The clocks: its timestamps are the monotonic clock that claims are counted on.</param>
-/// <param name="Random">Draws the ids of claims: in production a cryptographic source, since these must never repeat. Used from one thread at a time.</param>
-/// <param name="Logger">Where to say what an operator should know.</param>
+/// <param name="Time">The clocks. The timestamps are the monotonic clock for claims.</param>
+/// <param name="Random">Generates claim ids. They must never repeat, so production uses a cryptographic source. Used from one thread at a time.</param>
+/// <param name="Logger">The logger for messages to the operator.</param>
 internal sealed record DatabaseEnvironment(
     IReplicaDatabase Database, DatabaseOptions Options, TaskScheduler Scheduler, TimeProvider Time, IRandomSource Random, ILogger Logger)
 {
@@ -17,13 +17,15 @@ internal sealed record DatabaseEnvironment(
 
     public MonotonicTime Now => new(Time.GetElapsedTime(0).Ticks);
 
-    /// <summary>How long to wait before a call is repeated for the n-th time, from 0.</summary>
+    /// <summary>Returns the delay before a retry. Attempts are numbered from 0.</summary>
     public static TimeSpan DelayBefore(int attempt) => attempt >= 5 ? LongestDelay : FirstDelay * (1 << attempt);
 
     public Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken) => Task.Delay(delay, Time, cancellationToken);
 
-    /// <summary>Repeats a call while it fails transiently, for as long as <see cref="DatabaseOptions.RetryFor"/>. Only for calls that may take effect twice.</summary>
-    /// <exception cref="StoreException">The last failure; transient where the time ran out.</exception>
+    /// <summary>
+    /// Retries a call after transient failures, for up to <see cref="DatabaseOptions.RetryFor"/>. Use it only for calls that are safe to execute twice.
+    /// </summary>
+    /// <exception cref="StoreException">The last failure. It is transient if the retry time ran out.</exception>
     public async ValueTask<T> RetryAsync<T>(Func<CancellationToken, ValueTask<T>> call, CancellationToken cancellationToken)
     {
         var end = Now + Options.RetryFor;

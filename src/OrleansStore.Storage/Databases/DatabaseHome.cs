@@ -3,15 +3,17 @@ using OrleansStore.Storage.Folders;
 
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>The database of one datacenter, claimed for this silo: what a locked data folder is on files. Knows whose data it is.</summary>
-/// <remarks>The claim is renewed from the opening to the disposal. A database that was wiped holds no record and no identity, and so becomes a new incarnation.</remarks>
+/// <summary>
+/// The database of one datacenter, claimed for this silo, together with the identity of its store. It is the counterpart of a locked data folder.
+/// </summary>
+/// <remarks>The claim is renewed until this object is disposed of. A wiped database has no identity, so it becomes a new incarnation.</remarks>
 public sealed partial class DatabaseHome : IAsyncDisposable
 {
     private const string HistoryText = "history";
     private const string OriginText = "origin";
     private const string AcceptedText = "accepted";
 
-    // Under which possession of the claim this silo may replace the record; null where it may not.
+    // The link ownership whose claim term allows this silo to replace the record, or null if it may not.
     private volatile LinkHolding? _links;
     private volatile StoreIdentity? _identity;
 
@@ -23,25 +25,30 @@ public sealed partial class DatabaseHome : IAsyncDisposable
         Doubt = doubt;
     }
 
-    /// <summary>Which database it is, in words without secrets.</summary>
+    /// <summary>A description of the database, without secrets.</summary>
     public string Name => Environment.Database.Name;
 
-    /// <summary>Whose data it holds, as of the last look at the record; null while it is empty: nothing may be served from it before its store is known.</summary>
+    /// <summary>
+    /// The identity of the store as of the last read of the record, or null while the database is empty. Nothing may be served until it is known.
+    /// </summary>
     public StoreIdentity? Identity => _identity;
 
-    /// <summary>Why the database may have forgotten what it had confirmed, in words; null where nothing speaks for it. As of the opening, or of the last <see cref="FindDoubtAsync"/>; see <see cref="ClearDoubt"/>.</summary>
+    /// <summary>
+    /// The reason to suspect that the database has lost confirmed writes, or null if there is none. It is set on opening and by <see cref="FindDoubtAsync"/>.
+    /// See also <see cref="ClearDoubt"/>.
+    /// </summary>
     public string? Doubt { get; private set; }
 
     internal DatabaseEnvironment Environment { get; }
 
     internal SiloClaim Claim { get; }
 
-    /// <summary>Checks the schema, takes a claim and reads whose data it is.</summary>
-    /// <param name="environment">The database, which is owned from now on, and the rest of the outside.</param>
-    /// <param name="cancellationToken">Ends the opening.</param>
+    /// <summary>Checks the schema, takes a claim and reads the store's identity.</summary>
+    /// <param name="environment">The database, which this call takes ownership of, and the other dependencies.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="ArgumentException">An option is out of range.</exception>
     /// <exception cref="StoreException">The database cannot be reached or used, or is in use.</exception>
-    /// <exception cref="CorruptionException">The identity is damaged, or missing beside data.</exception>
+    /// <exception cref="CorruptionException">The identity is damaged, or is missing although the database contains data.</exception>
     internal static async ValueTask<DatabaseHome> OpenAsync(DatabaseEnvironment environment, CancellationToken cancellationToken)
     {
         SiloClaim? claim = null;
@@ -57,7 +64,7 @@ public sealed partial class DatabaseHome : IAsyncDisposable
                 cancellationToken);
             claim = await SiloClaim.TakeAsync(environment, cancellationToken);
 
-            // In this order: another silo may be setting the store up, and that writes the identity before any bucket.
+            // The order matters. Another silo may be initializing the store, and it writes the identity before any bucket.
             var isUsed = (await environment.RetryAsync(environment.Database.ListAsync, cancellationToken)).Any(replica => !replica.IsEmpty);
             var identity = Decode(environment, await environment.RetryAsync(environment.Database.ReadHomeAsync, cancellationToken));
             if (identity is null && isUsed)
@@ -80,25 +87,27 @@ public sealed partial class DatabaseHome : IAsyncDisposable
         }
     }
 
-    /// <summary>Reads the formation record, and <see cref="Identity"/> anew: another silo may have written both.</summary>
-    /// <returns>Null where there is none.</returns>
-    /// <exception cref="StoreException">The database cannot be reached; or <see cref="ErrorCode.DataOutdated"/>: another silo has emptied it.</exception>
+    /// <summary>Reads the formation record and refreshes <see cref="Identity"/>, because another silo may have written both.</summary>
+    /// <returns>The record, or null if there is none.</returns>
+    /// <exception cref="StoreException">The database cannot be reached, or another silo has wiped it (<see cref="ErrorCode.DataOutdated"/>).</exception>
     public async ValueTask<byte[]?> ReadRecordAsync()
     {
         var row = await Environment.RetryAsync(Environment.Database.ReadHomeAsync, CancellationToken.None);
         if (_identity is not null && row.Identity is null)
         {
-            throw new StoreException(ErrorCode.DataOutdated, $"{Name} was emptied by another silo, because it had been put back to an earlier time: this one has to start anew.");
+            throw new StoreException(
+                ErrorCode.DataOutdated,
+                $"{Name} was emptied by another silo, because it had been put back to an earlier time: this one has to start anew.");
         }
 
         _identity ??= Decode(Environment, row);
         return row.Record;
     }
 
-    /// <summary>Tries to make this silo the one that holds the links of its datacenter, and that alone may replace the formation record.</summary>
-    /// <remarks>It stays that until its claim is gone: released, or run out and noticed by another silo.</remarks>
-    /// <param name="cancellationToken">Ends the call.</param>
-    /// <returns>Null where another silo holds them.</returns>
+    /// <summary>Tries to make this silo the holder of its datacenter's links. Only the holder may replace the formation record.</summary>
+    /// <remarks>The silo remains the holder until its claim is released, or expires and is deleted by another silo.</remarks>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>Null if another silo holds the links.</returns>
     /// <exception cref="StoreException">The database cannot be reached.</exception>
     public async ValueTask<LinkHolding?> TryHoldLinksAsync(CancellationToken cancellationToken)
     {
@@ -108,15 +117,17 @@ public sealed partial class DatabaseHome : IAsyncDisposable
     }
 
     /// <summary>Replaces the formation record, atomically; durable on completion.</summary>
-    /// <exception cref="StoreException">The database cannot be reached: which of the two records it holds is not known; or the claim was lost, or is shared and another silo holds the links:
-    /// then it holds the old one.</exception>
+    /// <exception cref="StoreException">
+    /// The database cannot be reached, in which case it may hold either record. Or the claim was lost, or the database is shared and another silo holds the
+    /// links, in which case it keeps the old record.
+    /// </exception>
     public ValueTask WriteRecordAsync(byte[] record)
     {
         ArgumentNullException.ThrowIfNull(record);
         return WriteAsync(new HomeRow(record, null));
     }
 
-    /// <summary>Sets up an empty database for a store. On completion that is durable.</summary>
+    /// <summary>Initializes an empty database for a store. The change is durable on completion.</summary>
     /// <exception cref="InvalidOperationException">It is not empty.</exception>
     /// <exception cref="StoreException">The database cannot be reached, or the claim was lost.</exception>
     public async ValueTask InitializeAsync(StoreIdentity identity)
@@ -131,15 +142,20 @@ public sealed partial class DatabaseHome : IAsyncDisposable
         _identity = identity;
     }
 
-    /// <summary>Reads the history of the data; null where there is none. It stands beside the identity, where releases that do not know it pass over it.</summary>
+    /// <summary>Reads the history of the data, or null if there is none. It is stored with the identity, in a field that older releases ignore.</summary>
     /// <exception cref="StoreException">The database cannot be reached.</exception>
     public async ValueTask<byte[]?> ReadHistoryAsync() => await ReadTextAsync(Environment, HistoryText) is { } text ? Convert.FromBase64String(text) : null;
 
-    /// <summary>Replaces the history, and notes which database it is; durable on completion. While there is a <see cref="Doubt"/> the note stays, so that the next start has it, too.</summary>
+    /// <summary>
+    /// Durably replaces the history and records the database's origin. While there is a <see cref="Doubt"/>, the old origin is kept, so that the next start
+    /// finds the same doubt.
+    /// </summary>
     /// <param name="history">The history.</param>
-    /// <param name="isOutdated">Whether it says that the database has forgotten something.</param>
+    /// <param name="isOutdated">Whether the history states that the database has lost writes.</param>
     /// <exception cref="InvalidOperationException">The database was not initialised.</exception>
-    /// <exception cref="StoreException">As <see cref="WriteRecordAsync"/>; or <see cref="ErrorCode.DataOutdated"/>: the database has forgotten something, which the history does not say.</exception>
+    /// <exception cref="StoreException">
+    /// As for <see cref="WriteRecordAsync"/>, or <see cref="ErrorCode.DataOutdated"/> if the database has lost writes and the history does not state that.
+    /// </exception>
     public async ValueTask WriteHistoryAsync(byte[] history, bool isOutdated)
     {
         ArgumentNullException.ThrowIfNull(history);
@@ -148,7 +164,8 @@ public sealed partial class DatabaseHome : IAsyncDisposable
             ? present.ToString()
             : await ReadTextAsync(Environment, OriginText);
 
-        // A server that took over while this process ran may lack what the one before had confirmed. Only where it does not, the next start may take it for what it was.
+        // After a failover during this run, the new server may lack writes that the old one confirmed. Record its origin as trusted for the next start only if
+        // nothing is missing.
         if (!isOutdated && Claim.Holder is { } holder && await holder.FindForgottenAsync(isForClaim: false, CancellationToken.None) is { } forgotten)
         {
             throw new StoreException(ErrorCode.DataOutdated, forgotten);
@@ -158,22 +175,26 @@ public sealed partial class DatabaseHome : IAsyncDisposable
         await WriteAsync(new HomeRow(null, StoreFile.Encode(identity, texts)));
     }
 
-    /// <summary>Looks again whether the database may have forgotten what it had confirmed: its server may have failed over since this silo opened it, and another silo may have settled that.</summary>
+    /// <summary>
+    /// Checks again whether the database may have lost confirmed writes. Its server may have failed over since this silo opened it, or another silo may have
+    /// resolved the doubt.
+    /// </summary>
     /// <returns><see cref="Doubt"/>.</returns>
     /// <exception cref="StoreException">The database cannot be reached.</exception>
     public async ValueTask<string?> FindDoubtAsync()
     {
         var found = Identity is null ? null : await CompareOriginsAsync(Environment);
-        if (found is not null && Doubt is null && Claim.Holder is { HasConfirmed: true } holder && await holder.FindForgottenAsync(isForClaim: false, CancellationToken.None) is null)
+        if (found is not null && Doubt is null && Claim.Holder is { HasConfirmed: true } holder
+            && await holder.FindForgottenAsync(isForClaim: false, CancellationToken.None) is null)
         {
-            // This process has written to the server before, and finds its last flush on the present one.
+            // This process wrote to the previous server, and its last flush is present on the current one.
             found = null;
         }
 
         return Doubt = found;
     }
 
-    /// <summary>Notes that nothing was forgotten; durable with the next history.</summary>
+    /// <summary>Records that no writes were lost. This becomes durable with the next history write.</summary>
     public void ClearDoubt() => Doubt = null;
 
     /// <summary>Records that an operator accepts the data as they are. The note lasts until the next history is written.</summary>
@@ -200,17 +221,21 @@ public sealed partial class DatabaseHome : IAsyncDisposable
     internal async ValueTask<bool> IsAcceptedAsync() =>
         await ReadTextAsync(Environment, AcceptedText) is not null && await CompareOriginsAsync(Environment, AcceptedText) is null;
 
-    /// <summary>Deletes all data, so that the datacenter joins its store anew. On completion that is durable.</summary>
-    /// <exception cref="StoreException">As <see cref="WriteRecordAsync"/>; or <see cref="ErrorCode.DataFolderInUse"/>: a silo still has buckets open, and nothing was deleted.</exception>
+    /// <summary>Durably deletes all data, so that the datacenter rejoins its store.</summary>
+    /// <exception cref="StoreException">
+    /// As <see cref="WriteRecordAsync"/>; or <see cref="ErrorCode.DataFolderInUse"/>: a silo still has buckets open, and nothing was deleted.
+    /// </exception>
     public ValueTask WipeAsync() => WipeAsync(record: null);
 
-    /// <summary>The same, and leaves a formation record in the empty database.</summary>
+    /// <summary>Durably deletes all data, and leaves a formation record in the empty database.</summary>
     /// <param name="record">The record; null for none.</param>
     /// <exception cref="StoreException">As <see cref="WipeAsync()"/>.</exception>
     public async ValueTask WipeAsync(byte[]? record)
     {
         var term = WritingTerm;
-        var outcome = term is null ? WipeOutcome.ClaimLost : await Environment.RetryAsync(token => Environment.Database.WipeAsync(term.Id, record, token), CancellationToken.None);
+        var outcome = term is null
+            ? WipeOutcome.ClaimLost
+            : await Environment.RetryAsync(token => Environment.Database.WipeAsync(term.Id, record, token), CancellationToken.None);
         if (outcome == WipeOutcome.InUse)
         {
             throw new StoreException(ErrorCode.DataFolderInUse, $"a silo still has buckets of {Name} open", isTransient: true);
@@ -224,22 +249,23 @@ public sealed partial class DatabaseHome : IAsyncDisposable
         _identity = null;
     }
 
-    /// <summary>Releases the claim and closes the connections. Storage that was opened on it is disposed of first.</summary>
+    /// <summary>Releases the claim and closes the connections. Dispose of any storage opened on this database first.</summary>
     public async ValueTask DisposeAsync()
     {
         await Claim.DisposeAsync();
         await Environment.Database.DisposeAsync();
     }
 
-    // The claim under which the links were taken, not the present one: where the two differ, another silo may hold them by now.
+    // Use the term under which the links were taken, not the current one. If they differ, another silo may hold the links by now.
     private ClaimTerm? WritingTerm => Environment.Options.IsExclusive ? Claim.Term : _links?.Term;
 
     private async ValueTask WriteAsync(HomeRow row)
     {
         var term = WritingTerm;
 
-        // The same row twice is the same as once.
-        var isWritten = term is not null && await Environment.RetryAsync(token => Environment.Database.WriteHomeAsync(term.Id, row, token), CancellationToken.None);
+        // Writing the row is idempotent, so it is safe to retry.
+        var isWritten = term is not null
+            && await Environment.RetryAsync(token => Environment.Database.WriteHomeAsync(term.Id, row, token), CancellationToken.None);
         if (!isWritten)
         {
             throw ClaimLost();
@@ -267,7 +293,9 @@ public sealed partial class DatabaseHome : IAsyncDisposable
     }
 
     private static async ValueTask<string?> ReadTextAsync(DatabaseEnvironment environment, string name) =>
-        (await environment.RetryAsync(environment.Database.ReadHomeAsync, CancellationToken.None)).Identity is { } bytes ? StoreFile.FindText(bytes, name) : null;
+        (await environment.RetryAsync(environment.Database.ReadHomeAsync, CancellationToken.None)).Identity is { } bytes
+            ? StoreFile.FindText(bytes, name)
+            : null;
 
     private static StoreIdentity? Decode(DatabaseEnvironment environment, in HomeRow row) =>
         row.Identity is { } bytes ? StoreFile.Decode(environment.Database.Name, bytes) : null;

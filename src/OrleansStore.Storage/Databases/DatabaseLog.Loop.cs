@@ -32,7 +32,8 @@ internal sealed partial class DatabaseLog
 #pragma warning restore CA1031
         {
             Poison(new StoreException(
-                ErrorCode.StorageFailed, $"The log in {_environment.Database.Name} failed and accepts nothing until a restart: {exception.Message}", false, exception));
+                ErrorCode.StorageFailed, $"The log in {_environment.Database.Name} failed and accepts nothing until a restart: {exception.Message}",
+                false, exception));
         }
 
         if (Failing() is { } failure)
@@ -95,7 +96,7 @@ internal sealed partial class DatabaseLog
         return true;
     }
 
-    /// <summary>Writes a batch. On completion each bucket's part is durable, or the bucket is among the fenced ones.</summary>
+    /// <summary>Writes a batch. On completion, each bucket's change is durable or the bucket is in the fenced set.</summary>
     private async ValueTask WriteAsync(AppendBatch batch)
     {
         var number = ++_lastNumber;
@@ -123,7 +124,7 @@ internal sealed partial class DatabaseLog
                     _pending.Remove(bucket);
                 }
 
-                // What was not written has a newer writer, or an attempt of which nothing was heard has written it.
+                // A bucket that was not written either has a newer writer, or was written by an earlier attempt whose response was lost.
                 isUncertain = _pending.Count > 0;
             }
             catch (StoreException reason) when (reason.IsTransient)
@@ -150,10 +151,11 @@ internal sealed partial class DatabaseLog
         }
     }
 
-    /// <summary>Finds out which buckets were written after all, and which have a newer writer.</summary>
+    /// <summary>Determines which pending buckets have already been written and which have a newer writer.</summary>
     private async ValueTask SettleAsync(long number)
     {
-        // The connection is a new one, perhaps to another server. 1. Does it have what was confirmed? 2. Only then what is under way is looked for, or sent there.
+        // The connection is new and may lead to another server. Check that the server has the last confirmed flush before looking up or resending the pending
+        // changes.
         if (LastConfirmed is { } confirmed
             && HasForgotten(confirmed, await _environment.Database.InspectAsync([confirmed.Writer.Bucket], _abandon.Token) is [var found] ? found : null))
         {
@@ -164,7 +166,8 @@ internal sealed partial class DatabaseLog
         if (traces.Count < _pending.Count)
         {
             throw new StoreException(
-                ErrorCode.StorageFailed, $"{_environment.Database.Name} has {traces.Count} of {_pending.Count} buckets that this silo had opened: somebody has removed data from it.");
+                ErrorCode.StorageFailed,
+                $"{_environment.Database.Name} has {traces.Count} of {_pending.Count} buckets that this silo had opened: somebody has removed data from it.");
         }
 
         foreach (var trace in traces)
@@ -274,7 +277,7 @@ internal sealed partial class DatabaseLog
         }
         catch (StoreException reason) when (reason.IsTransient)
         {
-            // A hold that stays is found by the claim's loop as soon as somebody else wants the bucket.
+            // The claim loop releases a remaining hold as soon as another silo opens the bucket.
             LogNotReleased(_environment.Database.Name, reason.Message);
         }
     }

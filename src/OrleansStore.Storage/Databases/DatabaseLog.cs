@@ -5,13 +5,13 @@ using OrleansStore.Storage.Log;
 
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>The log of all buckets of a silo on a database: one statement and one commit make durable what all of them queued meanwhile.</summary>
+/// <summary>The log of all buckets of a silo in a database. One statement and one commit make the queued appends of all buckets durable.</summary>
 /// <remarks>
-/// <para>At most one flush is under way; whatever arrives meanwhile is the next. A flush has a number and takes effect at most once per bucket, so that it may be repeated when nobody
-/// knows what became of it: 1. the connection is dropped, 2. what is stored under the epoch is read again, after whatever the old connection was doing has ended, 3. only what is missing is
-/// sent once more.</para>
-/// <para>Invariants: (1) an append is reported durable only after the commit that holds it was confirmed, or was found. (2) A bucket whose writer was superseded fails alone. (3) While the
-/// database is away nothing fails: appends wait in a bounded queue. (4) After a failure that no repetition heals everything fails with the first reason.</para>
+/// <para>At most one flush is in progress, and appends that arrive during it form the next one. Each flush has a number and takes effect at most once per
+/// bucket, so it can be retried after an unknown outcome: (1) the connection is closed, (2) the state stored under the writer epoch is read again once any
+/// statement on the old connection has finished, and (3) only the missing changes are resent.</para> <para>Invariants: (1) An append is reported as durable
+/// only after its commit was confirmed or found in the database. (2) A superseded writer fails only its own bucket. (3) Nothing fails while the database is
+/// unavailable: appends wait in a bounded queue. (4) After a permanent failure, every operation fails with the first error.</para>
 /// </remarks>
 internal sealed partial class DatabaseLog : IAsyncDisposable
 {
@@ -26,7 +26,7 @@ internal sealed partial class DatabaseLog : IAsyncDisposable
     private readonly CancellationTokenSource _abandon = new();
     private readonly Task _loop;
 
-    // Guards what follows.
+    // Guards the fields below.
     private readonly Lock _gate = new();
     private AppendBatch _filling = new();
     private AppendBatch _writing = new();
@@ -37,17 +37,17 @@ internal sealed partial class DatabaseLog : IAsyncDisposable
     private bool _isWriting;
     private StorageStatistics _statistics;
 
-    // One of the writers of the last flush that was confirmed: commits are kept in their order, so who has this one has all before it.
+    // One writer of the last confirmed flush. Commits are ordered, so a server that has this flush also has all earlier ones.
     private volatile StrongBox<FlushTrace>? _lastConfirmed;
     private volatile string? _impediment;
 
-    // When the database last had no room; null where it always had. Guarded by _gate.
+    // When the database last reported a full disk, or null if it never has. Guarded by _gate.
     private long? _fullAt;
 
-    /// <param name="environment">The database, and the rest of the outside.</param>
-    /// <param name="claim">The claim under which writers speak.</param>
-    /// <param name="completions">Where appends are reported.</param>
-    /// <param name="observer">Hears of each bucket's part of a flush.</param>
+    /// <param name="environment">The database and the other dependencies.</param>
+    /// <param name="claim">The claim that the writers act under.</param>
+    /// <param name="completions">Receives the outcomes of appends.</param>
+    /// <param name="observer">Receives the outcome of each bucket's change in a flush.</param>
     public DatabaseLog(DatabaseEnvironment environment, SiloClaim claim, ILogCompletions completions, IFlushObserver observer)
     {
         _environment = environment;
@@ -69,24 +69,27 @@ internal sealed partial class DatabaseLog : IAsyncDisposable
         }
     }
 
-    /// <summary>A part of the last flush that the database has confirmed; null before the first.</summary>
+    /// <summary>One bucket's trace of the last confirmed flush, or null before the first flush.</summary>
     public FlushTrace? LastConfirmed => _lastConfirmed?.Value;
 
     /// <summary>Whether a database lacks a flush that it had confirmed.</summary>
     /// <param name="confirmed">The flush.</param>
-    /// <param name="found">What it has of that bucket; null for nothing.</param>
-    public static bool HasForgotten(in FlushTrace confirmed, FlushTrace? found) => found is not { } trace || trace.Writer.Epoch.Value < confirmed.Writer.Epoch.Value
+    /// <param name="found">The database's current trace for that bucket, or null if it has none.</param>
+    public static bool HasForgotten(in FlushTrace confirmed, FlushTrace? found) =>
+        found is not { } trace || trace.Writer.Epoch.Value < confirmed.Writer.Epoch.Value
         || (trace.Writer.Epoch == confirmed.Writer.Epoch && trace.LastFlush < confirmed.LastFlush);
 
-    /// <summary>Says that a flush was forgotten.</summary>
+    /// <summary>Returns the error message for a lost flush.</summary>
     public string DescribeForgotten(in FlushTrace confirmed) =>
         $"{_environment.Database.Name} went back to an earlier time: it lacks flush {confirmed.LastFlush} of bucket {confirmed.Writer.Bucket}, which it had confirmed.";
 
-    /// <summary>What keeps flushes from succeeding; null while nothing does.</summary>
+    /// <summary>The reason why flushes are currently failing, or null if they succeed.</summary>
     public string? Impediment => _impediment;
 
-    /// <summary>Low while the database has no room for a flush, and a while longer: how much room it has it does not say, and the next puts would take what deletes need. That flush is repeated until
-    /// there is room, so this heals by itself.</summary>
+    /// <summary>
+    /// Low while the database's disk is too full for a flush, and for a while afterwards. The delay is needed because the database does not report its free
+    /// space, and new puts would use the space that deletes need. The flush is retried until it fits, so the state recovers by itself.
+    /// </summary>
     public DiskSpaceState Space
     {
         get
@@ -157,7 +160,7 @@ internal sealed partial class DatabaseLog : IAsyncDisposable
         await WaitAsync(barrier, cancellationToken);
     }
 
-    /// <summary>Writes what storage itself has to write, and waits for it. Not subject to throttling.</summary>
+    /// <summary>Writes an internal append of the storage and waits until it is durable. It is not throttled.</summary>
     /// <exception cref="StoreException">The log failed or was closed.</exception>
     public async Task AppendAsync(DatabaseReplicaLog writer, LogAppend append, AppendRules.CheckedAppend result, CancellationToken cancellationToken)
     {
@@ -172,7 +175,7 @@ internal sealed partial class DatabaseLog : IAsyncDisposable
         await WaitAsync(barrier, cancellationToken);
     }
 
-    /// <summary>Gives the hold of a writer back that was closed, soon: after what it queued is durable.</summary>
+    /// <summary>Schedules the release of a closed writer's hold, which happens after its queued appends are durable.</summary>
     public void Release(ReplicaWriter writer)
     {
         lock (_gate)
@@ -183,12 +186,13 @@ internal sealed partial class DatabaseLog : IAsyncDisposable
         _signal.Set();
     }
 
-    public async ValueTask<IReadOnlyList<Entry>> ReadEntriesAsync(BucketId bucket, LogIndex first, LogIndex end, long maxBytes, CancellationToken cancellationToken) =>
+    public async ValueTask<IReadOnlyList<Entry>> ReadEntriesAsync(
+        BucketId bucket, LogIndex first, LogIndex end, long maxBytes, CancellationToken cancellationToken) =>
         Failure is { } failure
             ? throw failure
             : await _environment.RetryAsync(token => _environment.Database.ReadEntriesAsync(bucket, first, end, maxBytes, token), cancellationToken);
 
-    /// <summary>Fails the log for good.</summary>
+    /// <summary>Fails the log permanently.</summary>
     public void Poison(StoreException reason)
     {
         lock (_gate)
@@ -199,7 +203,7 @@ internal sealed partial class DatabaseLog : IAsyncDisposable
         _signal.Set();
     }
 
-    /// <summary>Makes durable what is queued, as far as that goes within <see cref="DatabaseOptions.ClosePatience"/>; the rest fails.</summary>
+    /// <summary>Flushes the queued appends. Appends that are not durable within <see cref="DatabaseOptions.ClosePatience"/> fail.</summary>
     public async ValueTask DisposeAsync()
     {
         lock (_gate)

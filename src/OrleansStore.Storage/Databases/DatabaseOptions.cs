@@ -1,46 +1,58 @@
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>How storage uses a database.</summary>
+/// <summary>The options for storage on a database.</summary>
 public sealed class DatabaseOptions
 {
-    /// <summary>The part of <see cref="ClaimDuration"/> by which the clocks of this process and of the database may drift apart during it: the holder trusts its claim for so much less
-    /// than the database keeps it.</summary>
+    /// <summary>
+    /// The fraction of <see cref="ClaimDuration"/> by which the clocks of this process and the database may drift apart during one claim. The holder considers
+    /// its claim expired this much earlier than the database does.
+    /// </summary>
     public const double MaxClockDrift = 0.1;
 
-    /// <summary>How long a silo's claim lasts after a renewal. Default 3 s; in [0.5 s, 60 s]. It bounds how long the buckets of a silo that died are silent, and how long the database
-    /// may be away before all buckets of a silo are. It is renewed three times as often.</summary>
+    /// <summary>
+    /// How long a silo's claim lasts after a renewal. Default 3 s; in [0.5 s, 60 s]. It limits how long the buckets of a dead silo are unavailable, and how
+    /// long a database outage can last before a silo's buckets stop responding. The claim is renewed three times per duration.
+    /// </summary>
     public TimeSpan ClaimDuration { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Whether no other silo may run on the database beside this one. Default false. Then a start is refused while another one renews its claim.</summary>
+    /// <summary>
+    /// Whether this silo must be the only one on the database. Default false. If true, the start is refused while another silo keeps renewing its claim.
+    /// </summary>
     public bool IsExclusive { get; init; }
 
-    /// <summary>Who this silo is, for people who look at the claims. At most 200 characters.</summary>
+    /// <summary>A description of this silo for operators who inspect the claims. At most 200 characters.</summary>
     public required string Owner { get; init; }
 
-    /// <summary>The most bytes of records in one flush, hence what one append may carry and what the queue holds while a flush is under way. Default 8 MiB; in [4 KiB, 64 MiB].
-    /// Beyond it appends are throttled.</summary>
+    /// <summary>
+    /// The maximum bytes of records in one flush. It also limits a single append, and the queue while a flush is in progress. Default 8 MiB; in [4 KiB, 64
+    /// MiB]. Appends are throttled when the queue is full.
+    /// </summary>
     public int MaxBatchBytes { get; init; } = 8 << 20;
 
-    /// <summary>How long a call that cannot reach the database is repeated before it fails, transiently. Default 5 s; positive. Appends are repeated without an end: they wait in their
-    /// bounded queue.</summary>
+    /// <summary>
+    /// How long a call is retried while the database is unreachable, before it fails with a transient error. Default 5 s; positive. Appends are retried
+    /// indefinitely and wait in their bounded queue.
+    /// </summary>
     public TimeSpan RetryFor { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long closing waits for what is queued. Default 2 s; positive.</summary>
+    /// <summary>How long closing waits for queued appends. Default 2 s; positive.</summary>
     public TimeSpan ClosePatience { get; init; } = TimeSpan.FromSeconds(2);
 
     internal TimeSpan RenewalInterval => ClaimDuration / 3;
 
     internal TimeSpan TrustedDuration => ClaimDuration * (1 - MaxClockDrift);
 
-    /// <summary>How often is looked whether an earlier holder is gone.</summary>
+    /// <summary>How often to check whether an earlier holder is gone.</summary>
     internal TimeSpan PollInterval => ClaimDuration / 30;
 
     /// <summary>Checks every bound.</summary>
-    /// <exception cref="ArgumentException">Names every property that is out of range, with its value.</exception>
+    /// <exception cref="ArgumentException">A property is out of range. The message names every such property and its value.</exception>
     public void Validate()
     {
         List<string> errors = [];
-        Require(ClaimDuration >= TimeSpan.FromSeconds(0.5) && ClaimDuration <= TimeSpan.FromMinutes(1), $"ClaimDuration is {ClaimDuration}; it must be in [0.5 s, 60 s]");
+        Require(
+            ClaimDuration >= TimeSpan.FromSeconds(0.5) && ClaimDuration <= TimeSpan.FromMinutes(1),
+            $"ClaimDuration is {ClaimDuration}; it must be in [0.5 s, 60 s]");
         Require(Owner.Length is > 0 and <= 200, $"Owner has {Owner.Length} characters; it must have 1 to 200");
         Require(MaxBatchBytes is >= 4096 and <= 64 << 20, $"MaxBatchBytes is {MaxBatchBytes}; it must be in [4096, {64 << 20}]");
         Require(RetryFor > TimeSpan.Zero, $"RetryFor is {RetryFor}; it must be positive");

@@ -39,7 +39,7 @@ internal readonly record struct DatabaseOrigin(long System, long Database, int T
             return $"it is a copy: database {present.Database} of server {present.System}, made of database {old.Database} of server {old.System}";
         }
 
-        // A synchronous standby is no excuse: a point-in-time restore and the promotion of another, lagging standby look the same.
+        // This applies even with a synchronous standby, because a point-in-time restore or the promotion of another, lagging standby looks the same.
         return HasChanged(old.Timeline, present.Timeline)
             ? $"its server went from timeline {old.Timeline} to {present.Timeline}: it failed over, or was restored"
             : null;

@@ -3,7 +3,7 @@ using OrleansStore.Storage.Log;
 
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>The writer of one replica on a database, and its right to speak.</summary>
+/// <summary>The writer of one replica in a database, together with its claim.</summary>
 internal sealed class DatabaseReplicaLog(DatabaseLog log, AppendRules rules, ReplicaWriter writer, ClaimTerm term) : IReplicaLog, IReplicaClaim
 {
     private readonly TaskCompletionSource _alone = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -18,7 +18,7 @@ internal sealed class DatabaseReplicaLog(DatabaseLog log, AppendRules rules, Rep
 
     public WriterEpoch Writer => writer.Epoch;
 
-    /// <summary>Whether appends are still taken.</summary>
+    /// <summary>Whether appends are still accepted.</summary>
     public bool IsOpen => !_isClosed;
 
     /// <summary>Whether every earlier holder in other processes is gone.</summary>
@@ -63,8 +63,8 @@ internal sealed class DatabaseReplicaLog(DatabaseLog log, AppendRules rules, Rep
         }
     }
 
-    /// <summary>Ends the writer because of somebody else: it is silent from now on, and its appends are refused.</summary>
-    /// <returns>False where it had ended.</returns>
+    /// <summary>Ends the writer, for example when it is fenced. It then no longer holds its claim, and its appends are refused.</summary>
+    /// <returns>False if the writer had already ended.</returns>
     public bool End(StoreException reason)
     {
         if (_isClosed)
@@ -86,6 +86,6 @@ internal sealed class DatabaseReplicaLog(DatabaseLog log, AppendRules rules, Rep
         _alone.TrySetResult();
     }
 
-    /// <summary>Puts the writer under a new possession of the claim.</summary>
+    /// <summary>Moves the writer to a new claim term.</summary>
     public void MoveTo(ClaimTerm term) => _term = term;
 }

@@ -1,6 +1,6 @@
 namespace OrleansStore.Storage.Databases;
 
-/// <content>Who may speak, and what became of flushes.</content>
+/// <content>Tracks which writers hold the claim, and applies the outcomes of flushes.</content>
 public sealed partial class DatabaseReplicaStorage
 {
     bool IClaimHolder.IsWaiting
@@ -17,7 +17,8 @@ public sealed partial class DatabaseReplicaStorage
     bool IClaimHolder.HasConfirmed => _log.LastConfirmed is not null;
 
     async ValueTask<string?> IClaimHolder.FindForgottenAsync(bool isForClaim, CancellationToken cancellationToken) =>
-        _log.LastConfirmed is { } confirmed && DatabaseLog.HasForgotten(confirmed, await _environment.Database.FindFlushAsync(confirmed.Writer.Bucket, isForClaim, cancellationToken))
+        _log.LastConfirmed is { } confirmed
+            && DatabaseLog.HasForgotten(confirmed, await _environment.Database.FindFlushAsync(confirmed.Writer.Bucket, isForClaim, cancellationToken))
             ? _log.DescribeForgotten(confirmed)
             : null;
 
@@ -90,7 +91,8 @@ public sealed partial class DatabaseReplicaStorage
         {
             lock (_gate)
             {
-                // The answer is about those who stood there when it was asked for. A writer that was opened since may wait for somebody else.
+                // The result applies only to the writers that were waiting when the query was sent. A writer opened since then may be waiting for another
+                // holder.
                 if (_waiting.GetValueOrDefault(bucket) == waiting[bucket])
                 {
                     _waiting.Remove(bucket);
@@ -126,7 +128,7 @@ public sealed partial class DatabaseReplicaStorage
     {
         lock (_gate)
         {
-            // Not told to the engine from here: the failed appends tell it.
+            // There is no need to notify the engine here, because the failed appends do that.
             Find(writer)?.End(Superseded(writer));
         }
     }
@@ -149,5 +151,6 @@ public sealed partial class DatabaseReplicaStorage
     // Called under the lock.
     private DatabaseReplicaLog? Find(ReplicaWriter key) => _writers.TryGetValue(key.Bucket, out var writer) && writer.Key == key ? writer : null;
 
-    private static StoreException Superseded(ReplicaWriter key) => new(ErrorCode.WriterFenced, $"A newer writer of bucket {key.Bucket} was opened; {key.Epoch} has ended.");
+    private static StoreException Superseded(ReplicaWriter key) =>
+        new(ErrorCode.WriterFenced, $"A newer writer of bucket {key.Bucket} was opened; {key.Epoch} has ended.");
 }

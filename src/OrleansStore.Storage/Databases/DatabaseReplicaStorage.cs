@@ -3,7 +3,9 @@ using OrleansStore.Storage.Snapshots;
 
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>The replica storage of one silo on a database that it may share with other silos of its datacenter; each replica has one writer at a time.</summary>
+/// <summary>
+/// The replica storage of one silo on a database that it may share with other silos of its datacenter; each replica has one writer at a time.
+/// </summary>
 public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHolder, IFlushObserver
 {
     private readonly DatabaseHome _home;
@@ -12,14 +14,14 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
     private readonly DatabaseSnapshotStore _snapshots;
     private readonly DatabaseLog _log;
 
-    // Guards what follows.
+    // Guards the fields below.
     private readonly Lock _gate = new();
     private readonly SortedDictionary<BucketId, BucketSummary> _summaries = [];
 
-    // The last writer of each bucket that was opened here, closed ones included: the next one goes on where it ended.
+    // The last writer of each bucket opened in this silo, even if it is closed, because the next writer continues from its state.
     private readonly Dictionary<BucketId, DatabaseReplicaLog> _writers = [];
 
-    // Those that wait for holders in other processes to end.
+    // The writers that are waiting for holders in other processes to end.
     private readonly Dictionary<BucketId, DatabaseReplicaLog> _waiting = [];
 
     private DatabaseReplicaStorage(DatabaseHome home, StoreIdentity identity, ILogCompletions completions)
@@ -62,9 +64,9 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
         }
     }
 
-    /// <summary>Reads which buckets there are.</summary>
+    /// <summary>Opens the storage and loads the list of buckets.</summary>
     /// <param name="home">The database; its identity is known. It must outlive the storage.</param>
-    /// <param name="completions">Where appends are reported.</param>
+    /// <param name="completions">Receives the outcomes of appends.</param>
     /// <exception cref="InvalidOperationException">The database was not initialised.</exception>
     /// <exception cref="CorruptionException">A snapshot that a log depends on is missing or damaged.</exception>
     /// <exception cref="StoreException">The database cannot be reached, or a snapshot is of another store.</exception>
@@ -110,7 +112,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
             {
                 var bucket = replica.Writer.Bucket;
 
-                // This silo knows the buckets that it has open better than the database does.
+                // For an open bucket, the state in this silo is at least as recent as the row that was read.
                 if (_writers.TryGetValue(bucket, out var writer) && writer.IsOpen)
                 {
                     continue;
@@ -147,12 +149,12 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
                 }
             }
 
-            // The claim is gone: nothing was opened, or what was opened does not count.
+            // The claim was lost, so either nothing was opened or the opened writer is invalid.
             await _home.Claim.WaitForNewTermAsync(term, cancellationToken);
         }
     }
 
-    /// <summary>Writes what is queued and ends all writers; the claim stays with the home.</summary>
+    /// <summary>Flushes the queued appends and ends all writers. The claim remains with the <c>DatabaseHome</c>.</summary>
     public async ValueTask DisposeAsync()
     {
         await _log.DisposeAsync();
@@ -179,7 +181,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
         }
     }
 
-    /// <returns>False where the claim was lost meanwhile.</returns>
+    /// <returns>False if the claim was lost in the meantime.</returns>
     private bool TryRegister(DatabaseReplicaLog writer, ReplicaOpening opening, ClaimTerm term)
     {
         lock (_gate)
@@ -220,11 +222,11 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
     {
         if (previous is { IsAlone: true } && previous.Writer.Value + 1 == writer.Writer.Value)
         {
-            // Nobody else has opened it in between.
+            // No other process has opened the bucket in between.
             return previous.HeldSince;
         }
 
-        // Before the first writer nobody could send anything, and an exclusive claim excludes everybody else.
+        // No message can have been sent before the first writer, and an exclusive claim rules out other processes.
         return writer.Writer.Value == 1 || _environment.Options.IsExclusive ? _home.Claim.TakenAt : _environment.Now;
     }
 
@@ -236,7 +238,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
         }
         catch (StoreException reason) when (reason.IsTransient)
         {
-            // They cost room only; the next opening looks again.
+            // Leftovers only waste space, and the next open tries again.
         }
     }
 
@@ -252,7 +254,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
             return state;
         }
 
-        // A received snapshot became durable, and a crash came before the log took note.
+        // A crash occurred after a received snapshot became durable but before the log recorded it.
         var hardState = SnapshotInstallation.Raise(state.HardState, snapshot.Metadata);
         var append = new LogAppend { HardState = hardState, InstalledSnapshot = snapshot.Metadata.LastEntry };
         var result = rules.Check(append);
@@ -267,7 +269,8 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
         if (covered < replica.CompactedTo.Index)
         {
             throw new CorruptionException(
-                _environment.Database.Name, 0, $"a snapshot of bucket {replica.Writer.Bucket} at index {replica.CompactedTo.Index} or above", $"{covered} at most");
+                _environment.Database.Name, 0, $"a snapshot of bucket {replica.Writer.Bucket} at index {replica.CompactedTo.Index} or above",
+                $"{covered} at most");
         }
     }
 

@@ -4,15 +4,18 @@ using OrleansStore.Storage.Snapshots;
 
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>Snapshots as rows: staged chunk by chunk, and made the newest of their bucket by one small commit that is conditional on the writer.</summary>
-internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, StoreId storeId, Func<BucketId, ReplicaWriter?> writerOf) : ISnapshotStore, ISnapshotStaging
+/// <summary>
+/// Stores snapshots as rows. A snapshot is staged chunk by chunk, and becomes its bucket's newest in one small commit that is conditional on the writer.
+/// </summary>
+internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, StoreId storeId, Func<BucketId, ReplicaWriter?> writerOf)
+    : ISnapshotStore, ISnapshotStaging
 {
-    // Guards what follows.
+    // Guards the fields below.
     private readonly Lock _gate = new();
     private readonly Dictionary<BucketId, (SnapshotDescriptor Descriptor, long Id)> _newest = [];
     private readonly Dictionary<BucketId, SnapshotReceiver> _receivers = [];
 
-    // How many have a snapshot open here; a replaced one is deleted after the last of them.
+    // The number of readers of each open snapshot. A replaced snapshot is deleted when its last reader closes.
     private readonly Dictionary<long, int> _open = [];
     private readonly HashSet<long> _replaced = [];
 
@@ -26,7 +29,7 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
 
     public IReadOnlyList<SnapshotDescriptor> List(BucketId bucket) => Newest(bucket) is { } newest ? [newest] : [];
 
-    /// <summary>Takes in what a row says of the newest snapshot of its bucket.</summary>
+    /// <summary>Updates the cached newest snapshot of a bucket from its row.</summary>
     /// <exception cref="CorruptionException">The header is damaged, or names another bucket.</exception>
     /// <exception cref="StoreException">It is of another store or has a newer format.</exception>
     public void Take(in StoredReplica replica)
@@ -43,7 +46,7 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
         }
     }
 
-    /// <summary>Takes in that a bucket has no snapshot.</summary>
+    /// <summary>Records that a bucket has no snapshot.</summary>
     public void Forget(BucketId bucket)
     {
         lock (_gate)
@@ -52,7 +55,7 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
         }
     }
 
-    /// <summary>Snapshots that somebody has open here.</summary>
+    /// <summary>Returns the ids of the snapshots that have a reader in this silo.</summary>
     public IReadOnlyCollection<long> OpenIds()
     {
         lock (_gate)
@@ -65,7 +68,8 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
     {
         ArgumentNullException.ThrowIfNull(metadata);
         var header = new SnapshotHeader(storeId, bucket, revision, metadata);
-        return new SnapshotWriter(this, await StageAsync(new StagedSnapshot(RequireWriter(bucket), false, revision, metadata.Index, 0), cancellationToken), header);
+        return new SnapshotWriter(
+            this, await StageAsync(new StagedSnapshot(RequireWriter(bucket), false, revision, metadata.Index, 0), cancellationToken), header);
     }
 
     public async ValueTask<ISnapshotReader> OpenAsync(SnapshotDescriptor snapshot, CancellationToken cancellationToken)
@@ -76,7 +80,8 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
         {
             if (!_newest.TryGetValue(snapshot.Bucket, out var newest) || newest.Descriptor != snapshot)
             {
-                throw new StoreException(ErrorCode.NotFound, $"The snapshot of bucket {snapshot.Bucket} at revision {snapshot.Revision} was deleted.", isTransient: true);
+                throw new StoreException(
+                    ErrorCode.NotFound, $"The snapshot of bucket {snapshot.Bucket} at revision {snapshot.Revision} was deleted.", isTransient: true);
             }
 
             _open[newest.Id] = _open.GetValueOrDefault(newest.Id) + 1;
@@ -166,9 +171,10 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
         await rows.SyncAsync();
         var header = new SnapshotHeader(storeId, snapshot.Bucket, snapshot.Revision, snapshot.Metadata).Encode();
 
-        // Unknown outcomes need no care of their own: the same switch twice is the same as once.
+        // The switch is idempotent, so it is safe to retry after an unknown outcome.
         var outcome = await environment.RetryAsync(
-            token => environment.Database.SwitchSnapshotAsync(rows.Id, writer, snapshot.Metadata.Index, snapshot.SizeBytes, header, token), CancellationToken.None);
+            token => environment.Database.SwitchSnapshotAsync(rows.Id, writer, snapshot.Metadata.Index, snapshot.SizeBytes, header, token),
+            CancellationToken.None);
         switch (outcome)
         {
             case SwitchOutcome.Switched:
@@ -182,7 +188,7 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
         }
     }
 
-    /// <summary>The newest snapshot by the database's word: one whose switch was confirmed to nobody is not known here.</summary>
+    /// <summary>Reads the newest snapshot from the database. The cache lacks a snapshot if the confirmation of its switch was lost.</summary>
     private async ValueTask<SnapshotDescriptor> ReadNewestAsync(BucketId bucket)
     {
         var replicas = await environment.RetryAsync(environment.Database.ListAsync, CancellationToken.None);
@@ -215,7 +221,7 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
 
     private async ValueTask<SnapshotRows> StageAsync(StagedSnapshot snapshot, CancellationToken cancellationToken)
     {
-        // One whose outcome is unknown is deleted by the next writer of the bucket.
+        // If an attempt with an unknown outcome leaves a row behind, the next writer of the bucket deletes it.
         var id = await environment.RetryAsync(token => environment.Database.StageSnapshotAsync(snapshot, token), cancellationToken)
             ?? throw new StoreException(ErrorCode.WriterFenced, $"A newer writer of bucket {snapshot.Writer.Bucket} was opened.");
         return new SnapshotRows(environment, id, 0);

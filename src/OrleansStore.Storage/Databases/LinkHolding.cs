@@ -1,6 +1,6 @@
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>That one silo of several holds the links of their datacenter, from <see cref="DatabaseHome.TryHoldLinksAsync"/> on. Safe for concurrent use.</summary>
+/// <summary>One silo's ownership of its datacenter's links, as returned by <see cref="DatabaseHome.TryHoldLinksAsync"/>. Safe for concurrent use.</summary>
 public sealed class LinkHolding
 {
     private readonly SiloClaim _claim;
@@ -12,11 +12,13 @@ public sealed class LinkHolding
         Number = number;
     }
 
-    /// <summary>Rises from holder to holder.</summary>
+    /// <summary>A number that increases with each new holder.</summary>
     public long Number { get; }
 
-    /// <summary>Whether this silo knows that its claim was lost, and the links with it. One that cannot reach the database does not know: it goes on, and what it does without a claim is harmless, for
-    /// every replica has a claim of its own to ask, and the formation record is not replaced without one.</summary>
+    /// <summary>
+    /// Whether this silo knows that it has lost its claim, and with it the links. A silo that cannot reach the database does not know and continues. That is
+    /// harmless, because every replica checks its own claim, and the formation record cannot be replaced without a claim.
+    /// </summary>
     public bool IsOver => !ReferenceEquals(_claim.Term, Term);
 
     internal ClaimTerm Term { get; }

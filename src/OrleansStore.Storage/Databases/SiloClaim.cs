@@ -3,13 +3,14 @@ using OrleansStore.Storage.Log;
 
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>The time-bound claim of one silo, renewed once for all its buckets (invariant "one writer per replica").</summary>
+/// <summary>The claim (ownership lease) of one silo. A single renewal covers all its buckets (invariant "one writer per replica").</summary>
 /// <remarks>
-/// <para>Why no two silos believe to hold the same: (1) The database counts the claim from when it executes a renewal, this process from before it sent it, and trusts it for
-/// <see cref="DatabaseOptions.MaxClockDrift"/> less. (2) A claim is over for others only once somebody has <em>deleted</em> it, under the condition that it has expired by the database's
-/// clock. A renewal that is under way meanwhile either comes first, and the condition fails, or finds nothing. (3) Where a renewal finds nothing a new claim is taken, and each writer is
-/// put under it only if no newer one was opened (<see cref="IReplicaDatabase.RetakeHoldsAsync"/>).</para>
-/// <para>What it takes for granted: the database's clock is not set forward by more than the drift while a claim runs.</para>
+/// <para>Two silos never believe that they hold the same replica, for three reasons. (1) The database measures the claim from when it executes a renewal. This
+/// process measures from before it sent the renewal, and subtracts <see cref="DatabaseOptions.MaxClockDrift"/>. (2) Other silos treat a claim as ended only
+/// once it has been <em>deleted</em>, which requires that it has expired by the database's clock. A concurrent renewal either runs first and prevents the
+/// deletion, or finds no row. (3) If a renewal finds no row, the silo takes a new claim, and moves a writer to it only if no newer writer was opened
+/// (<see cref="IReplicaDatabase.RetakeHoldsAsync"/>).</para> <para>This assumes that the database's clock is not stepped forward by more than the allowed drift
+/// during a claim.</para>
 /// </remarks>
 internal sealed partial class SiloClaim : IAsyncDisposable
 {
@@ -32,17 +33,19 @@ internal sealed partial class SiloClaim : IAsyncDisposable
         _term = term;
     }
 
-    /// <summary>The present possession. Another object once the claim was lost and taken anew.</summary>
+    /// <summary>The current term. It is replaced by a new object when the claim is lost and taken again.</summary>
     public ClaimTerm Term => _term;
 
-    /// <summary>When it was taken: an exclusive claim had no other beside it from then on.</summary>
+    /// <summary>When the claim was taken. An exclusive claim has been the only claim since then.</summary>
     public MonotonicTime TakenAt => new(Volatile.Read(ref _takenAt));
 
-    /// <summary>Why it cannot be renewed at present, in words; null while it can.</summary>
+    /// <summary>The reason why renewals are currently failing, or null if they succeed.</summary>
     public string? Impediment => _impediment;
 
-    /// <summary>Takes a claim. Where another silo has an exclusive one, waits as long as that would last without its holder.</summary>
-    /// <exception cref="StoreException"><see cref="ErrorCode.DataFolderInUse"/>: it is being renewed; or the database cannot be used.</exception>
+    /// <summary>Takes a claim. If another silo's claim conflicts, waits long enough for it to expire unless it is renewed.</summary>
+    /// <exception cref="StoreException">
+    /// The conflicting claim is still being renewed (<see cref="ErrorCode.DataFolderInUse"/>), or the database cannot be used.
+    /// </exception>
     public static async ValueTask<SiloClaim> TakeAsync(DatabaseEnvironment environment, CancellationToken cancellationToken)
     {
         var options = environment.Options;
@@ -57,7 +60,8 @@ internal sealed partial class SiloClaim : IAsyncDisposable
                 var term = new ClaimTerm(id);
                 term.Extend(sentAt + options.TrustedDuration);
                 var claim = new SiloClaim(environment, term) { _nextRenewal = sentAt + options.RenewalInterval, _takenAt = environment.Now.Ticks };
-                claim._loop = Task.Factory.StartNew(claim.RunAsync, CancellationToken.None, TaskCreationOptions.DenyChildAttach, environment.Scheduler).Unwrap();
+                claim._loop = Task.Factory.StartNew(claim.RunAsync, CancellationToken.None, TaskCreationOptions.DenyChildAttach, environment.Scheduler)
+                    .Unwrap();
                 return claim;
             }
 
@@ -73,13 +77,13 @@ internal sealed partial class SiloClaim : IAsyncDisposable
     /// <summary>The storage that uses the claim; null before <see cref="Attach"/>.</summary>
     public IClaimHolder? Holder => _holder;
 
-    /// <summary>Sets who speaks under the claim; once.</summary>
+    /// <summary>Sets the storage that acts under the claim. Called once.</summary>
     public void Attach(IClaimHolder holder) => _holder = holder;
 
-    /// <summary>Makes the loop look whether somebody waits.</summary>
+    /// <summary>Wakes the loop, so that it checks for waiting writers.</summary>
     public void Wake() => _signal.Set();
 
-    /// <summary>Waits until another possession than this one has begun.</summary>
+    /// <summary>Waits until a new term has replaced the given one.</summary>
     public async ValueTask WaitForNewTermAsync(ClaimTerm lost, CancellationToken cancellationToken)
     {
         _nextRenewal = default;
@@ -90,7 +94,7 @@ internal sealed partial class SiloClaim : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the claim at once, so that nobody has to wait for its end; where the database cannot be reached it runs out.</summary>
+    /// <summary>Releases the claim, so that other silos need not wait for it to expire. If the database is unreachable, the claim expires instead.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -166,7 +170,7 @@ internal sealed partial class SiloClaim : IAsyncDisposable
         var sentAt = _environment.Now;
         if (await _environment.Database.RenewClaimAsync(_term.Id, options.ClaimDuration, _stop.Token))
         {
-            // Another server may answer by now, one that lacks what was confirmed: then the renewal does not count, nor does any later one.
+            // The response may come from another server that lacks confirmed writes. In that case neither this renewal nor any later one is valid.
             if (_holder is { } speaker && await speaker.FindForgottenAsync(isForClaim: true, _stop.Token) is { } forgotten)
             {
                 _term.End();
@@ -175,7 +179,7 @@ internal sealed partial class SiloClaim : IAsyncDisposable
                 return;
             }
 
-            // Counted from the send, not from the answer: the database has counted from some moment in between.
+            // Measure from the send, not from the response, because the database measures from some moment in between.
             _term.Extend(sentAt + options.TrustedDuration);
             _nextRenewal = sentAt + options.RenewalInterval;
             if (_holder is { } holder)
@@ -194,7 +198,7 @@ internal sealed partial class SiloClaim : IAsyncDisposable
         _term.End();
         var options = _environment.Options;
 
-        // The same candidate until it is taken: one whose outcome is unknown must not stand in the way of the next.
+        // Reuse the id until it succeeds. Otherwise an attempt with an unknown outcome could block the next one.
         var id = _candidate ??= ClaimId.Draw(_environment.Random);
         var sentAt = _environment.Now;
         if (await _environment.Database.TakeClaimAsync(id, options.Owner, options.IsExclusive, options.ClaimDuration, _stop.Token) is { } rival)
@@ -219,18 +223,21 @@ internal sealed partial class SiloClaim : IAsyncDisposable
 
     private async ValueTask PauseAsync(TimeSpan pause)
     {
-        // A timer of its own for each pause: the signal can come first, and no continuation may leave the scheduler.
+        // Use a timer that sets the signal, because the signal can end the pause early and no continuation may leave the scheduler.
         await using var timer = _environment.Time.CreateTimer(static state => ((AsyncSignal)state!).Set(), _signal, pause, Timeout.InfiniteTimeSpan);
         await _signal.WaitAsync();
     }
 
-    [LoggerMessage(20, LogLevel.Warning, "The claim on {Database} cannot be renewed; when it expires, the buckets of this silo stop serving until it is renewed")]
+    [LoggerMessage(
+        20, LogLevel.Warning, "The claim on {Database} cannot be renewed; when it expires, the buckets of this silo stop serving until it is renewed")]
     private partial void LogNotRenewed(string database, Exception reason);
 
     [LoggerMessage(21, LogLevel.Information, "The claim on {Database} is renewed again")]
     private partial void LogRenewedAgain(string database);
 
-    [LoggerMessage(22, LogLevel.Warning, "The claim on {Database} had expired and another silo removed it; this silo took a new one, and buckets that others have opened meanwhile stay with them")]
+    [LoggerMessage(
+        22, LogLevel.Warning,
+        "The claim on {Database} had expired and another silo removed it; this silo took a new one, and buckets that others have opened meanwhile stay with them")]
     private partial void LogTakenAgain(string database);
 
     [LoggerMessage(23, LogLevel.Information, "The claim on {Database} was not released and ends when it expires: {Reason}")]

@@ -3,8 +3,11 @@ using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>The stored form of one snapshot as rows of chunks, in the shape of a file: written from its start to its end, read anywhere.</summary>
-/// <remarks>One caller at a time. What does not fill a chunk yet is kept in memory until <see cref="SyncAsync"/>; nothing is anybody's before the switch.</remarks>
+/// <summary>Presents the chunk rows of one snapshot as a file that is written sequentially and can be read at any offset.</summary>
+/// <remarks>
+/// Only one caller may use it at a time. A partial chunk stays in memory until <see cref="SyncAsync"/>. The rows are not visible as a snapshot before the
+/// switch.
+/// </remarks>
 internal sealed class SnapshotRows(DatabaseEnvironment environment, long id, long length) : IFile
 {
     public const int ChunkBytes = 64 * 1024;
@@ -12,16 +15,16 @@ internal sealed class SnapshotRows(DatabaseEnvironment environment, long id, lon
     private readonly byte[] _tail = new byte[ChunkBytes];
     private long _length = length;
 
-    // Invariant: the chunk that ends the content stands in _tail while it is written to.
+    // Invariant: while the content is being written, its last chunk is in _tail.
     private bool _isTailLoaded = length == 0;
     private bool _isTailStored = true;
     private int _cachedNumber = -1;
     private byte[] _cached = [];
 
-    /// <summary>Called once, when nobody reads or writes it any more.</summary>
+    /// <summary>Called once, when this object is disposed of.</summary>
     public Action<long>? Closed { get; set; }
 
-    /// <summary>Its number in the database.</summary>
+    /// <summary>The id of the snapshot in the database.</summary>
     public long Id => id;
 
     public string Path => $"snapshot {id} in {environment.Database.Name}";
@@ -69,7 +72,7 @@ internal sealed class SnapshotRows(DatabaseEnvironment environment, long id, lon
         }
     }
 
-    /// <summary>Cuts the content; it is written on from there.</summary>
+    /// <summary>Truncates the content. Writing continues at the new end.</summary>
     public async ValueTask SetLengthAsync(long length)
     {
         Invariant.Check(length <= _length, $"snapshot {id} of {_length} bytes is to be cut to {length}");
@@ -90,7 +93,7 @@ internal sealed class SnapshotRows(DatabaseEnvironment environment, long id, lon
         }
     }
 
-    /// <summary>Stores what does not fill a chunk.</summary>
+    /// <summary>Stores the partial last chunk.</summary>
     public ValueTask SyncAsync() => _isTailStored ? ValueTask.CompletedTask : StoreTailAsync();
 
     public ValueTask DisposeAsync()

@@ -7,14 +7,14 @@ namespace OrleansStore.Storage.Databases;
 /// <param name="HardState">Its hard state.</param>
 /// <param name="CompactedTo">The last entry that is no longer in its log.</param>
 /// <param name="LastIndex">The last index of its log.</param>
-/// <param name="DueTime">When it wants to be woken.</param>
-/// <param name="Snapshot">The row of its newest snapshot; null where there is none.</param>
+/// <param name="DueTime">The time at which it must be woken.</param>
+/// <param name="Snapshot">The row of its newest snapshot, or null if there is none.</param>
 internal readonly record struct StoredReplica(
     ReplicaWriter Writer, HardState HardState, EntryId CompactedTo, LogIndex LastIndex, DueTime DueTime, StoredSnapshot? Snapshot)
 {
-    /// <summary>Whether nothing was ever written, or all was removed: then only the epoch is remembered.</summary>
+    /// <summary>Whether the bucket was never written or has been removed. Only its epoch is stored in that case.</summary>
     public bool IsEmpty => HardState == HardState.Empty && CompactedTo == default && LastIndex == LogIndex.None && DueTime == DueTime.None;
 
-    /// <summary>The same for those who list buckets.</summary>
+    /// <summary>The row as a summary for bucket listings.</summary>
     public BucketSummary Summary => new(Writer.Bucket, HardState, CompactedTo, LastIndex, DueTime);
 }

@@ -1,6 +1,6 @@
 namespace OrleansStore.Storage.Databases;
 
-/// <summary>What became of <see cref="IReplicaDatabase.WipeAsync"/>.</summary>
+/// <summary>The outcome of <see cref="IReplicaDatabase.WipeAsync"/>.</summary>
 internal enum WipeOutcome
 {
     /// <summary>The database is empty.</summary>

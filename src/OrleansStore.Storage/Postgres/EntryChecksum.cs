@@ -4,7 +4,7 @@ using OrleansStore.Storage.Checksums;
 
 namespace OrleansStore.Storage.Postgres;
 
-/// <summary>The checksum that stands beside each stored entry (invariant "checked before use").</summary>
+/// <summary>The checksum that is stored with each entry (invariant "checked before use").</summary>
 /// <remarks>
 /// CRC32C over, little-endian:
 /// <code>

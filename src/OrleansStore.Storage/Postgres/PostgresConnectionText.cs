@@ -3,26 +3,31 @@ using Npgsql;
 
 namespace OrleansStore.Storage.Postgres;
 
-/// <summary>A connection string of Npgsql, such as <c>Host=db;Database=store_{datacenter};Username=…;Password=…</c>, in which <c>{datacenter}</c> stands for the name of a datacenter.</summary>
+/// <summary>
+/// A connection string of Npgsql, such as <c>Host=db;Database=store_{datacenter};Username=…;Password=…</c>, in which <c>{datacenter}</c> stands for the name of
+/// a datacenter.
+/// </summary>
 public static class PostgresConnectionText
 {
-    /// <summary>What is replaced by the name of the datacenter.</summary>
+    /// <summary>The placeholder for the name of the datacenter.</summary>
     public const string DatacenterPlaceholder = "{datacenter}";
 
-    /// <summary>The text for one datacenter.</summary>
+    /// <summary>Returns the connection string for one datacenter.</summary>
     public static string For(string text, string datacenter)
     {
         ArgumentNullException.ThrowIfNull(text);
         return text.Replace(DatacenterPlaceholder, datacenter, StringComparison.Ordinal);
     }
 
-    /// <summary>What is wrong with a text, in words without secrets; null if nothing is. Nothing is connected to.</summary>
+    /// <summary>Validates a connection string without connecting. Returns a message that contains no secrets, or null if the string is valid.</summary>
     public static string? FindMistake(string text)
     {
         try
         {
             var builder = new NpgsqlConnectionStringBuilder(text);
-            return string.IsNullOrEmpty(builder.Host) ? "it must name a host: Host=…" : string.IsNullOrEmpty(builder.Database) ? "it must name a database: Database=…" : null;
+            return string.IsNullOrEmpty(builder.Host)
+                ? "it must name a host: Host=…"
+                : string.IsNullOrEmpty(builder.Database) ? "it must name a database: Database=…" : null;
         }
         catch (Exception exception) when (exception is ArgumentException or FormatException or KeyNotFoundException)
         {
@@ -30,12 +35,12 @@ public static class PostgresConnectionText
         }
     }
 
-    /// <summary>Whether a text sets a keyword.</summary>
+    /// <summary>Returns whether a connection string sets a keyword.</summary>
     /// <param name="text">The connection string.</param>
-    /// <param name="keyword">In small letters, without spaces.</param>
+    /// <param name="keyword">The keyword, in lowercase and without spaces.</param>
     internal static bool Sets(string text, string keyword) => new DbConnectionStringBuilder { ConnectionString = text }.Keys.Cast<string>()
         .Any(key => key.Replace(" ", string.Empty, StringComparison.Ordinal).Equals(keyword, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>Which database a text means, in words without secrets.</summary>
+    /// <summary>Describes the database that a connection string refers to, without secrets.</summary>
     internal static string Describe(NpgsqlConnectionStringBuilder builder) => $"PostgreSQL database {builder.Database} at {builder.Host}:{builder.Port}";
 }

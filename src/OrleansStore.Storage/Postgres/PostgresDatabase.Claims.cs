@@ -4,15 +4,16 @@ using OrleansStore.Storage.Databases;
 
 namespace OrleansStore.Storage.Postgres;
 
-/// <content>Claims and holds. All on the claim's connection: one caller, and nothing in front of it.</content>
+/// <content>Claims (a silo's ownership lease) and holds (the buckets that it covers). The claim loop has a dedicated connection, so it never waits behind other
+/// statements.</content>
 internal sealed partial class PostgresDatabase
 {
-    // The clock of the moment, not that of the transaction's start. A renewal that runs meanwhile holds the row, and PostgreSQL then evaluates the condition again.
+    // This uses the current time, not the start time of the transaction. A concurrent renewal locks the row, and PostgreSQL then evaluates the condition again.
     private const string DeleteExpired = "DELETE FROM orleansstore.claim WHERE claim_id <> $1 AND expires_at < clock_timestamp() RETURNING 1";
 
     public async ValueTask<string?> TakeClaimAsync(ClaimId claim, string owner, bool isExclusive, TimeSpan duration, CancellationToken cancellationToken)
     {
-        // Two that take exclusive claims at the same time meet at a unique index, and one of them finds the other the next time.
+        // If two silos take exclusive claims concurrently, a unique index rejects one of them, which then sees the other's claim.
         const string take = """
             INSERT INTO orleansstore.claim (claim_id, owner, is_exclusive, expires_at)
             SELECT $1, $2, $3, clock_timestamp() + $4
@@ -35,26 +36,29 @@ internal sealed partial class PostgresDatabase
         }
         catch (StoreException exception) when (exception.InnerException is PostgresException { SqlState: PostgresErrorCodes.UniqueViolation })
         {
-            // Somebody was faster.
+            // Another silo took the claim first.
         }
 
-        var owners = await ClaimAsync("SELECT owner FROM orleansstore.claim WHERE claim_id <> $1", [Uuid(claim)], static reader => reader.GetString(0), cancellationToken);
+        var owners = await ClaimAsync(
+            "SELECT owner FROM orleansstore.claim WHERE claim_id <> $1", [Uuid(claim)], static reader => reader.GetString(0), cancellationToken);
         return owners.Count > 0 ? string.Join(", ", owners) : "somebody who left just now";
     }
 
     public async ValueTask<bool> RenewClaimAsync(ClaimId claim, TimeSpan duration, CancellationToken cancellationToken)
     {
         const string renew = "UPDATE orleansstore.claim SET expires_at = clock_timestamp() + $2 WHERE claim_id = $1 RETURNING 1";
-        return (await ClaimAsync(renew, [Uuid(claim), Value(duration, NpgsqlDbType.Interval)], static reader => reader.GetInt32(0), cancellationToken)).Count > 0;
+        return (await ClaimAsync(
+            renew, [Uuid(claim), Value(duration, NpgsqlDbType.Interval)], static reader => reader.GetInt32(0), cancellationToken)).Count > 0;
     }
 
     public async ValueTask ReleaseClaimAsync(ClaimId claim, CancellationToken cancellationToken) =>
-        await ClaimAsync("DELETE FROM orleansstore.claim WHERE claim_id = $1 RETURNING 1", [Uuid(claim)], static reader => reader.GetInt32(0), cancellationToken);
+        await ClaimAsync(
+            "DELETE FROM orleansstore.claim WHERE claim_id = $1 RETURNING 1", [Uuid(claim)], static reader => reader.GetInt32(0), cancellationToken);
 
-    // Called by a silo that may become the holder, not by the claim's loop; hence the pool.
+    // This uses the pool, because the caller is a silo that wants the links, not the claim loop.
     public async ValueTask<long?> TakeLinksAsync(ClaimId claim, CancellationToken cancellationToken)
     {
-        // The key of the only row decides between two that come at the same time. A look first, because every attempt to insert uses a number up.
+        // The key of the single row decides between concurrent attempts. Check for a holder first, because every attempted insert consumes a sequence number.
         const string take = """
             INSERT INTO orleansstore.link_holder (claim_id)
             SELECT c.claim_id FROM orleansstore.claim c WHERE c.claim_id = $1 AND NOT EXISTS (SELECT FROM orleansstore.link_holder) FOR KEY SHARE
@@ -63,13 +67,14 @@ internal sealed partial class PostgresDatabase
             """;
         await QueryAsync(DeleteExpired, [Uuid(claim)], static reader => reader.GetInt32(0), cancellationToken);
         await QueryAsync(take, [Uuid(claim)], static reader => reader.GetInt32(0), cancellationToken);
-        var held = await QueryAsync("SELECT number FROM orleansstore.link_holder WHERE claim_id = $1", [Uuid(claim)], static reader => reader.GetInt64(0), cancellationToken);
+        var held = await QueryAsync(
+            "SELECT number FROM orleansstore.link_holder WHERE claim_id = $1", [Uuid(claim)], static reader => reader.GetInt64(0), cancellationToken);
         return held.Count > 0 ? held[0] : null;
     }
 
     public async ValueTask<IReadOnlyList<BucketId>> FindFreeAsync(ClaimId claim, IReadOnlyCollection<BucketId> buckets, CancellationToken cancellationToken)
     {
-        // Two commits: what the second one sees is certain, and so is what the first one deleted.
+        // Use two transactions, so that the deletion is committed before the query relies on it.
         const string free = """
             SELECT b FROM unnest($2) b
             WHERE NOT EXISTS (SELECT FROM orleansstore.holder h WHERE h.bucket = b AND h.claim_id <> $1)
@@ -88,7 +93,7 @@ internal sealed partial class PostgresDatabase
         return await ClaimAsync(superseded, [Uuid(claim)], WriterAt, cancellationToken);
     }
 
-    // Called by flushes, too, which have a connection of their own; hence the pool.
+    // This uses the pool, because the flush loop calls it as well as the claim loop.
     public async ValueTask ReleaseHoldsAsync(ClaimId claim, IReadOnlyCollection<ReplicaWriter> writers, CancellationToken cancellationToken)
     {
         const string release = """
@@ -99,9 +104,10 @@ internal sealed partial class PostgresDatabase
         await QueryAsync(release, [Uuid(claim), BucketsOf(writers), EpochsOf(writers)], static reader => reader.GetInt32(0), cancellationToken);
     }
 
-    public async ValueTask<IReadOnlyList<ReplicaWriter>> RetakeHoldsAsync(ClaimId claim, IReadOnlyCollection<ReplicaWriter> writers, CancellationToken cancellationToken)
+    public async ValueTask<IReadOnlyList<ReplicaWriter>> RetakeHoldsAsync(
+        ClaimId claim, IReadOnlyCollection<ReplicaWriter> writers, CancellationToken cancellationToken)
     {
-        // The lock makes this and the opening of a newer writer take turns: whichever is second sees the first.
+        // The row lock serializes this statement with the opening of a newer writer, so the later one sees the earlier one.
         const string retake = """
             WITH kept AS (
                 SELECT r.bucket, r.writer_epoch

@@ -4,10 +4,11 @@ using OrleansStore.Storage.Databases;
 
 namespace OrleansStore.Storage.Postgres;
 
-/// <content>Flushes: one statement for all buckets of a silo, and the look at what became of one.</content>
+/// <content>Flushes, which write all buckets of a silo in one statement, and the query for the outcome of a flush.</content>
 internal sealed partial class PostgresDatabase
 {
-    // Every part is conditional on the same rows: those whose writer is the newest, and which this flush has not written before. They are locked until the commit.
+    // Every part of the statement applies only to buckets whose writer is the newest and that this flush has not already written. Their rows stay locked until
+    // the commit.
     private const string Held = """
         WITH held AS (
             UPDATE orleansstore.replica r
@@ -25,10 +26,10 @@ internal sealed partial class PostgresDatabase
             FROM unnest($11, $12, $13, $14, $15, $16) AS e (bucket, index, term, type, checksum, data) JOIN held USING (bucket)
         """;
 
-    // The plain form refuses to overwrite: where entries are only added, one that is there already is a bug, and fails the flush.
+    // This form never overwrites. If a flush only appends, an existing entry indicates a bug and fails the flush.
     private const string Append = Held + ") SELECT bucket FROM held";
 
-    // Rows that are written and rows that are deleted are never the same: written ones lie above the compaction point and not above the last index.
+    // The written and deleted rows never overlap, because written entries are above the compaction point and at or below the last index.
     private const string Trim = Held + """
 
             ON CONFLICT (bucket, index) DO UPDATE SET term = excluded.term, type = excluded.type, checksum = excluded.checksum, data = excluded.data),
@@ -41,7 +42,8 @@ internal sealed partial class PostgresDatabase
         SELECT bucket FROM held
         """;
 
-    public async ValueTask<IReadOnlyCollection<BucketId>> FlushAsync(long number, IReadOnlyCollection<BucketChange> changes, CancellationToken cancellationToken)
+    public async ValueTask<IReadOnlyCollection<BucketId>> FlushAsync(
+        long number, IReadOnlyCollection<BucketChange> changes, CancellationToken cancellationToken)
     {
         var mustTrim = changes.Any(static change => change.MustTrim);
         return await _flushLane.ExecuteAsync(
@@ -53,7 +55,8 @@ internal sealed partial class PostgresDatabase
 
     public async ValueTask<IReadOnlyList<FlushTrace>> InspectAsync(IReadOnlyCollection<BucketId> buckets, CancellationToken cancellationToken)
     {
-        // The lock waits for a statement that a lost connection may have left behind. One that has not even begun finds the flush number taken, or the rows as they were.
+        // The lock waits for any statement that is still running on a lost connection. A statement that has not even started will find either its flush number
+        // already used or the rows unchanged.
         const string inspect = "SELECT bucket, writer_epoch, last_flush FROM orleansstore.replica WHERE bucket = ANY ($1) ORDER BY bucket FOR NO KEY UPDATE";
         return await _flushLane.ExecuteAsync(
             inspect,

@@ -4,10 +4,10 @@ using OrleansStore.Storage.Databases;
 
 namespace OrleansStore.Storage.Postgres;
 
-/// <content>Which database this is, and the end of its data.</content>
+/// <content>Identifies the database and wipes its data.</content>
 internal sealed partial class PostgresDatabase
 {
-    // The whole of a large store is deleted in one transaction.
+    // The timeout is long because even a large store is deleted in a single transaction.
     private const int WipeSeconds = 3600;
 
     public async ValueTask<DatabaseOrigin?> ReadOriginAsync(CancellationToken cancellationToken) =>
@@ -17,14 +17,16 @@ internal sealed partial class PostgresDatabase
     {
         const string find = "SELECT bucket, writer_epoch, last_flush FROM orleansstore.replica WHERE bucket = $1";
         List<NpgsqlParameter> parameters = [Number(bucket.Packed)];
-        var found = isForClaim ? await ClaimAsync(find, parameters, TraceAt, cancellationToken) : await QueryAsync(find, parameters, TraceAt, cancellationToken);
+        var found = isForClaim
+            ? await ClaimAsync(find, parameters, TraceAt, cancellationToken)
+            : await QueryAsync(find, parameters, TraceAt, cancellationToken);
         return found.Count > 0 ? found[0] : null;
     }
 
     public ValueTask<WipeOutcome> WipeAsync(ClaimId claim, byte[]? record, CancellationToken cancellationToken) => PoolAsync(
         async connection =>
         {
-            // Epochs only rise, also here: a silo that stood still all the while must not take a new writer for its own.
+            // Epochs must increase even in a wipe. Otherwise a silo that was paused throughout could mistake a new writer's epoch for its own.
             const string fence = """
                 UPDATE orleansstore.replica SET writer_epoch = writer_epoch + 1, last_flush = 0, term = 0, vote = 0, commit_index = 0,
                     compacted_term = 0, compacted_index = 0, last_index = 0, due_ticks = 0
@@ -37,16 +39,18 @@ internal sealed partial class PostgresDatabase
             await QueryAsync(connection, DeleteExpired, [Uuid(claim)], static reader => reader.GetInt32(0), cancellationToken);
             await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
 
-            // The claim can still be renewed meanwhile, and not be found expired.
+            // This lock still allows the claim to be renewed, but not to be deleted as expired.
             const string hold = "SELECT 1 FROM orleansstore.claim WHERE claim_id = $1 FOR KEY SHARE";
             if ((await QueryAsync(connection, hold, [Uuid(claim)], static reader => reader.GetInt32(0), cancellationToken)).Count == 0)
             {
                 return WipeOutcome.ClaimLost;
             }
 
-            // The order matters: a silo that opens a bucket now waits for the end of this transaction, and one that was faster is found.
+            // The order matters. A silo that opens a bucket after this waits for the transaction to end, and the next query finds any silo that opened one
+            // earlier.
             await ExecuteAsync(fence);
-            if ((await QueryAsync(connection, "SELECT 1 FROM orleansstore.holder LIMIT 1", [], static reader => reader.GetInt32(0), cancellationToken)).Count > 0)
+            if ((await QueryAsync(
+                connection, "SELECT 1 FROM orleansstore.holder LIMIT 1", [], static reader => reader.GetInt32(0), cancellationToken)).Count > 0)
             {
                 return WipeOutcome.InUse;
             }

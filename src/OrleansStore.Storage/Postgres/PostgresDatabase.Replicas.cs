@@ -4,7 +4,7 @@ using OrleansStore.Storage.Databases;
 
 namespace OrleansStore.Storage.Postgres;
 
-/// <content>Openings, and what is read of replicas.</content>
+/// <content>Opens and reads replicas.</content>
 internal sealed partial class PostgresDatabase
 {
     private const string ReplicaColumns = """
@@ -24,7 +24,8 @@ internal sealed partial class PostgresDatabase
     public ValueTask<ReplicaOpening?> OpenReplicaAsync(BucketId bucket, ClaimId claim, CancellationToken cancellationToken) => PoolAsync(
         async connection =>
         {
-            // 1. The row is locked, which waits for the flush of an earlier writer that is under way; later ones find the new epoch. 2. What is read then changes no more.
+            // First lock the row. That waits for a running flush of an earlier writer, and later flushes see the new epoch. The state that is read next can
+            // therefore no longer change.
             await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
             var epoch = await TakeEpochAsync(connection, bucket, cancellationToken);
             if (!await TryHoldAsync(connection, bucket, claim, epoch, cancellationToken))
@@ -38,9 +39,10 @@ internal sealed partial class PostgresDatabase
         },
         cancellationToken);
 
-    public async ValueTask<IReadOnlyList<Entry>> ReadEntriesAsync(BucketId bucket, LogIndex first, LogIndex end, long maxBytes, CancellationToken cancellationToken)
+    public async ValueTask<IReadOnlyList<Entry>> ReadEntriesAsync(
+        BucketId bucket, LogIndex first, LogIndex end, long maxBytes, CancellationToken cancellationToken)
     {
-        // As many bytes as are asked for, by whole entries; the first one whatever its size.
+        // Return whole entries up to the byte limit, and always the first entry.
         const string read = """
             SELECT index, term, type, checksum, data FROM (
                 SELECT l.*, sum(octet_length(l.data) + $5) OVER (ORDER BY l.index) AS bytes
@@ -50,7 +52,8 @@ internal sealed partial class PostgresDatabase
             ORDER BY index
             """;
         var entries = await QueryAsync(
-            read, [Number(bucket.Packed), Number(first.Value), Number(end.Value), Number(maxBytes), Number((long)Entry.OverheadBytes)], row => ReadEntry(bucket, row), cancellationToken);
+            read, [Number(bucket.Packed), Number(first.Value), Number(end.Value), Number(maxBytes), Number((long)Entry.OverheadBytes)],
+            row => ReadEntry(bucket, row), cancellationToken);
         RequireConsecutive(bucket, entries, first);
         return entries;
     }
@@ -72,7 +75,8 @@ internal sealed partial class PostgresDatabase
             ON CONFLICT (bucket, claim_id) DO UPDATE SET writer_epoch = excluded.writer_epoch
             RETURNING 1
             """;
-        return (await QueryAsync(connection, hold, [Number(bucket.Packed), Uuid(claim), Number(epoch)], static reader => reader.GetInt32(0), cancellationToken)).Count > 0;
+        return (await QueryAsync(
+            connection, hold, [Number(bucket.Packed), Uuid(claim), Number(epoch)], static reader => reader.GetInt32(0), cancellationToken)).Count > 0;
     }
 
     private static async Task<ReplicaOpening> LoadAsync(NpgsqlConnection connection, BucketId bucket, ClaimId claim, CancellationToken cancellationToken)
@@ -90,7 +94,8 @@ internal sealed partial class PostgresDatabase
         var last = entries.Count > 0 ? entries[^1].Index : replica.CompactedTo.Index;
         return last == replica.LastIndex
             ? new ReplicaOpening(replica, entries, hasOthers)
-            : throw new CorruptionException("table orleansstore.log_entry", (long)last.Value, $"entries of bucket {bucket} up to {replica.LastIndex}", $"up to {last}");
+            : throw new CorruptionException(
+                "table orleansstore.log_entry", (long)last.Value, $"entries of bucket {bucket} up to {replica.LastIndex}", $"up to {last}");
     }
 
     private static StoredReplica ReadReplica(NpgsqlDataReader reader) => new(
@@ -107,7 +112,8 @@ internal sealed partial class PostgresDatabase
         var (expected, actual) = (reader.GetInt32(3), EntryChecksum.Compute(bucket, entry));
         return expected == actual
             ? entry
-            : throw new CorruptionException("table orleansstore.log_entry", (long)entry.Index.Value, $"entry {entry.Id} of bucket {bucket} with CRC32C {expected:x8}", $"{actual:x8}");
+            : throw new CorruptionException(
+                "table orleansstore.log_entry", (long)entry.Index.Value, $"entry {entry.Id} of bucket {bucket} with CRC32C {expected:x8}", $"{actual:x8}");
     }
 
     private static void RequireConsecutive(BucketId bucket, List<Entry> entries, LogIndex first)

@@ -4,7 +4,7 @@ using OrleansStore.Storage.Databases;
 
 namespace OrleansStore.Storage.Postgres;
 
-/// <content>Snapshots in chunks.</content>
+/// <content>Stores snapshots in chunks.</content>
 internal sealed partial class PostgresDatabase
 {
     private const short Taking = 1;
@@ -24,7 +24,8 @@ internal sealed partial class PostgresDatabase
 
     public async ValueTask<(long Id, long StoredBytes)?> AdoptSnapshotAsync(StagedSnapshot snapshot, CancellationToken cancellationToken)
     {
-        // Of several that fit, after outcomes that were unknown, the one that has most; the others go when the next writer is opened.
+        // Retries after unknown outcomes can leave several matching snapshots. Adopt the most complete one. The others are deleted when the next writer is
+        // opened.
         const string adopt = """
             WITH held AS (SELECT bucket, writer_epoch FROM orleansstore.replica WHERE bucket = $1 AND writer_epoch = $2 FOR SHARE),
             dropped AS (
@@ -53,7 +54,8 @@ internal sealed partial class PostgresDatabase
             RETURNING 1
             """;
         var written = await QueryAsync(
-            write, [Number(snapshot), Value(number, NpgsqlDbType.Integer), Value(data, NpgsqlDbType.Bytea)], static reader => reader.GetInt32(0), cancellationToken);
+            write, [Number(snapshot), Value(number, NpgsqlDbType.Integer), Value(data, NpgsqlDbType.Bytea)], static reader => reader.GetInt32(0),
+                cancellationToken);
         return written.Count > 0;
     }
 
@@ -75,7 +77,7 @@ internal sealed partial class PostgresDatabase
         long snapshot, ReplicaWriter writer, LogIndex lastIndex, long sizeBytes, byte[] header, CancellationToken cancellationToken) => PoolAsync(
         async connection =>
         {
-            // Two statements, because the index of newest snapshots takes one per bucket at every moment.
+            // This takes two statements, because the unique index allows only one newest snapshot per bucket at any moment.
             const string replace = """
                 WITH held AS (SELECT bucket FROM orleansstore.replica WHERE bucket = $1 AND writer_epoch = $2 FOR NO KEY UPDATE),
                 replaced AS (
@@ -98,7 +100,8 @@ internal sealed partial class PostgresDatabase
 
             var published = overtaken.Count > 0
                 ? await QueryAsync(
-                    connection, publish, [Number(snapshot), Number(sizeBytes), Value(header, NpgsqlDbType.Bytea)], static reader => reader.GetInt32(0), cancellationToken)
+                    connection, publish, [Number(snapshot), Number(sizeBytes), Value(header, NpgsqlDbType.Bytea)],
+                    static reader => reader.GetInt32(0), cancellationToken)
                 : [];
             if (published.Count == 0)
             {
@@ -112,7 +115,7 @@ internal sealed partial class PostgresDatabase
 
     public async ValueTask DeleteSnapshotsAsync(ReplicaWriter writer, IReadOnlyCollection<long>? snapshots, CancellationToken cancellationToken)
     {
-        // By name only what nobody may switch to any more, or what is not the newest.
+        // Deletion by id is only for snapshots that can no longer be switched to. It never deletes the newest snapshot.
         const string named = "DELETE FROM orleansstore.snapshot WHERE snapshot_id = ANY ($1) AND state <> 3 RETURNING 1";
         const string all = """
             DELETE FROM orleansstore.snapshot s USING orleansstore.replica r

@@ -6,9 +6,11 @@ using OrleansStore.Storage.Databases;
 
 namespace OrleansStore.Storage.Postgres;
 
-/// <summary>The database port on PostgreSQL. <c>infra/postgres</c> has the tables.</summary>
-/// <remarks>Statements commit by themselves but for two short transactions (<c>PostgresDatabase.Replicas</c>, <c>PostgresDatabase.Snapshots</c>). Flushes and claims have a connection each, so
-/// that nothing waits in front of them; everything else takes one of the pool.</remarks>
+/// <summary>The PostgreSQL implementation of the database interface. The tables are defined in <c>infra/postgres</c>.</summary>
+/// <remarks>
+/// Statements run in autocommit mode, except for two short transactions (<c>PostgresDatabase.Replicas</c>, <c>PostgresDatabase.Snapshots</c>) and the wipe.
+/// Flushes and claims each have a dedicated connection, so they never wait behind other statements. All other calls use the pool.
+/// </remarks>
 internal sealed partial class PostgresDatabase : IReplicaDatabase
 {
     private readonly NpgsqlDataSource _pool;
@@ -17,7 +19,7 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
     private readonly PostgresLane _flushLane;
     private readonly PostgresLane _claimLane;
 
-    /// <summary>Connects when it is first asked for something.</summary>
+    /// <summary>Creates the data sources. Connections are opened on first use.</summary>
     public PostgresDatabase(PostgresOptions options)
     {
         var builder = new NpgsqlConnectionStringBuilder(options.ConnectionString)
@@ -29,19 +31,21 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
             MinPoolSize = 0,
             MaxPoolSize = Math.Max(1, options.MaxSharedConnections),
 
-            // A call that took too long ends with its connection, and its outcome is looked up. A server that is asked to cancel a commit which waits for a standby answers that it is done.
+            // On a timeout, close the connection and look up the outcome afterwards. Waiting for a cancellation is unsafe: if a commit is waiting for a
+            // standby, the server reports it as successful when it is canceled.
             CancellationTimeout = -1,
         };
         if (!PostgresConnectionText.Sets(options.ConnectionString, "gssencryptionmode"))
         {
-            // It would be asked for by a connection of its own before each one, also before the request to cancel, which the driver sends in any case: an unreachable server costs each of them a timeout.
+            // GSS encryption is negotiated on an extra connection before every connection, including the one for the cancel request that the driver always
+            // sends. Each of these would take a full timeout if the server is unreachable.
             builder.GssEncryptionMode = GssEncryptionMode.Disable;
         }
 
         Name = PostgresConnectionText.Describe(builder);
         _pool = Build(builder, options.Database.ClaimDuration);
 
-        // A lane's connection breaks in the hands of its caller or not at all: that one knows what to do about it.
+        // Disable pooling and keepalives for lanes, so that a connection can fail only during a call, where the caller can handle it.
         (builder.Pooling, builder.KeepAlive) = (false, 0);
         builder.Timeout = Math.Max(1, Math.Min(builder.Timeout, (int)options.Database.ClaimDuration.TotalSeconds));
         _flushes = Build(builder, options.Database.ClaimDuration);
@@ -61,13 +65,16 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
             throw new StoreException(
                 ErrorCode.UnsupportedFormat,
                 version == 0 ? $"{Name} has no schema of a store. Apply it: ostore schema apply --postgres \"…\""
-                : version < PostgresSchema.Version ? $"{Name} has version {version} of the schema; this release needs {PostgresSchema.Version}. Apply it: ostore schema apply --postgres \"…\""
+                : version < PostgresSchema.Version
+                    ? $"{Name} has version {version} of the schema; this release needs {PostgresSchema.Version}. Apply it: ostore schema apply --postgres \"…\""
                 : $"{Name} has version {version} of the schema; this release knows versions up to {PostgresSchema.Version}.");
         }
 
         if (await QueryAsync("SELECT current_setting('fsync') = 'on'", [], reader => reader.GetBoolean(0), cancellationToken) is not [true])
         {
-            throw new StoreException(ErrorCode.StorageFailed, $"{Name} runs with fsync off: a crash of its machine would lose what was acknowledged. The store does not use it.");
+            throw new StoreException(
+                ErrorCode.StorageFailed,
+                $"{Name} runs with fsync off: a crash of its machine would lose what was acknowledged. The store does not use it.");
         }
 
         if (await PoolAsync(connection => SharesSessionAsync(connection, cancellationToken), cancellationToken))
@@ -88,7 +95,7 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
 
     public async ValueTask<bool> WriteHomeAsync(ClaimId claim, HomeRow row, CancellationToken cancellationToken)
     {
-        // The share lock keeps others from finding the claim expired before this is committed.
+        // The share lock prevents other silos from deleting the claim as expired before this statement commits.
         const string text = """
             WITH held AS (SELECT FROM orleansstore.claim WHERE claim_id = $1 FOR SHARE)
             INSERT INTO orleansstore.home AS h (record, identity)
@@ -97,7 +104,8 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
             RETURNING 1
             """;
         var written = await QueryAsync(
-            text, [Uuid(claim), Value(row.Record, NpgsqlDbType.Bytea), Value(row.Identity, NpgsqlDbType.Bytea)], reader => reader.GetInt32(0), cancellationToken);
+            text, [Uuid(claim), Value(row.Record, NpgsqlDbType.Bytea), Value(row.Identity, NpgsqlDbType.Bytea)],
+            reader => reader.GetInt32(0), cancellationToken);
         return written.Count > 0;
     }
 
@@ -110,7 +118,7 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
         await _claims.DisposeAsync();
     }
 
-    /// <summary>Whether an open connection and another one end in the same session of the server: then what one sets the other sees.</summary>
+    /// <summary>Returns whether an open connection and a second connection share one server session, so that each sees the other's settings.</summary>
     private async Task<bool> SharesSessionAsync(NpgsqlConnection first, CancellationToken cancellationToken)
     {
         await using var second = await _flushes.OpenConnectionAsync(cancellationToken);
@@ -120,15 +128,17 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
             await QueryAsync(connection, set, [Value(name, NpgsqlDbType.Text)], static reader => reader.GetString(0), cancellationToken);
         }
 
-        return await QueryAsync(first, "SELECT current_setting('orleansstore.connection')", [], static reader => reader.GetString(0), cancellationToken) is not ["first"];
+        return await QueryAsync(
+            first, "SELECT current_setting('orleansstore.connection')", [], static reader => reader.GetString(0), cancellationToken) is not ["first"];
     }
 
     private static NpgsqlDataSource Build(NpgsqlConnectionStringBuilder builder, TimeSpan claimDuration)
     {
         var source = new NpgsqlDataSourceBuilder(builder.ConnectionString);
 
-        // 1. A commit that is confirmed is on disk, whatever the server or the login is set to; a stronger setting stays. 2. A silo that vanishes in the middle of a transaction holds its locks no
-        // longer than its claim: others wait for them before they can find that expired.
+        // The first setting ensures that a confirmed commit is on disk, regardless of the server's or the login's defaults. A stronger setting is kept. The
+        // timeouts ensure that a silo that disappears during a transaction holds its locks no longer than its claim, because other silos must wait for those
+        // locks before they can delete the expired claim.
         var settings = string.Create(CultureInfo.InvariantCulture, $"""
             SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') IN ('off', 'local', 'remote_write');
             SELECT set_config(name, '{(long)claimDuration.TotalMilliseconds}', false) FROM unnest(ARRAY['idle_in_transaction_session_timeout', 'tcp_user_timeout']) AS name
@@ -161,7 +171,8 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
 
     private static NpgsqlParameter BucketsOf(IReadOnlyCollection<ReplicaWriter> writers) => Numbers([.. writers.Select(writer => (long)writer.Bucket.Packed)]);
 
-    private static NpgsqlParameter EpochsOf(IReadOnlyCollection<ReplicaWriter> writers) => Numbers([.. writers.Select(writer => unchecked((long)writer.Epoch.Value))]);
+    private static NpgsqlParameter EpochsOf(IReadOnlyCollection<ReplicaWriter> writers) =>
+        Numbers([.. writers.Select(writer => unchecked((long)writer.Epoch.Value))]);
 
     private static ulong Unsigned(NpgsqlDataReader reader, int column) => unchecked((ulong)reader.GetInt64(column));
 
@@ -174,11 +185,13 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
         : throw new CorruptionException("table orleansstore.replica", 0, "a bucket id", $"{Unsigned(reader, 0)}");
 
     /// <summary>Runs a statement on a connection of the pool and reads all its rows.</summary>
-    private ValueTask<List<T>> QueryAsync<T>(string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken) =>
+    private ValueTask<List<T>> QueryAsync<T>(
+        string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken) =>
         PoolAsync(connection => QueryAsync(connection, text, parameters, read, cancellationToken), cancellationToken);
 
     private static async Task<List<T>> QueryAsync<T>(
-        NpgsqlConnection connection, string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
+        NpgsqlConnection connection, string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, T> read,
+        CancellationToken cancellationToken)
     {
         await using var command = new NpgsqlCommand(text, connection);
         foreach (var parameter in parameters)
@@ -201,7 +214,10 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
         return rows;
     }
 
-    /// <summary>The end of a reader is the server's word that a statement is committed; one that is disposed of on a connection that broke meanwhile says nothing.</summary>
+    /// <summary>
+    /// Checks that a statement was confirmed. Reaching the end of a reader confirms the commit, but disposing of a reader on a broken connection reports no
+    /// error.
+    /// </summary>
     /// <exception cref="IOException">The connection broke: the outcome is unknown.</exception>
     internal static void RequireOpen(NpgsqlConnection connection)
     {
@@ -212,7 +228,8 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
     }
 
     /// <summary>Runs a statement on the claim's connection and reads all its rows.</summary>
-    private ValueTask<List<T>> ClaimAsync<T>(string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken) =>
+    private ValueTask<List<T>> ClaimAsync<T>(
+        string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken) =>
         _claimLane.ExecuteAsync(text, parameters, async reader => await ReadAllAsync(reader, read, cancellationToken), cancellationToken);
 
     private async ValueTask<T> PoolAsync<T>(Func<NpgsqlConnection, Task<T>> call, CancellationToken cancellationToken)
@@ -228,7 +245,7 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
         {
             if (exception.GetBaseException() is TimeoutException)
             {
-                // The server may be gone, and each idle connection would cost its next user the same timeout.
+                // The server may be gone, in which case every idle connection would cause the same timeout for its next user.
                 _pool.Clear();
             }
 

@@ -6,18 +6,20 @@ namespace OrleansStore.Storage.Postgres;
 /// <summary>Opens the PostgreSQL database of a datacenter.</summary>
 public static class PostgresHome
 {
-    /// <summary>Connects, checks the schema, takes a claim and reads whose data it is.</summary>
-    /// <param name="options">Where and how.</param>
-    /// <param name="scheduler">Runs the loops of claims and flushes, which never block: in production the default one.</param>
-    /// <param name="time">The clocks: its timestamps are the monotonic clock that claims are counted on, and that <see cref="IReplicaClaim"/> is asked with.</param>
-    /// <param name="random">Draws the ids of claims: in production a cryptographic source, since these must never repeat.</param>
-    /// <param name="logger">Where to say what an operator should know.</param>
-    /// <param name="cancellationToken">Ends the opening.</param>
-    /// <returns>The database, claimed; the caller's.</returns>
-    /// <exception cref="ArgumentException">An option is out of range, or the connection string is none.</exception>
-    /// <exception cref="StoreException">The database cannot be reached; has no schema, or one of another release; would lose what was acknowledged (fsync is off); or, with an
-    /// exclusive claim, is in use (<see cref="ErrorCode.DataFolderInUse"/>).</exception>
-    /// <exception cref="CorruptionException">The identity is damaged, or missing beside data.</exception>
+    /// <summary>Connects, checks the schema, takes a claim and reads the store's identity.</summary>
+    /// <param name="options">The connection string and limits.</param>
+    /// <param name="scheduler">Runs the claim and flush loops, which never block. Production uses the default scheduler.</param>
+    /// <param name="time">The clocks. The timestamps are the monotonic clock for claims, and for the times passed to <see cref="IReplicaClaim"/>.</param>
+    /// <param name="random">Generates claim ids. They must never repeat, so production uses a cryptographic source.</param>
+    /// <param name="logger">The logger for messages to the operator.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <returns>The claimed database, which the caller owns.</returns>
+    /// <exception cref="ArgumentException">An option is out of range, or the connection string is invalid.</exception>
+    /// <exception cref="StoreException">
+    /// The database is unreachable, has no schema or the schema of another release, or runs with fsync off and could lose acknowledged writes. With an
+    /// exclusive claim, the error is <see cref="ErrorCode.DataFolderInUse"/> if the database is in use.
+    /// </exception>
+    /// <exception cref="CorruptionException">The identity is damaged, or is missing although the database contains data.</exception>
     public static async ValueTask<DatabaseHome> OpenAsync(
         PostgresOptions options, TaskScheduler scheduler, TimeProvider time, IRandomSource random, ILogger logger, CancellationToken cancellationToken)
     {

@@ -2,8 +2,12 @@ using Npgsql;
 
 namespace OrleansStore.Storage.Postgres;
 
-/// <summary>One connection kept for one kind of call, with prepared statements. Whatever fails on it closes it, and the next call opens another.</summary>
-/// <remarks>Not pooled: a connection on which an outcome is unknown must end, not wait for its next user. One caller at a time.</remarks>
+/// <summary>
+/// A dedicated connection for one kind of call, with prepared statements. Any failure closes the connection, and the next call opens a new one.
+/// </summary>
+/// <remarks>
+/// The connection is not pooled, because it must be closed rather than reused after an unknown outcome. Only one caller may use it at a time.
+/// </remarks>
 internal sealed class PostgresLane(NpgsqlDataSource unpooled, string database) : IAsyncDisposable
 {
     private readonly Dictionary<string, NpgsqlCommand> _prepared = [];
@@ -11,11 +15,12 @@ internal sealed class PostgresLane(NpgsqlDataSource unpooled, string database) :
 
     /// <summary>Runs a prepared statement.</summary>
     /// <param name="text">The statement; the same text is prepared once per connection.</param>
-    /// <param name="parameters">Its values; always of the same types for the same text.</param>
+    /// <param name="parameters">The parameter values. Their types must be the same in every call with the same text.</param>
     /// <param name="read">Reads the rows.</param>
-    /// <param name="cancellationToken">Gives up: the connection is closed, and the outcome is unknown.</param>
-    /// <exception cref="StoreException">The call failed; transient where its outcome is unknown.</exception>
-    public async ValueTask<T> ExecuteAsync<T>(string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, ValueTask<T>> read, CancellationToken cancellationToken)
+    /// <param name="cancellationToken">Cancels the call. The connection is then closed, and the outcome is unknown.</param>
+    /// <exception cref="StoreException">The call failed. The error is transient if the outcome is unknown.</exception>
+    public async ValueTask<T> ExecuteAsync<T>(
+        string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, ValueTask<T>> read, CancellationToken cancellationToken)
     {
         try
         {
@@ -45,7 +50,7 @@ internal sealed class PostgresLane(NpgsqlDataSource unpooled, string database) :
                 result = await read(reader);
             }
 
-            // Only now is it committed: the end of the reader is the server's word that it is ready for the next statement.
+            // The commit is confirmed only now, when the reader has received the server's message that it is ready for the next statement.
             PostgresDatabase.RequireOpen(_connection);
             return result;
         }

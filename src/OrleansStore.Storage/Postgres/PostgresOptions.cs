@@ -2,21 +2,27 @@ using OrleansStore.Storage.Databases;
 
 namespace OrleansStore.Storage.Postgres;
 
-/// <summary>How storage uses a PostgreSQL database.</summary>
+/// <summary>The options for storage on a PostgreSQL database.</summary>
 public sealed class PostgresOptions
 {
-    /// <summary>The connection string of Npgsql. Its login is a member of <c>orleansstore_runtime</c>; the schema was applied before. Its timeout for connecting is respected;
-    /// sizes of pools are not.</summary>
+    /// <summary>
+    /// The Npgsql connection string. The login must be a member of <c>orleansstore_runtime</c>, and the schema must already be applied. The connection timeout
+    /// is respected, but pool sizes are ignored.
+    /// </summary>
     public required string ConnectionString { get; init; }
 
-    /// <summary>Claims, queues and times.</summary>
+    /// <summary>The options for claims, queues and timeouts.</summary>
     public required DatabaseOptions Database { get; init; }
 
-    /// <summary>How many connections openings, snapshots and reads share; flushes and claims have one each beside them. Default 8; at least 1. A storm of openings waits in front of them, and
-    /// not in the server, which forks a process for each.</summary>
+    /// <summary>
+    /// The size of the pool for opening replicas, snapshots and reads. Flushes and claims each use one additional connection. Default 8; at least 1. A burst of
+    /// opens waits for this pool instead of reaching the server, which forks a process for each connection.
+    /// </summary>
     public int MaxSharedConnections { get; init; } = 8;
 
-    /// <summary>How long one statement may take before its connection is given up and its outcome unknown. Default 10 s; at least 1 s, whole seconds. Statements of the claim take a third
-    /// of the claim's duration at most.</summary>
+    /// <summary>
+    /// How long a statement may take before its connection is closed and its outcome is unknown. Default 10 s; at least 1 s, in whole seconds. Claim statements
+    /// are limited to a third of the claim duration.
+    /// </summary>
     public TimeSpan StatementTimeout { get; init; } = TimeSpan.FromSeconds(10);
 }

@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace OrleansStore.Storage.Postgres;
 
-/// <summary>The versions of the schema: the scripts of <c>infra/postgres</c>, which this assembly carries, so that tool and files are one text.</summary>
+/// <summary>Manages the schema versions. The scripts in <c>infra/postgres</c> are embedded in this assembly, so the tool and the files cannot differ.</summary>
 public static class PostgresSchema
 {
     /// <summary>The version that this release reads and writes.</summary>
@@ -11,21 +11,25 @@ public static class PostgresSchema
 
     private const string RolesScript = "roles.sql";
 
-    /// <summary>Which version a database has; 0 for none.</summary>
-    /// <param name="connectionString">Of the database.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
-    /// <exception cref="StoreException">The database cannot be reached, or refuses the question.</exception>
+    /// <summary>Returns the schema version of a database, or 0 if it has no schema.</summary>
+    /// <param name="connectionString">The connection string of the database.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="StoreException">The database cannot be reached or rejects the query.</exception>
     public static async Task<int> ReadVersionAsync(string connectionString, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(connectionString);
         return await RunAsync(connectionString, connection => ReadVersionAsync(connection, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Brings a database to <see cref="Version"/>: creates the role that stores run as if that is missing and the login may, then runs every script that was not run. What was
-    /// applied before is left as it is.</summary>
-    /// <param name="connectionString">Of the database, with a login that may create a schema in it; it owns the schema from then on and is not for running stores.</param>
-    /// <param name="cancellationToken">Ends the call; each script is applied as a whole or not at all.</param>
-    /// <returns>The versions that were applied now; none if there was nothing to do.</returns>
+    /// <summary>
+    /// Upgrades a database to <see cref="Version"/>. It creates the runtime role if the role is missing and the login may create it, then runs every script
+    /// that has not been applied yet.
+    /// </summary>
+    /// <param name="connectionString">
+    /// A connection string whose login may create a schema in the database. That login becomes the schema's owner and should not be used to run stores.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the call. Each script is applied atomically.</param>
+    /// <returns>The versions that this call applied. Empty if the schema was up to date.</returns>
     /// <exception cref="StoreException">The database cannot be reached, refuses a statement, or has a newer schema than this release knows.</exception>
     public static async Task<IReadOnlyList<int>> ApplyAsync(string connectionString, CancellationToken cancellationToken)
     {
@@ -40,7 +44,8 @@ public static class PostgresSchema
             return 0;
         }
 
-        return await ScalarAsync(connection, "SELECT coalesce(max(version), 0) FROM orleansstore.schema_version", cancellationToken) is int version ? version : 0;
+        return await ScalarAsync(connection, "SELECT coalesce(max(version), 0) FROM orleansstore.schema_version", cancellationToken) is int version
+            ? version : 0;
     }
 
     private static async Task<IReadOnlyList<int>> ApplyAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
@@ -54,7 +59,8 @@ public static class PostgresSchema
         List<int> applied = [];
         for (var version = present + 1; version <= Version; version++)
         {
-            if (version == 1 && await ScalarAsync(connection, "SELECT rolcreaterole OR rolsuper FROM pg_roles WHERE rolname = current_user", cancellationToken) is true)
+            if (version == 1
+                && await ScalarAsync(connection, "SELECT rolcreaterole OR rolsuper FROM pg_roles WHERE rolname = current_user", cancellationToken) is true)
             {
                 await ExecuteAsync(connection, ReadScript(RolesScript), cancellationToken);
             }
@@ -96,7 +102,7 @@ public static class PostgresSchema
 
     internal static async Task<T> RunAsync<T>(string connectionString, Func<NpgsqlConnection, Task<T>> call, CancellationToken cancellationToken)
     {
-        // Not pooled: the process that applies a schema ends afterwards.
+        // Pooling is unnecessary, because the process exits after applying the schema.
         var builder = new NpgsqlConnectionStringBuilder(connectionString) { Pooling = false };
         try
         {
