@@ -14,7 +14,7 @@ public abstract class BucketCommand
         Stamp = stamp;
     }
 
-    /// <summary>What the command does.</summary>
+    /// <summary>The kind of command.</summary>
     public CommandKind Kind { get; }
 
     /// <summary>The leader's wall-clock time when it proposed the command. The time applied is the latest stamp so far.</summary>

@@ -11,7 +11,8 @@ internal sealed class SetPolicyCommand(WallTime stamp, BucketPolicy policy) : Bu
     public BucketPolicy Policy => policy;
 
     public static SetPolicyCommand Read(ref SpanReader reader, WallTime stamp) => new(stamp, new BucketPolicy(
-        new Epoch(reader.ReadUInt64("epoch")), ReadTime(ref reader, "default time to live"), ReadTime(ref reader, "history age"), ReadNumber(ref reader, "history bytes", long.MaxValue)));
+        new Epoch(reader.ReadUInt64("epoch")), ReadTime(ref reader, "default time to live"), ReadTime(ref reader, "history age"),
+        ReadNumber(ref reader, "history bytes", long.MaxValue)));
 
     public void Write(ref SpanWriter writer)
     {
@@ -21,7 +22,8 @@ internal sealed class SetPolicyCommand(WallTime stamp, BucketPolicy policy) : Bu
         writer.Write((ulong)policy.HistoryBytes);
     }
 
-    private static TimeSpan ReadTime(ref SpanReader reader, string field) => TimeSpan.FromMilliseconds(ReadNumber(ref reader, field, (long)StoreLimits.MaxTimeToLive.TotalMilliseconds));
+    private static TimeSpan ReadTime(ref SpanReader reader, string field) =>
+        TimeSpan.FromMilliseconds(ReadNumber(ref reader, field, (long)StoreLimits.MaxTimeToLive.TotalMilliseconds));
 
     private static long ReadNumber(ref SpanReader reader, string field, long max)
     {

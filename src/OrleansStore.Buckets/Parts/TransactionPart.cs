@@ -10,7 +10,7 @@ public sealed class TransactionPart
     /// <summary>The most buckets that a transaction can have.</summary>
     public const int MaxBuckets = 128;
 
-    /// <summary>The maximum value of <c>Patience</c>.</summary>
+    /// <summary>The longest time for which a prepared part can be reserved for its sender to resolve.</summary>
     public static readonly TimeSpan MaxPatience = TimeSpan.FromMinutes(10);
 
     private Fingerprint? _content;

@@ -6,22 +6,25 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>Leases whose home is this bucket: when they end.</content>
+/// <content>Expires the leases that this bucket owns.</content>
 /// <remarks>
 /// <para>A keep-alive is a linearizable read that writes no log, as long as only the leader's memory holds the deadline. The leader writes the deadline as
 /// the expiry of the lease's record when half of the time passed in silence, before the bucket sleeps, and when it begins to lead. So the lease of a dead
 /// client ends however often leaders change.</para>
-/// <para>From the proposal of that on a keep-alive has to take it back in the log, and is answered from what the log says then: either the end came first, or it never comes.</para>
+/// <para>
+/// Once the expiry is proposed, a keep-alive must cancel it in the log and is answered from the resulting state. Either the lease expired first, or that expiry
+/// never takes effect.
+/// </para>
 /// </remarks>
 public sealed partial class BucketReplica
 {
-    // For each lease whose end is not in the log, nor proposed, when half of its time is over.
+    // The time at which half of the time to live is over, for each lease whose expiry is neither logged nor proposed.
     private readonly RecordDeadlines _leaseDeadlines = new();
 
-    // Leases whose end is proposed with the next flush, its place among the proposals, and when half of the time is over.
+    // The leases whose expiry the next flush proposes, with the index among the proposals and the time at which half of the time to live is over.
     private readonly List<(StoreKey Lease, int Place, MonotonicTime Half)> _unproposedLeaseEnds = [];
 
-    // Where the end of a lease stands in the log, while it is not applied. A keep-alive before it in the log does not take it back.
+    // The log index of each expiry that is not applied yet. A keep-alive earlier in the log does not cancel it.
     private readonly Dictionary<StoreKey, LogIndex> _leaseEndsUnderWay = [];
 
     // Leases that this leader took over without a written end. It writes their ends at once, because its term may be shorter than half of their time.
@@ -94,8 +97,8 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Gives leases their whole time again.</summary>
-    /// <returns>Whether that can be answered now: not before the ends that stand in the log are taken back there.</returns>
+    /// <summary>Renews leases for their full time to live.</summary>
+    /// <returns>Whether the keep-alive can be answered now. If a lease has an expiry in the log, that must be cancelled through the log first.</returns>
     private bool TryKeepLeases(ulong token, ReadRequest read, ImmutableArray<LeaseId> ids)
     {
         if (!LeadsLocks())
@@ -128,12 +131,13 @@ public sealed partial class BucketReplica
             return true;
         }
 
-        var takeBack = new Transaction([.. ending.Select(static lease => Guard.Exists(lease.Key))], [.. ending.Select(static lease => Operation.Put(lease.Key, lease.Record.Value))]);
+        var takeBack = new Transaction(
+            [.. ending.Select(static lease => Guard.Exists(lease.Key))], [.. ending.Select(static lease => Operation.Put(lease.Key, lease.Record.Value))]);
         Enqueue(token, read, new TransactionCommand(ReadBucketTime(), default, takeBack));
         return false;
     }
 
-    /// <summary>How long a lease lives on where nobody keeps it; null while that is not known, and where this is not its home.</summary>
+    /// <summary>Returns how long a lease lives without further keep-alives, or null if that is unknown or this bucket does not own the lease.</summary>
     private TimeSpan? RemainingTimeOf(LeaseId id)
     {
         if (!LeadsLocks() || !_state.Records.TryGet(id.Key, out var record))
@@ -142,7 +146,9 @@ public sealed partial class BucketReplica
         }
 
         var lease = new PackedLease(record);
-        var left = _leaseDeadlines.EndOf(id.Key) is { } half ? half - _time.Now + (lease.TimeToLive / 2) : lease.EndsAt - ReadBucketTime() - _options.MaxClockDifference;
+        var left = _leaseDeadlines.EndOf(id.Key) is { } half
+            ? half - _time.Now + (lease.TimeToLive / 2)
+            : lease.EndsAt - ReadBucketTime() - _options.MaxClockDifference;
         return left < TimeSpan.Zero ? TimeSpan.Zero : left;
     }
 
@@ -179,7 +185,7 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Notes where the ends stand in the log; those that did not get into it the leader writes again.</summary>
+    /// <summary>Records the log indexes of the proposed expiries. Those that were not appended are scheduled again.</summary>
     private void ConcludeLeaseEnds(ProposeResult result)
     {
         if (_unproposedLeaseEnds.Count == 0)
@@ -203,7 +209,7 @@ public sealed partial class BucketReplica
             }
             else if (_lockTerm != Term.None)
             {
-                // Not earlier: the owner was told that it has this time.
+                // Keep the original deadline, because the owner was promised this time.
                 _leaseDeadlines.Extend(key, half);
             }
         }

@@ -17,10 +17,10 @@ namespace OrleansStore.Buckets.Replicas;
 /// </remarks>
 public sealed partial class BucketReplica
 {
-    // How long a place in the line outlives the last question of its owner, who asks twice a second.
+    // How long a wait queue entry survives after its owner's last poll. Owners poll twice a second.
     private static readonly TimeSpan WaiterPatience = TimeSpan.FromSeconds(5);
 
-    // How long a question is kept for which there is no lock yet: less than a caller takes for a sign that the leader is gone.
+    // How long a waiter's poll is held. It is shorter than the silence that a caller interprets as a lost leader.
     private static readonly TimeSpan MaxAnswerDelay = TimeSpan.FromMilliseconds(500);
 
     // How long a waiter may be silent before it gets a checkpoint, and the shortest time between two checkpoints of a queue entry.
@@ -29,16 +29,16 @@ public sealed partial class BucketReplica
     // Locks that come and go quickly need not change the stored due time each time.
     private static readonly TimeSpan DueTimeDelay = TimeSpan.FromSeconds(1);
 
-    // A bucket with locks, leases or errands is always due: only a leader that is awake can bring them to their end.
+    // A bucket with locks, leases or outbox messages is always due, because only an awake leader can expire or deliver them.
     private static readonly WallTime AlwaysDue = new(1);
 
     private readonly RecordDeadlines _lockDeadlines = new();
     private readonly LockCheckpoints _lockCheckpoints = new();
 
-    // Questions of those who wait for a lock.
+    // The held polls of lock waiters.
     private readonly List<(ulong Token, ReadRequest Request, MonotonicTime Since)> _lockWaiters = [];
 
-    // The term for which _lockDeadlines and _leaseDeadlines hold; None where this replica may not serve.
+    // The term for which _lockDeadlines and _leaseDeadlines are valid, or None if this replica may not serve.
     private Term _lockTerm;
 
     // When that term began here.
@@ -46,8 +46,9 @@ public sealed partial class BucketReplica
     private MonotonicTime? _neededLeaderAt;
     private bool _hasLineMoved;
 
-    // The delay ends with the sleep: a replica that slept on it would be due at once, read the old locks in its log again, and never rest.
-    private bool IsAlwaysDue => _state.NeedsLeader || (_core.Hibernation != HibernationPhase.Asleep && _neededLeaderAt is { } seen && _time.Now - seen < DueTimeDelay);
+    // The delay ends when the replica sleeps. Otherwise it would be woken at once, replay the old locks in its log, and never stay asleep.
+    private bool IsAlwaysDue =>
+        _state.NeedsLeader || (_core.Hibernation != HibernationPhase.Asleep && _neededLeaderAt is { } seen && _time.Now - seen < DueTimeDelay);
 
     /// <summary>Whether this replica decides which locks and leases end. A new leader takes their deadlines over in the first call.</summary>
     private bool LeadsLocks()
@@ -127,10 +128,10 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Takes in what a command has changed.</summary>
+    /// <summary>Updates the leader's deadlines and deliveries from the changes of a command.</summary>
     private void ObserveChanges(ReadOnlySpan<ChangeEvent> events)
     {
-        // Not while an old log is applied again: the bucket would be woken by what ended long ago, for ever.
+        // Skip this while replaying an old log. Locks that ended long ago would otherwise wake the bucket again and again.
         if (_state.NeedsLeader && (_time.Wall - _state.AppliedTime).Duration() < DueTimeDelay)
         {
             _neededLeaderAt = _time.Now;
@@ -238,16 +239,18 @@ public sealed partial class BucketReplica
         return isDue;
     }
 
-    /// <summary>The end of the locks whose time is over; null for none.</summary>
+    /// <summary>Returns the command that deletes the expired queue entries, or null if there are none.</summary>
     private TransactionCommand? EndLocks()
     {
-        // A lock that a prepared part counts on ends after that.
-        if (!LeadsLocks() || _lockDeadlines.FindOver(_time.Now, StoreLimits.MaxOperations)?.FindAll(place => !_state.IsBlocked(Transaction.Of(Operation.Delete(place)))) is not { Count: > 0 } over)
+        // A lock that a prepared part depends on expires only after that part commits or aborts.
+        if (!LeadsLocks()
+            || _lockDeadlines.FindOver(_time.Now, StoreLimits.MaxOperations)?.FindAll(
+                place => !_state.IsBlocked(Transaction.Of(Operation.Delete(place)))) is not { Count: > 0 } over)
         {
             return null;
         }
 
-        // The group falls asleep later, when no replica wants to be woken for them any more.
+        // Delay hibernation until no replica has a due time for these locks any more.
         _lastUsed = _time.Now;
         return new TransactionCommand(ReadBucketTime(), default, new Transaction([], [.. over.Select(Operation.Delete)]));
     }

@@ -7,23 +7,23 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>Requests of clients: what is answered at once, what is proposed, and what waits.</content>
+/// <content>Decides whether a client request is answered immediately, proposed, or queued.</content>
 public sealed partial class BucketReplica
 {
-    // Requests that came while no leader was known: they wait for the election that they started.
+    // Requests that arrived while no leader was known. They wait for the election that they triggered.
     private readonly List<(ulong Token, BucketRequest Request)> _awaitingLeader = [];
 
     // Commands of this turn, which the next flush proposes together.
     private readonly List<(PendingProposal Proposal, ReadOnlyMemory<byte> Command)> _unproposed = [];
 
-    // Proposals by their place in the log.
+    // Proposals by log index.
     private readonly Dictionary<LogIndex, PendingProposal> _proposed = [];
 
     private int PendingRequests => _awaitingLeader.Count + _unproposed.Count + _proposed.Count + PendingReads + _blocked.Count + _unconfirmed.Count;
 
-    /// <summary>Takes a request in. Exactly one <see cref="BucketReply"/> with its token follows, unless the replica is dropped first.</summary>
+    /// <summary>Submits a request. Exactly one <see cref="BucketReply"/> with its token follows, unless the replica is dropped first.</summary>
     /// <param name="time">The time; read after the request arrived.</param>
-    /// <param name="token">The caller's, unique among its requests that wait.</param>
+    /// <param name="token">A token chosen by the caller, unique among its pending requests.</param>
     /// <param name="request">The request.</param>
     public void Submit(ReplicaTime time, ulong token, BucketRequest request)
     {
@@ -32,7 +32,7 @@ public sealed partial class BucketReplica
         _core.IsIdle = false;
         if (!_core.Config.IsMember(_core.Id) || _state.IsHollow)
         {
-            // The bucket is on its way here, has left, or has only a witness here: whatever is asked for is elsewhere.
+            // The bucket is still moving here, has moved away, or has only a witness here. Another replica must serve the request.
             Refuse(token, request, Refusal.NotLeader);
         }
         else if (request is ReadRequest { Consistency: not ReadConsistency.Linearizable } or PageRequest { Scan.Consistency: not ReadConsistency.Linearizable })
@@ -58,14 +58,15 @@ public sealed partial class BucketReplica
         {
             Accept(token, request);
         }
-        else if (_core.Config.IsLearner(_core.Id) || (_core.Leader != ReplicaId.None && _core.Role == RaftRole.Follower && _core.Hibernation == HibernationPhase.Awake))
+        else if (_core.Config.IsLearner(_core.Id)
+            || (_core.Leader != ReplicaId.None && _core.Role == RaftRole.Follower && _core.Hibernation == HibernationPhase.Awake))
         {
             // A learner starts no election, so it has none to wait for.
             Refuse(token, request, Refusal.NotLeader);
         }
         else
         {
-            // A replica that is asked for service does not sleep on: if no leader shows itself within an election timeout, it campaigns.
+            // A request wakes the replica. If no leader appears within an election timeout, it campaigns.
             _awaitingLeader.Add((token, request));
             _core.Wake(time.Now);
             if (CampaignsFirst)
@@ -75,7 +76,9 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Wakes a replica that sleeps and may have missed writes: the leader then sends them. Replicas that missed nothing sleep on, however much is read from them.</summary>
+    /// <summary>
+    /// Wakes a sleeping replica that may have missed writes, so that the leader sends them. Reads do not wake a replica that has missed nothing.
+    /// </summary>
     private void LearnWhatWasMissed()
     {
         if (_mayHaveMissedWrites)
@@ -124,13 +127,14 @@ public sealed partial class BucketReplica
         }
         else if (TimeBasedKey.MadeAt(request.Identity.Id.Key) is { } made && command.Stamp - made > _state.Limits.KeyRetention)
         {
-            // The key may have been forgotten, so the write must not be applied. Settling that in the log also stops copies that are still on their way.
+            // The key may have been forgotten, so the write must not be applied. Settling that in the log also stops attempts that are still in flight.
             Enqueue(token, request, new SettleOutcomeCommand(command.Stamp, request.Identity.Id, made));
         }
         else if (RefusesWritesWith is { } status && (RefusesDeletes || (!ErrandKeys.IsDelivery(request.Transaction) && !BucketSurvey.IsSeal(request.Transaction)
             && (status == WriteStatus.MemoryFull ? MakesLarger(request.Transaction) : !OnlyDeletes(request.Transaction)))))
         {
-            Effects.Replies.Add(new BucketReply(token, Write: new WriteResult(IsBeingRelieved() ? WriteStatus.Throttled : status, Revision.None) { RetryAfter = _options.ThrottleDelay }));
+            Effects.Replies.Add(new BucketReply(
+                token, Write: new WriteResult(IsBeingRelieved() ? WriteStatus.Throttled : status, Revision.None) { RetryAfter = _options.ThrottleDelay }));
         }
         else if (ExceedsQuota(request, request.Transaction))
         {
@@ -142,7 +146,7 @@ public sealed partial class BucketReplica
         }
         else if (IsKeyTaken(request.Transaction) || _state.IsPending(request.Identity.Id))
         {
-            // Also before guards are tried: behind a lock an old record may stand.
+            // Block before evaluating guards, because a locked record may be stale.
             Block(token, request);
         }
         else if (FindRejection(request) is { } rejection)
@@ -155,7 +159,7 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Why a transaction that the first releases do not know cannot be proposed; null where it can.</summary>
+    /// <summary>Returns the reason a transaction that uses features of level 2 cannot be proposed, or null if it can.</summary>
     private WriteStatus? FindObstacle(Transaction transaction) =>
         !transaction.NeedsCoordination ? null
         : LevelOfProposals < FeatureLevels.Coordination ? WriteStatus.NotUpgraded
@@ -170,16 +174,17 @@ public sealed partial class BucketReplica
             return false;
         }
 
-        // One that sleeps hands over to nobody.
+        // A sleeping leader does not transfer leadership.
         _core.Wake(_time.Now);
         return _core.TransferTarget != ReplicaId.None || _core.FindRelief() != ReplicaId.None;
     }
 
-    /// <summary>Rejects a write without the log where that is allowed: where a linearizable read would be, and nothing that is pending could change the answer.</summary>
+    /// <summary>Rejects a write without the log, if a linearizable read could be served and no pending proposal could change the answer.</summary>
     private WriteResult? FindRejection(WriteRequest request)
     {
-        // Copies that a caller sends itself may come over other datacenters, and only the log remembers.
-        if ((request.Transaction.Guards.IsEmpty && !request.Transaction.UsesLocks) || request.Transaction.HasOtherwise || request.RemembersRejection || request.Identity.Id.Form == RequestIdForm.Opaque
+        // A caller's own retries may arrive through other datacenters, and only a logged rejection is remembered.
+        if ((request.Transaction.Guards.IsEmpty && !request.Transaction.UsesLocks) || request.Transaction.HasOtherwise || request.RemembersRejection
+            || request.Identity.Id.Form == RequestIdForm.Opaque
             || _unproposed.Count > 0 || _proposed.Count > 0 || !CanReadNow)
         {
             return null;
@@ -225,7 +230,8 @@ public sealed partial class BucketReplica
 
     private void Register(LogIndex index, PendingProposal proposal)
     {
-        // What was pending here was overwritten by another leader, and this replica leads again. Where others still hold the old entry one of them may lead next, and commit it.
+        // Another leader overwrote the pending entry at this index, and this replica leads again. Its outcome is unknown, because a replica that still holds
+        // the old entry may become leader and commit it.
         if (_proposed.Remove(index, out var overwritten))
         {
             Forget(overwritten);
@@ -274,7 +280,7 @@ public sealed partial class BucketReplica
         ExpireBlocked();
     }
 
-    // Nobody may ever put an entry in the place of one that was lost with its term.
+    // An entry that was lost with its term may never be replaced, so do not wait for its index to be applied.
     private bool IsFromEarlierTerm(in PendingProposal proposal) => _core.Role != RaftRole.Leader || proposal.Term != _core.Term;
 
     /// <summary>Gives up waiting for a proposal that may still take effect.</summary>
@@ -290,11 +296,11 @@ public sealed partial class BucketReplica
         }
     }
 
-    // A leader that this replica slept with, and heard of again, is no news to the core.
+    // The core reports no leader change when this replica wakes and hears from the same leader again, so check here.
     private bool IsRedirectDue =>
         _awaitingLeader.Count > 0 && _core.Leader != ReplicaId.None && _core.Hibernation == HibernationPhase.Awake && !Unreachable.Contains(_core.Leader);
 
-    /// <summary>Sends requests that wait to the leader, or takes them in; called when there may be one.</summary>
+    /// <summary>Redirects waiting requests to the leader, or accepts them if this replica leads. Called when a leader may have become known.</summary>
     private void RedirectWaiting()
     {
         if (_core.Role != RaftRole.Leader)
@@ -332,8 +338,12 @@ public sealed partial class BucketReplica
         {
             WriteRequest => new BucketReply(token, Write: new WriteResult(refusal.ForWrite(), Revision.None) { RetryAfter = retryAfter }, Leader: _core.Leader),
             OutcomeRequest => new BucketReply(token, Outcome: new OutcomeResult(refusal.ForOutcome()), Leader: _core.Leader),
-            PartRequest => new BucketReply(token, Leader: _core.Leader) { Vote = new Vote(VoteStatus.None, new WriteResult(refusal.ForWrite(), Revision.None) { RetryAfter = retryAfter }) },
-            QueryRequest => new BucketReply(token, Leader: _core.Leader) { Query = new WriteResult(refusal.ForWrite(), Revision.None) { RetryAfter = retryAfter } },
+            PartRequest => new BucketReply(token, Leader: _core.Leader)
+            {
+                Vote = new Vote(VoteStatus.None, new WriteResult(refusal.ForWrite(), Revision.None) { RetryAfter = retryAfter })
+            },
+            QueryRequest =>
+                new BucketReply(token, Leader: _core.Leader) { Query = new WriteResult(refusal.ForWrite(), Revision.None) { RetryAfter = retryAfter } },
             ReadRequest => new BucketReply(
                 token, Read: new ReadResult(refusal.ForRead(), null, Revision.None, LogIndex.None) { RetryAfter = retryAfter }, Leader: _core.Leader),
             _ => new BucketReply(

@@ -3,13 +3,13 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>Going to sleep, and what must happen at a time.</content>
+/// <content>Hibernation, and work that is due at a certain time.</content>
 public sealed partial class BucketReplica
 {
-    // Slower than any clock may be against another: so the lead does not grow by that.
+    // The rate of the bucket's time while it is ahead of the wall clock. It is below the rate of any real clock, so clock drift cannot increase the lead.
     private const double RateWhileAhead = 0.9;
 
-    // How much later than it should a record may expire.
+    // The maximum delay of an expiry that is acceptable while the bucket sleeps.
     private static readonly TimeSpan MaxLeadAsleep = TimeSpan.FromSeconds(1);
 
     private WallTime? _storedDueTime;
@@ -18,8 +18,10 @@ public sealed partial class BucketReplica
     // A time that the bucket has reached, and when it was seen.
     private (WallTime Time, MonotonicTime At) _ahead;
 
-    /// <summary>When the bucket wants to be woken, so that something ends in time; null for never. Durable with the writes of the last flush.</summary>
-    /// <remarks>Never where this replica has no vote: it could do nothing about it, and would be woken again as soon as it sleeps.</remarks>
+    /// <summary>
+    /// The time at which the bucket must be woken to process expiries, or null for never. It becomes durable with the writes of the last flush.
+    /// </summary>
+    /// <remarks>Always null for a replica that is not a voter. It could not do the due work, and would be woken again as soon as it slept.</remarks>
     public WallTime? WakeAt => !_core.Config.IsVoter(_core.Id) ? null : IsCatchingUp ? _storedDueTime : IsAlwaysDue ? AlwaysDue : _state.NextDueTime;
 
     /// <summary>Wakes a replica because something is due: it campaigns if no leader is known.</summary>
@@ -30,7 +32,7 @@ public sealed partial class BucketReplica
         _lastUsed = time.Now;
         var isLeaderless = _core.Leader == ReplicaId.None || _core.Hibernation == HibernationPhase.Asleep;
 
-        // Also where the handshake to fall asleep is under way: it began before, and the group would sleep on what is due.
+        // Also cancel a hibernation handshake that is in progress. It began earlier, and the group would sleep through the due work.
         _core.Wake(time.Now);
         if (CampaignsFirst && isLeaderless)
         {
@@ -38,7 +40,10 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Has the replica campaign, unless it does already: another campaign would throw away the votes that are on their way, and requests that arrive faster than votes would keep the group without a leader.</summary>
+    /// <summary>
+    /// Starts a campaign unless one is running. A new campaign would discard the votes in flight, so requests that arrive faster than votes would keep the
+    /// group without a leader.
+    /// </summary>
     private void CampaignUnlessUnderWay()
     {
         if (_core.Role == RaftRole.Follower)
@@ -47,8 +52,10 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>The time that a command of this leader is stamped with: the wall clock's. Where the bucket is ahead of that, because whoever led it had a wrong clock, its time goes on from where it is, a little slower until the
-    /// wall clock has caught up: if it stood still until then, nothing would expire or be forgotten.</summary>
+    /// <summary>
+    /// Returns the timestamp for a new command, which is normally the wall clock. If an earlier leader with a wrong clock left the bucket ahead of it, the
+    /// bucket's time advances slightly slower until the wall clock catches up. Pausing it instead would stop all expiry and cleanup.
+    /// </summary>
     private WallTime ReadBucketTime()
     {
         var passed = _ahead.Time + ((_time.Now - _ahead.At) * RateWhileAhead);
@@ -61,8 +68,9 @@ public sealed partial class BucketReplica
         return passed > _time.Wall ? passed : _time.Wall;
     }
 
-    // Buckets are woken by the wall clock, which this one is ahead of. What is due only after the wall clock has caught up is in time.
-    private bool WouldWakeLate => _state.NextDueTime is { } due && ReadBucketTime() - _time.Wall is var lead && lead > MaxLeadAsleep && (due - _time.Wall) * (1 - RateWhileAhead) < lead;
+    // Buckets are woken by the wall clock, which this bucket is ahead of. An expiry is on time only if it is due after the wall clock has caught up.
+    private bool WouldWakeLate =>
+        _state.NextDueTime is { } due && ReadBucketTime() - _time.Wall is var lead && lead > MaxLeadAsleep && (due - _time.Wall) * (1 - RateWhileAhead) < lead;
 
     private void AdvanceTimeIfDue()
     {
@@ -91,7 +99,8 @@ public sealed partial class BucketReplica
             WriteLeaseEnds(isBeforeSleep: true);
         }
 
-        if (_core.Hibernation != HibernationPhase.Awake || PendingRequests > 0 || _isTakingSnapshot || _time.Now - _lastUsed < _options.HibernateAfter || _state.NeedsLeader)
+        if (_core.Hibernation != HibernationPhase.Awake || PendingRequests > 0 || _isTakingSnapshot || _time.Now - _lastUsed < _options.HibernateAfter
+            || _state.NeedsLeader)
         {
             return;
         }
@@ -102,7 +111,7 @@ public sealed partial class BucketReplica
         }
         else if (!IsChangingMembers && !_state.IsHollow && !WouldWakeLate && !_core.TryHibernate(_time.Now, Unreachable))
         {
-            // Somebody lags behind: look again later, not with every tick.
+            // A member is lagging. Check again later instead of on every tick.
             _lastUsed = _time.Now + (_options.HibernateAfter * -0.9);
         }
     }
@@ -116,8 +125,10 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Stores the commit index before the replica leaves memory, so that the next activation knows what is committed; and when the members have changed: one that went back to the old ones
-    /// after a crash could need the vote of a replica whose data are gone.</summary>
+    /// <summary>
+    /// Stores the commit index before the replica leaves memory, so that the next activation knows it. Also stores it after a membership change: a replica that
+    /// reverted to the old members after a crash could need the vote of a replica whose data is gone.
+    /// </summary>
     private void StoreCommitIfNeeded()
     {
         if ((_core.Hibernation == HibernationPhase.Asleep || _hasNewConfig) && _unwrittenHardState is { } hardState)

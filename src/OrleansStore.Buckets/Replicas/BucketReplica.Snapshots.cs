@@ -5,23 +5,25 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>Snapshots out, snapshots in, and the log that they allow to drop (Raft section 7; invariant "snapshot before truncation").</content>
+/// <content>Takes and installs snapshots, and truncates the log that they cover (Raft section 7; invariant "snapshot before truncation").</content>
 public sealed partial class BucketReplica
 {
-    // How much log may be left behind a sleeping replica, as a part of its state: whoever wakes it waits until that was applied, and a snapshot is read in less time.
+    // A sleeping replica keeps a log of at most its state size divided by this number. The request that wakes it waits for that log to be applied, and a
+    // snapshot loads faster.
     private const int SleepingLogDivisor = 4;
 
-    // How much log is kept for members that are being served and have not got it yet, in least snapshot intervals, and in sizes of the state. By more than that a snapshot is cheaper.
+    // The log retained for members that are catching up, as a multiple of the minimum snapshot interval and of the state size. For a larger lag, a snapshot is
+    // cheaper.
     private const int LaggingLogIntervals = 4;
     private const int LaggingLogStates = 2;
 
-    // Where storage is short of room a snapshot pays when it gives back so much, as a part of the least interval.
+    // When disk space is short, the minimum snapshot interval is divided by this number.
     private const int ShortIntervalDivisor = 16;
 
-    // What a snapshot holds beside records and history, more or less.
+    // The estimated size of a snapshot without its records and history.
     private const long SnapshotOverheadBytes = 64 * 1024;
 
-    // A snapshot for which there was no room is tried again after this.
+    // The delay before retrying a snapshot that failed, for example for lack of space.
     private static readonly TimeSpan SnapshotRetryDelay = TimeSpan.FromSeconds(5);
 
     // States of snapshots that the core was given and has not installed, by handle.
@@ -36,7 +38,7 @@ public sealed partial class BucketReplica
 
     /// <summary>Notes that an ordered snapshot is durable, file and name.</summary>
     /// <param name="time">The time.</param>
-    /// <param name="snapshot">What was ordered, with the driver's handle.</param>
+    /// <param name="snapshot">The completed snapshot, with the driver's handle.</param>
     public void CompleteSnapshot(ReplicaTime time, RaftSnapshot snapshot)
     {
         Observe(time);
@@ -63,7 +65,7 @@ public sealed partial class BucketReplica
         _nextSnapshotAt = time.Now + SnapshotRetryDelay;
     }
 
-    /// <summary>Takes a snapshot of the leader in, whose bytes this replica has durably.</summary>
+    /// <summary>Passes in a snapshot from the leader. Its bytes must already be durable on this replica.</summary>
     /// <param name="time">The time.</param>
     /// <param name="message">The leader's message, with a handle of this replica's driver.</param>
     /// <param name="state">The decoded state; the replica owns it.</param>
@@ -83,7 +85,9 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Answers a snapshot that is no newer than what is committed here: the leader learns what that is. Without effect if it is newer after all.</summary>
+    /// <summary>
+    /// Declines a snapshot that is not newer than the local commit index, and reports that index to the leader. Does nothing if the snapshot is newer.
+    /// </summary>
     /// <param name="time">The time.</param>
     /// <param name="message">The leader's message.</param>
     public void DeclineSnapshot(ReplicaTime time, in RaftMessage message)
@@ -125,7 +129,7 @@ public sealed partial class BucketReplica
         SettleOvertakenProposals();
     }
 
-    /// <summary>Answers the proposals whose entries the snapshot covers: whether they are in it only their request ids can tell.</summary>
+    /// <summary>Answers the proposals whose indexes the snapshot covers. Only their request ids can show whether they were applied.</summary>
     private void SettleOvertakenProposals()
     {
         foreach (var (index, proposal) in _proposed)
@@ -137,7 +141,8 @@ public sealed partial class BucketReplica
 
             _proposed.Remove(index);
             if (proposal.Request is WriteRequest { Identity.Id.Form: not RequestIdForm.None } write
-                && _state.FindAnswer(new Commands.TransactionCommand(_time.Wall, write.Identity, write.Transaction)) is { Status: not WriteStatus.RequestExpired } known)
+                && _state.FindAnswer(
+                    new Commands.TransactionCommand(_time.Wall, write.Identity, write.Transaction)) is { Status: not WriteStatus.RequestExpired } known)
             {
                 Effects.Replies.Add(new BucketReply(proposal.Token, Write: known));
             }
@@ -155,11 +160,13 @@ public sealed partial class BucketReplica
             return;
         }
 
-        // What a snapshot gives back: the log since the last one, and the records of that one that were deleted. Without the latter a bucket that was emptied would keep its old snapshot.
+        // A snapshot frees the log since the last snapshot, and the records deleted since. Without counting the latter, an emptied bucket would keep its old
+        // snapshot.
         var gain = _logBytesSinceSnapshot + Math.Max(0, _snapshotRecordBytes - _state.RecordBytes);
         var least = IsSpaceShort ? _options.MinSnapshotLogBytes / ShortIntervalDivisor : _options.MinSnapshotLogBytes;
 
-        // Where memory is short the log in it is, too; and a member that lacks something takes no entries in, for which leaders keep the log until the next snapshot.
+        // Snapshot early if memory is short, because the log uses memory. Also do so if a member is short of resources: it accepts no entries, so the leader
+        // retains them until the next snapshot.
         var isSnapshotDueEarly = IsSpaceShort || IsMemoryShort || Spared.Count > 0 || _core.Hibernation == HibernationPhase.Asleep;
         var allowed = isSnapshotDueEarly ? _state.RecordBytes / SleepingLogDivisor : _state.RecordBytes;
         if ((!_isSnapshotWanted && gain < Math.Max(least, allowed)) || _time.Now < _nextSnapshotAt)
@@ -178,11 +185,12 @@ public sealed partial class BucketReplica
 
     private LogIndex FindCompactionPoint(LogIndex covered)
     {
-        // Without what follows the snapshot that a member is being sent it would need the next one, and where snapshots are taken faster than sent, never end to.
+        // Keep the entries after the snapshot that a member is receiving. Otherwise it would need another one, and would never catch up if snapshots are taken
+        // faster than they are sent.
         var served = _core.ServedIndex;
         var laggingLogBytes = IsSpaceShort ? 0 : Math.Max(LaggingLogIntervals * _options.MinSnapshotLogBytes, LaggingLogStates * _state.RecordBytes);
 
-        // A member without room takes no entries in, and what is in them may have been deleted since. A snapshot gives it room.
+        // A member without free space accepts no entries, and their data may have been deleted since. A snapshot frees its space.
         var trailingLogBytes = IsSpaceShort || Spared.Count > 0 ? 0 : _options.TrailingLogBytes;
         var bytes = 0L;
         var entries = _core.Entries(_core.FirstIndex, covered).Span;
@@ -199,13 +207,15 @@ public sealed partial class BucketReplica
     private void CompactUnder(RaftSnapshot snapshot)
     {
         var covered = snapshot.Metadata.LastEntry;
-        var last = _leftAt >= covered.Index ? covered.Index : IsWitness || _state.IsHollow ? FindWitnessCompactionPoint(covered.Index) : FindCompactionPoint(covered.Index);
+        var last = _leftAt >= covered.Index ? covered.Index
+            : IsWitness || _state.IsHollow ? FindWitnessCompactionPoint(covered.Index)
+            : FindCompactionPoint(covered.Index);
         if (last >= _core.FirstIndex)
         {
             _core.Compact(last);
         }
 
-        // The log in memory may begin behind the snapshot already. What storage keeps does not.
+        // The in-memory log may already start after the snapshot. The stored log must not.
         var id = last < covered.Index ? new EntryId(_core.TermAt(last) ?? Term.None, last) : covered;
         if (id.Index > _storedFrom)
         {

@@ -8,10 +8,10 @@ internal sealed class RecordDeadlines
     // Invariant: exactly the content of _ends.
     private readonly SortedSet<(MonotonicTime End, StoreKey Place)> _order = [];
 
-    /// <summary>Until when somebody waits for a keep-alive for a record; null where nobody does.</summary>
+    /// <summary>Returns the deadline for a record's next keep-alive, or null if it has none.</summary>
     public MonotonicTime? EndOf(StoreKey record) => _ends.TryGetValue(record, out var end) ? end : null;
 
-    /// <summary>Gives a record time; never less than it had, for somebody may have been told.</summary>
+    /// <summary>Extends a record's deadline. It is never shortened, because it may have been promised to the owner.</summary>
     public void Extend(StoreKey record, MonotonicTime end)
     {
         if (_ends.TryGetValue(record, out var previous))
@@ -28,7 +28,9 @@ internal sealed class RecordDeadlines
         _order.Add((end, record));
     }
 
-    /// <summary>Whether a record has no time left. From then on no keep-alive counts, whether or not its end was proposed already: that could no longer be taken back.</summary>
+    /// <summary>
+    /// Whether a record's deadline has passed. Keep-alives no longer count from then on, because its deletion may already be proposed and cannot be withdrawn.
+    /// </summary>
     public bool IsOver(StoreKey record, MonotonicTime now) => !_ends.TryGetValue(record, out var end) || end <= now;
 
     public void Remove(StoreKey record)

@@ -33,7 +33,7 @@ public sealed class StateEncoder
     private ReadOnlyMemory<byte> _secondItem;
 
     /// <summary>Creates an encoder.</summary>
-    /// <param name="view">What to encode.</param>
+    /// <param name="view">The view to encode.</param>
     public StateEncoder(BucketView view)
     {
         ArgumentNullException.ThrowIfNull(view);

@@ -6,25 +6,26 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.StateMachine;
 
-/// <content>Leases: records that end together with another one, also where that is in another bucket.</content>
+/// <content>Leases: records that are deleted together with a lease record, which may be in another bucket.</content>
 public sealed partial class BucketState
 {
-    // What the records of all leases have in front.
+    // The key prefix of lease records.
     private static readonly StoreKey AllLeases = new(NamespaceId.System, "E{"u8.ToArray());
 
-    /// <summary>How many leases have their home here.</summary>
+    /// <summary>The number of leases that this bucket owns.</summary>
     public int LeaseCount => _records.Own.Leases;
 
-    /// <summary>Whether there is something that only a leader who is awake can bring to its end.</summary>
+    /// <summary>Whether the bucket has locks, leases, outbox messages or prepared parts that only an awake leader can expire or complete.</summary>
     internal bool NeedsLeader => _records.Own is { Locks: > 0 } or { Errands: > 0 } or { OpenLeases: > 0 } || _parts.Prepared.Count > 0;
 
-    /// <summary>The leases whose home is here; to be gone through before the next command.</summary>
+    /// <summary>Returns the leases that this bucket owns. Enumerate them before the next command.</summary>
     internal IEnumerable<PackedLease> ReadLeases() =>
-        Records.Range(AllLeases).Where(static record => LeaseId.IsLease(new StoreKey(record.Namespace, record.Key))).Select(static record => new PackedLease(record));
+        Records.Range(AllLeases).Where(static record => LeaseId.IsLease(new StoreKey(record.Namespace, record.Key)))
+            .Select(static record => new PackedLease(record));
 
-    /// <summary>What a bucket knows of a lease, with the records that belong to it here; null where it does not know it.</summary>
+    /// <summary>Describes a lease and its records in this bucket. Returns null if the bucket does not know the lease.</summary>
     /// <param name="lease">The lease.</param>
-    /// <param name="remaining">How long it lives on, which only a leader knows; null for not known.</param>
+    /// <param name="remaining">The remaining time to live, which only a leader knows, or null if unknown.</param>
     public StoreRecord? DescribeLease(LeaseId lease, TimeSpan? remaining = null)
     {
         if (!TryGetLease(lease, out var record))
@@ -34,14 +35,17 @@ public sealed partial class BucketState
 
         var timeToLive = record.ValueBytes > 0 ? LeaseState.TimeToLiveOf(record.Value.Span) : TimeSpan.Zero;
         var bytes = 0;
-        ImmutableArray<StoreKey> keys = [.. _records.Owned.Of(lease.Owner).TakeWhile(owned => (bytes += owned.Key.Length) <= LeaseState.MaxKeyBytes).Select(static owned => new StoreKey(owned.Namespace, owned.Key))];
+        ImmutableArray<StoreKey> keys = [.. _records.Owned.Of(lease.Owner)
+            .TakeWhile(owned => (bytes += owned.Key.Length) <= LeaseState.MaxKeyBytes)
+            .Select(static owned => new StoreKey(owned.Namespace, owned.Key))];
         return new LeaseState(timeToLive, _records.Owned.CountOf(lease.Owner), keys) { Remaining = remaining }.InPlaceOf(record.ToRecord());
     }
 
-    // Here is the lease itself, or the reference that its home has opened.
-    private bool TryGetLease(LeaseId lease, out PackedRecord record) => Records.TryGet(lease.Key, out record) || Records.TryGet(LeaseReference.KeyOf(lease), out record);
+    // Finds the lease itself, or the reference that its owning bucket created here.
+    private bool TryGetLease(LeaseId lease, out PackedRecord record) =>
+        Records.TryGet(lease.Key, out record) || Records.TryGet(LeaseReference.KeyOf(lease), out record);
 
-    /// <summary>Why steps that concern leases cannot be performed; null where they can.</summary>
+    /// <summary>Returns the reason the lease-related steps cannot be performed, or null if they can.</summary>
     private WriteStatus? FindLeaseObstacle(Transaction transaction, ImmutableArray<Operation> operations)
     {
         if (!transaction.UsesLeases || FeatureLevel < FeatureLevels.Coordination)
@@ -81,7 +85,10 @@ public sealed partial class BucketState
         return null;
     }
 
-    /// <summary>Opens the reference to a lease in a bucket that its home notes. One that was noted before has it, or will as soon as its errands are there; unless it was put back to an earlier state.</summary>
+    /// <summary>
+    /// Sends a lease reference to a bucket that the owning bucket has just registered. A bucket that was already registered has the reference or will get it
+    /// from a pending message, unless it was restored to an earlier state.
+    /// </summary>
     private void FollowPut(StoreKey key, bool replaces)
     {
         if (key.Namespace == NamespaceId.System && LeaseId.IsBucket(key, out var lease, out var bucket) && !(replaces && ErrandsFor(bucket).Any()))

@@ -67,7 +67,7 @@ public sealed partial class BucketState
         ReserveAnswers();
     }
 
-    /// <summary>Adds the next event and shares its record with the live one where they are the same.</summary>
+    /// <summary>Adds the next event. If its record equals the live one, the two share their bytes.</summary>
     internal void RestoreEvent(ChangeEvent change, Revision previous)
     {
         var isAdvance = FeatureLevel >= FeatureLevels.Restore && change.Revision > previous && RevisionAdvance.IsAdvance(change.StoreKey);

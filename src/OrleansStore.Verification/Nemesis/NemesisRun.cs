@@ -8,9 +8,12 @@ using OrleansStore.Verification.Nemesis.Workload;
 
 namespace OrleansStore.Verification.Nemesis;
 
-/// <summary>Lets clients work on a cluster while faults come, and checks what they were told. One run; not safe for concurrent use, but for <see cref="Status"/>.</summary>
+/// <summary>
+/// Runs a client workload against a cluster while injecting faults, and checks the results. Good for one run. Only <see cref="Status"/> is thread-safe.
+/// </summary>
 /// <remarks>
-/// Memory: 64 bytes for each operation, which all stay until they are checked, 8 more for its place in a part while they are, and what the checker needs for one part at a time on each core.
+/// Memory use is 64 bytes per operation until the check, and 8 more per operation during it. Each core also needs the checker's memory for one part of the
+/// history at a time.
 /// </remarks>
 public sealed class NemesisRun
 {
@@ -37,10 +40,12 @@ public sealed class NemesisRun
     private long _finalReads;
 
     /// <summary>Creates the run.</summary>
-    /// <param name="options">What to do.</param>
+    /// <param name="options">The settings of the run.</param>
     /// <param name="target">The cluster. Not disposed here.</param>
     /// <param name="time">The clock.</param>
-    /// <exception cref="ArgumentException">The options have mistakes, and the message names all of them; or faults that must happen cannot, or there is no time for them.</exception>
+    /// <exception cref="ArgumentException">
+    /// The options are invalid (the message lists all errors), or a required fault is unsupported or does not fit in the duration.
+    /// </exception>
     public NemesisRun(NemesisOptions options, IFaultTarget target, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -56,17 +61,21 @@ public sealed class NemesisRun
         _families = new KeyFamilies(options.KeyPrefix, options.Keys);
         var possible = options.Faults.Distinct().Where(kind => !target.Omitted.ContainsKey(kind)).ToList();
         _planned = FaultSchedule.Choose(possible, options.Duration);
-        LeftOut = options.Faults.Distinct().Except(_planned).ToDictionary(kind => kind, kind => target.Omitted.GetValueOrDefault(kind) ?? $"all that was asked for takes at least {Math.Ceiling(FaultSchedule.TimeFor(possible).TotalSeconds):0} s");
+        LeftOut = options.Faults.Distinct().Except(_planned).ToDictionary(
+            kind => kind,
+            kind => target.Omitted.GetValueOrDefault(kind)
+                ?? $"all that was asked for takes at least {Math.Ceiling(FaultSchedule.TimeFor(possible).TotalSeconds):0} s");
         if (LeftOut.Count > 0 && (options.RequiresAllFaults || (possible.Count > 0 && _planned.Count == 0)))
         {
-            throw new ArgumentException(string.Join(' ', LeftOut.Select(left => $"{FaultText.NameOf(left.Key)} cannot happen: {left.Value}.")), nameof(options));
+            throw new ArgumentException(
+                string.Join(' ', LeftOut.Select(left => $"{FaultText.NameOf(left.Key)} cannot happen: {left.Value}.")), nameof(options));
         }
     }
 
-    /// <summary>What is not done to the cluster although <see cref="NemesisOptions.Faults"/> names it, with the reason: it is not possible, or there is no time for it.</summary>
+    /// <summary>The kinds in <see cref="NemesisOptions.Faults"/> that will not be injected, each with the reason: unsupported, or not enough time.</summary>
     public IReadOnlyDictionary<FaultKind, string> LeftOut { get; }
 
-    /// <summary>How far it is. Safe to read at any time.</summary>
+    /// <summary>The progress of the run. Safe to read at any time.</summary>
     public NemesisStatus Status => new(
         _phase,
         _phase switch
@@ -78,7 +87,9 @@ public sealed class NemesisRun
         _progress.Answered,
         _injector?.Current);
 
-    /// <summary>Runs. Cancelled while clients work, it heals what is broken, checks what there is, and says that it was stopped.</summary>
+    /// <summary>
+    /// Performs the run. If it is cancelled during the workload, it heals the cluster, checks the history so far, and reports that it was stopped.
+    /// </summary>
     /// <exception cref="StoreException">The cluster was not ready to begin with.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled before clients worked.</exception>
     public async Task<NemesisReport> RunAsync(CancellationToken cancellationToken)
@@ -87,10 +98,11 @@ public sealed class NemesisRun
         Enter(NemesisPhase.Starting, null);
         if (await probe.AwaitAllAsync(_options.RecoveryBound, cancellationToken).ConfigureAwait(false) is { Count: > 0 } missing)
         {
-            throw new StoreException(ErrorCode.Unavailable, $"{string.Join(", ", missing)}. {string.Join(' ', _target.FindComplaints())}".TrimEnd(), isTransient: true);
+            throw new StoreException(
+                ErrorCode.Unavailable, $"{string.Join(", ", missing)}. {string.Join(' ', _target.FindComplaints())}".TrimEnd(), isTransient: true);
         }
 
-        // The run begins now: how long the cluster took to start is no client's gap.
+        // Restart the clock, so that the cluster's startup time does not count as a gap for any client.
         _clock = new NemesisClock(_clock.Provider);
         var stores = _target.Endpoints.Select(CreateStore).ToList();
         try
@@ -115,7 +127,10 @@ public sealed class NemesisRun
         _progress.Interval = _options.Rate is { } given ? IntervalOf(given) : TimeSpan.Zero;
         var faultRandom = _random.Fork();
         var clients = Enumerable.Range(0, _options.Clients).Select(i => CreateClient(i, stores[i % stores.Count])).ToList();
-        var askers = stores.Select((store, i) => Enumerable.Range(0, AskersPerEndpoint).Select(j => CreateClient(_options.Clients + (i * AskersPerEndpoint) + j, store)).ToList()).ToList();
+        var askers = stores
+            .Select((store, i) => Enumerable.Range(0, AskersPerEndpoint)
+                .Select(j => CreateClient(_options.Clients + (i * AskersPerEndpoint) + j, store)).ToList())
+            .ToList();
         await using var watches = new WatchGroup(_target, _families, _options, _clock);
         await watches.BeginAsync().ConfigureAwait(false);
         await using var holders = new HolderGroup(_target, _options, _clock);
@@ -138,7 +153,8 @@ public sealed class NemesisRun
         }
 
         Enter(NemesisPhase.Reading, null);
-        var finishers = Enumerable.Range(0, stores.Count * FinishersPerEndpoint).Select(i => CreateClient(_options.Clients + (stores.Count * AskersPerEndpoint) + i, stores[i % stores.Count])).ToList();
+        var finishers = Enumerable.Range(0, stores.Count * FinishersPerEndpoint)
+            .Select(i => CreateClient(_options.Clients + (stores.Count * AskersPerEndpoint) + i, stores[i % stores.Count])).ToList();
         await FinishAsync(finishers, "writes", KeyFamilies.Size, static (client, key) => client.PutAsync(key)).ConfigureAwait(false);
         var finalFrom = _clock.Now;
         await FinishAsync(finishers, "reads", 1, ReadAsync).ConfigureAwait(false);
@@ -158,7 +174,7 @@ public sealed class NemesisRun
         var impacts = statistics.Summarize(logs);
         var watched = await CheckWatchEndsAsync(watches.Check([.. everybody.Select(client => client.Log)]), cancellationToken).ConfigureAwait(false);
 
-        // Last of all: also a process that ends while nobody asks it anything does so by itself.
+        // Check this last, so that a process that exits after the workload is also reported.
         _notRecovered.AddRange(_target.FindComplaints());
         return new NemesisReport
         {
@@ -208,7 +224,7 @@ public sealed class NemesisRun
         _notRecovered.AddRange(_injector.NotRecovered);
     }
 
-    /// <summary>What was asked for and never came.</summary>
+    /// <summary>Returns the requested fault kinds that were never injected.</summary>
     private Dictionary<FaultKind, string> FindOmitted()
     {
         var missing = _options.Faults.Except(_injector!.Windows.Select(window => window.Event.Kind));
@@ -222,7 +238,7 @@ public sealed class NemesisRun
         return _check.RunAsync();
     }
 
-    /// <summary>Finds the load, where it is a share of what clients can.</summary>
+    /// <summary>Measures the maximum throughput and sets the rate, if the load is given as a fraction of the maximum.</summary>
     private async Task<double?> MeasureAsync(CancellationToken cancellationToken)
     {
         if (_options.Rate is not null || _options.LoadShare >= 1)
@@ -242,7 +258,7 @@ public sealed class NemesisRun
         }
         catch (OperationCanceledException)
         {
-            // Stopped: what follows sees the token as well.
+            // The run was stopped. The following phases observe the same token.
             return null;
         }
     }
@@ -257,7 +273,8 @@ public sealed class NemesisRun
         var recovery = _clock.Now - healed;
         if (silent > 0)
         {
-            _notRecovered.Add($"After everything was healed, {silent} of {_options.Clients} clients had no answer within {_options.RecoveryBound.TotalSeconds:0} s.");
+            _notRecovered.Add(
+                $"After everything was healed, {silent} of {_options.Clients} clients had no answer within {_options.RecoveryBound.TotalSeconds:0} s.");
         }
 
         var missing = await probe.AwaitAllAsync(_options.RecoveryBound, CancellationToken.None).ConfigureAwait(false);
@@ -269,7 +286,10 @@ public sealed class NemesisRun
         return recovery;
     }
 
-    /// <summary>Asks for keys that were used, through every datacenter: one write for each family, since who only reads does not notice that nothing is taken any more, and every key to read.</summary>
+    /// <summary>
+    /// Sends the final requests through every datacenter: one write per family, or one read per key. The writes are needed because reads alone would not reveal
+    /// a store that rejects writes.
+    /// </summary>
     private async Task FinishAsync(IReadOnlyList<WorkClient> finishers, string what, int step, Func<WorkClient, int, Task<bool>> ask)
     {
         var keys = _families.Count * KeyFamilies.Size;
@@ -284,7 +304,8 @@ public sealed class NemesisRun
             var (missing, inARow) = (0, 0);
             for (var key = first; key < keys; key += FinishersPerEndpoint * step)
             {
-                // A second try: the first may be the one that finds a bucket asleep behind an old leader. After several calls without an answer it stops asking: each takes as long as a call may.
+                // Try twice, because the first attempt may find a bucket asleep with a stale leader. Stop after several unanswered calls, because each costs a
+                // full call timeout.
                 var isAnswered = inARow < MaxUnanswered && (await ask(client, key).ConfigureAwait(false) || await ask(client, key).ConfigureAwait(false));
                 missing += isAnswered ? 0 : 1;
                 inARow = isAnswered ? 0 : inARow + 1;
@@ -308,7 +329,7 @@ public sealed class NemesisRun
     {
         var attempt = TimeSpan.FromSeconds(2);
 
-        // One address only: a client belongs to its datacenter, and looks for it again soon after it was gone.
+        // Use a single endpoint: each client stays with its datacenter and reconnects soon after an outage.
         return new HttpStore(
             new StoreClientOptions
             {

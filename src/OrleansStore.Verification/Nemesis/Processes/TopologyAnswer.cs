@@ -3,7 +3,7 @@ namespace OrleansStore.Verification.Nemesis.Processes;
 /// <summary>A datacenter's response to a topology request.</summary>
 internal sealed record TopologyAnswer
 {
-    /// <summary>Whether all buckets are where they should be.</summary>
+    /// <summary>Whether all bucket moves have finished.</summary>
     public bool Done { get; init; }
 
     public int SettledBuckets { get; init; }

@@ -4,10 +4,10 @@ using OrleansStore.Verification.Nemesis.Faults;
 
 namespace OrleansStore.Verification.Nemesis.Reports;
 
-/// <summary>Faults and errors as people read them.</summary>
+/// <summary>Formats faults and errors for reports.</summary>
 internal static class FaultText
 {
-    /// <summary>What is done, and to whom.</summary>
+    /// <summary>Describes a fault and the datacenters it affects.</summary>
     public static string Describe(FaultEvent fault) => fault.Kind switch
     {
         FaultKind.AllKilled => "kill -9 of all at once",
@@ -26,7 +26,7 @@ internal static class FaultText
         _ => fault.Kind.ToString(),
     };
 
-    /// <summary>The same with its times.</summary>
+    /// <summary>Describes a fault, including its times.</summary>
     public static string Describe(FaultWindow fault) => string.Create(
         CultureInfo.InvariantCulture,
         $"{Describe(fault.Event)}: {fault.Injected.TotalSeconds:0.0} s to {fault.Healed.TotalSeconds:0.0} s{(fault.Recovered is { } recovered ? $", all well at {recovered.TotalSeconds:0.0} s" : "")}{(fault.WorstGap is { } gap ? $", longest gap {gap.TotalSeconds:0.00} s" : "")}");

@@ -4,7 +4,10 @@ using OrleansStore.Verification.Nemesis.Statistics;
 
 namespace OrleansStore.Verification.Nemesis.Reports;
 
-/// <summary>Draws latency over time, with the faults behind it, as SVG: median, 99th percentile and maximum of each second on a logarithmic scale, and below what was answered and what was not.</summary>
+/// <summary>
+/// Draws latency over time as SVG, with the faults in the background. It shows the median, 99th percentile and maximum of each second on a logarithmic scale,
+/// and below them the counts of answered and unanswered operations.
+/// </summary>
 internal sealed class LatencyChart
 {
     private const int Width = 1080;
@@ -84,7 +87,7 @@ internal sealed class LatencyChart
         }
     }
 
-    /// <summary>One line, broken where nothing was answered.</summary>
+    /// <summary>Draws one line, with gaps for the seconds without any response.</summary>
     private void DrawLine(string name, Func<LatencySecond, TimeSpan> value)
     {
         var path = new StringBuilder();
@@ -114,9 +117,10 @@ internal sealed class LatencyChart
             Write($"<rect class=\"answered\" x=\"{XOf(i):0.#}\" y=\"{CountBottom - answered:0.#}\" width=\"{width:0.##}\" height=\"{answered:0.#}\"/>");
             if (second.Failed > 0)
             {
-                // One failure among thousands is to be seen.
+                // Use a minimum height, so that one failure among thousands is visible.
                 var height = Math.Max(failed, 2);
-                Write($"<rect class=\"failed\" x=\"{XOf(i):0.#}\" y=\"{CountBottom - answered - height:0.#}\" width=\"{Math.Max(width, 1.5):0.##}\" height=\"{height:0.#}\"/>");
+                Write(
+                    $"<rect class=\"failed\" x=\"{XOf(i):0.#}\" y=\"{CountBottom - answered - height:0.#}\" width=\"{Math.Max(width, 1.5):0.##}\" height=\"{height:0.#}\"/>");
             }
         }
 

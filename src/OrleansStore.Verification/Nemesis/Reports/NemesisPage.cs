@@ -6,7 +6,7 @@ using OrleansStore.Verification.Reports;
 
 namespace OrleansStore.Verification.Nemesis.Reports;
 
-/// <summary>Writes a run as a page for a browser: the verdict first, then what clients felt. One file: no script, no font, nothing from the network.</summary>
+/// <summary>Writes a run as an HTML page: the verdict, then the impact on clients. It is one file without scripts or external resources.</summary>
 public static class NemesisPage
 {
     private const string Style = """
@@ -24,13 +24,14 @@ public static class NemesisPage
         details { margin-top: .8rem; } summary { cursor: pointer; color: var(--soft); }
         """;
 
-    // Pale, so that lines are seen in front of them; one for each kind, by its number.
-    private static readonly string[] Colours = ["#fff", "#ffd8b5", "#e9d8fd", "#ffcfd2", "#fbe38e", "#cdeac0", "#d0d7de", "#c7ecf2", "#f5d0e6", "#f0a8a8", "#b8c4f5", "#dfe3b4", "#e3c1a8", "#c9e0c9"];
+    // One colour per fault kind, indexed by its value. They are pale, so that the lines in front of them stay visible.
+    private static readonly string[] Colours =
+        ["#fff", "#ffd8b5", "#e9d8fd", "#ffcfd2", "#fbe38e", "#cdeac0", "#d0d7de", "#c7ecf2", "#f5d0e6", "#f0a8a8", "#b8c4f5", "#dfe3b4", "#e3c1a8", "#c9e0c9"];
 
     /// <summary>Writes the page.</summary>
     /// <param name="report">The run.</param>
-    /// <param name="command">What does the same again; shown as it is.</param>
-    /// <param name="writer">Where to; not closed.</param>
+    /// <param name="command">The command line that repeats the run.</param>
+    /// <param name="writer">The destination. It is not closed.</param>
     public static void Write(NemesisReport report, string command, TextWriter writer)
     {
         ArgumentNullException.ThrowIfNull(report);
@@ -77,7 +78,9 @@ public static class NemesisPage
         Fact(Text($"{report.Worked.TotalSeconds:N0} s"), "clients worked");
         Fact(Text($"{report.Options.Clients:N0}"), "clients");
         Fact(Text($"{report.Operations.Sum(row => row.Answered):N0}"), "operations answered");
-        Fact(report.Rate is { } rate ? Text($"{rate:N0}/s") : "unlimited", report.MeasuredMaximum is { } maximum ? Text($"asked for, of {maximum:N0}/s measured") : "asked for");
+        Fact(
+            report.Rate is { } rate ? Text($"{rate:N0}/s") : "unlimited",
+            report.MeasuredMaximum is { } maximum ? Text($"asked for, of {maximum:N0}/s measured") : "asked for");
         Fact(Text($"{report.Faults.Count}"), "faults");
         Fact(Text($"{report.Repeats:N0}"), "writes sent again under their id");
         Fact(Text($"{report.Watches.Changes:N0}"), "changes told to watches");

@@ -3,13 +3,13 @@ using OrleansStore.Verification.Nemesis.Checks;
 
 namespace OrleansStore.Verification.Nemesis.Workload;
 
-/// <summary>Clients that hold locks and leases, and move money between accounts, while faults come, and what they must find when all is over.</summary>
+/// <summary>Runs the lock, lease and account-transfer workloads during the faults, and checks their final state.</summary>
 internal sealed class HolderGroup : IAsyncDisposable
 {
     private const int LockNames = 4;
     private const int UsersPerEndpoint = 2;
 
-    // For a cluster that may know no locks.
+    // Short timeout: an older cluster may not support locks.
     private static readonly TimeSpan FirstPatience = TimeSpan.FromSeconds(2);
 
     private readonly bool _mayLackLocks;
@@ -29,8 +29,8 @@ internal sealed class HolderGroup : IAsyncDisposable
     private string? _leftOut;
     private Task _running = Task.CompletedTask;
 
-    /// <param name="target">The cluster. One that was not started for this run may be of a release without locks.</param>
-    /// <param name="options">Those of the run.</param>
+    /// <param name="target">The cluster. An external cluster may run a release without locks.</param>
+    /// <param name="options">The options of the run.</param>
     /// <param name="clock">The time of the run.</param>
     public HolderGroup(IFaultTarget target, NemesisOptions options, NemesisClock clock)
     {
@@ -40,7 +40,7 @@ internal sealed class HolderGroup : IAsyncDisposable
         _connections = [.. endpoints.Select((_, first) => RovingStore.Create(endpoints, first, options.CallTimeout, clock))];
         _stores = _connections.ConvertAll(store => store.InKeyspace(options.Keyspace));
 
-        // A source of its own: whoever repeats a run by its seed gets the same clients and faults as without holders.
+        // Use a separate random source, so that a seed produces the same clients and faults with or without these workloads.
         var random = new SplitMix64(~options.Seed);
         var places = Enumerable.Range(0, _stores.Count * UsersPerEndpoint).ToList();
         _users = [.. places.Select(number => new LockUser(_stores[number % _stores.Count], _names, random.Fork(), clock))];
@@ -50,7 +50,7 @@ internal sealed class HolderGroup : IAsyncDisposable
         _observers = [.. places.Select(number => new DeadLeaseObserver(_stores[number % _stores.Count], clock))];
     }
 
-    /// <summary>Lets them work, unless the cluster knows no locks or leases.</summary>
+    /// <summary>Starts the workloads, unless the cluster does not support locks or leases.</summary>
     public async Task BeginAsync()
     {
         if (_mayLackLocks)
@@ -77,8 +77,8 @@ internal sealed class HolderGroup : IAsyncDisposable
         ]);
     }
 
-    /// <summary>Ends them as if they had died, and waits until nothing is left of them: every lock can be taken, and no leased record is there.</summary>
-    /// <returns>What nobody can say because the store does not serve, one sentence each: it has not come back, which says nothing about locks and leases.</returns>
+    /// <summary>Stops the clients as if they had died, then waits until every lock can be acquired and every leased record is gone.</summary>
+    /// <returns>One sentence for each check that went unanswered. These indicate that the store has not recovered, not that a lock or lease is wrong.</returns>
     public async Task<IReadOnlyList<string>> EndAsync()
     {
         await StopAsync().ConfigureAwait(false);
@@ -96,7 +96,9 @@ internal sealed class HolderGroup : IAsyncDisposable
         await _questions.AskAsync("locks can be taken", _names, name => TakeAsync(name, patience)).ConfigureAwait(false);
         var deadline = _clock.Now + patience;
         await _questions.AskAsync("leased records are gone", [_leased], async prefix =>
-            await AwaitAsync(NoneIsLeftAsync, deadline).ConfigureAwait(false) ? null : $"records under {prefix} outlive their leases, whose owners are dead.").ConfigureAwait(false);
+            await AwaitAsync(NoneIsLeftAsync, deadline).ConfigureAwait(false)
+                ? null
+                : $"records under {prefix} outlive their leases, whose owners are dead.").ConfigureAwait(false);
         await _questions.AskAsync("leases have ended", _owners.SelectMany(owner => owner.Leases), async lease =>
             await AwaitAsync(async () => await _stores[0].FindLeaseAsync(lease).ConfigureAwait(false) is null, deadline).ConfigureAwait(false)
                 ? null
@@ -117,7 +119,7 @@ internal sealed class HolderGroup : IAsyncDisposable
             }
             catch (StoreException)
             {
-                // Not served: what is left is counted.
+                // The delete failed, so count the key as remaining.
                 left++;
             }
         }
@@ -125,7 +127,7 @@ internal sealed class HolderGroup : IAsyncDisposable
         return left;
     }
 
-    /// <summary>Compares what all were told.</summary>
+    /// <summary>Checks the responses that all clients received.</summary>
     public HolderVerdict Check()
     {
         if (_leftOut is not null)
@@ -134,10 +136,12 @@ internal sealed class HolderGroup : IAsyncDisposable
         }
 
         var tenures = _users.SelectMany(user => user.Tenures).ToLookup(tenure => tenure.Name, tenure => tenure.Tenure);
-        var violations = _questions.Violations.Concat(_users.SelectMany(user => user.Violations)).Concat(_owners.SelectMany(owner => owner.Violations)).Concat(_movers.SelectMany(mover => mover.Violations))
+        var violations = _questions.Violations.Concat(_users.SelectMany(user => user.Violations)).Concat(_owners.SelectMany(owner => owner.Violations))
+            .Concat(_movers.SelectMany(mover => mover.Violations))
             .Concat(_waiters.SelectMany(waiter => waiter.Violations)).Concat(_observers.SelectMany(observer => observer.Violations))
             .Concat(tenures.SelectMany(ofLock => LockCheck.Check(ofLock.Key.GetText(), [.. ofLock])));
-        return new HolderVerdict(tenures.Sum(ofLock => ofLock.Count()), _owners.Sum(owner => owner.Leases.Count), [.. violations.Take(HistoryVerdict.MaxSentences)])
+        return new HolderVerdict(
+            tenures.Sum(ofLock => ofLock.Count()), _owners.Sum(owner => owner.Leases.Count), [.. violations.Take(HistoryVerdict.MaxSentences)])
         {
             Transfers = _movers.Sum(mover => mover.Transfers),
             Sums = _movers.Sum(mover => mover.Sums),
@@ -160,7 +164,8 @@ internal sealed class HolderGroup : IAsyncDisposable
     private async Task<string?> TakeAsync(StoreKey name, TimeSpan patience)
     {
         var store = _stores[_names.IndexOf(name) % _stores.Count];
-        await using var taken = await store.TryAcquireLockAsync(name, new LockOptions { TimeToLive = HolderTerms.TimeToLive, Wait = patience }).ConfigureAwait(false);
+        await using var taken = await store.TryAcquireLockAsync(
+            name, new LockOptions { TimeToLive = HolderTerms.TimeToLive, Wait = patience }).ConfigureAwait(false);
         return taken is null ? $"the lock {name.GetText()} does not end, though its holder is dead." : null;
     }
 
