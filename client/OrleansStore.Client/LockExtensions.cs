@@ -65,7 +65,7 @@ public static class LockExtensions
     public static Task<StoreLock?> TryAcquireLockAsync(this IStore store, StoreKey name, CancellationToken cancellationToken) =>
         store.TryAcquireLockAsync(name, options: null, cancellationToken);
 
-    /// <summary>Runs work in one process at a time. It takes a lock and runs the work while it holds the lock. If the lock is lost, it campaigns again.</summary>
+    /// <summary>Runs work in one process at a time, while it holds a lock. If the lock is lost, it campaigns again.</summary>
     /// <param name="store">The store.</param>
     /// <param name="name">The lock's name.</param>
     /// <param name="work">
@@ -77,14 +77,18 @@ public static class LockExtensions
     /// <param name="cancellationToken">Ends the campaign and cancels the token of the work.</param>
     /// <returns>A task that completes when the work has returned by itself, and not because the lock was lost.</returns>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="StoreException">The store refused the request for good, or others held the lock for longer than <see cref="LockOptions.Wait"/>.</exception>
+    /// <exception cref="StoreException">The store refused the request for good, or <see cref="LockOptions.Wait"/> has passed.</exception>
     /// <remarks>
     /// The campaign continues through outages of the store. If the work throws a <see cref="StoreException"/> that is
     /// <see cref="StoreException.IsTransient">transient</see>, the lock is released and the campaign starts again after a pause, so the work
     /// must be safe to repeat. Any other exception of the work releases the lock and is passed on to the caller.
     /// </remarks>
     public static Task RunAsLeaderAsync(
-        this IStore store, string name, Func<StoreLock, CancellationToken, Task> work, LockOptions? options = null, CancellationToken cancellationToken = default) =>
+        this IStore store,
+        string name,
+        Func<StoreLock, CancellationToken, Task> work,
+        LockOptions? options = null,
+        CancellationToken cancellationToken = default) =>
         LeaderCampaign.RunAsync(store, name, work, options, cancellationToken);
 
     /// <summary>Runs work in one process at a time, under a lock with the default options.</summary>
