@@ -3,7 +3,7 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters;
 
-/// <summary>How the datacenters of the store are numbered.</summary>
-/// <param name="Local">The one of this process.</param>
-/// <param name="Peers">The others.</param>
+/// <summary>The datacenters of the store, with their numbers.</summary>
+/// <param name="Local">The datacenter of this process.</param>
+/// <param name="Peers">The other datacenters.</param>
 public sealed record DatacenterMap(Datacenter Local, ImmutableArray<Datacenter> Peers);

@@ -7,49 +7,60 @@ using OrleansStore.Storage.Postgres;
 
 namespace OrleansStore.Datacenters;
 
-/// <summary>How one datacenter runs, whatever the engine.</summary>
+/// <summary>The engine-independent options of one datacenter.</summary>
 public sealed class DatacenterOptions
 {
     /// <summary>The name of this datacenter; one of <see cref="Datacenters"/>.</summary>
     public required string Datacenter { get; init; }
 
-    /// <summary>The names of all datacenters, this one included. The first in ordinal order mints the store's id.</summary>
+    /// <summary>The names of all datacenters, including this one. The first in ordinal order generates the store's id.</summary>
     public required IReadOnlyCollection<string> Datacenters { get; init; }
 
     /// <summary>The folder that holds a folder per datacenter.</summary>
     public required string DataDirectory { get; init; }
 
-    /// <summary>The connection string of the PostgreSQL database that holds the data instead of a folder, with <c>{datacenter}</c> for the name of the datacenter; null for files.</summary>
+    /// <summary>
+    /// The connection string of the PostgreSQL database that holds the data instead of a folder, with <c>{datacenter}</c> for the name of the datacenter; null
+    /// for files.
+    /// </summary>
     public string? Postgres { get; init; }
 
-    /// <summary>How many buckets a new store gets; null for 64, or for what an existing store has. An existing store with another count is refused.</summary>
+    /// <summary>
+    /// The bucket count of a new store. Null means 64, or the count of an existing store. An existing store with a different count is refused.
+    /// </summary>
     public int? BucketCount { get; init; }
 
-    /// <summary>The datacenter in which all buckets of a new store have their primary; null for the ring, or for what an existing store has. An existing store with another one is refused.</summary>
+    /// <summary>
+    /// The primary datacenter for all buckets of a new store. Null lets the ring decide, or keeps the setting of an existing store. An existing store with a
+    /// different primary is refused.
+    /// </summary>
     public string? Primary { get; init; }
 
-    /// <summary>The text that a store gave when this datacenter was added to it, or lost its data: an empty home joins that store, and founds none. Null for a datacenter that founds the store, or holds it already.</summary>
+    /// <summary>
+    /// The join text that a store issued when this datacenter was added or lost its data. With it, an empty folder or database joins that store instead of
+    /// founding one. Null for a datacenter that founds the store or already holds it.
+    /// </summary>
     public string? Join { get; init; }
 
-    /// <summary>How connections to the other datacenters are protected: one that joins later must fit, too.</summary>
+    /// <summary>The security settings for connections to other datacenters. They also apply to datacenters that join later.</summary>
     public PeerSecurityOptions Security { get; init; } = new();
 
-    /// <summary>Times and bounds of the links.</summary>
+    /// <summary>The timeouts and limits of the links.</summary>
     public LinkOptions Links { get; init; } = new();
 
-    /// <summary>Times and bounds of the storage.</summary>
+    /// <summary>The timeouts and limits of the storage.</summary>
     public StorageOptions Storage { get; init; } = new();
 
-    /// <summary>Times and bounds of the buckets.</summary>
+    /// <summary>The timeouts and limits of the buckets.</summary>
     public SiloOptions Buckets { get; init; } = new();
 
-    /// <summary>Times and bounds of the router.</summary>
+    /// <summary>The timeouts and limits of the router.</summary>
     public RouterOptions Router { get; init; } = new();
 
     /// <summary>The addresses that the settings give for datacenters, by name. They are only reported and compared; the transport has its own.</summary>
     internal IReadOnlyDictionary<string, IReadOnlyList<PeerEndpoint>> Addresses { get; set; } = new Dictionary<string, IReadOnlyList<PeerEndpoint>>();
 
-    /// <summary>Returns all mistakes, each with the values that make it one; none if the options can be used.</summary>
+    /// <summary>Returns all errors, each with the offending values. The list is empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate()
     {
         List<string> mistakes = [];

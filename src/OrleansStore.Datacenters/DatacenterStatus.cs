@@ -10,10 +10,10 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters;
 
-/// <summary>What a datacenter knows of itself, also before its store is formed.</summary>
+/// <summary>The status of a datacenter, which is available even before its store is formed.</summary>
 internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink, DatacenterOptions options, TimeProvider time) : IStoreStatusSource
 {
-    // All datacenters write down twice what they have agreed on, and tell each other.
+    // An upgrade takes two rounds, in each of which all datacenters persist their agreement and notify each other.
     private static readonly TimeSpan RisePatience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RiseInterval = TimeSpan.FromMilliseconds(50);
 
@@ -43,7 +43,9 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
             if (silo.Moves is { IsComplete: false } moves)
             {
                 var estimate = moves.Remaining is { } left ? $" At this pace that takes {Math.Ceiling(left.TotalSeconds)} s more." : string.Empty;
-                readiness = Warn(ReadinessCodes.BucketsMoving, $"{moves.Total - moves.Settled} of {moves.Total} buckets are on their way to where the topology of epoch {moves.Epoch} wants them.{estimate}");
+                readiness = Warn(
+                    ReadinessCodes.BucketsMoving,
+                    $"{moves.Total - moves.Settled} of {moves.Total} buckets are on their way to where the topology of epoch {moves.Epoch} wants them.{estimate}");
             }
 
             return uplink.PendingUpgrade is { } pending ? Warn(ReadinessCodes.UpgradePending, pending) : readiness;
@@ -108,7 +110,8 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
         {
             if (time.GetElapsedTime(since) > RisePatience)
             {
-                throw new StoreException(ErrorCode.Unavailable, "Not all datacenters have recorded the new level of their data yet; ask again.", isTransient: true);
+                throw new StoreException(
+                    ErrorCode.Unavailable, "Not all datacenters have recorded the new level of their data yet; ask again.", isTransient: true);
             }
 
             uplink.RaiseFloors();
@@ -139,7 +142,8 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
         }
     }
 
-    // Why a peer says nothing is what an operator asks next: nobody listens there, or its certificate is refused.
+    // Include why a peer is silent, such as a closed port or a rejected certificate, because the operator needs that next.
     private string WhyLinksAreDown() =>
-        string.Concat(Links().Where(link => link.Reason is { Length: > 0 }).Select(link => $"; {uplink.Topology.Find(link.Peer)?.Name}: {link.Reason!.TrimEnd('.')}"));
+        string.Concat(Links().Where(link => link.Reason is { Length: > 0 })
+            .Select(link => $"; {uplink.Topology.Find(link.Peer)?.Name}: {link.Reason!.TrimEnd('.')}"));
 }

@@ -2,21 +2,26 @@ using OrleansStore.Service.Memory;
 
 namespace OrleansStore.Datacenters;
 
-/// <summary>Measures the heap of this process, and has it collected where <see cref="MemoryGauge"/> finds that due. Datacenters of one process each have one, and see the same heap: so they share the limit.</summary>
+/// <summary>
+/// Measures the heap of this process, and starts a collection when <see cref="MemoryGauge"/> says that one is due. Each datacenter in a process has its own
+/// instance, but they measure the same heap and therefore share the limit.
+/// </summary>
 /// <param name="time">The clock.</param>
-/// <param name="limitBytes">What the process may use; null for what the runtime found: the limit of its heap or its container, or the memory of the machine.</param>
+/// <param name="limitBytes">
+/// The memory limit of the process. Null uses the limit that the runtime detects: that of the heap or the container, or the machine's memory.
+/// </param>
 internal sealed class HeapWatch(TimeProvider time, long? limitBytes)
 {
     private readonly Lock _gate = new();
     private readonly MemoryGauge _gauge = new();
     private long _available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
-    // How many full collections have begun, whether the end of the last one is yet to be seen, and the number among all collections of the last one that ended.
+    // The number of full collections started, whether the last one is still running, and the GC index of the last one that finished.
     private int _begun;
     private bool _isUnderWay;
     private long _ended;
 
-    /// <summary>Looks at the heap. Safe for concurrent use.</summary>
+    /// <summary>Measures the heap. Safe for concurrent use.</summary>
     public MemoryReading Read()
     {
         lock (_gate)
@@ -28,7 +33,7 @@ internal sealed class HeapWatch(TimeProvider time, long? limitBytes)
             {
                 _gauge.OnCollectionStarted(now);
 
-                // In the background: the process goes on.
+                // Collect in the background, so that the process keeps running.
                 GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false, compacting: false);
             }
 
@@ -38,7 +43,7 @@ internal sealed class HeapWatch(TimeProvider time, long? limitBytes)
 
     private bool HasCollected()
     {
-        // The count rises as a collection begins. Only from then on is there something to ask for, which costs an allocation.
+        // The count increases when a collection starts. Query the details only after that, because the query allocates.
         var begun = GC.CollectionCount(GC.MaxGeneration);
         _isUnderWay |= begun != _begun;
         _begun = begun;

@@ -2,7 +2,7 @@ using OrleansStore.Datacenters.Identity;
 
 namespace OrleansStore.Datacenters;
 
-/// <summary>The members that formation and hellos have told of, as buckets ask for them.</summary>
+/// <summary>Adapts the members known from cluster bootstrap and handshakes to the interface that the buckets use.</summary>
 internal sealed class MemberDirectory(IMemberDirectory members) : Service.Engine.IMemberDirectory
 {
     public ushort FeatureFloor => members.FeatureFloor;

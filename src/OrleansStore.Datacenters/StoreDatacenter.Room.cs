@@ -3,7 +3,7 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Datacenters;
 
-/// <content>Room on the disk that the datacenter itself can give back.</content>
+/// <content>Frees disk space by deleting data that the datacenter no longer needs.</content>
 public sealed partial class StoreDatacenter
 {
     private Task _makingRoom = Task.CompletedTask;
@@ -25,7 +25,7 @@ public sealed partial class StoreDatacenter
         }
         catch (Exception reason) when (reason is IOException or UnauthorizedAccessException)
         {
-            // It goes on without: the next look tries again.
+            // This is not fatal, and the next check tries again.
             LogNoRoomMade(Name, reason.Message);
         }
     }

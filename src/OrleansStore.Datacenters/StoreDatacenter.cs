@@ -16,16 +16,21 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Datacenters;
 
-/// <summary>One datacenter in a process: what it keeps, links, buckets and router. What differs from engine to engine comes in: where connections to the other datacenters come from, and
-/// what lets buckets into memory.</summary>
-/// <remarks>Formation goes on in the background: <see cref="Store"/> can be asked at once, and says why it does not serve until it does.</remarks>
+/// <summary>
+/// One datacenter in a process: its storage, links, buckets and router. The engine supplies the transport to the other datacenters and the gate that admits
+/// buckets into memory.
+/// </summary>
+/// <remarks>
+/// Cluster bootstrap (formation) runs in the background. <see cref="Store"/> accepts calls immediately, and reports why it is not ready until it is.
+/// </remarks>
 public sealed partial class StoreDatacenter : IAsyncDisposable
 {
     private static readonly TimeSpan MinJoinCheckInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan JoinReportInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(1);
 
-    // While there are writes: a copy that was taken while the process ran is told from what followed by marks, and what followed the last of them only leaders know.
+    // How often a restore marker is written while there are writes. Markers reveal that a backup taken from a running process is outdated. Only the leaders can
+    // detect the loss of writes after the last marker.
     private const int WatchesPerMark = 5;
 
     private readonly DatacenterOptions _options;
@@ -40,13 +45,14 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private Task _serving = Task.CompletedTask;
 
-    // Of the watch over the storage; touched by its timer only.
+    // The state of the periodic storage check. Only its timer accesses it.
     private ITimer? _watch;
     private Task? _retiring;
     private int _watches;
     private long _markedAppends;
 
-    private StoreDatacenter(DatacenterOptions options, DatacenterEnvironment environment, IDatacenterHome home, IDatacenterUplink uplink, IActivationGate gate, uint? callTag)
+    private StoreDatacenter(
+        DatacenterOptions options, DatacenterEnvironment environment, IDatacenterHome home, IDatacenterUplink uplink, IActivationGate gate, uint? callTag)
     {
         _options = options;
         _time = environment.Time;
@@ -92,25 +98,27 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     /// <summary>The name of this datacenter.</summary>
     public string Name => _options.Datacenter;
 
-    /// <summary>Completes when the datacenter was stopped; fails where it cannot go on: the process must end.</summary>
+    /// <summary>Completes when the datacenter has stopped. Faults if it cannot continue, in which case the process must exit.</summary>
     public Task Completion { get; private set; } = Task.CompletedTask;
 
     /// <summary>The links to other datacenters.</summary>
     internal IDatacenterUplink Uplink => _uplink;
 
-    /// <summary>The links of this silo among several; null where the datacenter is one process.</summary>
+    /// <summary>This silo's access to the shared links, or null if the datacenter is a single process.</summary>
     public SiloSwitch? Switch => (_uplink as SharedUplink)?.Switch;
 
     /// <summary>Locks the data folder, or takes the claim on the database, opens the transport and begins to form or rejoin the store.</summary>
-    /// <param name="options">How to run; checked by the caller.</param>
-    /// <param name="listen">Opens the transport to the other datacenters, once it is known how they are numbered. Owned by the datacenter from then on.</param>
+    /// <param name="options">The options, which the caller has validated.</param>
+    /// <param name="listen">Opens the transport to the other datacenters once their numbers are known. The datacenter owns the transport.</param>
     /// <param name="gate">Lets buckets into memory.</param>
-    /// <param name="loggers">Where to log.</param>
+    /// <param name="loggers">The logger factory.</param>
     /// <param name="time">The clocks; in production a <see cref="Time.SteadyTimeProvider"/>.</param>
-    /// <exception cref="StoreException">The data folder or database is in use, belongs to another datacenter, or its store was created with other facts; or the database cannot be
-    /// reached or used.</exception>
-    /// <exception cref="CorruptionException">A file is damaged; names file and offset.</exception>
-    /// <exception cref="IOException">The folder cannot be used, or the transport not opened.</exception>
+    /// <exception cref="StoreException">
+    /// The data folder or database is in use, belongs to another datacenter, or holds a store that was created with different settings. Or the database cannot
+    /// be reached or used.
+    /// </exception>
+    /// <exception cref="CorruptionException">A file is damaged. The message names the file and the offset.</exception>
+    /// <exception cref="IOException">The folder cannot be used, or the transport cannot be opened.</exception>
     public static async Task<StoreDatacenter> StartAsync(
         DatacenterOptions options, Func<DatacenterMap, Task<IPeerTransport>> listen, IActivationGate gate, ILoggerFactory loggers, TimeProvider time)
     {
@@ -122,7 +130,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         return await StartAsync(options, listen, gate, CreateEnvironment(options, loggers, time));
     }
 
-    /// <summary>The same over what a simulated run controls.</summary>
+    /// <summary>Starts a datacenter in a given environment, such as that of a simulated run.</summary>
     internal static async Task<StoreDatacenter> StartAsync(
         DatacenterOptions options, Func<DatacenterMap, Task<IPeerTransport>> listen, IActivationGate gate, DatacenterEnvironment environment)
     {
@@ -133,17 +141,21 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
             await OwnUplink.OpenAsync(home.Formation, topology, local, listen, options.Links, environment));
     }
 
-    /// <summary>The same for one silo of several that share the database of their datacenter.</summary>
-    /// <param name="options">How to run; with <see cref="DatacenterOptions.Postgres"/>.</param>
+    /// <summary>Starts one of several silos that share their datacenter's database.</summary>
+    /// <param name="options">The options, which must include <see cref="DatacenterOptions.Postgres"/>.</param>
     /// <param name="listen">Opens the transport to the other datacenters, whenever this silo comes to hold the links.</param>
     /// <param name="gate">Lets buckets into memory; <see cref="IActivationGate.IsShared"/>.</param>
     /// <param name="cluster">The silos.</param>
-    /// <param name="loggers">Where to log.</param>
+    /// <param name="loggers">The logger factory.</param>
     /// <param name="time">The clocks.</param>
-    /// <exception cref="StoreException">The database belongs to another datacenter, its store was created with other facts, a process has it for itself, or it cannot be reached or used.</exception>
-    /// <exception cref="CorruptionException">Something in it is damaged; names what.</exception>
+    /// <exception cref="StoreException">
+    /// The database belongs to another datacenter, holds a store that was created with different settings, is claimed exclusively by another process, or cannot
+    /// be reached or used.
+    /// </exception>
+    /// <exception cref="CorruptionException">The data is damaged. The message says where.</exception>
     public static async Task<StoreDatacenter> StartSharedAsync(
-        DatacenterOptions options, Func<DatacenterMap, Task<IPeerTransport>> listen, IActivationGate gate, ISiloCluster cluster, ILoggerFactory loggers, TimeProvider time)
+        DatacenterOptions options, Func<DatacenterMap, Task<IPeerTransport>> listen, IActivationGate gate, ISiloCluster cluster,
+        ILoggerFactory loggers, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(listen);
@@ -156,14 +168,14 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         var home = await PostgresDatacenterHome.OpenAsync(options, connectionString, isShared: true, environment);
         return await StartAsync(options, gate, cluster.Self.Tag, environment, home, async (topology, local) =>
         {
-            // Said at the start, not when this silo comes to hold the links.
+            // Report inconsistencies at startup, not only when this silo takes over the links.
             HomeChecks.RequireConsistent(home.Formation, await home.Formation.ReadAsync(), topology, local.Id, environment.Program);
             return new SharedUplink(home, topology, local, listen, cluster, options.Links, environment);
         });
     }
 
     /// <summary>Changes the topology for another silo of this datacenter.</summary>
-    /// <returns>The topology that is as wished, as <see cref="Topology.Encode"/> writes it.</returns>
+    /// <returns>The topology with the change applied, encoded by <see cref="Topology.Encode"/>.</returns>
     /// <exception cref="StoreException">It was refused.</exception>
     public async Task<byte[]> ChangeTopologyAsync(DatacenterChange change)
     {
@@ -172,8 +184,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     }
 
     /// <summary>Proposes a topology for another silo of this datacenter, as <see cref="Silos.ISiloCluster.ProposeTopologyAsync"/>.</summary>
-    /// <param name="topology">As <see cref="Topology.Encode"/> writes it.</param>
-    /// <param name="cancellationToken">Gives the proposal up; it may be agreed all the same.</param>
+    /// <param name="topology">The topology, encoded by <see cref="Topology.Encode"/>.</param>
+    /// <param name="cancellationToken">Abandons the proposal. It may still be accepted.</param>
     /// <exception cref="StoreException">It was refused.</exception>
     public async Task<byte[]> ProposeTopologyAsync(byte[] topology, CancellationToken cancellationToken)
     {
@@ -181,8 +193,10 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         return (await _uplink.ChangeTopologyAsync(present => present.Epoch.Next == next.Epoch ? next : present, change: null, cancellationToken)).Encode();
     }
 
-    /// <summary>Ends cleanly: takes no new requests, hands leadership over, finishes what is in flight, closes the log so that it vouches for its own end.</summary>
-    /// <param name="patience">How long to wait for what is in flight.</param>
+    /// <summary>
+    /// Stops gracefully: refuses new requests, transfers leadership, finishes requests in flight, and seals the log so that its end can be verified.
+    /// </summary>
+    /// <param name="patience">How long to wait for requests in flight.</param>
     public async Task StopAsync(TimeSpan patience)
     {
         if (_stop.IsCancellationRequested)
@@ -198,7 +212,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         await DisposeAsync();
     }
 
-    /// <summary>Ends at once; requests that are in flight see an unknown outcome.</summary>
+    /// <summary>Stops immediately. Requests in flight get an unknown outcome.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_stop.IsCancellationRequested)
@@ -209,7 +223,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         await _stop.CancelAsync();
         await _uplink.DisposeAsync();
 
-        // First, because a storage that recovers now would start the silo afterwards.
+        // Wait for this first, because a recovery that is still running would start the silo afterwards.
         await ObserveAsync(_serving);
         if (_watch is { } watch)
         {
@@ -228,7 +242,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         new(time, loggers.CreateLogger($"OrleansStore.{options.Datacenter}"));
 
     private static async Task<StoreDatacenter> StartAsync(
-        DatacenterOptions options, IActivationGate gate, uint? callTag, DatacenterEnvironment environment, IDatacenterHome home, Func<Topology, Datacenter, Task<IDatacenterUplink>> open)
+        DatacenterOptions options, IActivationGate gate, uint? callTag, DatacenterEnvironment environment, IDatacenterHome home,
+        Func<Topology, Datacenter, Task<IDatacenterUplink>> open)
     {
         try
         {
@@ -247,13 +262,14 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
     private static async Task<Topology> ProposeTopologyAsync(DatacenterOptions options, IFormationHome home)
     {
-        // What is not asked for is what the store was created with, so that a later start need not repeat it. Before there is a store other settings may be tried.
+        // Unspecified settings default to those of the existing store, so a restart need not repeat them. Until a store exists, the settings can still be
+        // changed.
         var stored = await home.ReadAsync() is { IsTopologyOfStore: true } record ? record : null;
         var names = options.Datacenters.Order(StringComparer.Ordinal).ToArray();
         var datacenters = names.Select((name, i) => new Datacenter(new DatacenterId((ushort)(i + 1)), name)).ToArray();
         if ((stored is { Topology.HasChanged: true } ? stored.Topology : options.Join is { } text ? TopologyText.Read(text) : null) is { } known)
         {
-            // The settings say who founded the store, and how datacenters are reached; who they are, the store knows better.
+            // The settings list the founders and their addresses, but the store's topology is authoritative for the current datacenters.
             return RequireFitting(options, known);
         }
 
@@ -270,19 +286,22 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     {
         if (known.Datacenters.All(datacenter => datacenter.Name != options.Datacenter))
         {
-            throw new StoreException(ErrorCode.IdentityMismatch, $"The store has the datacenters {string.Join(", ", known.Datacenters.Select(static datacenter => datacenter.Name))}, and not {options.Datacenter}.");
+            throw new StoreException(
+                ErrorCode.IdentityMismatch,
+                $"The store has the datacenters {string.Join(", ", known.Datacenters.Select(static datacenter => datacenter.Name))}, and not {options.Datacenter}.");
         }
 
         return options.BucketCount is { } count && count != known.BucketCount.Value
-            ? throw new StoreException(ErrorCode.IdentityMismatch, $"The bucket count was fixed when the store was created: it has {known.BucketCount}, the settings say {count}.")
+            ? throw new StoreException(
+                ErrorCode.IdentityMismatch, $"The bucket count was fixed when the store was created: it has {known.BucketCount}, the settings say {count}.")
             : known;
     }
 
-    /// <summary>Has buckets and router go over to the topology that the links know already.</summary>
+    /// <summary>Switches the buckets and the router to the topology that the links already have.</summary>
     private void FollowTopology() => _ = Task.Factory.StartNew(
         () =>
         {
-            // Where the buckets are to be is worked out for a second where there are many: not between heartbeats.
+            // Computing the placement can take a second with many buckets, so it must not delay heartbeats on the links' scheduler.
             var topology = _uplink.Topology;
             _silo.ChangeTopology(PlacementMap.Create(topology));
             _topology.Change(topology);
@@ -325,7 +344,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
-            // Stopped before the store was formed: that is no failure.
+            // Being stopped before the store was formed is not a failure.
         }
     }
 
@@ -351,7 +370,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
     private async Task JoinAsync()
     {
-        // A look goes through all buckets: a hundred milliseconds for 64, two seconds for 65,536.
+        // Each check visits all buckets, so the interval grows from 100 ms for 64 buckets to two seconds for 65,536.
         var interval = TimeSpan.FromMilliseconds(Math.Max(MinJoinCheckInterval.TotalMilliseconds, BucketCount / 32));
         var told = _time.GetTimestamp();
         while (_uplink.IsJoining && !_uplink.IsRemoved)
@@ -369,7 +388,9 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         }
     }
 
-    /// <summary>Has marks made while there are writes, room while there is little, and the feature level of the data rise in time.</summary>
+    /// <summary>
+    /// Periodic upkeep: frees disk space if it is low, writes a restore marker if there were writes, and otherwise checks for a pending upgrade.
+    /// </summary>
     private void Watch(IReplicaStorage storage)
     {
         RetireIfRemoved();
@@ -391,18 +412,21 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         }
     }
 
-    // Tasks of this scheduler: a wait for several tasks, or with a token, would go on on the thread pool after a source that continues asynchronously.
+    // These wrappers create tasks on the current scheduler. Without them, a combined or cancelable wait on a source with asynchronous continuations would
+    // resume on the thread pool.
     private async Task<PeerIdentity> FormedAsync() => await _uplink.Formed;
 
     private async Task LinkedAsync() => await _uplink.Completion;
 
-    /// <summary>Fails when storage has: no bucket works any more, and the links would keep the others waiting for this datacenter.</summary>
+    /// <summary>
+    /// Faults when the storage fails. No bucket can work any more, and the links would otherwise keep the other datacenters waiting for this one.
+    /// </summary>
     private async Task FailAsync()
     {
         var reason = await _silo.Failed;
         if (reason.Code == ErrorCode.DataOutdated)
         {
-            // The next start must know this: write it down, then end the links.
+            // Persist this for the next start before the links are closed.
             _uplink.ReportForgotten(reason);
             await LinkedAsync();
         }
@@ -418,11 +442,11 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
-            // Stopped while it waited: that is how it ends.
+            // Cancellation is the normal way for the task to end during a stop.
         }
         catch (Exception reason)
         {
-            // The edge of a driver task; whoever watches Completion has seen it, too.
+            // This is the top level of a driver task. Observers of Completion have also seen the exception.
             LogFailed(Name, reason);
         }
     }

@@ -1,6 +1,6 @@
 namespace OrleansStore.Grains.Abstractions;
 
-/// <summary>The same as <see cref="IRouterGrain"/> for another keyspace than the default one. Its key is the name of the keyspace.</summary>
+/// <summary>The counterpart of <see cref="IRouterGrain"/> for a keyspace other than the default one. The grain key is the name of the keyspace.</summary>
 [Alias("orleansstore.keyspace-router")]
 public interface IKeyspaceRouterGrain : IGrainWithStringKey
 {

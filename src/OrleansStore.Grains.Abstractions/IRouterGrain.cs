@@ -1,8 +1,13 @@
 namespace OrleansStore.Grains.Abstractions;
 
-/// <summary>The router of a silo as a stateless worker: key → bucket → the datacenter and silo that lead it, with leader hints and safe retries. Key 0.</summary>
-/// <remarks>The members are those of <see cref="IStoreRouter"/>; they stand here again because a response timeout belongs to a method of a grain interface. It is above the longest deadline of a
-/// request, which the router keeps by itself.</remarks>
+/// <summary>
+/// The router of a silo, as a stateless worker with key 0. It maps a key to its bucket and to the datacenter and silo that lead the bucket, using leader hints
+/// and safe retries.
+/// </summary>
+/// <remarks>
+/// The members are those of <see cref="IStoreRouter"/>. They are repeated here because a response timeout must be declared on a method of a grain interface.
+/// That timeout exceeds the longest request deadline, which the router enforces itself.
+/// </remarks>
 [Alias("orleansstore.router")]
 public interface IRouterGrain : IGrainWithIntegerKey
 {

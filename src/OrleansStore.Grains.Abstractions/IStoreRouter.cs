@@ -1,8 +1,13 @@
 namespace OrleansStore.Grains.Abstractions;
 
-/// <summary>The store as grains and clients reach it: through <see cref="IRouterGrain"/> from elsewhere, and as an object of the silo from within. Any datacenter answers for any key.</summary>
-/// <remarks>What a caller did wrong, and what it may not do, comes back as <see cref="RouterAnswer{T}.Refusal"/>. Exceptions are the transport's: of a call that ends in one nobody can say what became.
-/// Arguments and answers are not copied within a silo: nobody may change their bytes.</remarks>
+/// <summary>
+/// The store's interface for grains and clients. Remote callers reach it through <see cref="IRouterGrain"/>, and callers inside the silo use it as a local
+/// object. Any datacenter serves any key.
+/// </summary>
+/// <remarks>
+/// Invalid and unauthorized requests are reported in <see cref="RouterAnswer{T}.Refusal"/>. An exception comes from the transport and means that the outcome is
+/// unknown. Arguments and results are not copied within a silo, so their bytes must not be modified.
+/// </remarks>
 public interface IStoreRouter
 {
     /// <summary>The name of the keyspace that this router serves. If it is null, locks taken through the router protect writes only in that keyspace.</summary>
@@ -11,56 +16,65 @@ public interface IStoreRouter
     /// <summary>Reads one record.</summary>
     /// <param name="key">The key.</param>
     /// <param name="consistency">Linearizable, or from the local replica as it is.</param>
-    /// <param name="timeout">How long the answer may take; above zero, at most 60 s.</param>
+    /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
     ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, TimeSpan timeout);
 
-    /// <summary>Reads one record on terms that <see cref="ReadAsync(StoreKey, ReadConsistency, TimeSpan)"/> cannot name.</summary>
+    /// <summary>Reads one record with options that <see cref="ReadAsync(StoreKey, ReadConsistency, TimeSpan)"/> cannot express.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="terms">What the read may miss, and what it must show.</param>
-    /// <param name="timeout">How long the answer may take; above zero, at most 60 s.</param>
-    ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadTerms terms, TimeSpan timeout) => throw new NotSupportedException("This router does not know what callers have seen.");
+    /// <param name="terms">The consistency requirements of the read.</param>
+    /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
+    ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadTerms terms, TimeSpan timeout) =>
+        throw new NotSupportedException("This router does not know what callers have seen.");
 
     /// <summary>Performs a transaction. When the status is <see cref="WriteStatus.Applied"/> it is durable on a majority of the bucket's voters.</summary>
-    /// <param name="transaction">What to do.</param>
-    /// <param name="callersId">The id of the write, the same in all its copies.</param>
-    /// <param name="timeout">How long the answer may take; above zero, at most 60 s.</param>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="callersId">The id of the write, which is the same in every attempt.</param>
+    /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
     ValueTask<RouterAnswer<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, TimeSpan timeout);
 
     /// <summary>Reads a page of records in key order over all buckets.</summary>
     /// <param name="request">The range and the bounds of the page.</param>
-    /// <param name="timeout">How long the answer may take; above zero, at most 60 s.</param>
+    /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
     ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, TimeSpan timeout);
 
-    /// <summary>Reads a page on terms that the request alone cannot name.</summary>
+    /// <summary>Reads a page with options that the request alone cannot express.</summary>
     /// <param name="request">The range and the bounds of the page.</param>
-    /// <param name="terms">What the page may miss, and what it must show; the level of the request does not count.</param>
-    /// <param name="timeout">How long the answer may take; above zero, at most 60 s.</param>
-    ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout) => throw new NotSupportedException("This router does not know what callers have seen.");
+    /// <param name="terms">The consistency requirements of the scan. They override the consistency level of the request.</param>
+    /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
+    ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout) =>
+        throw new NotSupportedException("This router does not know what callers have seen.");
 
-    /// <summary>Removes all records whose keys begin alike, or counts them: as many as half of the time allows. The answer says how many, and with what to go on.</summary>
-    /// <param name="request">What is removed, and on which conditions.</param>
-    /// <param name="timeout">How long the answer may take; above zero, at most 60 s.</param>
-    ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) => throw new NotSupportedException("This router removes no records by prefix.");
+    /// <summary>
+    /// Deletes or counts the records with a key prefix, for up to half of the timeout. The result contains the count and the position to continue from.
+    /// </summary>
+    /// <param name="request">The prefix and the conditions of the deletion.</param>
+    /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
+    ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) =>
+        throw new NotSupportedException("This router removes no records by prefix.");
 
-    /// <summary>Gives keep-alives of many leases, with one question for each of their homes.</summary>
+    /// <summary>Sends keep-alives for many leases, with one request per owning bucket.</summary>
     /// <param name="leases">The values of their ids; at most <see cref="StoreLimits.MaxKeptLeases"/>.</param>
-    /// <param name="timeout">How long the answer may take; above zero, at most 60 s.</param>
-    /// <returns>For each the time to live that it has again: zero where it has ended, null where its home has not answered.</returns>
+    /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
+    /// <returns>The renewed time to live of each lease: zero if the lease has ended, or null if its owning bucket did not respond.</returns>
     ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync(UInt128[] leases, TimeSpan timeout) => throw new NotSupportedException("This router keeps no leases.");
 
-    /// <summary>Settles what became of a write: after the answer it can no longer change.</summary>
+    /// <summary>Resolves the outcome of a write. Once it is returned, the outcome can no longer change.</summary>
     /// <param name="key">A key of the write.</param>
     /// <param name="requestId">The id of the write.</param>
-    /// <param name="firstSent">When the first copy of a write under a caller's own id was sent; null if that is not known.</param>
-    /// <param name="timeout">How long the answer may take; above zero, at most 60 s.</param>
+    /// <param name="firstSent">When the first attempt of a write with a caller-chosen id was sent, or null if that is unknown.</param>
+    /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
     ValueTask<RouterAnswer<OutcomeResult>> GetOutcomeAsync(StoreKey key, RequestId requestId, WallTime? firstSent, TimeSpan timeout);
 
-    /// <summary>Follows a key, or a range over all buckets, as it changes. Nothing is missed silently: the last event says why the watch ended, and the last token where another router goes on.</summary>
-    /// <param name="request">What is watched.</param>
+    /// <summary>
+    /// Watches a key, or a range across all buckets. No change is missed silently: the last event says why the watch ended, and another router can resume from
+    /// the last token.
+    /// </summary>
+    /// <param name="request">The key or range to watch.</param>
     /// <param name="cancellationToken">Ends the watch.</param>
-    IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync(WatchRequest request, CancellationToken cancellationToken) => throw new NotSupportedException("This router serves no watches.");
+    IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync(WatchRequest request, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This router serves no watches.");
 
-    /// <summary>The router of another keyspace. Whether there is one, its answers say.</summary>
+    /// <summary>Returns the router of another keyspace. If the keyspace does not exist, the router's responses report that.</summary>
     /// <param name="name">The name of the keyspace.</param>
     IStoreRouter InKeyspace(string name) => throw new NotSupportedException("This router has one keyspace only.");
 }

@@ -1,6 +1,9 @@
 namespace OrleansStore.Grains.Abstractions;
 
-/// <summary>One watch of one caller, by a key of its own that is drawn at random: the runtime keeps the place of an enumeration in the activation, so it must be one that nobody else is sent to.</summary>
+/// <summary>
+/// One watch of one caller, with a random grain key. Orleans keeps the state of an enumeration in the activation, so the activation must not be shared with
+/// other callers.
+/// </summary>
 [Alias("orleansstore.watch")]
 public interface IWatchGrain : IGrainWithGuidKey
 {
@@ -8,7 +11,7 @@ public interface IWatchGrain : IGrainWithGuidKey
     [Alias("watch")]
     IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync([Immutable] WatchRequest request, CancellationToken cancellationToken = default);
 
-    /// <summary>The same in another keyspace than the default one.</summary>
+    /// <summary>Watches a keyspace other than the default one.</summary>
     [Alias("watch-in")]
     IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchInAsync(string keyspace, [Immutable] WatchRequest request, CancellationToken cancellationToken = default);
 }

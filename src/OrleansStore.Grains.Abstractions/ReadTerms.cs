@@ -1,18 +1,18 @@
 namespace OrleansStore.Grains.Abstractions;
 
-/// <summary>What a read may miss, and what it must show.</summary>
+/// <summary>The consistency requirements of a read.</summary>
 [GenerateSerializer, Immutable, Alias("orleansstore.terms")]
 public sealed class ReadTerms
 {
-    /// <summary>What it may miss.</summary>
+    /// <summary>The consistency level.</summary>
     [Id(0)]
     public ReadConsistency Consistency { get; init; } = ReadConsistency.Linearizable;
 
-    /// <summary>What the caller has seen, as the text of a <see cref="StorePosition"/>; null for nothing.</summary>
+    /// <summary>The position that the caller has already seen, as the text of a <see cref="StorePosition"/>, or null for none.</summary>
     [Id(1)]
     public string? After { get; init; }
 
-    /// <summary>How old a bounded read may be.</summary>
+    /// <summary>The maximum staleness of a bounded read.</summary>
     [Id(2)]
     public TimeSpan MaxStaleness { get; init; }
 }

@@ -1,8 +1,8 @@
 namespace OrleansStore.Grains.Abstractions;
 
-/// <summary>Bounds of calls of <see cref="IRouterGrain"/>.</summary>
+/// <summary>The limits for calls of <see cref="IRouterGrain"/>.</summary>
 public static class RouterLimits
 {
-    /// <summary>When a call is given up by the runtime: above the longest deadline of a request, 60 s, which the router keeps by itself.</summary>
+    /// <summary>The Orleans response timeout. It exceeds the longest request deadline (60 s), which the router enforces itself.</summary>
     public const string ResponseTimeout = "00:01:05";
 }

@@ -6,7 +6,7 @@ namespace OrleansStore.Grains.Abstractions;
 [GenerateSerializer, Immutable, Alias("orleansstore.page")]
 public sealed class ScanAnswer
 {
-    /// <summary><see cref="ReadStatus.Found"/> where the page was read, also where it is empty; else why not.</summary>
+    /// <summary><see cref="ReadStatus.Found"/> if the page was read, even if it is empty. Otherwise, the reason for the failure.</summary>
     [Id(0)]
     public ReadStatus Status { get; init; }
 
@@ -14,19 +14,19 @@ public sealed class ScanAnswer
     [Id(1)]
     public ImmutableArray<StoreRecord> Records { get; init; } = [];
 
-    /// <summary>The first key of the next page, inclusive; null after the last page. It is the whole position: nothing is kept for it.</summary>
+    /// <summary>The first key of the next page, inclusive, or null after the last page. The server keeps no other state for the scan.</summary>
     [Id(2)]
     public byte[]? Next { get; init; }
 
-    /// <summary>When a retry makes sense, counted from the answer; null where there is no advice.</summary>
+    /// <summary>The suggested delay before a retry, or null if there is no suggestion.</summary>
     [Id(3)]
     public TimeSpan? RetryAfter { get; init; }
 
-    /// <summary>The first revision that is known, with <see cref="ReadStatus.Compacted"/>.</summary>
+    /// <summary>The oldest available revision. Set with <see cref="ReadStatus.Compacted"/>.</summary>
     [Id(4)]
     public Revision OldestRevision { get; init; }
 
-    /// <summary>The first time that is known in all buckets, with <see cref="ReadStatus.Compacted"/> or <see cref="IncompleteBuckets"/>.</summary>
+    /// <summary>The oldest time that is available in all buckets. Set with <see cref="ReadStatus.Compacted"/> or <see cref="IncompleteBuckets"/>.</summary>
     [Id(5)]
     public WallTime OldestTime { get; init; }
 

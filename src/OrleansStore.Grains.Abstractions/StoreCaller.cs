@@ -3,8 +3,8 @@ using System.Text;
 
 namespace OrleansStore.Grains.Abstractions;
 
-/// <summary>On whose behalf the store is called. It travels with grain calls, through any number of grains, until it is set anew.</summary>
-/// <remarks>The word of a cluster client is taken for it: who may connect to the gateways is decided by their certificates.</remarks>
+/// <summary>The identity on whose behalf the store is called. It flows with grain calls through any number of grains, until it is set again.</summary>
+/// <remarks>The identity that a cluster client sets is trusted. Certificates control which clients may connect to the gateways.</remarks>
 public static class StoreCaller
 {
     /// <summary>The longest name, in bytes of UTF-8.</summary>
@@ -16,15 +16,16 @@ public static class StoreCaller
     private const string NameKey = "orleansstore.caller";
     private const string AuthenticationTypeKey = "orleansstore.authentication";
 
-    /// <summary>The caller of this call; without a name where none was set.</summary>
+    /// <summary>The caller of the current call. It has no name if none was set.</summary>
     public static ClaimsPrincipal Current =>
         RequestContext.Get(NameKey) is string name
-            ? new ClaimsPrincipal(new ClaimsIdentity([new Claim(ClaimsIdentity.DefaultNameClaimType, name)], RequestContext.Get(AuthenticationTypeKey) as string))
+            ? new ClaimsPrincipal(new ClaimsIdentity(
+                [new Claim(ClaimsIdentity.DefaultNameClaimType, name)], RequestContext.Get(AuthenticationTypeKey) as string))
             : Anonymous;
 
     private static ClaimsPrincipal Anonymous { get; } = new(new ClaimsIdentity());
 
-    /// <summary>Sets the caller of what this method calls from here on.</summary>
+    /// <summary>Sets the caller for all subsequent calls that the current method makes.</summary>
     /// <param name="name">Its name; not empty.</param>
     /// <param name="authenticationType">How it was authenticated, as in <see cref="ClaimsIdentity.AuthenticationType"/>; not empty.</param>
     /// <exception cref="ArgumentException">A text is empty or too long.</exception>

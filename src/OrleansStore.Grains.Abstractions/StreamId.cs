@@ -3,7 +3,7 @@ using System.Globalization;
 namespace OrleansStore.Grains.Abstractions;
 
 /// <summary>A byte stream between two datacenters.</summary>
-/// <param name="Value">Drawn at random by the datacenter that opened it; the other cannot guess it, nor can a third.</param>
+/// <param name="Value">A random value chosen by the datacenter that opened the stream, so that other datacenters cannot guess it.</param>
 [GenerateSerializer, Immutable, Alias("orleansstore.stream")]
 public readonly record struct StreamId([property: Id(0)] UInt128 Value)
 {

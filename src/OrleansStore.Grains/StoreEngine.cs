@@ -17,7 +17,9 @@ using OrleansStore.Service.Replicas;
 
 namespace OrleansStore.Grains;
 
-/// <summary>The store in one silo: a datacenter whose transport are gateway grains and whose gate are bucket grains. Starts and stops with the silo.</summary>
+/// <summary>
+/// The store in one silo: a datacenter that uses gateway grains as its transport and bucket grains as its activation gate. It starts and stops with the silo.
+/// </summary>
 internal sealed partial class StoreEngine(
     IOptions<OrleansStoreOptions> options,
     BucketActivations activations,
@@ -26,7 +28,7 @@ internal sealed partial class StoreEngine(
     IServiceProvider services,
     ILoggerFactory loggers) : ILifecycleParticipant<ISiloLifecycle>
 {
-    // After the silo is active, so that grains can be called; and so before that it stops.
+    // Start after the silo is active and stop before it deactivates, so that grains can be called throughout.
     private const int Stage = ServiceLifecycleStage.Active + 1;
 
     private readonly OrleansStoreOptions _options = options.Value;
@@ -39,9 +41,10 @@ internal sealed partial class StoreEngine(
 
     /// <summary>The datacenter of this silo.</summary>
     /// <exception cref="StoreException">The silo has not started it yet.</exception>
-    public StoreDatacenter Datacenter => _datacenter ?? throw new StoreException(ErrorCode.Unavailable, "The store of this silo has not started yet.", isTransient: true);
+    public StoreDatacenter Datacenter =>
+        _datacenter ?? throw new StoreException(ErrorCode.Unavailable, "The store of this silo has not started yet.", isTransient: true);
 
-    /// <summary>The links of this silo among several; null before the store has started, and where the datacenter is one silo.</summary>
+    /// <summary>This silo's access to the shared links. Null before the store has started, or if the datacenter has a single silo.</summary>
     public SiloSwitch? Switch => _datacenter?.Switch;
 
     /// <summary>The topology and links of this silo; null before the store has started.</summary>
@@ -59,7 +62,7 @@ internal sealed partial class StoreEngine(
             throw new ArgumentException(string.Join(' ', mistakes));
         }
 
-        // The cluster's silos are asked for here: they, and what they reach, need this engine themselves.
+        // Resolve the cluster here instead of in the constructor, because it depends on this engine.
         var cluster = services.GetRequiredService<ISiloCluster>();
         if (!_options.IsShared)
         {
@@ -102,7 +105,9 @@ internal sealed partial class StoreEngine(
         return addresses;
     }
 
-    /// <summary>On files each silo would have a store of its own, and requests would go now to the one and now to the other.</summary>
+    /// <summary>
+    /// Refuses to start beside another silo that runs the store. With files, each silo would have a separate store, and requests would alternate between them.
+    /// </summary>
     private async Task RequireAloneAsync(ISiloCluster cluster)
     {
         foreach (var other in cluster.Members.Where(member => member != cluster.Self))
@@ -110,7 +115,8 @@ internal sealed partial class StoreEngine(
             if (await RunsStoreAsync(other))
             {
                 throw new StoreException(
-                    ErrorCode.DataFolderInUse, $"Silo {other} of this cluster runs the store of {_options.Datacenter} already. Several silos need a PostgreSQL database that they share; files belong to one silo.");
+                    ErrorCode.DataFolderInUse,
+                    $"Silo {other} of this cluster runs the store of {_options.Datacenter} already. Several silos need a PostgreSQL database that they share; files belong to one silo.");
             }
         }
 
@@ -129,7 +135,9 @@ internal sealed partial class StoreEngine(
         }
     }
 
-    /// <summary>Ends the process of a silo whose store cannot go on: it would look alive, and buckets would be sent to it that nobody serves.</summary>
+    /// <summary>
+    /// Stops the application if the store cannot continue. Otherwise the silo would appear alive and be assigned buckets that it cannot serve.
+    /// </summary>
     private async Task WatchAsync(StoreDatacenter datacenter)
     {
         try
@@ -138,7 +146,7 @@ internal sealed partial class StoreEngine(
         }
         catch (Exception reason)
         {
-            // The edge of a driver task.
+            // This is the top level of a driver task.
             LogEnded(loggers.CreateLogger<StoreEngine>(), datacenter.Name, reason);
             services.GetService<IHostApplicationLifetime>()?.StopApplication();
         }

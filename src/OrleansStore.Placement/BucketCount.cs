@@ -13,14 +13,14 @@ public readonly record struct BucketCount
     /// <summary>The largest count.</summary>
     public const int Max = 1 << 16;
 
-    /// <summary>The count of a store whose creator names none.</summary>
+    /// <summary>The default count for a new store.</summary>
     public static readonly BucketCount Default = new((byte)6);
 
     private BucketCount(byte log2) => Log2 = log2;
 
     /// <summary>Wraps a count.</summary>
     /// <param name="value">A power of two in [<see cref="Min"/>, <see cref="Max"/>].</param>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="value"/> is not.</exception>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="value"/> is not a power of two in that range.</exception>
     public BucketCount(int value)
     {
         if (!TryCreate(value, out this))
@@ -35,10 +35,10 @@ public readonly record struct BucketCount
     /// <summary>The count itself.</summary>
     public int Value => 1 << Log2;
 
-    /// <summary>Wraps a count that comes from outside.</summary>
+    /// <summary>Validates and wraps an untrusted count.</summary>
     /// <param name="value">Any number.</param>
     /// <param name="count">The count, if the result is true.</param>
-    /// <returns>False where <paramref name="value"/> is not a power of two in [<see cref="Min"/>, <see cref="Max"/>].</returns>
+    /// <returns>False if <paramref name="value"/> is not a power of two in [<see cref="Min"/>, <see cref="Max"/>].</returns>
     public static bool TryCreate(int value, out BucketCount count)
     {
         var isValid = value is >= Min and <= Max && BitOperations.IsPow2(value);

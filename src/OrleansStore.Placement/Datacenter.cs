@@ -2,9 +2,11 @@ namespace OrleansStore.Placement;
 
 /// <summary>One failure domain of the store.</summary>
 /// <param name="Id">Its number: not <see cref="DatacenterId.None"/>, and never that of another datacenter, past or present, of the same store.</param>
-/// <param name="Name">1 to <see cref="MaxNameLength"/> ASCII letters, digits, <c>-</c> and <c>_</c>, first a letter or digit; unique regardless of case, for it
-/// names a folder.</param>
-/// <param name="Weight">Its part of the buckets in proportion to the others' weights, in [1, <see cref="MaxWeight"/>].</param>
+/// <param name="Name">
+/// 1 to <see cref="MaxNameLength"/> ASCII letters, digits, <c>-</c> and <c>_</c>, starting with a letter or digit. It must be unique regardless of case,
+/// because it names a folder.
+/// </param>
+/// <param name="Weight">Its share of the buckets relative to the other datacenters, in [1, <see cref="MaxWeight"/>].</param>
 public sealed record Datacenter(DatacenterId Id, string Name, int Weight = 1)
 {
     /// <summary>The most characters a name may have.</summary>
@@ -16,12 +18,17 @@ public sealed record Datacenter(DatacenterId Id, string Name, int Weight = 1)
     /// <summary>The most characters an address may have.</summary>
     public const int MaxAddressLength = 255;
 
-    /// <summary>Whether it is being emptied: it is linked and votes, but is to hold no replica any more.</summary>
+    /// <summary>Whether it is being drained. It is still linked and votes, but its replicas are being moved away.</summary>
     public bool IsDraining { get; init; }
 
-    /// <summary>Where its peers reach it, as printable ASCII that the engine understands; null where the settings of every datacenter say it, as they do for those that founded the store.</summary>
+    /// <summary>
+    /// The address at which peers reach it, as printable ASCII in the engine's format. Null if the address comes from each datacenter's settings, as it does
+    /// for the founding datacenters.
+    /// </summary>
     public string? Address { get; init; }
 
-    /// <summary>The region that it is in, written like a name; null for one of its own. Copies of a bucket go to different regions first.</summary>
+    /// <summary>
+    /// Its region, with the same syntax as a name, or null if it is a region by itself. Replicas of a bucket are placed in different regions if possible.
+    /// </summary>
     public string? Region { get; init; }
 }

@@ -1,13 +1,13 @@
 namespace OrleansStore.Placement;
 
-/// <summary>A topology that was agreed at first creation and does not change.</summary>
-/// <param name="topology">What <see cref="Current"/> returns for ever.</param>
+/// <summary>A topology source whose topology never changes. Only tests use it.</summary>
+/// <param name="topology">The value that <see cref="Current"/> always returns.</param>
 public sealed class FixedTopologySource(Topology topology) : ITopologySource
 {
     /// <inheritdoc/>
     public Topology Current { get; } = topology ?? throw new ArgumentNullException(nameof(topology));
 
-    /// <summary>Does nothing: there is no later topology to tell of.</summary>
+    /// <summary>Does nothing, because the topology never changes.</summary>
     /// <returns>A subscription whose disposal does nothing.</returns>
     public IDisposable Subscribe(ITopologyObserver observer)
     {

@@ -1,14 +1,18 @@
 namespace OrleansStore.Placement;
 
-/// <summary>Where a process learns the topology that is in force: agreed at first creation, and from then on replaced only by one of a higher epoch.</summary>
-/// <remarks>Nothing reads datacenters or policy from configuration after the first start; they come from here. Implementations are called and call back
-/// in the turn of whoever drives them; they start no thread.</remarks>
+/// <summary>
+/// Provides the current topology of a process. The topology is agreed when the store is created, and is only ever replaced by one with a higher epoch.
+/// </summary>
+/// <remarks>
+/// After the first start, datacenters and policy come from this source and never from configuration. Implementations start no thread: they run, and invoke
+/// their callbacks, in the turn of their driver.
+/// </remarks>
 public interface ITopologySource
 {
     /// <summary>The newest topology this process knows. Its epoch never falls from one reading to the next.</summary>
     Topology Current { get; }
 
-    /// <summary>Has <paramref name="observer"/> told of each later topology; of <see cref="Current"/> it is not told.</summary>
-    /// <returns>Disposing it ends the notifications; once that returned, none follows. Disposing it twice does nothing.</returns>
+    /// <summary>Subscribes <paramref name="observer"/> to later topologies. It is not notified of <see cref="Current"/>.</summary>
+    /// <returns>The subscription. No notification arrives after its disposal has returned. Disposing of it twice has no effect.</returns>
     IDisposable Subscribe(ITopologyObserver observer);
 }

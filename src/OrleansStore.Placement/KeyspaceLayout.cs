@@ -2,13 +2,13 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Placement;
 
-/// <summary>The datacenters that a keyspace names for its copies. A keyspace that names none goes where the ring puts it.</summary>
-/// <param name="Synchronous">Those that vote and hold all records, by ascending number.</param>
-/// <param name="Asynchronous">Those that hold all records and that no write waits for, by ascending number.</param>
-/// <param name="Witness">The one that votes and holds no records; <see cref="DatacenterId.None"/> for none.</param>
+/// <summary>The datacenters that a keyspace names for its replicas. If it names none, the ring places them.</summary>
+/// <param name="Synchronous">The datacenters that vote and hold all records, by ascending number.</param>
+/// <param name="Asynchronous">The datacenters that hold all records but that writes do not wait for, by ascending number.</param>
+/// <param name="Witness">The datacenter that votes and holds no records, or <see cref="DatacenterId.None"/> for none.</param>
 public sealed record KeyspaceLayout(ImmutableArray<DatacenterId> Synchronous, ImmutableArray<DatacenterId> Asynchronous, DatacenterId Witness = default)
 {
-    /// <summary>The most asynchronous datacenters of a keyspace: its leaders send every write to each.</summary>
+    /// <summary>The maximum number of asynchronous datacenters of a keyspace. It is limited because leaders send every write to each of them.</summary>
     public const int MaxAsynchronous = 8;
 
     /// <summary>The layout that leaves everything to the ring.</summary>
@@ -17,7 +17,7 @@ public sealed record KeyspaceLayout(ImmutableArray<DatacenterId> Synchronous, Im
     /// <summary>Whether the ring places the keyspace.</summary>
     public bool IsRing => Synchronous.IsEmpty;
 
-    /// <summary>How many datacenters vote; 0 where the ring decides.</summary>
+    /// <summary>The number of voting datacenters, or 0 if the ring places the keyspace.</summary>
     public int VoterCount => Synchronous.Length + (Witness == DatacenterId.None ? 0 : 1);
 
     /// <summary>All datacenters that it names.</summary>
@@ -30,7 +30,7 @@ public sealed record KeyspaceLayout(ImmutableArray<DatacenterId> Synchronous, Im
     /// <inheritdoc/>
     public override int GetHashCode() => All.Aggregate(Synchronous.Length, static (hash, each) => unchecked((hash * 31) + each.Value));
 
-    /// <summary>The layout in which another datacenter has the part of one.</summary>
+    /// <summary>Returns the layout in which a successor takes over the role of a datacenter.</summary>
     internal KeyspaceLayout Replace(DatacenterId old, DatacenterId successor)
     {
         return new([.. Synchronous.Select(Follow).Order()], [.. Asynchronous.Select(Follow).Order()], Follow(Witness));
@@ -38,7 +38,7 @@ public sealed record KeyspaceLayout(ImmutableArray<DatacenterId> Synchronous, Im
         DatacenterId Follow(DatacenterId datacenter) => datacenter == old ? successor : datacenter;
     }
 
-    /// <summary>The first rule that it breaks; null for none.</summary>
+    /// <summary>Describes the first rule that the layout breaks, or returns null if it is valid.</summary>
     internal string? FindError() =>
         IsRing && !All.IsEmpty ? "asynchronous datacenters and a witness need named synchronous ones"
         : Witness != DatacenterId.None && Synchronous.Length < 2 ? "a witness needs at least two synchronous datacenters"

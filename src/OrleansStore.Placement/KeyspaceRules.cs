@@ -1,6 +1,8 @@
 namespace OrleansStore.Placement;
 
-/// <summary>The part of a keyspace's policy that has no influence on where its copies are. Zero means what a keyspace without a policy has.</summary>
+/// <summary>
+/// The part of a keyspace's policy that does not affect where its replicas are. A zero value means the default of a keyspace without a policy.
+/// </summary>
 public sealed record KeyspaceRules
 {
     /// <summary>The rules of a keyspace without a policy.</summary>
@@ -12,7 +14,7 @@ public sealed record KeyspaceRules
     /// <summary>Whether a write waits for all voters that keep up, and not only for a majority.</summary>
     public bool AwaitsAllVoters { get; init; }
 
-    /// <summary>The time to live of records that are written without one and without a lease; whole milliseconds.</summary>
+    /// <summary>The time to live of records that are written with neither a time to live nor a lease, in whole milliseconds.</summary>
     public TimeSpan DefaultTimeToLive { get; init; }
 
     /// <summary>How long a bucket keeps changes; whole milliseconds.</summary>
@@ -24,7 +26,7 @@ public sealed record KeyspaceRules
     /// <summary>How many bytes the records of all buckets may have together.</summary>
     public long QuotaBytes { get; init; }
 
-    /// <summary>How many requests each silo takes in a second.</summary>
+    /// <summary>The number of requests per second that each silo accepts.</summary>
     public int QuotaRequests { get; init; }
 
     internal bool IsValid => IsWhole(DefaultTimeToLive) && IsWhole(HistoryAge) && HistoryBytes >= 0 && QuotaBytes >= 0 && QuotaRequests >= 0;

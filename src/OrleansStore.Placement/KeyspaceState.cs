@@ -1,11 +1,11 @@
 namespace OrleansStore.Placement;
 
-/// <summary>What becomes of a keyspace. The values stand in stored topologies: append only, 0 is never valid.</summary>
+/// <summary>The lifecycle state of a keyspace. The values are stored in topologies: append only, and 0 is never valid.</summary>
 public enum KeyspaceState : byte
 {
-    /// <summary>It serves.</summary>
+    /// <summary>The keyspace serves requests.</summary>
     Active = 1,
 
-    /// <summary>It is being deleted: it serves nobody any more, its buckets are emptied, and its name is still taken.</summary>
+    /// <summary>The keyspace is being deleted. It serves no requests, its buckets are being emptied, and its name is still reserved.</summary>
     Deleting = 2,
 }

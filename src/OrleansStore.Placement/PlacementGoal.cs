@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Placement;
 
-/// <summary>What a topology asks of the ring: everything that placement depends on, apart from the bucket count and the goals before this one.</summary>
+/// <summary>The input of the ring for one topology. Placement depends only on this goal, the earlier goals and the bucket count.</summary>
 public sealed class PlacementGoal : IEquatable<PlacementGoal>
 {
     internal PlacementGoal(int replicationFactor, DatacenterId primaryDatacenter, ImmutableArray<DatacenterWeight> datacenters)
@@ -15,7 +15,7 @@ public sealed class PlacementGoal : IEquatable<PlacementGoal>
     /// <summary>How many datacenters are to hold each bucket; with fewer datacenters each holds every bucket.</summary>
     public int ReplicationFactor { get; }
 
-    /// <summary>Where all primaries are to be; <see cref="DatacenterId.None"/>: the ring spreads them by weight.</summary>
+    /// <summary>The primary datacenter of all buckets. With <see cref="DatacenterId.None"/>, the ring spreads the primaries by weight.</summary>
     public DatacenterId PrimaryDatacenter { get; }
 
     /// <summary>The datacenters by ascending number.</summary>

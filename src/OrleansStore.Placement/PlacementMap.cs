@@ -5,17 +5,22 @@ using OrleansStore.Placement.Rings;
 
 namespace OrleansStore.Placement;
 
-/// <summary>Where every bucket lives under one topology: key → bucket → ordered datacenters. Immutable; safe to share between threads.</summary>
-/// <remarks>Building it takes milliseconds; at 65,536 buckets tenths of a second, with the longest history about one second; a look-up is one hash and one array access and allocates nothing.</remarks>
+/// <summary>
+/// Maps each key to its bucket, and each bucket to an ordered list of datacenters, under one topology. Immutable and safe to share between threads.
+/// </summary>
+/// <remarks>
+/// Building a map usually takes milliseconds. With 65,536 buckets it takes tenths of a second, or about one second with the longest history. A lookup is one
+/// hash and one array access, and does not allocate.
+/// </remarks>
 public sealed class PlacementMap
 {
-    // Invariant: bucket after bucket, ReplicasPerBucket distinct datacenters each, the primary first.
+    // Invariant: this lists ReplicasPerBucket distinct datacenters for each bucket in turn, with the primary first.
     private readonly ImmutableArray<DatacenterId> _datacenters;
 
     // Invariant: the same for the goal with which the store was founded.
     private readonly ImmutableArray<DatacenterId> _founders;
 
-    // The other keyspaces that serve.
+    // The active keyspaces other than the default one.
     private readonly Dictionary<KeyspaceId, KeyspacePlacement> _keyspaces = [];
 
     private PlacementMap(Topology topology)
@@ -37,14 +42,17 @@ public sealed class PlacementMap
 
     private PlacementMap(PlacementMap whole, Keyspace keyspace)
     {
-        (Topology, ReplicasPerBucket, _datacenters, _founders, _keyspaces, AllBuckets) = (whole.Topology, whole.ReplicasPerBucket, whole._datacenters, whole._founders, whole._keyspaces, whole.AllBuckets);
+        (Topology, ReplicasPerBucket, _datacenters, _founders, _keyspaces, AllBuckets) =
+            (whole.Topology, whole.ReplicasPerBucket, whole._datacenters, whole._founders, whole._keyspaces, whole.AllBuckets);
         (Keyspace, BucketCount) = (keyspace.Id, keyspace.BucketCount);
     }
 
     /// <summary>The topology this map is a function of.</summary>
     public Topology Topology { get; }
 
-    /// <summary>Whether buckets may be elsewhere than this map says, on their way: the ring is not, or was not always, the one with which the store was founded.</summary>
+    /// <summary>
+    /// Whether buckets may still be moving to the locations in this map. True if the ring differs, or has ever differed, from the founding ring.
+    /// </summary>
     public bool HasChanged => Topology.HasChanged;
 
     /// <summary>How many datacenters hold each bucket, in [1, <see cref="Topology.MaxReplicationFactor"/>].</summary>
@@ -56,30 +64,33 @@ public sealed class PlacementMap
     /// <summary>How many buckets that keyspace has.</summary>
     public BucketCount BucketCount { get; }
 
-    /// <summary>The buckets of all keyspaces that serve, in ascending order.</summary>
+    /// <summary>The buckets of all active keyspaces, in ascending order.</summary>
     public ImmutableArray<BucketId> AllBuckets { get; }
 
-    /// <summary>Works the map out. Equal topologies give equal maps, in every process.</summary>
+    /// <summary>Computes the map. Equal topologies give equal maps in every process.</summary>
     public static PlacementMap Create(Topology topology)
     {
         ArgumentNullException.ThrowIfNull(topology);
         return new PlacementMap(topology);
     }
 
-    /// <summary>The same map for the keys of another keyspace. Nothing is worked out anew.</summary>
-    /// <returns>Null where the topology has no such keyspace, or that is being deleted.</returns>
+    /// <summary>Returns a view of this map for the keys of another keyspace, without recomputing anything.</summary>
+    /// <returns>Null if the keyspace does not exist or is being deleted.</returns>
     public PlacementMap? In(KeyspaceId keyspace) =>
         keyspace == Keyspace ? this : _keyspaces.TryGetValue(keyspace, out var found) ? new PlacementMap(this, found.Keyspace) : null;
 
     /// <summary>The keyspace of a bucket; null for the default one, and for one that is gone.</summary>
     public Keyspace? KeyspaceOf(BucketId bucket) => _keyspaces.GetValueOrDefault(bucket.Keyspace)?.Keyspace;
 
-    /// <summary>Whether the store has a bucket, in a keyspace that serves.</summary>
+    /// <summary>Returns whether the bucket exists in an active keyspace.</summary>
     public bool Contains(BucketId bucket) =>
-        bucket.SplitGeneration == 0 && bucket.Number < (uint)(bucket.Keyspace == KeyspaceId.Default ? Topology.BucketCount.Value : _keyspaces.GetValueOrDefault(bucket.Keyspace)?.Keyspace.BucketCount.Value ?? 0);
+        bucket.SplitGeneration == 0
+            && bucket.Number < (uint)(bucket.Keyspace == KeyspaceId.Default
+                ? Topology.BucketCount.Value
+                : _keyspaces.GetValueOrDefault(bucket.Keyspace)?.Keyspace.BucketCount.Value ?? 0);
 
     /// <summary>The bucket that holds a key of <see cref="Keyspace"/>.</summary>
-    /// <param name="space">The namespace that the key stands in.</param>
+    /// <param name="space">The namespace of the key.</param>
     /// <param name="key">The whole key.</param>
     public BucketId BucketOf(NamespaceId space, ReadOnlySpan<byte> key)
     {
@@ -89,9 +100,15 @@ public sealed class PlacementMap
 
     /// <summary>The datacenters that are to hold a bucket: the primary datacenter, then the others in ring order, the order in which they campaign.</summary>
     /// <param name="bucket">A bucket of this store.</param>
-    /// <returns>The voters: <see cref="ReplicasPerBucket"/> distinct datacenters, or those that its keyspace names, a witness last. The memory is this map's own. Of a bucket whose keyspace is gone they mean nothing.</returns>
+    /// <returns>
+    /// The voters: <see cref="ReplicasPerBucket"/> distinct datacenters, or those that the keyspace names, with a witness last. The map owns the memory. The
+    /// result is meaningless for a bucket whose keyspace is gone.
+    /// </returns>
     /// <exception cref="ArgumentOutOfRangeException">The store has no such bucket, or it was split: this version knows no split generation but 0.</exception>
-    public ReadOnlySpan<DatacenterId> DatacentersOf(BucketId bucket) => _keyspaces.TryGetValue(bucket.Keyspace, out var keyspace) ? keyspace.DatacentersOf(bucket.Number) : Slice(_datacenters, bucket, ReplicasPerBucket);
+    public ReadOnlySpan<DatacenterId> DatacentersOf(BucketId bucket) =>
+        _keyspaces.TryGetValue(bucket.Keyspace, out var keyspace)
+            ? keyspace.DatacentersOf(bucket.Number)
+            : Slice(_datacenters, bucket, ReplicasPerBucket);
 
     /// <summary>The datacenters that are to hold a bucket without a vote: the asynchronous ones of its keyspace.</summary>
     public ReadOnlySpan<DatacenterId> LearnersOf(BucketId bucket) => LayoutOf(bucket).Asynchronous.AsSpan();
@@ -102,12 +119,21 @@ public sealed class PlacementMap
     /// <summary>Whether a datacenter is to have a replica of a bucket, with a vote or without.</summary>
     public bool IsHeldBy(BucketId bucket, DatacenterId datacenter) => DatacentersOf(bucket).Contains(datacenter) || LearnersOf(bucket).Contains(datacenter);
 
-    /// <summary>The datacenters that held a bucket when its keyspace was created, which the default one was with the store: its first members, whatever the ring is now. Some may be gone.</summary>
+    /// <summary>
+    /// Returns the datacenters that held a bucket when its keyspace was created (for the default keyspace, when the store was). They are its initial members
+    /// regardless of the current ring, and some may have been removed.
+    /// </summary>
     /// <param name="bucket">A bucket of this store.</param>
     /// <exception cref="ArgumentOutOfRangeException">As for <see cref="DatacentersOf"/>.</exception>
-    public ReadOnlySpan<DatacenterId> FoundersOf(BucketId bucket) => _keyspaces.TryGetValue(bucket.Keyspace, out var keyspace) ? keyspace.FoundersOf(bucket.Number) : Slice(_founders, bucket, Topology.FoundingGoal.ReplicasPerBucket);
+    public ReadOnlySpan<DatacenterId> FoundersOf(BucketId bucket) =>
+        _keyspaces.TryGetValue(bucket.Keyspace, out var keyspace)
+            ? keyspace.FoundersOf(bucket.Number)
+            : Slice(_founders, bucket, Topology.FoundingGoal.ReplicasPerBucket);
 
-    /// <summary>Where a bucket is looked for: first the datacenters that are to hold it; where the topology has changed the others follow, since the bucket may still be on its way from there.</summary>
+    /// <summary>
+    /// Returns the order in which to search for a bucket. Its target datacenters come first. If the topology has changed, all others follow, because the bucket
+    /// may not have moved yet.
+    /// </summary>
     /// <param name="bucket">A bucket of this store.</param>
     /// <returns>Distinct datacenters, at least those of <see cref="DatacentersOf"/>.</returns>
     /// <exception cref="ArgumentOutOfRangeException">As for <see cref="DatacentersOf"/>.</exception>
@@ -137,7 +163,7 @@ public sealed class PlacementMap
     /// <exception cref="ArgumentOutOfRangeException">As for <see cref="DatacentersOf"/>.</exception>
     public DatacenterId PrimaryOf(BucketId bucket) => DatacentersOf(bucket)[0];
 
-    /// <summary>The places of the buckets under those goals that somebody needs: the first, the last, and those that keyspaces were created under.</summary>
+    /// <summary>Computes the placement under the goals that are needed: the first, the last, and those under which keyspaces were created.</summary>
     private static Dictionary<int, BucketPlaces> Replay(Topology topology, HashSet<int> needed)
     {
         var (goals, placement) = (topology.PastGoals.Add(topology.Goal), RingPlacement.OfFounders(topology));
@@ -178,12 +204,13 @@ public sealed class PlacementMap
         var number = bucket.Number;
         if (bucket.Keyspace != KeyspaceId.Default)
         {
-            // Its keyspace is gone. Replicas that are on their way out, and late messages, get an answer that does no harm.
+            // The keyspace is gone. Return a harmless result for replicas that are being removed and for late messages.
             number %= (uint)Topology.BucketCount.Value;
         }
 
         return bucket.SplitGeneration == 0 && number < (uint)Topology.BucketCount.Value
             ? datacenters.AsSpan().Slice((int)number * count, count)
-            : throw new ArgumentOutOfRangeException(nameof(bucket), bucket, $"The store has buckets 0 to {Topology.BucketCount.Value - 1}, none of them split.");
+            : throw new ArgumentOutOfRangeException(
+                nameof(bucket), bucket, $"The store has buckets 0 to {Topology.BucketCount.Value - 1}, none of them split.");
     }
 }

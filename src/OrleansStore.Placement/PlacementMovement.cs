@@ -1,9 +1,11 @@
 namespace OrleansStore.Placement;
 
-/// <summary>What it takes to go from one placement to another.</summary>
+/// <summary>The work needed to change from one placement to another.</summary>
 /// <param name="Primaries">Buckets whose primary datacenter differs: leaderships to transfer.</param>
-/// <param name="Replicas">Replicas to copy: for each bucket the datacenters that hold it afterwards and did not before. Replicas that are only dropped do not
-/// count, nor does a new order among the same datacenters.</param>
+/// <param name="Replicas">
+/// The number of replicas to copy: for each bucket, the datacenters that hold it afterwards but not before. Dropped replicas and reordered datacenters do not
+/// count.
+/// </param>
 public readonly record struct PlacementMovement(int Primaries, int Replicas)
 {
     /// <summary>Compares two placements of the same store.</summary>

@@ -3,13 +3,13 @@ using OrleansStore.Placement.Keyspaces;
 
 namespace OrleansStore.Placement;
 
-/// <content>The keyspaces besides the default one. They come and go by epochs like everything else in this value.</content>
+/// <content>The keyspaces besides the default one. Adding, changing or removing one creates a new epoch, like any other change.</content>
 public sealed partial class Topology
 {
     /// <summary>The most keyspaces besides the default one.</summary>
     public const int MaxKeyspaces = 256;
 
-    /// <summary>The most buckets that these have together.</summary>
+    /// <summary>The maximum total number of buckets in those keyspaces.</summary>
     public const int MaxKeyspaceBuckets = 1 << 14;
 
     /// <summary>The keyspaces besides the default one, by ascending number; those that are being deleted included.</summary>
@@ -20,25 +20,28 @@ public sealed partial class Topology
 
     internal KeyspaceSet KeyspaceSet { get; }
 
-    /// <summary>Returns the keyspace of that name; null where there is none, and for the default one.</summary>
+    /// <summary>Returns the keyspace with that name, or null if there is none or it is the default one.</summary>
     public Keyspace? FindKeyspace(string name) => Keyspaces.FirstOrDefault(keyspace => keyspace.Name == name);
 
     /// <summary>Makes the topology of the next epoch with one more keyspace.</summary>
-    /// <param name="name">Its name; no other one has it.</param>
-    /// <param name="bucketCount">How many buckets it has, for ever.</param>
-    /// <param name="replicaOf">The present replica of a datacenter; <see cref="ReplicaId.None"/> where that has not joined yet.</param>
-    /// <param name="primary">The datacenter that is to lead them; <see cref="DatacenterId.None"/>: the ring spreads them.</param>
-    /// <param name="layout">The datacenters of its copies; null leaves them to the ring.</param>
+    /// <param name="name">Its name, which must be unique.</param>
+    /// <param name="bucketCount">The number of buckets, which can never change.</param>
+    /// <param name="replicaOf">Returns the current replica of a datacenter, or <see cref="ReplicaId.None"/> if it has not joined yet.</param>
+    /// <param name="primary">The preferred datacenter for its leaders. With <see cref="DatacenterId.None"/>, the ring spreads them.</param>
+    /// <param name="layout">The datacenters for its replicas, or null to let the ring place them.</param>
     /// <param name="rules">The rest of its policy; null for none.</param>
     /// <exception cref="ArgumentException">A rule is broken, or a datacenter that is to hold buckets has not joined; the message holds every error.</exception>
-    public Topology AddKeyspace(string name, BucketCount bucketCount, Func<DatacenterId, ReplicaId> replicaOf, DatacenterId primary = default, KeyspaceLayout? layout = null, KeyspaceRules? rules = null)
+    public Topology AddKeyspace(
+        string name, BucketCount bucketCount, Func<DatacenterId, ReplicaId> replicaOf, DatacenterId primary = default,
+        KeyspaceLayout? layout = null, KeyspaceRules? rules = null)
     {
         layout ??= KeyspaceLayout.Ring;
         ArgumentNullException.ThrowIfNull(replicaOf);
         RequireHolder(primary);
         if (Datacenters.FirstOrDefault(datacenter => !datacenter.IsDraining && replicaOf(datacenter.Id) == ReplicaId.None) is { } absent)
         {
-            throw new ArgumentException($"Datacenter {absent.Name} has not joined yet: start it, or remove it, before a keyspace is created.", nameof(replicaOf));
+            throw new ArgumentException(
+                $"Datacenter {absent.Name} has not joined yet: start it, or remove it, before a keyspace is created.", nameof(replicaOf));
         }
 
         var added = new Keyspace(new KeyspaceId(LastKeyspace.Value + 1), name, bucketCount)
@@ -63,7 +66,7 @@ public sealed partial class Topology
     /// <summary>Makes the topology of the next epoch with another policy for a keyspace.</summary>
     /// <param name="name">The keyspace.</param>
     /// <param name="primary">Its primary datacenter; <see cref="DatacenterId.None"/> spreads its leaders.</param>
-    /// <param name="layout">The datacenters of its copies; null leaves them as they are.</param>
+    /// <param name="layout">The datacenters for its replicas, or null to leave them unchanged.</param>
     /// <param name="rules">The rest of its policy; null leaves it as it is.</param>
     /// <exception cref="ArgumentException">There is no such keyspace, or the policy breaks a rule.</exception>
     public Topology ChangeKeyspace(string name, DatacenterId primary, KeyspaceLayout? layout, KeyspaceRules? rules)
@@ -75,17 +78,19 @@ public sealed partial class Topology
             Primary = primary,
             Layout = layout ?? keyspace.Layout,
             Rules = rules ?? keyspace.Rules,
-            FewestVoters = layout is { IsRing: false } && (keyspace.FewestVoters == 0 || layout.VoterCount < keyspace.FewestVoters) ? layout.VoterCount : keyspace.FewestVoters,
+            FewestVoters = layout is { IsRing: false } && (keyspace.FewestVoters == 0 || layout.VoterCount < keyspace.FewestVoters)
+                ? layout.VoterCount
+                : keyspace.FewestVoters,
         });
         return With(changed, movesBuckets: layout is { IsRing: false } || (isMoved && Goal.Datacenters.Length > Goal.ReplicasPerBucket));
     }
 
-    /// <summary>Makes the topology of the next epoch in which a keyspace serves nobody any more.</summary>
+    /// <summary>Makes the topology of the next epoch, in which a keyspace no longer serves requests.</summary>
     /// <exception cref="ArgumentException">There is no such keyspace.</exception>
     public Topology CloseKeyspace(string name) => With(Change(name, static keyspace => keyspace with { State = KeyspaceState.Deleting }));
 
-    /// <summary>Makes the topology of the next epoch without a keyspace that was closed: its name is free again, its number never.</summary>
-    /// <exception cref="ArgumentException">There is no such keyspace, or it still serves.</exception>
+    /// <summary>Makes the topology of the next epoch without a closed keyspace. Its name can be reused, but its number cannot.</summary>
+    /// <exception cref="ArgumentException">There is no such keyspace, or it is still active.</exception>
     public Topology RemoveKeyspace(string name) => FindKeyspace(name) is { State: KeyspaceState.Deleting } found
         ? With(KeyspaceSet with { All = Keyspaces.Remove(found) })
         : throw new ArgumentException($"There is no closed keyspace {name}.", nameof(name));
@@ -94,7 +99,7 @@ public sealed partial class Topology
     {
         ThrowIfAny([.. keyspaces.Check(PastGoals.Length + 1), .. keyspaces.CheckHolders(Datacenters)], nameof(keyspaces));
 
-        // Once buckets move, only their groups can tell who holds them, as after a change of the goal. A past goal records that.
+        // Once buckets move, only their Raft groups know their members, as after a change of the goal. Adding a past goal records that.
         return new(Epoch.Next, BucketCount, LastDatacenter, Datacenters, Goal, movesBuckets && !HasChanged ? [Goal] : PastGoals, keyspaces);
     }
 
@@ -110,16 +115,26 @@ public sealed partial class Topology
         }
     }
 
-    /// <summary>A successor takes over what keyspaces want of a datacenter. Those whose primary datacenter leaves without one are led by the ring's.</summary>
+    /// <summary>
+    /// Returns the keyspaces for a draft. A successor takes over the roles of the datacenter that it replaces. If a primary datacenter leaves without a
+    /// successor, the ring chooses the primaries.
+    /// </summary>
     private KeyspaceSet KeyspacesUnder(TopologyDraft draft) => KeyspaceSet with
     {
         All =
         [
             .. Keyspaces
                 .Select(keyspace => draft.Succession is var (old, successor) && (keyspace.Primary == old || keyspace.Layout.All.Contains(old))
-                    ? keyspace with { Layout = keyspace.Layout.Replace(old, successor), Primary = keyspace.Primary == old ? successor : keyspace.Primary, Changed = Epoch.Next }
+                    ? keyspace with
+                    {
+                        Layout = keyspace.Layout.Replace(old, successor),
+                        Primary = keyspace.Primary == old ? successor : keyspace.Primary,
+                        Changed = Epoch.Next
+                    }
                     : keyspace)
-                .Select(keyspace => draft.Datacenters.Any(datacenter => datacenter.Id == keyspace.Primary) ? keyspace : keyspace with { Primary = DatacenterId.None }),
+                .Select(keyspace => draft.Datacenters.Any(datacenter => datacenter.Id == keyspace.Primary)
+                    ? keyspace
+                    : keyspace with { Primary = DatacenterId.None }),
         ],
     };
 }

@@ -3,7 +3,7 @@ using OrleansStore.Placement.Keyspaces;
 
 namespace OrleansStore.Placement;
 
-/// <summary>The stored, versioned value that says which datacenters there are and what part each has. Immutable; always valid.</summary>
+/// <summary>The stored, versioned description of the datacenters and their roles. Immutable and always valid.</summary>
 /// <remarks>
 /// <para>It holds the goal of the ring and, oldest first, the goals before it. Placement is a pure function of this value: it replays the goals,
 /// each with the fewest moves. So two processes with equal topologies place every bucket alike, and a change of the topology moves no replica
@@ -40,10 +40,12 @@ public sealed partial class Topology : IEquatable<Topology>
         Hash = TopologyCodec.Hash(this);
     }
 
-    /// <summary>The version of this value. Epochs only rise.</summary>
+    /// <summary>The version of this value. Epochs only increase.</summary>
     public Epoch Epoch { get; }
 
-    /// <summary>Whether the goal is, or was, another one than the store was founded with. Later epochs may have the same goal: see <see cref="Renew"/>.</summary>
+    /// <summary>
+    /// Whether the goal differs, or has ever differed, from the founding goal. A later epoch can have the same goal: see <see cref="Renew"/>.
+    /// </summary>
     public bool HasChanged => !PastGoals.IsEmpty;
 
     /// <summary>How many buckets the store has.</summary>
@@ -55,20 +57,22 @@ public sealed partial class Topology : IEquatable<Topology>
     /// <summary>The datacenters by ascending number, those that are being drained included; at least one.</summary>
     public ImmutableArray<Datacenter> Datacenters { get; }
 
-    /// <summary>What the ring is to reach: weights, replication factor, primary datacenter.</summary>
+    /// <summary>The target of the ring: weights, replication factor and primary datacenter.</summary>
     public PlacementGoal Goal { get; }
 
     /// <summary>The goals before <see cref="Goal"/>, oldest first; at most <see cref="MaxPastGoals"/>. The first one is never forgotten.</summary>
     public ImmutableArray<PlacementGoal> PastGoals { get; }
 
-    /// <summary>The goal with which the store was founded. It says who the first members of every bucket are, for ever: a replica that wakes for the first time when the ring has long changed must not found a
-    /// second group.</summary>
+    /// <summary>
+    /// The goal with which the store was founded. It permanently defines the initial members of every bucket, so that a replica that first wakes long after the
+    /// ring has changed cannot found a second group.
+    /// </summary>
     public PlacementGoal FoundingGoal => PastGoals.IsEmpty ? Goal : PastGoals[0];
 
-    /// <summary>A hash of the whole value that is the same on every machine: hellos compare it.</summary>
+    /// <summary>A hash of the whole value that is the same on every machine. The link handshake compares it.</summary>
     public ulong Hash { get; }
 
-    /// <summary>Says what is wrong with a draft.</summary>
+    /// <summary>Validates a draft.</summary>
     /// <returns>One sentence with values for each rule that is broken; empty if <see cref="Create"/> accepts the draft.</returns>
     public static ImmutableArray<string> Validate(TopologyDraft draft)
     {
@@ -82,14 +86,17 @@ public sealed partial class Topology : IEquatable<Topology>
     {
         ThrowIfAny(Validate(draft), nameof(draft));
         var datacenters = Sort(draft);
-        return new Topology(Epoch.None.Next, new BucketCount(draft.BucketCount), datacenters[^1].Id, datacenters, GoalOf(draft, datacenters), [], KeyspaceSet.Empty);
+        return new Topology(
+            Epoch.None.Next, new BucketCount(draft.BucketCount), datacenters[^1].Id, datacenters, GoalOf(draft, datacenters), [], KeyspaceSet.Empty);
     }
 
-    /// <summary>Reads what <see cref="Encode"/> wrote.</summary>
-    /// <exception cref="CorruptionException">The bytes are not a topology, not whole, of a format this version does not know, or not valid.</exception>
+    /// <summary>Decodes the output of <see cref="Encode"/>.</summary>
+    /// <exception cref="CorruptionException">
+    /// The bytes are not a topology, are truncated or invalid, or have a format that this version does not know.
+    /// </exception>
     public static Topology Decode(ReadOnlySpan<byte> bytes) => TopologyCodec.Decode(bytes);
 
-    /// <summary>Says what is wrong with a draft that is to replace this topology.</summary>
+    /// <summary>Validates a draft as a replacement for this topology.</summary>
     /// <returns>One sentence with values for each rule that is broken; empty if <see cref="Replace"/> accepts the draft.</returns>
     public ImmutableArray<string> ValidateReplacement(TopologyDraft draft)
     {
@@ -119,7 +126,7 @@ public sealed partial class Topology : IEquatable<Topology>
     /// </summary>
     public Topology ForgetPastGoals() => GoalHistory.Shorten(this, placement: null).Renew();
 
-    /// <summary>Makes the topology of the next epoch, alike in everything else: what is agreed on with it may differ.</summary>
+    /// <summary>Makes an otherwise identical topology of the next epoch. The data that are agreed together with it may differ.</summary>
     public Topology Renew() => With(KeyspaceSet);
 
     /// <summary>This topology as a draft to change.</summary>
@@ -131,7 +138,7 @@ public sealed partial class Topology : IEquatable<Topology>
         PrimaryDatacenter = Goal.PrimaryDatacenter,
     };
 
-    /// <summary>Returns the one byte-exact form of this value; <c>TopologyCodec</c> draws it. The caller owns the array.</summary>
+    /// <summary>Returns the canonical encoding of this value, which <c>TopologyCodec</c> documents. The caller owns the array.</summary>
     public byte[] Encode() => TopologyCodec.Encode(this);
 
     /// <summary>Returns the datacenter of that number, or null.</summary>
@@ -167,8 +174,12 @@ public sealed partial class Topology : IEquatable<Topology>
         var holders = datacenters.Where(static datacenter => !datacenter.IsDraining).ToArray();
 
         // Only shared regions count, so that a label which moves nothing leaves the goal as it is.
-        var shared = holders.GroupBy(static each => each.Region).Where(static region => region.Key is not null && region.Count() > 1).Select(static region => region.Key).ToList();
-        return new(draft.ReplicationFactor, draft.PrimaryDatacenter, [.. holders.Select(each => new DatacenterWeight(each.Id, each.Weight) { Region = (byte)(shared.IndexOf(each.Region) + 1) })]);
+        var shared = holders.GroupBy(static each => each.Region)
+            .Where(static region => region.Key is not null && region.Count() > 1)
+            .Select(static region => region.Key).ToList();
+        return new(
+            draft.ReplicationFactor, draft.PrimaryDatacenter,
+            [.. holders.Select(each => new DatacenterWeight(each.Id, each.Weight) { Region = (byte)(shared.IndexOf(each.Region) + 1) })]);
     }
 
     private static void ThrowIfAny(ImmutableArray<string> errors, string parameter)

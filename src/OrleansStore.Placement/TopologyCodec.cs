@@ -7,7 +7,7 @@ using OrleansStore.Placement.Keyspaces;
 
 namespace OrleansStore.Placement;
 
-/// <summary>The stored form of a topology. All numbers are little-endian; one value has exactly one form.</summary>
+/// <summary>The stored form of a topology. All numbers are little-endian, and each value has exactly one encoding.</summary>
 /// <remarks>
 /// <code>
 /// offset size
@@ -40,7 +40,7 @@ namespace OrleansStore.Placement;
 ///            6    2  number of datacenters
 ///            8    8  each: number (2), part (1: holds full replicas; other values reserved), number of a shared region or 0 (1), weight (4)
 /// </code>
-/// A reader refuses reserved values that are set: they belong to a later format, and what it does not know it must not ignore (invariant "versioned formats").
+/// A reader refuses reserved values that are set: they belong to a later format, and must not be ignored (invariant "versioned formats").
 /// </remarks>
 internal static class TopologyCodec
 {
@@ -55,7 +55,7 @@ internal static class TopologyCodec
     private const int HeaderBytes = 24;
     private const int ChecksumBytes = 4;
 
-    // The ASCII bytes "OrleansStoretopo": another key than that of key hashes.
+    // The ASCII bytes "OrleansStoretopo". This key differs from the one for key hashes.
     private const ulong HashKey0 = KeyHash.Key0;
     private const ulong HashKey1 = 0x6f706f7465726f74UL;
 
@@ -175,10 +175,11 @@ internal static class TopologyCodec
         ImmutableArray<PlacementGoal>.Builder pastGoals,
         KeyspaceSet keyspaces)
     {
-        // A past goal has no names; any that are valid and distinct serve to check the rest of it by the same rules.
+        // A past goal has no names. Use placeholder names, so that the rest can be checked by the same rules.
         var drafts = pastGoals.Select(past => DraftOf(past, [.. past.Datacenters.Select(Anonymous)])).Append(DraftOf(goal, datacenters));
         var errors = drafts.SelectMany(draft => TopologyRules.Check(draft)).ToList();
-        var ids = pastGoals.SelectMany(each => each.Datacenters).Select(datacenter => datacenter.Id).Concat(datacenters.Select(datacenter => datacenter.Id)).ToList();
+        var ids = pastGoals.SelectMany(each => each.Datacenters).Select(datacenter => datacenter.Id)
+            .Concat(datacenters.Select(datacenter => datacenter.Id)).ToList();
         if (bucketCountLog2 > BitOperations.Log2(BucketCount.Max))
         {
             errors.Add($"The bucket count is 2 to the power of {bucketCountLog2}.");

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Placement;
 
-/// <summary>What a topology must satisfy. Every rule that is broken is reported, with the value that breaks it.</summary>
+/// <summary>The validation rules for a topology. Every broken rule is reported with the offending value.</summary>
 internal static class TopologyRules
 {
     /// <summary>Checks a draft by itself.</summary>
@@ -39,7 +39,7 @@ internal static class TopologyRules
         return errors.ToImmutable();
     }
 
-    /// <summary>Checks a draft as what is to replace <paramref name="current"/>.</summary>
+    /// <summary>Checks a draft as a replacement for <paramref name="current"/>.</summary>
     public static ImmutableArray<string> CheckSuccessor(Topology current, TopologyDraft draft)
     {
         var errors = Check(draft).ToBuilder();
@@ -82,7 +82,8 @@ internal static class TopologyRules
 
             if (!IsName(name))
             {
-                errors.Add($"Datacenter {id} is named '{name}'; a name is 1 to {Datacenter.MaxNameLength} ASCII letters, digits, - and _, first a letter or digit.");
+                errors.Add(
+                    $"Datacenter {id} is named '{name}'; a name is 1 to {Datacenter.MaxNameLength} ASCII letters, digits, - and _, first a letter or digit.");
             }
             else if (!names.Add(name))
             {
@@ -99,7 +100,8 @@ internal static class TopologyRules
                 errors.Add($"Datacenter {id} ({name}) is in region '{region}'; a region is 1 to {Datacenter.MaxNameLength} ASCII letters, digits, - and _, first a letter or digit.");
             }
 
-            if (datacenter.Address is { } address && (address.Length is < 1 or > Datacenter.MaxAddressLength || !address.All(static character => character is > ' ' and <= '~')))
+            if (datacenter.Address is { } address
+                && (address.Length is < 1 or > Datacenter.MaxAddressLength || !address.All(static character => character is > ' ' and <= '~')))
             {
                 errors.Add($"Datacenter {id} ({name}) has an address of {address.Length} characters; it must be 1 to {Datacenter.MaxAddressLength} printable ASCII characters without spaces.");
             }

@@ -35,7 +35,8 @@ internal sealed class GuardConverter : IConverter<Guard, GuardSurrogate>
         Number = value.Number,
     };
 
-    private static LeaseId? LeaseOf(in GuardSurrogate surrogate) => surrogate.Value.Length == 16 ? new LeaseId(BinaryPrimitives.ReadUInt128BigEndian(surrogate.Value)) : null;
+    private static LeaseId? LeaseOf(in GuardSurrogate surrogate) =>
+        surrogate.Value.Length == 16 ? new LeaseId(BinaryPrimitives.ReadUInt128BigEndian(surrogate.Value)) : null;
 
     private static Revision[] RevisionsOf(in GuardSurrogate surrogate) => [.. surrogate.Revisions.Select(static revision => new Revision(revision))];
 }

@@ -1,6 +1,6 @@
 namespace OrleansStore.Grains.Abstractions.Surrogates;
 
-/// <summary>What became of a write, in messages.</summary>
+/// <summary>The outcome of a write in messages.</summary>
 [GenerateSerializer, Immutable, Alias("orleansstore.outcome")]
 internal struct OutcomeResultSurrogate
 {

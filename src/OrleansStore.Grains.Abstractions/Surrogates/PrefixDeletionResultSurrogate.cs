@@ -1,6 +1,6 @@
 namespace OrleansStore.Grains.Abstractions.Surrogates;
 
-/// <summary>How far a deletion by prefix has come, in messages.</summary>
+/// <summary>The progress of a deletion by prefix in messages.</summary>
 [GenerateSerializer, Immutable, Alias("orleansstore.deleted")]
 internal struct PrefixDeletionResultSurrogate
 {

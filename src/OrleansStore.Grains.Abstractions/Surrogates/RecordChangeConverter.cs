@@ -5,8 +5,20 @@ namespace OrleansStore.Grains.Abstractions.Surrogates;
 internal sealed class RecordChangeConverter : IConverter<RecordChange, RecordChangeSurrogate>
 {
     public RecordChange ConvertFromSurrogate(in RecordChangeSurrogate surrogate) =>
-        new(surrogate.Kind, surrogate.Key, new Revision(surrogate.Revision), surrogate.Record) { Previous = surrogate.Previous, LacksPrevious = surrogate.LacksPrevious };
+        new(surrogate.Kind, surrogate.Key, new Revision(surrogate.Revision), surrogate.Record)
+        {
+            Previous = surrogate.Previous,
+            LacksPrevious = surrogate.LacksPrevious
+        };
 
     public RecordChangeSurrogate ConvertToSurrogate(in RecordChange value) =>
-        new() { Kind = value.Kind, Key = value.Key, Revision = value.Revision.Value, Record = value.Record, Previous = value.Previous, LacksPrevious = value.LacksPrevious };
+        new()
+        {
+            Kind = value.Kind,
+            Key = value.Key,
+            Revision = value.Revision.Value,
+            Record = value.Record,
+            Previous = value.Previous,
+            LacksPrevious = value.LacksPrevious
+        };
 }

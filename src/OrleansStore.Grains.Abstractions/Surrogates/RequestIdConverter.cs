@@ -5,7 +5,8 @@ namespace OrleansStore.Grains.Abstractions.Surrogates;
 internal sealed class RequestIdConverter : IConverter<RequestId, RequestIdSurrogate>
 {
     public RequestId ConvertFromSurrogate(in RequestIdSurrogate surrogate) =>
-        surrogate.Text is not { } text ? RequestId.None : RequestId.TryParse(text, out var id) ? id : throw new CorruptionException("a message has a request id that is none");
+        surrogate.Text is not { } text ? RequestId.None
+            : RequestId.TryParse(text, out var id) ? id : throw new CorruptionException("a message has a request id that is none");
 
     public RequestIdSurrogate ConvertToSurrogate(in RequestId value) => new()
     {

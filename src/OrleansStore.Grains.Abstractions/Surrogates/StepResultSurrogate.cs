@@ -1,6 +1,6 @@
 namespace OrleansStore.Grains.Abstractions.Surrogates;
 
-/// <summary>What a step of a transaction gave, in messages.</summary>
+/// <summary>The result of a transaction step in messages.</summary>
 [GenerateSerializer, Immutable, Alias("orleansstore.step")]
 internal struct StepResultSurrogate
 {

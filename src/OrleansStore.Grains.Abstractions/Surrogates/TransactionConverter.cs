@@ -16,7 +16,9 @@ internal sealed class TransactionConverter : IConverter<Transaction, Transaction
         ExtendedGuards = value.IsExtended && !value.NamesKeyspaces ? [.. value.Guards] : null,
         Otherwise = value.HasOtherwise ? [.. value.Otherwise] : null,
         SpanningGuards = value.NamesKeyspaces ? [.. value.Guards] : null,
-        Keyspaces = value.NamesKeyspaces ? [.. value.Guards.Select(static guard => guard.Keyspace), .. value.AllOperations.Select(static operation => operation.Keyspace)] : null,
+        Keyspaces = value.NamesKeyspaces
+            ? [.. value.Guards.Select(static guard => guard.Keyspace), .. value.AllOperations.Select(static operation => operation.Keyspace)]
+            : null,
     };
 
     private static Transaction WithKeyspaces(TransactionSurrogate surrogate, string?[] keyspaces)

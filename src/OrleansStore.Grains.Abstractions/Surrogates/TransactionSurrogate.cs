@@ -4,7 +4,7 @@ namespace OrleansStore.Grains.Abstractions.Surrogates;
 [GenerateSerializer, Immutable, Alias("orleansstore.transaction")]
 internal struct TransactionSurrogate
 {
-    // Null in an extended transaction: a silo of the first releases would perform a part of it, and so fails instead.
+    // Null in an extended transaction, so that a silo of an early release fails instead of performing only part of it.
     [Id(0)]
     public Guard[]? Guards;
 
@@ -17,11 +17,11 @@ internal struct TransactionSurrogate
     [Id(3)]
     public Operation[]? Otherwise;
 
-    // Only where a step names its keyspace. Both other lists of guards are null then, so that a silo which would ignore the names fails.
+    // Set only if a step names its keyspace. The other two guard lists are then null, so that a silo that would ignore the names fails instead.
     [Id(4)]
     public Guard[]? SpanningGuards;
 
-    // Of each guard, then of each operation of both branches.
+    // The keyspace of each guard, followed by that of each operation in both branches.
     [Id(5)]
     public string?[]? Keyspaces;
 }

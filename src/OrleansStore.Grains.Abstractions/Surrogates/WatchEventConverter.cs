@@ -8,7 +8,9 @@ internal sealed class WatchEventConverter : IConverter<WatchEvent, WatchEventSur
     {
         Token = surrogate.Token,
         Bucket = surrogate.Bucket,
-        Changes = surrogate.Kind == WatchEventKind.Change ? new RevisionChanges(new Revision(surrogate.Revision), new WallTime(surrogate.Time), surrogate.Changes) : null,
+        Changes = surrogate.Kind == WatchEventKind.Change
+            ? new RevisionChanges(new Revision(surrogate.Revision), new WallTime(surrogate.Time), surrogate.Changes)
+            : null,
         Oldest = new Revision(surrogate.Oldest),
         Detail = surrogate.Detail,
     };

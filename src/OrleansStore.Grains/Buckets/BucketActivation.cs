@@ -2,7 +2,7 @@ using OrleansStore.Service.Engine;
 
 namespace OrleansStore.Grains.Buckets;
 
-/// <summary>One activation of a bucket grain in this silo, and whether the replica is in memory on its account.</summary>
+/// <summary>One activation of a bucket grain in this silo. It tracks whether the replica was loaded under this activation.</summary>
 internal sealed class BucketActivation(BucketId bucket, IGrainContext grain) : IBucketActivation
 {
     private static readonly DeactivationReason Asleep = new(DeactivationReasonCode.ApplicationRequested, "The bucket is not in memory any more.");
@@ -13,8 +13,8 @@ internal sealed class BucketActivation(BucketId bucket, IGrainContext grain) : I
 
     public BucketId Bucket => bucket;
 
-    /// <summary>Lets the replica in.</summary>
-    /// <returns>False once the grain is being deactivated: another activation will let it in, or has.</returns>
+    /// <summary>Admits the replica into memory under this activation.</summary>
+    /// <returns>False once the grain is deactivating. Another activation then admits the replica, or already has.</returns>
     public bool TryEnter()
     {
         lock (_gate)
@@ -24,8 +24,8 @@ internal sealed class BucketActivation(BucketId bucket, IGrainContext grain) : I
         }
     }
 
-    /// <summary>Lets nobody in any more.</summary>
-    /// <returns>Whether the replica is in memory on this account, and has to be closed first.</returns>
+    /// <summary>Ends the activation, so that it admits no replica any more.</summary>
+    /// <returns>Whether the replica is in memory under this activation and must be closed first.</returns>
     public bool End()
     {
         lock (_gate)
@@ -40,7 +40,7 @@ internal sealed class BucketActivation(BucketId bucket, IGrainContext grain) : I
     {
         lock (_gate)
         {
-            // 1. No request enters from here on. 2. The grain goes. A request that comes in between gets the next activation.
+            // Stop admitting requests before deactivating the grain. A request that arrives in between gets the next activation.
             (_isEntered, _isOver) = (false, true);
         }
 

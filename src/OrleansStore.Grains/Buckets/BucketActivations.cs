@@ -8,12 +8,14 @@ using OrleansStore.Service.Replicas;
 
 namespace OrleansStore.Grains.Buckets;
 
-/// <summary>The bucket grains that are active in this silo: what lets replicas into its memory.</summary>
+/// <summary>The bucket grains that are active in this silo. They control which replicas may be in its memory.</summary>
 /// <remarks>
-/// A replica comes into memory like this: 1. An input wants it. 2. The gate calls its grain, which the placement director activates in some silo. 3. If that is this one, the replica enters on the
-/// activation's account; else its requests are refused as not proposed. It goes out like this: 1. It has slept for a while, or its grain is deactivated from outside, and its log is closed. 2. The grain goes.
+/// <para>Loading a replica: (1) An input needs it. (2) The gate calls its grain, which the placement director activates on some silo. (3) If that is this silo,
+/// the replica is loaded under the activation. Otherwise its requests are refused as not proposed.</para> <para>Unloading a replica: (1) Its log is closed,
+/// after it has slept for a while or when its grain is deactivated externally. (2) The grain is deactivated.</para>
 /// </remarks>
-internal sealed partial class BucketActivations(IGrainFactory grains, IOptions<OrleansStoreOptions> options, ILogger<BucketActivations> logger) : IActivationGate
+internal sealed partial class BucketActivations(IGrainFactory grains, IOptions<OrleansStoreOptions> options, ILogger<BucketActivations> logger)
+    : IActivationGate
 {
     private readonly ConcurrentDictionary<BucketId, BucketActivation> _active = new();
     private volatile BucketSilo? _buckets;
@@ -27,7 +29,7 @@ internal sealed partial class BucketActivations(IGrainFactory grains, IOptions<O
     /// <inheritdoc/>
     public bool IsHere(BucketId bucket) => !IsShared || _active.ContainsKey(bucket);
 
-    /// <summary>Tells whose replicas are to be closed when grains are deactivated from outside.</summary>
+    /// <summary>Sets the buckets whose replicas are closed when their grains are deactivated externally.</summary>
     public void Attach(BucketSilo buckets) => _buckets = buckets;
 
     /// <inheritdoc/>
@@ -39,7 +41,7 @@ internal sealed partial class BucketActivations(IGrainFactory grains, IOptions<O
         }
         catch (Exception reason) when (reason is OrleansException or TimeoutException or ObjectDisposedException)
         {
-            // The silo stops, or its cluster is in the middle of a change. The next request asks again.
+            // The silo is stopping, or the cluster membership is changing. The next request tries again.
             LogNotEntered(reason, bucket);
             return null;
         }
@@ -65,7 +67,7 @@ internal sealed partial class BucketActivations(IGrainFactory grains, IOptions<O
     /// <summary>Wakes a bucket whose grain is active here.</summary>
     public void Wake(BucketId bucket) => _buckets?.Wake(bucket);
 
-    /// <summary>A grain was activated here.</summary>
+    /// <summary>Registers a grain that was activated in this silo.</summary>
     public BucketActivation Admit(BucketId bucket, IGrainContext grain)
     {
         var activation = new BucketActivation(bucket, grain);
@@ -73,9 +75,9 @@ internal sealed partial class BucketActivations(IGrainFactory grains, IOptions<O
         return activation;
     }
 
-    /// <summary>A grain is being deactivated: closes its replica, where that is in memory on its account.</summary>
-    /// <param name="activation">What <see cref="Admit"/> returned.</param>
-    /// <param name="cancellationToken">Ends the waiting; the replica is closed all the same.</param>
+    /// <summary>Unregisters a deactivating grain, and closes its replica if it was loaded under that activation.</summary>
+    /// <param name="activation">The result of <see cref="Admit"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait. The replica is still closed.</param>
     public async Task DismissAsync(BucketActivation activation, CancellationToken cancellationToken)
     {
         try
@@ -87,7 +89,7 @@ internal sealed partial class BucketActivations(IGrainFactory grains, IOptions<O
         }
         finally
         {
-            // The grain goes in any case, and what comes for the bucket from then on is another silo's.
+            // The grain is deactivated in any case, so later inputs for the bucket belong to another silo.
             _active.TryRemove(KeyValuePair.Create(activation.Bucket, activation));
         }
     }

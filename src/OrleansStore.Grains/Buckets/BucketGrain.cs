@@ -4,8 +4,11 @@ using OrleansStore.Grains.Placement;
 
 namespace OrleansStore.Grains.Buckets;
 
-/// <summary>One bucket of this datacenter: its activation is the leave for the replica to be in this silo's memory, its deactivation closes the replica.</summary>
-/// <remarks>The idle collection of the runtime leaves it alone: it counts calls of the grain, while a replica is kept busy by its peers. It goes when the replica has slept for a while.</remarks>
+/// <summary>One bucket of this datacenter. Its activation allows the replica to be in this silo's memory, and its deactivation closes the replica.</summary>
+/// <remarks>
+/// Orleans' idle collection is disabled for this grain, because it counts only grain calls, whereas a replica is kept busy by its peers. The grain is
+/// deactivated after the replica has slept for a while.
+/// </remarks>
 [Reentrant, BucketPlacement, CollectionAgeLimit(AlwaysActive = true)]
 internal sealed class BucketGrain(BucketActivations activations, ILocalSiloDetails silo) : Grain, IBucketGrain
 {

@@ -14,11 +14,14 @@ using OrleansStore.Service.Replicas;
 
 namespace OrleansStore.Grains.Hosting;
 
-/// <summary>One datacenter on the Orleans engine: a silo of its own that runs nothing but the store.</summary>
-/// <remarks>Formation goes on in the background: <see cref="Store"/> can be asked at once, and says why it does not serve until it does.</remarks>
+/// <summary>One datacenter on the Orleans engine, with a dedicated silo that runs only the store.</summary>
+/// <remarks>
+/// Cluster bootstrap (formation) runs in the background. <see cref="Store"/> accepts calls immediately, and reports why it is not ready until it is.
+/// </remarks>
 public sealed partial class OrleansDatacenter : IAsyncDisposable
 {
-    // Beyond what the store takes: the runtime says in its table that it leaves, and says so again and again where the table cannot be reached.
+    // The time allowed in addition to stopping the store. Orleans records its departure in the membership table, and keeps retrying if the table is
+    // unreachable.
     private static readonly TimeSpan LeavePatience = TimeSpan.FromSeconds(2);
 
     // A silo that ended in this process a moment ago may still be closing its ports.
@@ -48,23 +51,25 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
     /// <summary>The name of this datacenter.</summary>
     public string Name => _engine.Datacenter.Name;
 
-    /// <summary>What the buckets of this silo are doing.</summary>
+    /// <summary>The current activity of this silo's buckets.</summary>
     public BucketActivity Activity => _engine.Datacenter.Buckets.Activity;
 
-    /// <summary>Completes when the datacenter was stopped; fails where it cannot go on: the process must end.</summary>
+    /// <summary>Completes when the datacenter has stopped. Faults if it cannot continue, in which case the process must exit.</summary>
     public Task Completion { get; }
 
-    /// <summary>The grains of this cluster, as code outside of them calls them.</summary>
+    /// <summary>The grain factory for calling this cluster's grains from non-grain code.</summary>
     public IGrainFactory Grains => Services.GetRequiredService<IGrainFactory>();
 
     internal IServiceProvider Services => _host.Services;
 
     /// <summary>Starts the silo, locks the data folder and begins to form or rejoin the store.</summary>
-    /// <param name="options">How to run.</param>
-    /// <param name="loggers">Where to log; not owned.</param>
-    /// <exception cref="ArgumentException">Options contradict themselves; the message holds all mistakes.</exception>
-    /// <exception cref="StoreException">The data folder is in use, belongs to another datacenter, or its store was created with other facts.</exception>
-    /// <exception cref="CorruptionException">A file is damaged; names file and offset.</exception>
+    /// <param name="options">The options.</param>
+    /// <param name="loggers">The logger factory, which the caller still owns.</param>
+    /// <exception cref="ArgumentException">The options are invalid. The message lists all errors.</exception>
+    /// <exception cref="StoreException">
+    /// The data folder is in use, belongs to another datacenter, or holds a store that was created with different settings.
+    /// </exception>
+    /// <exception cref="CorruptionException">A file is damaged. The message names the file and the offset.</exception>
     /// <exception cref="IOException">The folder cannot be used, or a port is still taken after 2 s.</exception>
     public static async Task<OrleansDatacenter> StartAsync(OrleansDatacenterOptions options, ILoggerFactory loggers)
     {
@@ -88,7 +93,7 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         }
         catch
         {
-            // What has started already would go on without the services that are disposed of next, and end the process by an exception of its own.
+            // Stop the host first. Otherwise its running components would use disposed services and crash the process with their own exception.
             await EndAsync(host.StopAsync(new CancellationToken(canceled: true)), LeavePatience, logger);
             await EndAsync(DisposeAsync(host).AsTask(), LeavePatience / 2, logger);
             credentials?.Dispose();
@@ -96,20 +101,23 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends cleanly: takes no new requests, hands leadership over, finishes what is in flight, closes the log, leaves the cluster.</summary>
-    /// <remarks>The cluster is left in its membership table. Where that cannot be reached it is not waited for: the other silos find out that this one is gone, as if it had died.</remarks>
+    /// <summary>Stops gracefully: refuses new requests, transfers leadership, finishes requests in flight, closes the log and leaves the cluster.</summary>
+    /// <remarks>
+    /// The departure is recorded in the membership table. If the table is unreachable, the silo does not wait for it, and the other silos detect the departure
+    /// as they would a crash.
+    /// </remarks>
     public async Task StopAsync()
     {
         if (Interlocked.Exchange(ref _isStopped, 1) == 0)
         {
-            // Half of the time for leaving in good order, half for what is left of that once it is cancelled.
+            // Half of the time is for leaving gracefully, and half for the remaining work after cancellation.
             using var clean = new CancellationTokenSource(_options.StopPatience + (LeavePatience / 2));
             await EndAsync(_host.StopAsync(clean.Token), _options.StopPatience + LeavePatience, _logger);
             await DisposeAsync();
         }
     }
 
-    /// <summary>Ends at once; requests that are in flight see an unknown outcome.</summary>
+    /// <summary>Stops immediately. Requests in flight get an unknown outcome.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isStopped, 1) == 0)
@@ -121,7 +129,7 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         _credentials?.Dispose();
     }
 
-    /// <summary>Waits for an end, and no longer than it may take.</summary>
+    /// <summary>Waits for a shutdown task, up to a timeout.</summary>
     private static async Task EndAsync(Task ending, TimeSpan patience, ILogger logger)
     {
         try
@@ -143,7 +151,7 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
     {
         var store = options.Store;
 
-        // Without defaults: no configuration, environment or logging but ours can reach the silo.
+        // Disable the defaults, so that no outside configuration, environment variable or logging provider affects the silo.
         var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true, ApplicationName = store.Datacenter });
         builder.Services.Replace(ServiceDescriptor.Singleton(loggers));
         builder.Services.AddSingleton<IFatalErrorHandler>(new SiloFailure(store.Datacenter));
@@ -180,19 +188,21 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
             return;
         }
 
-        // A silo that died is out after three seconds, by the word of one other: there may be only two. What is promised meanwhile does not hang on it: claims decide that.
+        // A dead silo is evicted after three seconds on the vote of one other silo, because there may be only two. Safety does not depend on this, because
+        // claims decide ownership.
         clustering(silo);
         silo.Configure<ClusterMembershipOptions>(membership =>
         {
             (membership.ProbeTimeout, membership.NumMissedProbesLimit, membership.NumVotesForDeathDeclaration) = (TimeSpan.FromSeconds(1), 3, 1);
 
-            // By default probes of a silo that is frozen wait longer and longer, and an open socket counts as alive: 12 s.
+            // By default, probe timeouts for a frozen silo keep growing and an open socket counts as alive, so detection takes 12 s.
             (membership.MaxProbeTimeout, membership.EnableConnectionLivenessCheck) = (membership.ProbeTimeout, false);
             (membership.TableRefreshTimeout, membership.IAmAliveTablePublishTimeout) = (TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(3));
         });
     }
 
-    // The runtime opens its ports so that two processes can share one, and each would get half of what comes in. Asked for in vain here, it is said before anything starts.
+    // Orleans opens its ports so that two processes can share one, and each would then get half of the connections. Binding the port here first reports the
+    // conflict before anything starts.
     private static async Task RequireFreeAsync(OrleansDatacenterOptions options, int port)
     {
         for (var began = Stopwatch.GetTimestamp(); ;)

@@ -3,29 +3,31 @@ using Microsoft.AspNetCore.Connections;
 
 namespace OrleansStore.Grains.Hosting;
 
-/// <summary>How a silo of the store's own runs: the store in it, and where its cluster listens.</summary>
+/// <summary>The options of a dedicated store silo: the store itself and the cluster's endpoints.</summary>
 public sealed class OrleansDatacenterOptions
 {
-    /// <summary>The store in it.</summary>
+    /// <summary>The options of the store.</summary>
     public required OrleansStoreOptions Store { get; init; }
 
     /// <summary>The address that the silo listens at and is known by. Default: loopback.</summary>
     public IPAddress Address { get; init; } = IPAddress.Loopback;
 
-    /// <summary>Where other silos of the cluster connect; in [1, 65535].</summary>
+    /// <summary>The port for the other silos of the cluster, in [1, 65535].</summary>
     public required int SiloPort { get; init; }
 
-    /// <summary>Where clients, and other datacenters, connect; in [1, 65535], another one.</summary>
+    /// <summary>The port for clients and other datacenters, in [1, 65535]. It must differ from the silo port.</summary>
     public required int GatewayPort { get; init; }
 
-    /// <summary>How the silos of the cluster find each other, such as by a table in a database; null where this silo is the only one of its cluster. With more than one they share
-    /// <see cref="OrleansStoreOptions.Postgres"/>.</summary>
+    /// <summary>
+    /// Configures how the silos of the cluster find each other, for example through a database table. Null if this silo is the only one. Several silos must
+    /// share <see cref="OrleansStoreOptions.Postgres"/>.
+    /// </summary>
     public Action<ISiloBuilder>? Clustering { get; init; }
 
-    /// <summary>Middleware for the connections that come to the gateway, such as a bound on their number; null for none.</summary>
+    /// <summary>Middleware for incoming gateway connections, such as a connection limit, or null for none.</summary>
     public Action<IConnectionBuilder>? GatewayConnections { get; set; }
 
-    /// <summary>Returns all mistakes, each with the values that make it one; none if the options can be used.</summary>
+    /// <summary>Returns all errors, each with the offending values. The list is empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate()
     {
         List<string> mistakes = [];

@@ -6,61 +6,72 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Grains.Hosting;
 
-/// <summary>How a silo runs its part of the store.</summary>
+/// <summary>The options for running the store in a silo.</summary>
 public sealed class OrleansStoreOptions
 {
     /// <summary>The name of this datacenter: the <c>ClusterId</c> of its silos. At most 63 of <c>a–z 0–9 -</c>.</summary>
     public string Datacenter { get; set; } = "dc1";
 
-    /// <summary>The other datacenters by name, each the <c>ClusterId</c> of its silos, with the gateways of its silos. Empty: the store has one datacenter.</summary>
+    /// <summary>
+    /// The other datacenters by name, each the <c>ClusterId</c> of its silos, with the gateways of its silos. Empty: the store has one datacenter.
+    /// </summary>
     public IDictionary<string, IReadOnlyList<PeerEndpoint>> Remotes { get; init; } = new Dictionary<string, IReadOnlyList<PeerEndpoint>>();
 
-    /// <summary>The <c>ServiceId</c> of the other clusters, for their clients. Default <c>orleansstore</c>.</summary>
+    /// <summary>The <c>ServiceId</c> that is used to connect to the other clusters. Default <c>orleansstore</c>.</summary>
     public string ServiceId { get; set; } = "orleansstore";
 
     /// <summary>The folder that holds a folder per datacenter. Default <c>data</c> in the current folder.</summary>
     public string DataDirectory { get; set; } = "data";
 
-    /// <summary>The connection string of the PostgreSQL database that holds the data instead, with <c>{datacenter}</c> for the name of the datacenter; null for files. All silos of a cluster share one
-    /// database; on files a cluster has one silo.</summary>
+    /// <summary>
+    /// The connection string of a PostgreSQL database that holds the data instead of files, or null for files. <c>{datacenter}</c> is replaced by the name of
+    /// the datacenter. All silos of a cluster share one database. With files, a cluster has one silo.
+    /// </summary>
     public string? Postgres { get; set; }
 
-    /// <summary>How many buckets a new store gets; null for 64, or for what an existing store has. An existing store with another count is refused.</summary>
+    /// <summary>
+    /// The bucket count of a new store. Null means 64, or the count of an existing store. An existing store with a different count is refused.
+    /// </summary>
     public int? BucketCount { get; set; }
 
-    /// <summary>The datacenter in which all buckets of a new store have their primary; null for the ring, or for what an existing store has.</summary>
+    /// <summary>The primary datacenter for all buckets of a new store. Null lets the ring decide, or keeps the setting of an existing store.</summary>
     public string? Primary { get; set; }
 
-    /// <summary>The text that <c>ostore datacenter add</c> printed, for a datacenter that joins a store that runs. Ignored once it holds the store.</summary>
+    /// <summary>
+    /// The text printed by <c>ostore datacenter add</c>, for a datacenter that joins a running store. It is ignored once the datacenter holds the store.
+    /// </summary>
     public string? Join { get; set; }
 
-    /// <summary>How long a clean stop waits for requests under way. Default 2 s.</summary>
+    /// <summary>How long a graceful stop waits for requests in flight. Default 2 s.</summary>
     public TimeSpan StopPatience { get; set; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Certificates for the connections to other clusters; also those of the silo itself where <see cref="OrleansDatacenter"/> builds it.</summary>
+    /// <summary>The certificates for connections to other clusters. They also secure the silo itself if <see cref="OrleansDatacenter"/> builds it.</summary>
     public PeerSecurityOptions Security { get; set; } = new();
 
-    /// <summary>The clocks of the store; null for one that counts suspend. Not taken from the container: what the runtime measures with may be another clock.</summary>
+    /// <summary>
+    /// The clocks of the store, or null for a default that includes time spent suspended. It is not resolved from the service container, because Orleans may
+    /// use a different clock.
+    /// </summary>
     public TimeProvider? Time { get; set; }
 
-    /// <summary>Times and bounds of the links.</summary>
+    /// <summary>The timeouts and limits of the links.</summary>
     public LinkOptions Links { get; set; } = new();
 
-    /// <summary>Times and bounds of the storage.</summary>
+    /// <summary>The timeouts and limits of the storage.</summary>
     public StorageOptions Storage { get; set; } = new();
 
-    /// <summary>Times and bounds of the buckets.</summary>
+    /// <summary>The timeouts and limits of the buckets.</summary>
     public SiloOptions Buckets { get; set; } = new();
 
-    /// <summary>Times and bounds of the router.</summary>
+    /// <summary>The timeouts and limits of the router.</summary>
     public RouterOptions Router { get; set; } = new();
 
-    /// <summary>Whether the silo is the only one of its cluster for certain: then nobody else may have its database.</summary>
+    /// <summary>Whether the silo is known to be the only one in its cluster. If so, it claims its database exclusively.</summary>
     internal bool IsOnlySilo { get; set; }
 
     internal bool IsShared => Postgres is not null && !IsOnlySilo;
 
-    /// <summary>Returns all mistakes, each with the values that make it one; none if the options can be used.</summary>
+    /// <summary>Returns all errors, each with the offending values. The list is empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate()
     {
         List<string> mistakes = [];

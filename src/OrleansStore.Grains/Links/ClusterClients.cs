@@ -10,15 +10,15 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Grains.Links;
 
-/// <summary>Makes the clients of the other datacenters' clusters.</summary>
+/// <summary>Creates the clients for the clusters of the other datacenters.</summary>
 internal sealed class ClusterClients(OrleansStoreOptions options, ILoggerFactory loggers)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RefreshPeriod = TimeSpan.FromSeconds(1);
 
-    // Of the runtime's own calls; gateway grains have theirs. A client asks for the manifest of its cluster before it is there, and a silo that is just starting may lose the question:
-    // with the runtime's 30 s the datacenter is out of reach for so long.
+    // The timeout for Orleans' own calls. Gateway grains declare theirs separately. A client requests the cluster manifest during startup, and a starting silo
+    // may lose that request. With the default timeout, the datacenter would be unreachable for 30 s.
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(3);
 
     private readonly ILogger _logger = loggers.CreateLogger<ClusterClients>();
@@ -26,7 +26,7 @@ internal sealed class ClusterClients(OrleansStoreOptions options, ILoggerFactory
     // One set of credentials for all clients; it lives as long as the process.
     private readonly PeerCredentials? _credentials = options.Security.Load(options.Datacenter);
 
-    /// <summary>Makes the client of one datacenter's cluster; it is not connected.</summary>
+    /// <summary>Creates the client for one datacenter's cluster, without connecting it.</summary>
     public RemoteGateway Connect(string datacenter, IReadOnlyList<PeerEndpoint> endpoints, LinkClass linkClass)
     {
         var gateways = new NamedGateways(endpoints, RefreshPeriod, options.Time ?? TimeProvider.System);
@@ -35,7 +35,8 @@ internal sealed class ClusterClients(OrleansStoreOptions options, ILoggerFactory
 
     private IHost Build(string datacenter, LinkClass linkClass, NamedGateways gateways)
     {
-        var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true, ApplicationName = $"{options.Datacenter} to {datacenter}, {linkClass}" });
+        var builder = new HostApplicationBuilder(
+            new HostApplicationBuilderSettings { DisableDefaults = true, ApplicationName = $"{options.Datacenter} to {datacenter}, {linkClass}" });
         builder.Services.Replace(ServiceDescriptor.Singleton(loggers));
         builder.UseOrleansClient(client =>
         {
@@ -43,10 +44,11 @@ internal sealed class ClusterClients(OrleansStoreOptions options, ILoggerFactory
             client.Services.Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (datacenter, options.ServiceId));
             client.Services.Configure<ClientMessagingOptions>(messaging => messaging.ResponseTimeout = ResponseTimeout);
             client.Services.Configure<GatewayOptions>(gateway => gateway.GatewayListRefreshPeriod = RefreshPeriod);
-            client.Services.Configure<ConnectionOptions>(connection => (connection.OpenConnectionTimeout, connection.ConnectionRetryDelay) = (ConnectTimeout, RetryDelay));
+            client.Services.Configure<ConnectionOptions>(connection =>
+                (connection.OpenConnectionTimeout, connection.ConnectionRetryDelay) = (ConnectTimeout, RetryDelay));
             client.UseConnectionRetryFilter(static async (_, cancellationToken) =>
             {
-                // A datacenter that is not there yet is no reason to give up: it may come in a year.
+                // Keep retrying indefinitely, because the datacenter may start much later.
                 await Task.Delay(RetryDelay, cancellationToken);
                 return true;
             });

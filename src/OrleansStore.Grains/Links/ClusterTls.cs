@@ -4,25 +4,29 @@ using OrleansStore.Datacenters.Links;
 
 namespace OrleansStore.Grains.Links;
 
-/// <summary>Mutual TLS for the connections of silos and clients, by the same rules as everywhere: both sides show a certificate of the given authority, which names a datacenter.</summary>
+/// <summary>
+/// Mutual TLS for the connections of silos and clients, with the same rules as the links: both sides present a certificate from the configured authority that
+/// names a datacenter.
+/// </summary>
 internal static class ClusterTls
 {
-    /// <summary>Has a client believe only the silos of one datacenter.</summary>
+    /// <summary>Configures a client to trust only the silos of one datacenter.</summary>
     /// <param name="client">The client.</param>
-    /// <param name="credentials">What this side shows, and whom it believes.</param>
-    /// <param name="datacenter">Whose silos they are.</param>
+    /// <param name="credentials">The local certificate and the trusted authorities.</param>
+    /// <param name="datacenter">The datacenter that the client connects to.</param>
     public static void UseTls(this IClientBuilder client, PeerCredentials credentials, string datacenter) =>
         client.UseTls(credentials.Certificate, options =>
         {
             Apply(options, credentials, datacenter);
 
-            // Answers are sent to the gateway that shows this certificate, which only the datacenter itself has.
-            options.RemoteCertificateValidation = (certificate, _, errors) => IsAcceptable(errors) && PeerCredentials.FindNameMismatch(certificate, datacenter) is null;
+            // Responses are sent to the gateway that presents this certificate, which only that datacenter has.
+            options.RemoteCertificateValidation = (certificate, _, errors) =>
+                IsAcceptable(errors) && PeerCredentials.FindNameMismatch(certificate, datacenter) is null;
         });
 
-    /// <summary>Has a silo believe its own cluster's silos, and as clients all datacenters that the authority has signed.</summary>
+    /// <summary>Configures a silo to trust the silos of its own cluster, and to accept as a client any datacenter that the authority has signed.</summary>
     /// <param name="silo">The silo.</param>
-    /// <param name="credentials">What this side shows, and whom it believes.</param>
+    /// <param name="credentials">The local certificate and the trusted authorities.</param>
     /// <param name="datacenter">The silo's own datacenter.</param>
     public static void UseTls(this ISiloBuilder silo, PeerCredentials credentials, string datacenter) =>
         silo.UseTls(credentials.Certificate, options => Apply(options, credentials, datacenter));
@@ -32,14 +36,14 @@ internal static class ClusterTls
         options.ClientCertificateMode = RemoteCertificateMode.RequireCertificate;
         options.RemoteCertificateMode = RemoteCertificateMode.RequireCertificate;
 
-        // The chain is checked by the policies below, and counts here as it came out.
+        // The policies below validate the chain, and this callback accepts their result.
         options.RemoteCertificateValidation = static (_, _, errors) => IsAcceptable(errors);
         options.OnAuthenticateAsServer = (_, server) =>
         {
             var wanted = credentials.ForServer();
             var tls = (SslServerAuthenticationOptions)server.SslServerAuthenticationOptions;
 
-            // With the certificates between it and the authority, which the runtime's own choice leaves out.
+            // Use the context that includes the intermediate certificates, which Orleans' own selection omits.
             (tls.ServerCertificateContext, tls.ServerCertificate, tls.ServerCertificateSelectionCallback) = (wanted.ServerCertificateContext, null, null);
             tls.CertificateChainPolicy = wanted.CertificateChainPolicy;
             tls.ClientCertificateRequired = true;
@@ -56,6 +60,6 @@ internal static class ClusterTls
         };
     }
 
-    // The host name that was dialled is an address and means nothing.
+    // The dialled host name is only an address, so a name mismatch is ignored.
     private static bool IsAcceptable(SslPolicyErrors errors) => (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
 }

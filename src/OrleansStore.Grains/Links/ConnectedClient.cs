@@ -3,7 +3,7 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Grains.Links;
 
-/// <summary>A cluster client that has connected, and whether its calls are answered. Safe for concurrent use.</summary>
+/// <summary>A connected cluster client that tracks whether its calls get responses. Safe for concurrent use.</summary>
 internal sealed class ConnectedClient(IPeerGatewayGrain gateway)
 {
     private readonly TaskCompletionSource _silent = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -14,10 +14,13 @@ internal sealed class ConnectedClient(IPeerGatewayGrain gateway)
     /// <summary>The grain that its calls go to.</summary>
     public IPeerGatewayGrain Gateway => gateway;
 
-    /// <summary>Completes when calls were not answered, one after the other.</summary>
+    /// <summary>Completes when several consecutive calls have timed out.</summary>
     public Task Silent => _silent.Task;
 
-    /// <summary>Awaits a call and notes whether it was answered. A refusal, or an error at once, is an answer: the client sees to those itself.</summary>
+    /// <summary>
+    /// Awaits a call and records whether it got a response. A refusal or an immediate error does not count as a timeout, because the client handles those
+    /// itself.
+    /// </summary>
     public async ValueTask<bool> CallAsync(ValueTask<bool> call)
     {
         var began = Stopwatch.GetTimestamp();
@@ -42,7 +45,7 @@ internal sealed class ConnectedClient(IPeerGatewayGrain gateway)
     {
         lock (_gate)
         {
-            // Several calls are under way at a time: one pause of the other side makes all of them late, and counts once.
+            // Calls run concurrently, so one pause of the peer times out all of them. Count that only once.
             if (_missed > 0 && began < _lastMissedAt)
             {
                 return;

@@ -5,14 +5,17 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Grains.Links;
 
-/// <summary>A byte stream to another datacenter over calls of its gateway grain: what a flush has goes out as one batch, and a few batches are under way at a time.</summary>
+/// <summary>
+/// A byte stream to another datacenter, carried by calls to its gateway grain. Each flush is sent as a batch, and several batches can be in flight.
+/// </summary>
 /// <remarks>
 /// <code>
 ///   links → Output → PumpAsync → gateway of the other cluster        (at most MaxUnderWay calls)
 ///   links ← Input  ← ReceiveAsync ← own gateway grain                (answered when there is room)
 /// </code>
-/// <para>Back-pressure: a batch is answered once it is in order in the input pipe and that has room; past <see cref="MaxUnderWay"/> unanswered ones the pump waits; past its threshold the output pipe
-/// makes the writer wait. So at most <see cref="MaxUnderWay"/> batches and two pipes are held, whatever the speed of the reader.</para>
+/// <para>Back-pressure: a batch is acknowledged once it has been written to the input pipe in order and the pipe has capacity. With <see cref="MaxUnderWay"/>
+/// unacknowledged batches the pump waits, and once the output pipe reaches its threshold the writer waits. So at most <see cref="MaxUnderWay"/> batches and two
+/// pipes are held, whatever the speed of the reader.</para>
 /// <para>No turn of a bucket waits for any of this: payloads are queued by the links, and dropped when that queue is full.</para>
 /// </remarks>
 internal sealed class GatewayStream : IPeerConnection
@@ -20,10 +23,10 @@ internal sealed class GatewayStream : IPeerConnection
     /// <summary>The most bytes of a batch.</summary>
     public const int MaxBatchBytes = 64 << 10;
 
-    /// <summary>The most batches that are sent and not answered.</summary>
+    /// <summary>The maximum number of unacknowledged batches.</summary>
     public const int MaxUnderWay = 8;
 
-    // Batches that came before their turn. Each is answered at once, so the sender's bound is not theirs.
+    // The limit for batches that arrive out of order. They are acknowledged immediately, so the sender's limit does not bound them.
     private const int MaxEarly = 64;
 
     private static readonly PipeOptions Bounded = new(
@@ -45,11 +48,11 @@ internal sealed class GatewayStream : IPeerConnection
     private int _isBroken;
     private volatile bool _isEnded;
 
-    /// <summary>Creates a stream that nothing flows through before <see cref="OpenAsync"/>.</summary>
+    /// <summary>Creates a stream that sends nothing until <see cref="OpenAsync"/> is called.</summary>
     /// <param name="id">Its id.</param>
     /// <param name="local">The name of this datacenter.</param>
     /// <param name="gateway">The other cluster.</param>
-    /// <param name="streams">Forgets the stream when it is over.</param>
+    /// <param name="streams">The registry from which the stream is removed when it ends.</param>
     public GatewayStream(StreamId id, string local, RemoteGateway gateway, GatewayStreams streams)
     {
         Id = id;
@@ -68,12 +71,13 @@ internal sealed class GatewayStream : IPeerConnection
 
     public ValueTask OpenAsync(CancellationToken cancellationToken)
     {
-        // Off the links' scheduler: copying batches must not keep a heartbeat waiting.
+        // Run outside the links' scheduler, so that copying batches cannot delay a heartbeat.
         _pump = Task.Factory.StartNew(PumpAsync, CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default).Unwrap();
         return ValueTask.CompletedTask;
     }
 
-    // Nobody can pose as another datacenter, because answers go to the gateway that shows the certificate of the name in the hello. infra/docs/design/orleans-engine.md has the argument.
+    // A peer cannot impersonate another datacenter, because responses go to the gateway that presents the certificate for the name in the hello. See
+    // infra/docs/design/orleans-engine.md for the argument.
     public string? FindNameMismatch(string datacenter) =>
         datacenter == Remote ? null : $"the stream belongs to {Remote}, its holder calls itself {datacenter}";
 
@@ -92,14 +96,14 @@ internal sealed class GatewayStream : IPeerConnection
         }
     }
 
-    /// <summary>The other side broke the stream.</summary>
+    /// <summary>Breaks the stream because the other side aborted it.</summary>
     public void BreakFromOutside() => Break("the peer broke the connection");
 
-    /// <summary>Takes bytes in.</summary>
-    /// <returns>True when there is room for more; false where the stream is over.</returns>
+    /// <summary>Receives a batch.</summary>
+    /// <returns>True once there is capacity for more, or false if the stream has ended.</returns>
     public async ValueTask<bool> ReceiveAsync(StreamBatch batch)
     {
-        // One writer at a time; who waits here is a batch that its sender counts as under way.
+        // The pipe allows one writer at a time. Every batch that waits here counts against its sender's limit.
         await _receiving.WaitAsync();
         try
         {
@@ -114,7 +118,7 @@ internal sealed class GatewayStream : IPeerConnection
         }
         catch (OperationCanceledException)
         {
-            // It broke while the batch waited for room.
+            // The stream broke while the batch was waiting for capacity.
             return false;
         }
         finally
@@ -184,7 +188,7 @@ internal sealed class GatewayStream : IPeerConnection
         }
     }
 
-    // Never fails: it is the stream that does.
+    // This task never faults. A failure breaks the stream instead.
     private async Task SendAsync(StreamBatch batch)
     {
         try
@@ -218,7 +222,7 @@ internal sealed class GatewayStream : IPeerConnection
 
     private async Task BreakAsync(IOException reason)
     {
-        // Writers of the input are one at a time; with the token cancelled, one that waits for room gives way.
+        // The input pipe allows one writer at a time. Canceling the token releases a writer that is waiting for capacity.
         await _broken.CancelAsync();
         await _receiving.WaitAsync();
         await _input.Writer.CompleteAsync(reason);

@@ -4,19 +4,19 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Grains.Links;
 
-/// <summary>The byte streams between this silo and other datacenters, by id: where gateway grains and links meet. Safe for concurrent use.</summary>
+/// <summary>The byte streams between this silo and other datacenters, by id. It connects the gateway grains to the links. Safe for concurrent use.</summary>
 internal sealed class GatewayStreams
 {
     private readonly ConcurrentDictionary<StreamId, GatewayStream> _streams = new();
     private volatile GatewayTransport? _transport;
 
-    /// <summary>Begins to take streams, for this transport.</summary>
+    /// <summary>Starts accepting streams for this transport.</summary>
     public void Attach(GatewayTransport transport) => _transport = transport;
 
-    /// <summary>Takes no more streams for a transport, and breaks those that are there.</summary>
+    /// <summary>Stops accepting streams for a transport and aborts the existing ones.</summary>
     public void Detach(GatewayTransport transport)
     {
-        // Invariant: there is one at a time, and the next is attached after this has returned.
+        // Invariant: only one transport is attached at a time, and the next is attached after this method has returned.
         Diagnostics.Invariant.Check(_transport == transport, "a transport is detached that is not attached");
         _transport = null;
         foreach (var stream in _streams.Values)
@@ -25,13 +25,13 @@ internal sealed class GatewayStreams
         }
     }
 
-    /// <summary>Knows a stream from here on.</summary>
+    /// <summary>Registers a stream.</summary>
     public void Add(GatewayStream stream) => _streams[stream.Id] = stream;
 
-    /// <summary>Knows a stream no longer; what still comes for it is refused.</summary>
+    /// <summary>Unregisters a stream. Later batches for it are refused.</summary>
     public void Remove(GatewayStream stream) => _streams.TryRemove(stream.Id, out _);
 
-    /// <summary>Takes a stream that another datacenter opens.</summary>
+    /// <summary>Accepts a stream that another datacenter opens.</summary>
     public bool TryAccept(StreamId id, string from, string to, LinkClass linkClass)
     {
         if (_transport is not { } transport || to != transport.Local || transport.GatewayOf(from, linkClass) is not { } remote)
@@ -54,10 +54,10 @@ internal sealed class GatewayStreams
         return false;
     }
 
-    /// <summary>Takes bytes in.</summary>
+    /// <summary>Delivers a batch to its stream.</summary>
     public ValueTask<bool> ReceiveAsync(StreamBatch batch) => Find(batch.Stream, batch.From) is { } stream ? stream.ReceiveAsync(batch) : new(false);
 
-    /// <summary>The other side has broken the stream.</summary>
+    /// <summary>Breaks a stream that the other side has aborted.</summary>
     public void Break(StreamId id, string from) => Find(id, from)?.BreakFromOutside();
 
     private GatewayStream? Find(StreamId id, string from) => _streams.TryGetValue(id, out var stream) && stream.Remote == from ? stream : null;

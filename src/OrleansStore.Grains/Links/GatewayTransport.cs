@@ -10,7 +10,7 @@ namespace OrleansStore.Grains.Links;
 /// <summary>Byte streams to the other datacenters through the gateway grains of their clusters.</summary>
 internal sealed class GatewayTransport : IPeerTransport, IRosterTransport
 {
-    // Streams that were opened from outside and not yet taken by the links (invariant "everything is bounded").
+    // The limit for incoming streams that the links have not accepted yet (invariant "everything is bounded").
     private const int MaxWaiting = 64;
 
     private readonly ConcurrentDictionary<DatacenterId, string> _names = new();
@@ -20,11 +20,11 @@ internal sealed class GatewayTransport : IPeerTransport, IRosterTransport
     private readonly Channel<IPeerConnection> _accepted =
         Channel.CreateBounded<IPeerConnection>(new BoundedChannelOptions(MaxWaiting) { FullMode = BoundedChannelFullMode.Wait });
 
-    /// <summary>Creates the transport and begins to take streams.</summary>
+    /// <summary>Creates the transport and starts accepting streams.</summary>
     /// <param name="map">The datacenters.</param>
-    /// <param name="gateways">Those of the other datacenters; they outlive the transport.</param>
-    /// <param name="streams">Where gateway grains and links meet.</param>
-    /// <param name="random">Draws the ids of streams; used on the links' scheduler only.</param>
+    /// <param name="gateways">The gateways of the other datacenters. They outlive the transport.</param>
+    /// <param name="streams">The stream registry that is shared with the gateway grains.</param>
+    /// <param name="random">Generates stream ids. Used only on the links' scheduler.</param>
     public GatewayTransport(DatacenterMap map, RemoteGateways gateways, GatewayStreams streams, IRandomSource random)
     {
         Local = map.Local.Name;
@@ -47,11 +47,11 @@ internal sealed class GatewayTransport : IPeerTransport, IRosterTransport
     /// <summary>The name of this datacenter.</summary>
     public string Local { get; }
 
-    /// <summary>Has the links take a stream that was opened from outside.</summary>
-    /// <returns>False where too many wait, or the transport is over.</returns>
+    /// <summary>Queues an incoming stream for the links to accept.</summary>
+    /// <returns>False if the queue is full or the transport is closed.</returns>
     public bool TryOffer(GatewayStream stream) => _accepted.Writer.TryWrite(stream);
 
-    /// <summary>The gateway of a peer; null where it is none.</summary>
+    /// <summary>Returns the gateway of a peer, or null if the datacenter is not a peer.</summary>
     public RemoteGateway? GatewayOf(string datacenter, LinkClass linkClass) => _gateways.Find(datacenter, linkClass);
 
     /// <inheritdoc/>

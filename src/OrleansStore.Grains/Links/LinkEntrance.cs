@@ -6,15 +6,19 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Grains.Links;
 
-/// <summary>Where calls of other clusters go in this one: to the streams of the silo that holds the links, in whichever silo they came in. Safe for concurrent use.</summary>
+/// <summary>
+/// Routes calls from other clusters to the streams of the silo that holds the links, regardless of which silo received them. Safe for concurrent use.
+/// </summary>
 internal sealed class LinkEntrance(StoreEngine engine, ISiloCluster cluster, SiloPosts posts, GatewayStreams streams)
 {
-    // Null where that is this silo, or none is known: then the call is declined here, and the caller tries again.
+    // Null if this silo is the holder or no holder is known. Without a holder, the call is declined here and the caller retries.
     private ISiloPost? Elsewhere => engine.Switch?.Holder is { } holder && holder != cluster.Self ? posts.Of(holder) : null;
 
     /// <summary>As <see cref="IPeerGatewayGrain.OpenAsync"/>.</summary>
     public ValueTask<bool> OpenAsync(StreamId stream, string from, string to, bool isBulk) =>
-        Elsewhere is { } post ? post.OpenAsync(stream, from, to, isBulk) : new(streams.TryAccept(stream, from, to, isBulk ? LinkClass.Bulk : LinkClass.Control));
+        Elsewhere is { } post
+            ? post.OpenAsync(stream, from, to, isBulk)
+            : new(streams.TryAccept(stream, from, to, isBulk ? LinkClass.Bulk : LinkClass.Control));
 
     /// <summary>As <see cref="IPeerGatewayGrain.GetRosterAsync"/>. Every silo knows the topology, so the call is not passed on.</summary>
     public byte[] EncodeRoster() => engine.Uplink is { } uplink

@@ -6,13 +6,16 @@ using OrleansStore.Datacenters.Links;
 
 namespace OrleansStore.Grains.Links;
 
-/// <summary>The gateways of a cluster by host and port. Names are resolved again and again: one may not exist yet when this process starts, and mean another machine tomorrow.</summary>
-/// <param name="endpoints">Where the gateways are.</param>
-/// <param name="refreshPeriod">How often the runtime asks.</param>
+/// <summary>
+/// The gateways of a cluster, by host and port. Host names are resolved repeatedly, because a name may not exist yet when this process starts, and may later
+/// point to another machine.
+/// </summary>
+/// <param name="endpoints">The endpoints of the gateways.</param>
+/// <param name="refreshPeriod">How often Orleans requests the list.</param>
 /// <param name="time">Measures how long a gateway is left out.</param>
 internal sealed class NamedGateways(IReadOnlyList<PeerEndpoint> endpoints, TimeSpan refreshPeriod, TimeProvider time) : IGatewayListProvider
 {
-    /// <summary>A silent gateway is left out for this time: long enough to be declared dead if it is.</summary>
+    /// <summary>How long an unresponsive gateway is left out. This is long enough for a dead silo to be declared dead.</summary>
     internal static readonly TimeSpan LeftOutFor = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<PeerEndpoint, IPAddress> _addresses = new();
@@ -25,7 +28,7 @@ internal sealed class NamedGateways(IReadOnlyList<PeerEndpoint> endpoints, TimeS
 
     public Task InitializeGatewayListProvider() => Task.CompletedTask;
 
-    /// <returns>One address for each name that means something, or did before.</returns>
+    /// <returns>One address for each name that resolves now or has resolved before.</returns>
     public async Task<IList<Uri>> GetGateways()
     {
         List<Uri> gateways = [];
@@ -41,7 +44,7 @@ internal sealed class NamedGateways(IReadOnlyList<PeerEndpoint> endpoints, TimeS
         return gateways;
     }
 
-    /// <summary>Waits until at least one name means something. A client that is started before begins anew each time it finds nothing, and leaves its timers behind.</summary>
+    /// <summary>Waits until at least one name resolves. A client that is started earlier restarts whenever it finds no gateway, and leaks its timers.</summary>
     public async Task WaitAsync(CancellationToken cancellationToken)
     {
         while ((await GetGateways()).Count == 0)
@@ -50,14 +53,18 @@ internal sealed class NamedGateways(IReadOnlyList<PeerEndpoint> endpoints, TimeS
         }
     }
 
-    /// <summary>Leaves another gateway out for a while, if there are several: nobody can tell which one a client's calls went to, but after a few turns the silent one is out.</summary>
+    /// <summary>
+    /// Temporarily leaves out the next gateway, if there are several. It is unknown which gateway a client's calls used, but the rotation excludes the
+    /// unresponsive one after a few rounds.
+    /// </summary>
     public void LeaveOutNext()
     {
         Volatile.Write(ref _leftOutSince, time.GetTimestamp());
         Volatile.Write(ref _leftOut, (_leftOut + 1) % endpoints.Count);
     }
 
-    private PeerEndpoint? FindLeftOut() => endpoints.Count > 1 && Volatile.Read(ref _leftOut) is >= 0 and var index && time.GetElapsedTime(Volatile.Read(ref _leftOutSince)) < LeftOutFor
+    private PeerEndpoint? FindLeftOut() =>
+        endpoints.Count > 1 && Volatile.Read(ref _leftOut) is >= 0 and var index && time.GetElapsedTime(Volatile.Read(ref _leftOutSince)) < LeftOutFor
         ? endpoints[index]
         : null;
 
@@ -71,13 +78,13 @@ internal sealed class NamedGateways(IReadOnlyList<PeerEndpoint> endpoints, TimeS
         var known = _addresses.GetValueOrDefault(endpoint);
         try
         {
-            // The runtime closes connections to gateways that are not named any more: of several addresses, in whatever order they come, the one that is in use stays.
+            // Orleans closes connections to gateways that drop off the list. If a name has several addresses, keep the one in use regardless of their order.
             var addresses = await Dns.GetHostAddressesAsync(endpoint.Host);
             return known is not null && addresses.Contains(known) ? known : _addresses[endpoint] = addresses[0];
         }
         catch (SocketException)
         {
-            // The link says all the time that the datacenter is not reached; the next look may find it.
+            // The link status already reports the datacenter as unreachable, and the next lookup may succeed.
             return known;
         }
     }

@@ -3,7 +3,7 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Grains.Links;
 
-/// <summary>Hands what comes from other clusters to the silo that holds the links: this one, or one call further.</summary>
+/// <summary>Passes calls from other clusters to the silo that holds the links, which is this silo or one more call away.</summary>
 [StatelessWorker, Reentrant]
 internal sealed class PeerGatewayGrain(LinkEntrance entrance) : Grain, IPeerGatewayGrain
 {

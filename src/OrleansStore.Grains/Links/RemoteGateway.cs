@@ -5,15 +5,15 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Grains.Links;
 
-/// <summary>A client of another datacenter's cluster: of the gateways of its silos, for one class of traffic. It starts in the background and is there when it is there.</summary>
+/// <summary>A client of the gateways of another datacenter's cluster, for one class of traffic. It connects in the background.</summary>
 /// <remarks>
-/// <para>A cluster client leaves a gateway only when it cannot connect to it. One that went silent, because its silo is frozen or packets are dropped, would keep the link down until TCP gives up, after a
-/// quarter of an hour. So a client whose calls are not answered is replaced, and one gateway in turn is left out for a while.</para>
-/// <para>Safe for concurrent use. Whatever fails, fails as <see cref="IsFailure"/> says.</para>
+/// <para>A cluster client abandons a gateway only when it cannot connect to it. A gateway that stops responding, because its silo is frozen or packets are
+/// dropped, would keep the link down until TCP gives up after about 15 minutes. A client whose calls time out is therefore replaced, and the gateways are
+/// temporarily left out in rotation.</para> <para>Safe for concurrent use. Calls fail with the exceptions that <see cref="IsFailure"/> recognizes.</para>
 /// </remarks>
 internal sealed partial class RemoteGateway : IAsyncDisposable
 {
-    /// <summary>So many calls in a row without an answer mean that the gateway is silent.</summary>
+    /// <summary>The number of consecutive timeouts after which the gateway is considered unresponsive.</summary>
     internal const int MissedCallLimit = 2;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
@@ -26,10 +26,10 @@ internal sealed partial class RemoteGateway : IAsyncDisposable
     private Task _running = Task.CompletedTask;
 
     /// <summary>Creates a gateway that is not connected.</summary>
-    /// <param name="datacenter">Whose it is.</param>
-    /// <param name="gateways">Where it is.</param>
-    /// <param name="createClient">Makes a host with a cluster client.</param>
-    /// <param name="logger">Is told of what an operator should know.</param>
+    /// <param name="datacenter">The name of the remote datacenter.</param>
+    /// <param name="gateways">The endpoints of its gateways.</param>
+    /// <param name="createClient">Creates a host with a cluster client.</param>
+    /// <param name="logger">The logger for messages to the operator.</param>
     public RemoteGateway(string datacenter, NamedGateways gateways, Func<IHost> createClient, ILogger logger)
     {
         Datacenter = datacenter;
@@ -38,18 +38,19 @@ internal sealed partial class RemoteGateway : IAsyncDisposable
         _logger = logger;
     }
 
-    /// <summary>Whose gateway it is.</summary>
+    /// <summary>The name of the remote datacenter.</summary>
     public string Datacenter { get; }
 
-    /// <summary>Whether an exception is a call's that did not get through, rather than a bug.</summary>
+    /// <summary>Returns whether an exception indicates a failed call rather than a bug.</summary>
     public static bool IsFailure(Exception exception) =>
         exception is OrleansException or TimeoutException or IOException or OperationCanceledException or ObjectDisposedException or InvalidOperationException;
 
-    /// <summary>Begins to connect. Until it has, calls fail at once.</summary>
-    public void Start() => _running = Task.Factory.StartNew(RunAsync, CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default).Unwrap();
+    /// <summary>Starts connecting. Calls fail immediately until the client is connected.</summary>
+    public void Start() =>
+        _running = Task.Factory.StartNew(RunAsync, CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default).Unwrap();
 
     /// <summary>Opens a stream.</summary>
-    /// <exception cref="IOException">The other side does not take it, or cannot be reached yet.</exception>
+    /// <exception cref="IOException">The other side refuses the stream or cannot be reached yet.</exception>
     public async ValueTask OpenAsync(StreamId stream, string from, bool isBulk, CancellationToken cancellationToken)
     {
         var client = Client();
@@ -75,14 +76,14 @@ internal sealed partial class RemoteGateway : IAsyncDisposable
         }
     }
 
-    /// <summary>Hands over a batch.</summary>
+    /// <summary>Sends a batch.</summary>
     public ValueTask<bool> SendAsync(StreamBatch batch)
     {
         var client = Client();
         return client.CallAsync(client.Gateway.SendAsync(batch));
     }
 
-    /// <summary>Tells that a stream is broken, if that can be told; nobody waits for it.</summary>
+    /// <summary>Notifies the other side that a stream is broken. This is best effort and does not wait.</summary>
     public void Abort(StreamId stream, string from)
     {
         try
@@ -91,7 +92,7 @@ internal sealed partial class RemoteGateway : IAsyncDisposable
         }
         catch (Exception reason) when (IsFailure(reason))
         {
-            // The other side finds out by its heartbeats.
+            // The other side detects the failure through its heartbeats.
         }
     }
 
@@ -125,7 +126,7 @@ internal sealed partial class RemoteGateway : IAsyncDisposable
             }
             catch (Exception reason)
             {
-                // The edge of a driver task. The link says all the time that the datacenter is not reached; this says why.
+                // This is the top level of a driver task. The link status reports that the datacenter is unreachable, and this message adds the reason.
                 LogNotConnected(_logger, reason, Datacenter, RetryDelay);
                 await Task.Delay(RetryDelay, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }

@@ -4,8 +4,14 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Grains.Links;
 
-/// <summary>The gateways of the other datacenters, one for each class of traffic: no heartbeat waits behind a megabyte on a socket. Safe for concurrent use.</summary>
-/// <remarks>They live as long as the store in this silo, whether or not it holds the links: a client needs seconds to start, and whoever takes the links over from a silo that died has none to lose.</remarks>
+/// <summary>
+/// The gateway clients for the other datacenters. Each class of traffic has its own, so that a heartbeat never waits behind bulk data on a socket. Safe for
+/// concurrent use.
+/// </summary>
+/// <remarks>
+/// The clients live as long as the store in this silo, whether or not it holds the links. A client takes seconds to start, which would delay taking over the
+/// links from a dead silo.
+/// </remarks>
 internal sealed class RemoteGateways : IAsyncDisposable
 {
     private static readonly LinkClass[] Classes = [LinkClass.Control, LinkClass.Bulk];
@@ -16,8 +22,10 @@ internal sealed class RemoteGateways : IAsyncDisposable
 
     /// <summary>Begins to connect.</summary>
     /// <param name="datacenters">The other datacenters by name, each with the gateways of its silos.</param>
-    /// <param name="connect">Makes the client of a datacenter's cluster; called once per datacenter and class.</param>
-    public RemoteGateways(IEnumerable<KeyValuePair<string, IReadOnlyList<PeerEndpoint>>> datacenters, Func<string, IReadOnlyList<PeerEndpoint>, LinkClass, RemoteGateway> connect)
+    /// <param name="connect">Creates the client for a datacenter's cluster. Called once per datacenter and class.</param>
+    public RemoteGateways(
+        IEnumerable<KeyValuePair<string, IReadOnlyList<PeerEndpoint>>> datacenters,
+        Func<string, IReadOnlyList<PeerEndpoint>, LinkClass, RemoteGateway> connect)
     {
         _connect = connect;
         foreach (var (name, endpoints) in datacenters)
@@ -26,10 +34,10 @@ internal sealed class RemoteGateways : IAsyncDisposable
         }
     }
 
-    /// <summary>The gateway of a datacenter; null where it is none of the others.</summary>
+    /// <summary>Returns the gateway of a datacenter, or null if the datacenter is not a known peer.</summary>
     public RemoteGateway? Find(string datacenter, LinkClass linkClass) => _gateways.GetValueOrDefault((datacenter, linkClass));
 
-    /// <summary>Begins to connect to a datacenter that has joined the store, unless it is known. One call at a time.</summary>
+    /// <summary>Starts connecting to a datacenter that has joined the store, unless it is already known. Calls must not overlap.</summary>
     public void Add(string datacenter, IReadOnlyList<PeerEndpoint> endpoints)
     {
         foreach (var linkClass in Classes)

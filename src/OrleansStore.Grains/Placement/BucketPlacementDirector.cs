@@ -3,8 +3,13 @@ using Orleans.Runtime.Placement;
 
 namespace OrleansStore.Grains.Placement;
 
-/// <summary>Chooses the silo of a bucket that is not active anywhere: spreads the buckets evenly over the silos of the cluster, and every silo decides alike.</summary>
-/// <remarks>A bucket that is active stays where it is when silos come: it moves when it has slept for a minute. With local files a cluster has one silo, where the files and so all claims are.</remarks>
+/// <summary>
+/// Chooses the silo for a bucket that is not active anywhere. It spreads buckets evenly over the cluster, and every silo makes the same choice.
+/// </summary>
+/// <remarks>
+/// An active bucket stays on its silo when other silos join, and moves only after it has slept for a minute. With local files a cluster has one silo, which has
+/// the files and therefore all claims.
+/// </remarks>
 internal sealed class BucketPlacementDirector(StoreTopologyHint topology) : IPlacementDirector
 {
     // FNV-1a, 64 bits.

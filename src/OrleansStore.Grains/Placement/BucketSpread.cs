@@ -1,13 +1,18 @@
 namespace OrleansStore.Grains.Placement;
 
-/// <summary>Which of several places each bucket goes to: as evenly as can be, and nearly the same when a place comes or goes. Pure.</summary>
-/// <remarks>Every bucket ranks the places by a hash of both (rendezvous hashing). The buckets choose in their order; a place that has its share, rounded up, passes to the next.</remarks>
+/// <summary>Assigns buckets to places (silos) as evenly as possible, with few changes when a place is added or removed. It is a pure function.</summary>
+/// <remarks>
+/// Every bucket ranks the places by a hash of the bucket and the place (rendezvous hashing). Buckets choose in order, and skip a place that already has its
+/// share, rounded up.
+/// </remarks>
 internal static class BucketSpread
 {
     /// <summary>Assigns all buckets.</summary>
-    /// <param name="buckets">How many there are; positive.</param>
-    /// <param name="places">A number per place that stays with it, such as a hash of its address; distinct, at least one.</param>
-    /// <returns>Per bucket number an index into <paramref name="places"/>. The order of the places does not matter for where a bucket goes.</returns>
+    /// <param name="buckets">The number of buckets. Must be positive.</param>
+    /// <param name="places">
+    /// A stable number for each place, such as a hash of its address. The numbers must be distinct, and there must be at least one.
+    /// </param>
+    /// <returns>An index into <paramref name="places"/> for each bucket number. The order of the places does not affect the assignment.</returns>
     public static int[] Assign(int buckets, ReadOnlySpan<ulong> places)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(buckets);
@@ -33,7 +38,7 @@ internal static class BucketSpread
         return assigned;
     }
 
-    // Equal weights are as good as impossible; the number of the place decides them all the same, so that every silo decides alike.
+    // Equal weights are extremely unlikely. The number of the place breaks the tie, so that every silo makes the same choice.
     private static bool Ranks(int bucket, ulong place, ulong other)
     {
         var (weight, otherWeight) = (Weight(bucket, place), Weight(bucket, other));

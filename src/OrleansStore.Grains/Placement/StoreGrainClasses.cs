@@ -16,7 +16,8 @@ internal sealed class StoreGrainClasses : TypeManifestProviderBase
     private static readonly Assembly Own = typeof(StoreGrainClasses).Assembly;
 
     /// <summary>The grain classes of this assembly.</summary>
-    public static IEnumerable<Type> All => Own.GetTypes().Where(static type => type is { IsClass: true, IsAbstract: false } && type.IsAssignableTo(typeof(IGrain)));
+    public static IEnumerable<Type> All =>
+        Own.GetTypes().Where(static type => type is { IsClass: true, IsAbstract: false } && type.IsAssignableTo(typeof(IGrain)));
 
     protected override void ConfigureInner(TypeManifestOptions options)
     {

@@ -1,6 +1,9 @@
 namespace OrleansStore.Grains.Placement;
 
-/// <summary>How many buckets the placement director spreads. Until the store of this silo is known, the default count: then a bucket merely goes to another silo than it would later.</summary>
+/// <summary>
+/// The bucket count that the placement director uses. It is the default count until this silo's store is known, which at worst places a bucket on a different
+/// silo than it would later.
+/// </summary>
 internal sealed class StoreTopologyHint
 {
     private volatile int _bucketCount = OrleansStore.Placement.BucketCount.Default.Value;

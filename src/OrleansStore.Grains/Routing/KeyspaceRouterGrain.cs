@@ -3,7 +3,7 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Grains.Routing;
 
-/// <summary>The same as <see cref="RouterGrain"/> for another keyspace than the default one.</summary>
+/// <summary>The counterpart of <see cref="RouterGrain"/> for a keyspace other than the default one.</summary>
 [StatelessWorker, Reentrant]
 internal sealed class KeyspaceRouterGrain(IStoreRouter router) : RouterCalls, IKeyspaceRouterGrain
 {

@@ -5,12 +5,12 @@ using RequestContext = OrleansStore.Service.RequestContext;
 
 namespace OrleansStore.Grains.Routing;
 
-/// <summary>The store as grains of this silo reach it: the router itself, with what a caller did wrong as a value.</summary>
+/// <summary>The store's interface for the grains of this silo. It calls the router directly and returns caller errors as values.</summary>
 /// <param name="engine">The store of this silo.</param>
 /// <param name="keyspace">The keyspace; null for the default one.</param>
 internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStoreRouter
 {
-    // Of a silo that has not started its store yet. Values, too: no exception of ours keeps its type on the way to another process.
+    // The results of a silo that has not started its store yet. They are values because our exceptions lose their type when they cross a process boundary.
     private static readonly ReadResult NoRead = new(ReadStatus.Unavailable, null, Revision.None, LogIndex.None);
     private static readonly WriteResult NoWrite = new(WriteStatus.Unavailable, Revision.None);
     private static readonly PrefixDeletionResult NoDeletion = new(WriteStatus.Unavailable, 0);
@@ -22,7 +22,8 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
     {
     }
 
-    public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, TimeSpan timeout) => ReadAsync(key, consistency, () => ContextOf(timeout));
+    public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, TimeSpan timeout) =>
+        ReadAsync(key, consistency, () => ContextOf(timeout));
 
     public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadTerms terms, TimeSpan timeout)
     {
@@ -36,7 +37,13 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
         {
             var context = createContext();
             var reply = await (await OpenAsync()).ReadAsync(key, consistency, context, CancellationToken.None);
-            return new RouterAnswer<ReadResult> { Result = reply.Result, Bucket = reply.Bucket, RequestId = reply.RequestId, Position = context.Seen?.ToString() };
+            return new RouterAnswer<ReadResult>
+            {
+                Result = reply.Result,
+                Bucket = reply.Bucket,
+                RequestId = reply.RequestId,
+                Position = context.Seen?.ToString()
+            };
         }
         catch (Exception reason) when (AnswerTo(reason, NoRead) is { } answer)
         {
@@ -55,7 +62,13 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
         {
             var context = ContextOf(timeout) with { Seen = new StorePosition() };
             var reply = await (await OpenAsync()).WriteAsync(transaction, callersId, context, CancellationToken.None);
-            return new RouterAnswer<WriteResult> { Result = reply.Result, Bucket = reply.Bucket, RequestId = reply.RequestId, Position = context.Seen.ToString() };
+            return new RouterAnswer<WriteResult>
+            {
+                Result = reply.Result,
+                Bucket = reply.Bucket,
+                RequestId = reply.RequestId,
+                Position = context.Seen.ToString()
+            };
         }
         catch (Exception reason) when (AnswerTo(reason, NoWrite) is { } answer)
         {
@@ -120,7 +133,11 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
     {
         try
         {
-            return new RouterAnswer<TimeSpan?[]> { Result = [.. await (await OpenAsync()).KeepLeasesAsync([.. leases.Select(static lease => new LeaseId(lease))], ContextOf(timeout), CancellationToken.None)] };
+            return new RouterAnswer<TimeSpan?[]>
+            {
+                Result = [.. await (await OpenAsync()).KeepLeasesAsync(
+                    [.. leases.Select(static lease => new LeaseId(lease))], ContextOf(timeout), CancellationToken.None)]
+            };
         }
         catch (Exception reason) when (AnswerTo(reason, new TimeSpan?[leases.Length]) is { } answer)
         {
@@ -134,7 +151,13 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
         {
             var context = ContextOf(timeout) with { Seen = new StorePosition() };
             var reply = await (await OpenAsync()).GetOutcomeAsync(key, requestId, firstSent, context, CancellationToken.None);
-            return new RouterAnswer<OutcomeResult> { Result = reply.Result, Bucket = reply.Bucket, RequestId = reply.RequestId, Position = context.Seen.ToString() };
+            return new RouterAnswer<OutcomeResult>
+            {
+                Result = reply.Result,
+                Bucket = reply.Bucket,
+                RequestId = reply.RequestId,
+                Position = context.Seen.ToString()
+            };
         }
         catch (Exception reason) when (AnswerTo(reason, NoOutcome) is { } answer)
         {
@@ -162,7 +185,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
 
     private static RouterAnswer<WatchEvent> AnswerOf(WatchEvent change) => new() { Result = change, Bucket = change.Bucket };
 
-    /// <returns>The next event, or the refusal that ends the watch for good; null at the end.</returns>
+    /// <returns>The next event, the refusal that ends the watch permanently, or null at the end.</returns>
     private static async ValueTask<RouterAnswer<WatchEvent>?> NextAsync(IAsyncEnumerator<WatchEvent> events)
     {
         try
@@ -175,8 +198,9 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
         }
     }
 
-    /// <summary>Begins a watch and takes its first event: what is wrong with it is found out before that.</summary>
-    private async ValueTask<(IAsyncEnumerator<WatchEvent>? Events, RouterAnswer<WatchEvent>? Refusal)> BeginAsync(WatchRequest request, CancellationToken cancellationToken)
+    /// <summary>Starts a watch and reads its first event, so that an invalid request is detected here.</summary>
+    private async ValueTask<(IAsyncEnumerator<WatchEvent>? Events, RouterAnswer<WatchEvent>? Refusal)> BeginAsync(
+        WatchRequest request, CancellationToken cancellationToken)
     {
         try
         {
@@ -198,7 +222,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
 
     internal static RequestContext ContextOf(TimeSpan timeout) => new(timeout, StoreCaller.Current);
 
-    /// <exception cref="ArgumentException">What the caller has seen is no position.</exception>
+    /// <exception cref="ArgumentException">The position in the terms is invalid.</exception>
     private static RequestContext ContextOf(TimeSpan timeout, ReadTerms terms)
     {
         var seen = new StorePosition();
@@ -207,7 +231,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
             : throw new ArgumentException("What the caller has seen is no position of a store.", nameof(terms));
     }
 
-    // Where a message may have come from another process, the limits are those of every other way in, not what a transaction can hold at most.
+    // The message may come from another process, so apply the same size limit as the other entry points, not the largest that a transaction can hold.
     private static RouterAnswer<WriteResult>? FindTooLarge(Transaction transaction)
     {
         foreach (var operation in transaction.AllOperations)
@@ -225,7 +249,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
         return null;
     }
 
-    /// <summary>What a caller is told instead of an exception; null where that is a bug.</summary>
+    /// <summary>Converts an exception to a response, or returns null if the exception indicates a bug.</summary>
     private static RouterAnswer<T>? AnswerTo<T>(Exception reason, T notServed)
         where T : class => reason switch
     {

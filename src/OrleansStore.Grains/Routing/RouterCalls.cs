@@ -2,13 +2,14 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Grains.Routing;
 
-/// <summary>What the grains of all keyspaces pass on to the router of their silo.</summary>
+/// <summary>The base class of the router grains, which forward their calls to the silo's router.</summary>
 internal abstract class RouterCalls : Grain
 {
     /// <summary>The router, in the keyspace of the grain.</summary>
     protected abstract IStoreRouter Router { get; }
 
-    public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, TimeSpan timeout) => Router.ReadAsync(key, consistency, timeout);
+    public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, TimeSpan timeout) =>
+        Router.ReadAsync(key, consistency, timeout);
 
     public ValueTask<RouterAnswer<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, TimeSpan timeout) =>
         Router.WriteAsync(transaction, callersId, timeout);
@@ -17,9 +18,11 @@ internal abstract class RouterCalls : Grain
 
     public ValueTask<RouterAnswer<ReadResult>> ReadOnTermsAsync(StoreKey key, ReadTerms terms, TimeSpan timeout) => Router.ReadAsync(key, terms, timeout);
 
-    public ValueTask<RouterAnswer<ScanAnswer>> ScanOnTermsAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout) => Router.ScanAsync(request, terms, timeout);
+    public ValueTask<RouterAnswer<ScanAnswer>> ScanOnTermsAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout) =>
+        Router.ScanAsync(request, terms, timeout);
 
-    public ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) => Router.DeletePrefixAsync(request, timeout);
+    public ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) =>
+        Router.DeletePrefixAsync(request, timeout);
 
     public ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync(UInt128[] leases, TimeSpan timeout) => Router.KeepLeasesAsync(leases, timeout);
 

@@ -3,7 +3,7 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Grains.Routing;
 
-/// <summary>The router of this silo, reached from elsewhere. Its requests wait inside the router, so one activation takes many at a time.</summary>
+/// <summary>Exposes this silo's router to remote callers. Requests wait inside the router, so one activation handles many concurrently.</summary>
 [StatelessWorker, Reentrant]
 internal sealed class RouterGrain(IStoreRouter router) : RouterCalls, IRouterGrain
 {

@@ -4,30 +4,42 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Grains.Silos;
 
-/// <summary>What the silos of one cluster tell each other: one per silo, addressed by silo, in no directory.</summary>
+/// <summary>
+/// The grain service for messages between the silos of a cluster. Each silo has one, which is addressed directly and not through the grain directory.
+/// </summary>
 internal interface ISiloPost : IGrainService
 {
-    /// <summary>Takes a batch of another silo's switch; opaque and versioned by itself.</summary>
-    /// <param name="from">The sender, as <see cref="SiloAddress"/> writes itself.</param>
-    /// <param name="batch">The bytes. Nobody writes to them any more.</param>
-    /// <returns>The buckets that are not here, as <see cref="BucketId.Packed"/>; null where the store of this silo has not started, and nothing was taken.</returns>
+    /// <summary>Receives a batch from another silo's switch. The batch is opaque and has its own versioning.</summary>
+    /// <param name="from">The sender, as the parsable string of its <see cref="SiloAddress"/>.</param>
+    /// <param name="batch">The bytes, which must not be modified.</param>
+    /// <returns>
+    /// The buckets that are not on this silo, as <see cref="BucketId.Packed"/>. Null if this silo's store has not started, in which case the batch was dropped.
+    /// </returns>
     [ResponseTimeout("00:00:02")]
     ValueTask<ulong[]?> DeliverAsync(string from, [Immutable] byte[] batch);
 
-    /// <summary>Tells what this silo knows of its datacenter's replicas, as <see cref="OrleansStore.Datacenters.Silos.ReplicaReport"/> writes it; null where its store has not started.</summary>
+    /// <summary>
+    /// Returns this silo's view of its datacenter's replicas, encoded by <see cref="OrleansStore.Datacenters.Silos.ReplicaReport"/>, or null if its store has
+    /// not started.
+    /// </summary>
     [ResponseTimeout("00:00:01")]
     ValueTask<byte[]?> ReportAsync();
 
-    /// <summary>Changes the topology, where this silo holds the links; the parameters are those of <see cref="OrleansStore.Service.Status.DatacenterChange"/>.</summary>
-    /// <returns>The topology; or the code and message of a refusal, and whether it passes.</returns>
+    /// <summary>
+    /// Changes the topology if this silo holds the links. The parameters are those of <see cref="OrleansStore.Service.Status.DatacenterChange"/>.
+    /// </summary>
+    /// <returns>The topology, or the code and message of a refusal and whether it is transient.</returns>
     [ResponseTimeout("00:00:20")]
-    ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> ChangeDatacenterAsync(int kind, string name, string? address, string? insteadOf, int weight, string? region);
+    ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> ChangeDatacenterAsync(
+        int kind, string name, string? address, string? insteadOf, int weight, string? region);
 
-    /// <summary>As <see cref="OrleansStore.Datacenters.Silos.ISiloCluster.ProposeTopologyAsync"/>, with the answer of <see cref="ChangeDatacenterAsync"/>.</summary>
+    /// <summary>
+    /// As <see cref="OrleansStore.Datacenters.Silos.ISiloCluster.ProposeTopologyAsync"/>, with the answer of <see cref="ChangeDatacenterAsync"/>.
+    /// </summary>
     [ResponseTimeout("00:00:20")]
     ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> ProposeTopologyAsync([Immutable] byte[] topology);
 
-    /// <summary>As <see cref="IPeerGatewayGrain.OpenAsync"/>, of a silo whose gateway was called and that does not hold the links.</summary>
+    /// <summary>Handles an <see cref="IPeerGatewayGrain.OpenAsync"/> call that was forwarded by a silo that does not hold the links.</summary>
     [ResponseTimeout("00:00:01")]
     ValueTask<bool> OpenAsync(StreamId stream, string from, string to, bool isBulk);
 

@@ -25,7 +25,7 @@ internal sealed partial class SiloCluster(
         }
         catch (Exception reason) when (IsFailure(reason))
         {
-            // The cluster is in the middle of a change, or this silo stops. Whatever comes next for the bucket asks again.
+            // The cluster membership is changing, or this silo is stopping. The next input for the bucket tries again.
             LogNotLocated(reason, bucket);
             return null;
         }
@@ -36,7 +36,8 @@ internal sealed partial class SiloCluster(
         try
         {
             var misplaced = await posts.Of(to).DeliverAsync(Self.Text, batch.ToArray()) ?? throw new IOException($"Silo {to} has not started its store yet.");
-            return [.. misplaced.Select(static packed => BucketId.TryUnpack(packed, out var bucket) ? bucket : throw new IOException("A silo names what is no bucket."))];
+            return [.. misplaced.Select(static packed =>
+                BucketId.TryUnpack(packed, out var bucket) ? bucket : throw new IOException("A silo names what is no bucket."))];
         }
         catch (Exception reason) when (IsFailure(reason))
         {
@@ -59,9 +60,11 @@ internal sealed partial class SiloCluster(
     public ValueTask<ReadOnlyMemory<byte>> ChangeDatacenterAsync(SiloName silo, DatacenterChange change) =>
         ChangeAsync(silo, post => post.ChangeDatacenterAsync((int)change.Kind, change.Name, change.Address, change.InsteadOf, change.Weight, change.Region));
 
-    public ValueTask<ReadOnlyMemory<byte>> ProposeTopologyAsync(SiloName silo, byte[] topology) => ChangeAsync(silo, post => post.ProposeTopologyAsync(topology));
+    public ValueTask<ReadOnlyMemory<byte>> ProposeTopologyAsync(SiloName silo, byte[] topology) =>
+        ChangeAsync(silo, post => post.ProposeTopologyAsync(topology));
 
-    private async ValueTask<ReadOnlyMemory<byte>> ChangeAsync(SiloName silo, Func<ISiloPost, ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)>> change)
+    private async ValueTask<ReadOnlyMemory<byte>> ChangeAsync(
+        SiloName silo, Func<ISiloPost, ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)>> change)
     {
         try
         {
@@ -70,12 +73,15 @@ internal sealed partial class SiloCluster(
         }
         catch (Exception reason) when (reason is not StoreException && IsFailure(reason))
         {
-            throw new StoreException(ErrorCode.OutcomeUnknown, $"Silo {silo}, which holds the links, did not answer: look at the topology, and ask again.", isTransient: true, reason);
+            throw new StoreException(
+                ErrorCode.OutcomeUnknown, $"Silo {silo}, which holds the links, did not answer: look at the topology, and ask again.", isTransient: true, reason);
         }
     }
 
-    /// <summary>Whether an exception is a call's that did not get through, rather than a bug.</summary>
-    public static bool IsFailure(Exception reason) => reason is OrleansException or TimeoutException or ObjectDisposedException or InvalidOperationException or OperationCanceledException or StoreException;
+    /// <summary>Returns whether an exception indicates a failed call rather than a bug.</summary>
+    public static bool IsFailure(Exception reason) =>
+        reason is OrleansException or TimeoutException or ObjectDisposedException or InvalidOperationException or OperationCanceledException
+        or StoreException;
 
     [LoggerMessage(1, LogLevel.Debug, "Bucket {Bucket} was not located")]
     private partial void LogNotLocated(Exception reason, BucketId bucket);

@@ -8,11 +8,14 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Grains.Silos;
 
-/// <summary>Takes what other silos of the cluster send to this one. Reentrant: a batch of a stream waits for room, and nothing waits behind it.</summary>
+/// <summary>
+/// Receives the messages from the other silos of the cluster. It is reentrant, so that a stream batch that waits for capacity does not block other calls.
+/// </summary>
 [Reentrant]
-internal sealed class SiloPost(GrainId id, Silo silo, ILoggerFactory loggers, StoreEngine engine, GatewayStreams streams) : GrainService(id, silo, loggers), ISiloPost
+internal sealed class SiloPost(GrainId id, Silo silo, ILoggerFactory loggers, StoreEngine engine, GatewayStreams streams)
+    : GrainService(id, silo, loggers), ISiloPost
 {
-    // Less than the caller waits: a proposal that stays would keep all later ones out.
+    // Shorter than the caller's timeout, because a proposal that stayed pending would block all later ones.
     private static readonly TimeSpan ProposalPatience = TimeSpan.FromSeconds(15);
 
     public ValueTask<ulong[]?> DeliverAsync(string from, byte[] batch) =>
@@ -20,8 +23,15 @@ internal sealed class SiloPost(GrainId id, Silo silo, ILoggerFactory loggers, St
 
     public ValueTask<byte[]?> ReportAsync() => new(engine.Buckets is { } buckets ? ReplicaReport.Encode(buckets.ListReplicas()) : null);
 
-    public ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> ChangeDatacenterAsync(int kind, string name, string? address, string? insteadOf, int weight, string? region) =>
-        AnswerAsync(() => engine.Datacenter.ChangeTopologyAsync(new DatacenterChange((DatacenterChangeKind)kind, name) { Address = address, InsteadOf = insteadOf, Weight = weight, Region = region }));
+    public ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> ChangeDatacenterAsync(
+        int kind, string name, string? address, string? insteadOf, int weight, string? region) =>
+        AnswerAsync(() => engine.Datacenter.ChangeTopologyAsync(new DatacenterChange((DatacenterChangeKind)kind, name)
+        {
+            Address = address,
+            InsteadOf = insteadOf,
+            Weight = weight,
+            Region = region
+        }));
 
     public async ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> ProposeTopologyAsync(byte[] topology)
     {

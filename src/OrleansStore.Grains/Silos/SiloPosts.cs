@@ -3,9 +3,9 @@ using OrleansStore.Datacenters.Silos;
 
 namespace OrleansStore.Grains.Silos;
 
-/// <summary>Finds the post of a silo.</summary>
+/// <summary>Finds the messaging service (<c>ISiloPost</c>) of a silo.</summary>
 internal sealed class SiloPosts(IServiceProvider services) : GrainServiceClient<ISiloPost>(services)
 {
-    /// <summary>The post of a silo, whether or not that still runs.</summary>
+    /// <summary>Returns a reference to a silo's service, whether or not the silo is still running.</summary>
     public ISiloPost Of(SiloName silo) => GetGrainService(SiloAddress.FromParsableString(silo.Text));
 }

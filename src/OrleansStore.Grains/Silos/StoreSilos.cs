@@ -31,7 +31,7 @@ internal sealed class StoreSilos(IClusterMembershipService membership, IClusterM
         }
     }
 
-    /// <summary>The name of a silo is its address, which no later run of it has.</summary>
+    /// <summary>Returns the name of a silo, which is its address. A restarted silo has a different address.</summary>
     public static SiloName NameOf(SiloAddress address) => new(address.ToParsableString());
 
     private sealed record Snapshot(MembershipVersion Members, MajorMinorVersion Manifest, ImmutableArray<SiloName> Silos);

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Placement.Keyspaces;
 
-/// <summary>The stored form of the keyspaces of a topology. All numbers are little-endian; one value has exactly one form.</summary>
+/// <summary>The stored form of a topology's keyspaces. All numbers are little-endian, and each value has exactly one encoding.</summary>
 /// <remarks>
 /// <code>
 /// length of what follows (4)
@@ -39,7 +39,7 @@ internal static class KeyspaceCodec
         }
     }
 
-    /// <exception cref="CorruptionException">A keyspace has more buckets than there can be, or none was ever created.</exception>
+    /// <exception cref="CorruptionException">A keyspace has too many buckets, or the section says that no keyspace was ever created.</exception>
     public static KeyspaceSet Read(BinaryReader reader, int length)
     {
         var end = reader.BaseStream.Position + length;
@@ -66,7 +66,8 @@ internal static class KeyspaceCodec
             throw TopologyCodec.Damage($"keyspace {id} has 2 to the power of {log2} buckets");
         }
 
-        var (state, primary, foundingPrimary) = ((KeyspaceState)reader.ReadByte(), new DatacenterId(reader.ReadUInt16()), new DatacenterId(reader.ReadUInt16()));
+        var (state, primary, foundingPrimary) =
+            ((KeyspaceState)reader.ReadByte(), new DatacenterId(reader.ReadUInt16()), new DatacenterId(reader.ReadUInt16()));
         var (goal, epoch) = (reader.ReadUInt16(), new Epoch(reader.ReadUInt64()));
         var name = TopologyCodec.ReadText(reader);
         var founders = new ReplicaId[reader.ReadByte()];
@@ -75,6 +76,14 @@ internal static class KeyspaceCodec
             founders[i] = new ReplicaId(reader.ReadUInt64());
         }
 
-        return new Keyspace(id, name, count) { State = state, Primary = primary, FoundingPrimary = foundingPrimary, FoundingGoal = goal, Changed = epoch, Founders = [.. founders] };
+        return new Keyspace(id, name, count)
+        {
+            State = state,
+            Primary = primary,
+            FoundingPrimary = foundingPrimary,
+            FoundingGoal = goal,
+            Changed = epoch,
+            Founders = [.. founders]
+        };
     }
 }

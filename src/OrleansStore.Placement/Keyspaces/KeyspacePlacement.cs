@@ -5,21 +5,23 @@ using OrleansStore.Placement.Rings;
 namespace OrleansStore.Placement.Keyspaces;
 
 /// <summary>Which datacenters hold the buckets of one keyspace. Immutable.</summary>
-/// <remarks>A bucket goes wherever one bucket of the default keyspace goes, its <em>companion</em>: so keyspaces cost no ring of their own, are spread as well as that one, and move with it. Which companion a bucket has
-/// is part of the stored format: its first members follow from it.</remarks>
+/// <remarks>
+/// Each bucket is placed with one bucket of the default keyspace, its <em>companion</em>. Keyspaces therefore need no ring of their own, are balanced as well
+/// as the default keyspace, and move with it. The choice of companion is part of the stored format, because it determines a bucket's initial members.
+/// </remarks>
 internal sealed class KeyspacePlacement
 {
     private readonly int _replicas;
     private readonly int _founderCount;
 
-    // Invariant: bucket after bucket, distinct datacenters each, the primary first.
+    // Invariant: these list the distinct datacenters of each bucket in turn, with the primary first.
     private readonly ImmutableArray<DatacenterId> _datacenters;
     private readonly ImmutableArray<DatacenterId> _founders;
 
-    /// <summary>Works out where a keyspace is.</summary>
+    /// <summary>Computes the placement of a keyspace.</summary>
     /// <param name="keyspace">The keyspace.</param>
-    /// <param name="present">Where the buckets of the default keyspace are to be.</param>
-    /// <param name="founding">Where they were to be when the keyspace was created.</param>
+    /// <param name="present">The current target placement of the default keyspace.</param>
+    /// <param name="founding">The target placement of the default keyspace when this keyspace was created.</param>
     public KeyspacePlacement(Keyspace keyspace, BucketPlaces present, BucketPlaces founding)
     {
         Keyspace = keyspace;
@@ -36,7 +38,10 @@ internal sealed class KeyspacePlacement
 
     public ReadOnlySpan<DatacenterId> FoundersOf(uint bucket) => _founders.AsSpan().Slice((int)bucket * _founderCount, _founderCount);
 
-    /// <summary>The bucket of the default keyspace that a bucket goes with. Those of one keyspace lie evenly among them, and keyspaces of one bucket each lie apart.</summary>
+    /// <summary>
+    /// Returns the companion of a bucket in the default keyspace. The buckets of one keyspace are spread evenly over the companions, and single-bucket
+    /// keyspaces are spread apart.
+    /// </summary>
     internal static int CompanionOf(KeyspaceId keyspace, BucketCount own, uint bucket, BucketCount companions)
     {
         // Fibonacci hashing: consecutive numbers land far from each other.
@@ -63,7 +68,7 @@ internal sealed class KeyspacePlacement
         return ImmutableCollectionsMarshal.AsImmutableArray(placed);
     }
 
-    /// <summary>Every bucket is in all the named datacenters. They take turns in the first place, and the witness has the last one.</summary>
+    /// <summary>Places every bucket in all named datacenters. The first position rotates among them, and the witness is always last.</summary>
     private static ImmutableArray<DatacenterId> Place(Keyspace keyspace, KeyspaceLayout layout, DatacenterId primary)
     {
         var (count, full) = (layout.VoterCount, layout.Synchronous.Length);
@@ -85,7 +90,7 @@ internal sealed class KeyspacePlacement
         return ImmutableCollectionsMarshal.AsImmutableArray(placed);
     }
 
-    // It takes its own place, or that of the last one; the others keep their order.
+    // The primary moves to the front, replacing the last datacenter if it is not in the list. The others keep their order.
     private static void PutFirst(Span<DatacenterId> own, DatacenterId primary)
     {
         var place = own.IndexOf(primary) is var found and >= 0 ? found : own.Length - 1;

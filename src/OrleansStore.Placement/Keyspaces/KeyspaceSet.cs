@@ -2,17 +2,17 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Placement.Keyspaces;
 
-/// <summary>The keyspaces of a topology but the default one.</summary>
-/// <param name="Last">The highest number ever given.</param>
-/// <param name="All">They, by ascending number.</param>
+/// <summary>The keyspaces of a topology other than the default one.</summary>
+/// <param name="Last">The highest number ever assigned.</param>
+/// <param name="All">The keyspaces, by ascending number.</param>
 internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All)
 {
     public static readonly KeyspaceSet Empty = new(KeyspaceId.Default, []);
 
-    // So that what the datacenters agree on stays small, however many of them there are: 16 for each of the most keyspaces.
+    // This keeps the topology small regardless of the number of datacenters. It allows 16 founders per keyspace at the maximum keyspace count.
     private const int MaxFounders = 16 * Topology.MaxKeyspaces;
 
-    /// <summary>Says what is wrong: one sentence with values for each rule that is broken.</summary>
+    /// <summary>Returns one sentence, with the values, for each broken rule.</summary>
     /// <param name="goals">How many goals the topology knows, the present one included.</param>
     public ImmutableArray<string> Check(int goals)
     {
@@ -24,7 +24,8 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
 
         if (All.Sum(static keyspace => (long)keyspace.BucketCount.Value) is var buckets && buckets > Topology.MaxKeyspaceBuckets)
         {
-            errors.Add($"The keyspaces have {buckets} buckets, but at most {Topology.MaxKeyspaceBuckets} are allowed, besides those of {Keyspace.DefaultName}.");
+            errors.Add(
+                $"The keyspaces have {buckets} buckets, but at most {Topology.MaxKeyspaceBuckets} are allowed, besides those of {Keyspace.DefaultName}.");
         }
 
         if (All.Sum(static keyspace => (long)keyspace.Founders.Length) is var founders && founders > MaxFounders)
@@ -42,7 +43,8 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
         {
             if (!Keyspace.IsName(keyspace.Name))
             {
-                errors.Add($"A keyspace is named '{keyspace.Name}'; a name is 1 to {Keyspace.MaxNameLength} ASCII letters, digits, - and _, first a letter or digit.");
+                errors.Add(
+                    $"A keyspace is named '{keyspace.Name}'; a name is 1 to {Keyspace.MaxNameLength} ASCII letters, digits, - and _, first a letter or digit.");
             }
             else if (!names.Add(keyspace.Name))
             {
@@ -78,7 +80,7 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
         return errors.ToImmutable();
     }
 
-    /// <summary>Names the keyspaces that want a copy in a datacenter which holds none: one sentence each.</summary>
+    /// <summary>Returns one sentence for each datacenter that a keyspace names but that holds no buckets.</summary>
     public IEnumerable<string> CheckHolders(ImmutableArray<Datacenter> datacenters) =>
         from keyspace in All
         where keyspace.State == KeyspaceState.Active
@@ -89,6 +91,7 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
 
     private static string? FindPolicyError(Keyspace keyspace) => keyspace.Layout.FindError() ?? keyspace.FoundingLayout.FindError() ?? (
         !keyspace.Rules.IsValid ? "a limit is negative, or a time is not whole milliseconds"
-        : !keyspace.Layout.IsRing && keyspace.Primary != DatacenterId.None && !keyspace.Layout.Synchronous.Contains(keyspace.Primary) ? "its primary datacenter must be one of the synchronous ones"
+        : !keyspace.Layout.IsRing && keyspace.Primary != DatacenterId.None && !keyspace.Layout.Synchronous.Contains(keyspace.Primary)
+            ? "its primary datacenter must be one of the synchronous ones"
         : null);
 }

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Placement.Keyspaces;
 
-/// <summary>The stored form of the policies of keyspaces. All numbers are little-endian; one value has exactly one form.</summary>
+/// <summary>The stored form of keyspace policies. All numbers are little-endian, and each value has exactly one encoding.</summary>
 /// <remarks>
 /// <code>
 /// length of what follows (4)
@@ -47,7 +47,13 @@ internal static class PolicyCodec
         {
             var id = new KeyspaceId(reader.ReadUInt32());
             var found = all.FirstOrDefault(keyspace => keyspace.Id == id) ?? throw TopologyCodec.Damage($"a policy of keyspace {id}, which does not exist");
-            all = all.Replace(found, found with { FewestVoters = reader.ReadByte(), Layout = ReadLayout(reader), FoundingLayout = ReadLayout(reader), Rules = ReadRules(reader) });
+            all = all.Replace(found, found with
+            {
+                FewestVoters = reader.ReadByte(),
+                Layout = ReadLayout(reader),
+                FoundingLayout = ReadLayout(reader),
+                Rules = ReadRules(reader)
+            });
         }
 
         return keyspaces with { All = all };
@@ -71,7 +77,8 @@ internal static class PolicyCodec
 
     private static KeyspaceLayout ReadLayout(BinaryReader reader) => new(ReadList(reader), ReadList(reader), new DatacenterId(reader.ReadUInt16()));
 
-    private static ImmutableArray<DatacenterId> ReadList(BinaryReader reader) => [.. Enumerable.Range(0, reader.ReadByte()).Select(_ => new DatacenterId(reader.ReadUInt16()))];
+    private static ImmutableArray<DatacenterId> ReadList(BinaryReader reader) =>
+        [.. Enumerable.Range(0, reader.ReadByte()).Select(_ => new DatacenterId(reader.ReadUInt16()))];
 
     private static KeyspaceRules ReadRules(BinaryReader reader) => new()
     {
