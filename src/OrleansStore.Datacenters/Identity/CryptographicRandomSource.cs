@@ -3,8 +3,10 @@ using System.Security.Cryptography;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>The operating system's random source: what production draws store ids and incarnations from, which must not repeat in any process. Safe for
-/// concurrent use.</summary>
+/// <summary>
+/// The operating system's random source. Production uses it for store ids and incarnations, which must never repeat, even across processes. Safe for concurrent
+/// use.
+/// </summary>
 public sealed class CryptographicRandomSource : IRandomSource
 {
     /// <inheritdoc/>

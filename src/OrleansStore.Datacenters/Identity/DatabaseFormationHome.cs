@@ -3,7 +3,9 @@ using OrleansStore.Storage.Databases;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>Formation in a database: record and identity are one row, which only the silo that holds the claim replaces.</summary>
+/// <summary>
+/// Stores the cluster bootstrap (formation) state in a database. The record and the identity share one row, which only the silo that holds the claim replaces.
+/// </summary>
 /// <param name="home">The database.</param>
 /// <param name="isShared">Whether several silos use it.</param>
 /// <param name="retry">Repeats calls while the database is unavailable; null to pass such failures on.</param>

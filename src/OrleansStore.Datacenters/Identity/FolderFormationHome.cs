@@ -4,7 +4,7 @@ using OrleansStore.Storage.Folders;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>Formation in a data folder: <c>formation.bin</c> beside the storage's <c>store.json</c>.</summary>
+/// <summary>Stores the cluster bootstrap (formation) state in a data folder, as <c>formation.bin</c> next to the storage's <c>store.json</c>.</summary>
 internal sealed class FolderFormationHome(IFileSystem files, DataFolder folder) : IFormationHome
 {
     private readonly FormationFile _file = new(files, folder.Path);
@@ -34,12 +34,12 @@ internal sealed class FolderFormationHome(IFileSystem files, DataFolder folder) 
 
     public ValueTask InitializeAsync(StoreIdentity identity) => folder.InitializeAsync(identity);
 
-    // Whether a folder is a copy cannot be seen.
+    // There is no way to detect that a folder is a copy.
     public ValueTask<string?> FindDoubtAsync() => new((string?)null);
 
     public void ClearDoubt()
     {
-        // There never is one.
+        // A folder is never in doubt.
     }
 
     public ValueTask<HomeHistory?> ReadHistoryAsync() => _history.ReadAsync();
@@ -48,14 +48,14 @@ internal sealed class FolderFormationHome(IFileSystem files, DataFolder folder) 
 
     public async ValueTask<string> StartAnewAsync(FormationRecord next)
     {
-        // A call that failed later on has got so far, and the record of that time stands.
+        // If there is no identity, an earlier call completed this step before it failed, and the record that it wrote remains valid.
         if (folder.Identity is { } identity)
         {
             _outdated = identity.Incarnation;
             await folder.SetAsideAsync(_outdated, next.Encode());
         }
 
-        // The others send about as much again, and a snapshot takes room beside the one that it replaces.
+        // The peers will send about the same amount of data again, and a new snapshot needs space next to the one that it replaces.
         if ((await files.GetSpaceAsync(folder.Path)).AvailableBytes < 2 * await folder.MeasureAsideAsync())
         {
             await folder.RemoveAsideAsync();

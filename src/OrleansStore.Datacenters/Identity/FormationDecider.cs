@@ -2,32 +2,35 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>Decides how a folder comes to a store: first creation, or joining one that is there. Pure: what is known in, one step out.</summary>
+/// <summary>
+/// Decides the next step of cluster bootstrap (formation), in which a folder either creates a store or joins an existing one. It is a pure function.
+/// </summary>
 /// <remarks>
-/// <para>First creation is a two-phase commit whose coordinator is the datacenter with the first name in ordinal order. It must be one: the founders become the
+/// <para>First creation is a two-phase commit whose coordinator is the datacenter with the first name in ordinal order. Agreement is required because the
+/// founders become the
 /// first voters of every bucket, and two datacenters that started with different lists of voters could each find a majority.</para>
 /// <code>
 ///   coordinator  Empty ──propose (all are there, none holds a store)──► Promised ──form (all have promised)──► Member
 ///   others       Empty ──promise (all are there, none holds a store)──► Promised ──form (a peer holds it)────► Member
-///   anybody      Empty or Promised ──join (a peer holds a store that this incarnation did not found)──► Joining
+///   any folder   Empty or Promised ──join (a peer holds a store that this incarnation did not found)──► Joining
 /// </code>
-/// <para>Every step is durable before the peers hear of it, and an incarnation is durable before anybody hears of it. Why at most one store comes to be
-/// held:</para>
-/// <para>1. Only the coordinator's folder decides, and only once: its first record of phase Member. Everybody else forms after a peer that holds the
-/// store.</para>
-/// <para>2. It decides when each founder, under the incarnation it has, promised this very store. A promise is given up only when it cannot be decided any
-/// more: the coordinator's folder
+/// <para>Every step and every incarnation is durable before it is announced. At most one store is ever held, for these reasons:</para>
+/// <para>1. Only the coordinator's folder decides, and only once, by writing its first record of phase Member. Every other folder forms only after it sees a
+/// peer that holds the store.</para>
+/// <para>2. The coordinator decides when every founder has promised this store under its current incarnation. A promise is abandoned only when the store can no
+/// longer be decided: the coordinator's folder
 /// was wiped (it has another incarnation) or has itself turned to another store.</para>
-/// <para>3. A coordinator that was wiped after it decided finds the store at a founder it told, and joins; if it told nobody, nothing was ever acknowledged
+/// <para>3. A coordinator that was wiped after it decided finds the store at a founder that it notified, and joins. If it notified none, nothing was ever
+/// acknowledged
 /// under that store, and a new proposal may replace it.</para>
 /// <para>The model test explores all interleavings of three datacenters with crashes and wipes against these claims.</para>
 /// </remarks>
 internal static class FormationDecider
 {
     /// <summary>Finds the next step.</summary>
-    /// <param name="own">This folder; any phase.</param>
-    /// <param name="peers">The other datacenters of the topology: number to name.</param>
-    /// <param name="heard">What each peer said last over connections that still stand, as far as this side knows.</param>
+    /// <param name="own">This folder, in any phase.</param>
+    /// <param name="peers">The names of the other datacenters in the topology, by number.</param>
+    /// <param name="heard">The latest identity of each peer that is currently connected, as far as this side knows.</param>
     public static FormationDecision Decide(
         PeerIdentity own, IReadOnlyDictionary<DatacenterId, string> peers, IReadOnlyDictionary<DatacenterId, PeerIdentity> heard)
     {
@@ -89,7 +92,7 @@ internal static class FormationDecider
             return new FormationDecision(FormationStep.Join, holder.StoreId, holder.Founders, string.Empty);
         }
 
-        // A founder has promised, durably, before the store was decided. A folder that does not know of it has lost what it said was safe, perhaps votes, too.
+        // Every founder made a durable promise before the store was decided. A folder without that promise has lost durable data, possibly including votes.
         return own.Phase == FormationPhase.Promised
             ? new FormationDecision(FormationStep.Form, holder.StoreId, holder.Founders, string.Empty)
             : FormationDecision.Wait(
@@ -104,7 +107,8 @@ internal static class FormationDecider
             .. heard.Values.Append(own).OrderBy(folder => folder.Datacenter).Select(folder => new Founder(folder.Datacenter, folder.Incarnation)),
         ];
 
-        // A founder that was wiped since can never promise: the proposal is dead, and as nobody but we could have decided it, we may make another.
+        // A founder that has been wiped since the proposal can never promise. Only this folder could have decided the proposal, so it may safely make a new
+        // one.
         if (own.Phase == FormationPhase.Empty || !founders.AsSpan().SequenceEqual(own.Founders.AsSpan()))
         {
             return new FormationDecision(FormationStep.Propose, StoreId.None, founders, string.Empty);

@@ -9,12 +9,12 @@ internal sealed class FormationFile(IFileSystem files, string folder)
 
     public string Path => _file.Path;
 
-    /// <summary>Reads the record; null where there is none.</summary>
+    /// <summary>Reads the record, or returns null if there is none.</summary>
     /// <exception cref="CorruptionException">The file is damaged.</exception>
     /// <exception cref="StoreException">Its format is newer.</exception>
     public async ValueTask<FormationRecord?> ReadAsync() => await _file.ReadAsync() is { } bytes ? FormationRecord.Decode(Path, bytes) : null;
 
     /// <summary>Replaces the record, atomically; durable on completion.</summary>
-    /// <exception cref="IOException">The operating system failed; which of the two records is there is not known before the folder is opened anew.</exception>
+    /// <exception cref="IOException">The operating system failed. The file may hold either record until the folder is reopened and read.</exception>
     public ValueTask WriteAsync(FormationRecord record) => _file.WriteAsync(record.Encode(isReadByOne: true));
 }

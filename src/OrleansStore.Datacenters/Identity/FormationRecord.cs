@@ -7,7 +7,9 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>The file <c>formation.bin</c>: what a data folder is in its store. It is there before <c>store.json</c>, and stays beside it.</summary>
+/// <summary>
+/// The file <c>formation.bin</c>, which records the state of a data folder in its store. It is created before <c>store.json</c> and kept next to it.
+/// </summary>
 /// <remarks>
 /// Little-endian.
 /// <code>
@@ -23,8 +25,7 @@ namespace OrleansStore.Datacenters.Identity;
 ///     36    2  number of the own datacenter
 ///     38    2  number of founders
 ///     40    2  number of known incarnations
-///     42    2  what the floor is about to rise to, and since when; see PendingRise. Bit 15: store.json and the log were set up.
-///              The first release neither reads nor keeps it
+///     42    2  the pending upgrade of the floor; see PendingRise. Bit 15: store.json and the log were set up. The first release ignores and drops it
 ///     44    4  length of the topology
 ///     48    2  from format version 2 on: floor of these data
 ///     50    2  from format version 2 on: floor of the store
@@ -32,17 +33,18 @@ namespace OrleansStore.Datacenters.Identity;
 ///     48 or 80 founders by ascending datacenter, each: datacenter (2), incarnation (8)
 ///              known incarnations, oldest first, each: datacenter (2), incarnation (8)
 ///              topology, as Topology.Encode gives it
-///              from format version 2 on, where the topology was ever to be changed: what is held of its register, as RegisterState.Encode gives it
+///              from format version 2 on, once a topology change was attempted: the register state, from RegisterState.Encode
 ///   last    4  CRC32C of everything before
 /// </code>
-/// Version 1 is written until the floor rises: then a release that does not know the floor has to refuse the data. Later versions keep the first 80 bytes, so that a release that
+/// Version 1 is written until the floor rises: from then on, a release that does not know floors must refuse the data. Later versions keep the first 80 bytes,
+/// so that a release that
 /// is too old can name the one that is needed.
 /// </remarks>
 internal sealed record FormationRecord
 {
     public const string FileName = "formation.bin";
 
-    /// <summary>Bounds what is read of a file that claims to be this one.</summary>
+    /// <summary>The size limit for reading the file.</summary>
     public const int MaxBytes = 1 << 20;
 
     private const ushort FirstVersion = 1;
@@ -68,26 +70,31 @@ internal sealed record FormationRecord
 
     public ImmutableArray<Founder> Founders { get; init; } = [];
 
-    /// <summary>Every incarnation of every datacenter that was seen to hold the store, in the order in which each was first seen; the last of a datacenter is
-    /// its present one. An empty home has some only where it held the store before and is to join it anew.</summary>
+    /// <summary>
+    /// Every incarnation of every datacenter that was seen to hold the store, in the order first seen. The last entry of a datacenter is its current
+    /// incarnation. An empty folder or database has entries only if it held the store before and is about to rejoin.
+    /// </summary>
     public ImmutableArray<Founder> Known { get; init; } = [];
 
-    /// <summary>Whether <c>store.json</c> and the log stood once. Where they are gone then, the folder has forgotten votes.</summary>
+    /// <summary>Whether <c>store.json</c> and the log have been created. If they are missing afterwards, the folder has lost votes.</summary>
     public bool IsSetUp { get; init; }
 
     /// <summary>Whether the datacenter was removed from the store. <see cref="Topology"/> is then the last one that it held as a member.</summary>
     public bool IsRemoved { get; init; }
 
-    /// <summary>What a program must know to open these data, and those of the store.</summary>
+    /// <summary>The minimum feature levels of this datacenter's data and of the store.</summary>
     public FeatureFloors Floors { get; init; } = FeatureFloors.Initial;
 
-    /// <summary>What the floor is about to rise to.</summary>
+    /// <summary>The pending upgrade of the floor.</summary>
     public PendingRise Rise { get; init; }
 
-    /// <summary>What is held of the register that the topology is agreed on with; null while nobody has tried to change it. Only where the floor has risen.</summary>
+    /// <summary>
+    /// The local state of the register through which the topology is agreed, or null if no change has been attempted. It is set only after the floor has been
+    /// raised.
+    /// </summary>
     public RegisterState? Register { get; init; }
 
-    /// <summary>Whether the topology is that of a store, and not only what settings have proposed.</summary>
+    /// <summary>Whether the topology belongs to a store, as opposed to being proposed by the settings.</summary>
     public bool IsTopologyOfStore => Phase != FormationPhase.Empty || !Known.IsEmpty;
 
     public PeerIdentity ToIdentity() => new PeerIdentity
@@ -103,20 +110,22 @@ internal sealed record FormationRecord
         BucketCount = Topology.BucketCount.Value,
     }.Validated();
 
-    /// <summary>Draws the record.</summary>
-    /// <param name="isReadByOne">Whether nobody but the process that writes it reads it at the same time.</param>
+    /// <summary>Encodes the record.</summary>
+    /// <param name="isReadByOne">Whether the writing process is the only concurrent reader.</param>
     public byte[] Encode(bool isReadByOne = false)
     {
         var topology = Topology.Encode();
         var version = Floors == FeatureFloors.Initial ? FirstVersion : FormatVersion;
         Invariant.Check(version != FirstVersion || Register is null, "a release that does not know the register could open the data");
         var register = Register?.Encode() ?? [];
-        var bytes = new byte[HeaderBytesOf(version) + (PairBytes * (Founders.Length + Known.Length)) + topology.Length + register.Length + HomeFrame.ChecksumBytes];
+        var bytes = new byte[
+            HeaderBytesOf(version) + (PairBytes * (Founders.Length + Known.Length)) + topology.Length + register.Length + HomeFrame.ChecksumBytes];
         var target = bytes.AsSpan();
         target[6] = (byte)Phase;
 
-        // The first release finishes at its start what it takes for an unfinished set-up, and thereby drops what it does not know: no wait goes on that it has interrupted, whether or not anybody saw it.
-        // Not where several silos read the record: one of that release would wait for the others to finish.
+        // The first release treats a cleared flag as an unfinished set-up, completes it at startup, and thereby drops the fields that it does not know. Running
+        // that release therefore always resets the upgrade delay, even if no peer noticed. This is not done if several silos read the record, because a silo of
+        // that release would wait for the others to finish the set-up.
         var isSetUpAside = isReadByOne && IsSetUp && Rise != PendingRise.None && version == FirstVersion;
         target[7] = (byte)((IsSetUp && !isSetUpAside ? SetUpFlag : 0) | (IsRemoved ? RemovedFlag : 0));
         BinaryPrimitives.WriteUInt64LittleEndian(target[12..], Incarnation);
@@ -154,7 +163,8 @@ internal sealed record FormationRecord
         var version = HomeFrame.Check(path, source, Magic, FirstHeaderBytes, "a formation record");
         if (version is < FirstVersion or > FormatVersion)
         {
-            throw new StoreException(ErrorCode.UnsupportedFormat, $"{path} has format version {version}; this release reads up to {FormatVersion}.{AdviceFor(source)}");
+            throw new StoreException(
+                ErrorCode.UnsupportedFormat, $"{path} has format version {version}; this release reads up to {FormatVersion}.{AdviceFor(source)}");
         }
 
         try
@@ -177,7 +187,8 @@ internal sealed record FormationRecord
         var registerBytes = source.Length - ((long)headerBytes + (PairBytes * (founders + known)) + topologyBytes + HomeFrame.ChecksumBytes);
         if (source[7] > (SetUpFlag | RemovedFlag) || topologyBytes < 0 || registerBytes < 0 || (registerBytes > 0 && headerBytes == FirstHeaderBytes))
         {
-            throw new ArgumentException($"flags {source[7]}, {founders} founders, {known} incarnations and {topologyBytes} bytes of topology in {source.Length} bytes");
+            throw new ArgumentException(
+                $"flags {source[7]}, {founders} founders, {known} incarnations and {topologyBytes} bytes of topology in {source.Length} bytes");
         }
 
         var rest = source[headerBytes..];
@@ -203,7 +214,8 @@ internal sealed record FormationRecord
 
     private static FeatureFloors ReadFloors(ReadOnlySpan<byte> source)
     {
-        var floors = new FeatureFloors(BinaryPrimitives.ReadUInt16LittleEndian(source[48..]), BinaryPrimitives.ReadUInt16LittleEndian(source[50..]), ReadNeededRelease(source));
+        var floors = new FeatureFloors(
+            BinaryPrimitives.ReadUInt16LittleEndian(source[48..]), BinaryPrimitives.ReadUInt16LittleEndian(source[50..]), ReadNeededRelease(source));
         return floors.Store >= FeatureFloors.Initial.Store && floors.Own >= floors.Store && floors.Own > FeatureFloors.Initial.Own
             ? floors
             : throw new ArgumentException($"floor {floors.Own} with {floors.Store} for the store");
@@ -212,7 +224,9 @@ internal sealed record FormationRecord
     private static string ReadNeededRelease(ReadOnlySpan<byte> source) => Encoding.ASCII.GetString(source[52..HeaderBytes].TrimEnd((byte)0));
 
     private static string AdviceFor(ReadOnlySpan<byte> source) =>
-        source.Length >= HeaderBytes + HomeFrame.ChecksumBytes && ReadNeededRelease(source) is { Length: > 0 } release ? $" Start release {release} or a later one." : string.Empty;
+        source.Length >= HeaderBytes + HomeFrame.ChecksumBytes && ReadNeededRelease(source) is { Length: > 0 } release
+            ? $" Start release {release} or a later one."
+            : string.Empty;
 
     private static ImmutableArray<Founder> ReadPairs(ref ReadOnlySpan<byte> source, int count)
     {

@@ -3,14 +3,16 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>Judges the history of the own data by what the other datacenters remember of them. Pure.</summary>
-/// <remarks>infra/docs/design/datacenters.md has the argument: what can be known, and what cannot.</remarks>
+/// <summary>
+/// Detects restored data by comparing the local history with the restore markers that other datacenters remember. All methods are pure functions.
+/// </summary>
+/// <remarks>infra/docs/design/datacenters.md explains which cases can be detected and which cannot.</remarks>
 internal static class HistoryComparison
 {
-    /// <summary>Finds a datacenter that remembers a mark which the own history does not hold.</summary>
-    /// <param name="own">The own history.</param>
-    /// <param name="told">What the others told last, by datacenter.</param>
-    /// <returns>Null where nobody knows of a later time.</returns>
+    /// <summary>Finds a datacenter that remembers a restore marker that the local history does not contain.</summary>
+    /// <param name="own">The local history.</param>
+    /// <param name="told">The latest report of each peer.</param>
+    /// <returns>Null if no peer has seen a later state.</returns>
     public static DatacenterId? FindWitness(HomeHistory own, IReadOnlyDictionary<DatacenterId, PeerHistory> told)
     {
         foreach (var (datacenter, history) in told.OrderBy(each => each.Key))
@@ -24,11 +26,11 @@ internal static class HistoryComparison
         return null;
     }
 
-    /// <summary>Takes in the marks of the others.</summary>
-    /// <param name="own">The own history.</param>
-    /// <param name="heard">The others that hold the store.</param>
-    /// <param name="told">What they told last.</param>
-    /// <returns><paramref name="own"/> itself where there is nothing new.</returns>
+    /// <summary>Records the restore markers of the peers.</summary>
+    /// <param name="own">The local history.</param>
+    /// <param name="heard">The peers that hold the store.</param>
+    /// <param name="told">The latest report of each peer.</param>
+    /// <returns>The updated history, or <paramref name="own"/> itself if nothing is new.</returns>
     public static HomeHistory Learn(HomeHistory own, IReadOnlyDictionary<DatacenterId, PeerIdentity> heard, IReadOnlyDictionary<DatacenterId, PeerHistory> told)
     {
         foreach (var (datacenter, history) in told.OrderBy(each => each.Key))
@@ -36,7 +38,7 @@ internal static class HistoryComparison
             var incarnation = heard[datacenter].Incarnation;
             var known = own.MarkOf(datacenter, incarnation);
 
-            // What is remembered is the evidence against data that were put back, so it gives way only to data that hold it.
+            // The remembered marker is the evidence of a restore, so replace it only after the peer has confirmed that its history contains it.
             if (!history.IsSilent && known != history.Own && (known == HistoryMark.None || known == history.Confirmed))
             {
                 own = own.Remember(new RememberedMark(datacenter, incarnation, history.Own));
@@ -46,14 +48,20 @@ internal static class HistoryComparison
         return own;
     }
 
-    /// <summary>Whether data that have forgotten something do no harm: each write is on both datacenters, or on one alone, so that no two majorities meet in the one that forgot only.</summary>
+    /// <summary>
+    /// Returns whether one datacenter can lose writes without harm. With at most two replicas, every write is on all of them, so two majorities never overlap
+    /// only in the datacenter that lost data.
+    /// </summary>
     public static bool IsHarmless(Topology topology) => topology.Goal.ReplicasPerBucket <= 2;
 
-    /// <summary>Whether the datacenter could join anew now: every bucket has a majority of members that have forgotten nothing, as far as they all know of each other.</summary>
-    /// <param name="own">The datacenter that was put back.</param>
+    /// <summary>
+    /// Returns whether the datacenter can rejoin now. Every bucket must have a majority of members that have lost no data, and these must have compared their
+    /// histories with each other.
+    /// </summary>
+    /// <param name="own">The datacenter that was restored.</param>
     /// <param name="topology">The topology.</param>
-    /// <param name="heard">The others that are connected.</param>
-    /// <param name="told">What they told last.</param>
+    /// <param name="heard">The connected peers.</param>
+    /// <param name="told">The latest report of each peer.</param>
     public static bool CanJoinAnew(
         DatacenterId own, Topology topology, IReadOnlyDictionary<DatacenterId, PeerIdentity> heard, IReadOnlyDictionary<DatacenterId, PeerHistory> told)
     {
@@ -61,7 +69,7 @@ internal static class HistoryComparison
         var all = intact.Aggregate(0UL, (bits, each) => bits | BitOf(each.Key));
         if (intact.Exists(each => ((each.Value.Compared | BitOf(each.Key)) & all) != all))
         {
-            // One of them may yet find out that it was put back, too.
+            // One of them may still discover that it was restored too.
             return false;
         }
 

@@ -7,12 +7,12 @@ internal sealed class HistoryFile(IFileSystem files, string folder)
 {
     private readonly SmallFile _file = new(files, folder, HomeHistory.FileName, HomeHistory.MaxBytes);
 
-    /// <summary>Reads the history; null where there is none.</summary>
+    /// <summary>Reads the history, or returns null if there is none.</summary>
     /// <exception cref="CorruptionException">The file is damaged.</exception>
     /// <exception cref="StoreException">Its format is newer.</exception>
     public async ValueTask<HomeHistory?> ReadAsync() => await _file.ReadAsync() is { } bytes ? HomeHistory.Decode(_file.Path, bytes) : null;
 
     /// <summary>Replaces the history, atomically; durable on completion.</summary>
-    /// <exception cref="IOException">The operating system failed; which of the two is there is not known before the folder is opened anew.</exception>
+    /// <exception cref="IOException">The operating system failed. The file may hold either history until the folder is reopened and read.</exception>
     public ValueTask WriteAsync(HomeHistory history) => _file.WriteAsync(history.Encode());
 }

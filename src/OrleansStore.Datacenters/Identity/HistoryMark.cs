@@ -2,17 +2,17 @@ using System.Buffers.Binary;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>A point in the life of a datacenter's data, durable there before any other datacenter hears of it.</summary>
-/// <remarks>Data that was put back to an earlier time does not hold the marks that were made since, while the other datacenters remember them.</remarks>
+/// <summary>A restore marker: a point in the history of a datacenter's data. It is durable there before it is sent to any other datacenter.</summary>
+/// <remarks>Data restored from an earlier copy lacks the markers written since, but the other datacenters still remember them.</remarks>
 /// <param name="Start">The number of the start, from 1; 0 for no mark.</param>
-/// <param name="StartId">Drawn at random by that start: two starts that both follow an older copy have the same number and other ids.</param>
-/// <param name="Count">Rises within the start while there are writes.</param>
+/// <param name="StartId">A random id of that start. Two starts from the same older copy have the same number but different ids.</param>
+/// <param name="Count">A counter that increases during the start while there are writes.</param>
 public readonly record struct HistoryMark(ulong Start, ulong StartId, ulong Count)
 {
     /// <summary>No mark.</summary>
     public static readonly HistoryMark None;
 
-    /// <summary>What is remembered of data that is known to have forgotten something: no history holds it.</summary>
+    /// <summary>The marker that is remembered for a datacenter known to have lost data. No history contains it.</summary>
     internal static readonly HistoryMark Unreachable = new(ulong.MaxValue, ulong.MaxValue, ulong.MaxValue);
 
     /// <summary>Its length on disk and on the wire: start, id and count, 8 bytes each, little-endian.</summary>
@@ -22,7 +22,9 @@ public readonly record struct HistoryMark(ulong Start, ulong StartId, ulong Coun
     public bool IsOfSameStart(HistoryMark other) => Start == other.Start && StartId == other.StartId;
 
     internal static HistoryMark Read(ReadOnlySpan<byte> source) => new(
-        BinaryPrimitives.ReadUInt64LittleEndian(source), BinaryPrimitives.ReadUInt64LittleEndian(source[8..]), BinaryPrimitives.ReadUInt64LittleEndian(source[16..]));
+        BinaryPrimitives.ReadUInt64LittleEndian(source),
+        BinaryPrimitives.ReadUInt64LittleEndian(source[8..]),
+        BinaryPrimitives.ReadUInt64LittleEndian(source[16..]));
 
     internal void WriteTo(Span<byte> target)
     {
@@ -32,5 +34,6 @@ public readonly record struct HistoryMark(ulong Start, ulong StartId, ulong Coun
     }
 
     /// <inheritdoc/>
-    public override string ToString() => Start == 0 ? "none" : this == Unreachable ? "an entry that it had acknowledged" : $"start {Start} ({StartId:x16}), mark {Count}";
+    public override string ToString() =>
+        Start == 0 ? "none" : this == Unreachable ? "an entry that it had acknowledged" : $"start {Start} ({StartId:x16}), mark {Count}";
 }

@@ -2,7 +2,7 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>What must fit before a home is used: its parts with each other, and its store with the settings.</summary>
+/// <summary>Checks a folder or database before it is used: its parts must agree with each other, and its store with the settings.</summary>
 internal static class HomeChecks
 {
     public static void RequireConsistent(IFormationHome home, FormationRecord? record, Topology configured, DatacenterId datacenter, ProgramRelease release)
@@ -16,7 +16,7 @@ internal static class HomeChecks
 
         var (stored, wanted) = (record.Topology.Find(record.Datacenter)!, configured.Find(datacenter)!);
 
-        // Numbers follow from the list of datacenters, which may be put right until there is a store.
+        // Datacenter numbers are derived from the configured list, which may still be corrected until a store exists.
         if ((record.Datacenter != datacenter && record.Phase != FormationPhase.Empty) || stored.Name != wanted.Name)
         {
             throw Mismatch($"{home.RecordPath} belongs to datacenter {stored.Name} ({record.Datacenter}), the settings say {wanted.Name} ({datacenter}).");
@@ -28,7 +28,7 @@ internal static class HomeChecks
         }
     }
 
-    /// <summary>Refuses data that the program could misread: nothing of them was changed.</summary>
+    /// <summary>Refuses data that this program could misread, before anything is changed.</summary>
     private static void RequireKnown(IFormationHome home, FormationRecord? record, ProgramRelease release)
     {
         if (record is { Floors: var floors } && floors.Own > release.Supported)
@@ -46,7 +46,7 @@ internal static class HomeChecks
         {
             if (record?.IsSetUp == true)
             {
-                // Without identity and log it has forgotten votes and entries that it acknowledged under this incarnation.
+                // Without its identity and log, it has lost votes and entries that it acknowledged under this incarnation.
                 throw new CorruptionException(
                     path, 0, $"the data of store {record.StoreId} beside it",
                     $"none; if the data is lost, {home.HowToStartAnew}, and the datacenter joins anew");

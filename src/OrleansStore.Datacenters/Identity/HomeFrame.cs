@@ -3,16 +3,16 @@ using OrleansStore.Storage.Checksums;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>What the records of a home have in common: how they begin and end.</summary>
+/// <summary>The header and trailer shared by the formation record and the history.</summary>
 /// <remarks>
 /// Little-endian.
 /// <code>
 /// offset size
-///      0    4  what it is, in letters
+///      0    4  magic, ASCII
 ///      4    2  format version
-///      6    2  the record's own
+///      6    2  defined by the record
 ///      8    4  length of the whole in bytes, checksum included
-///     12       the record's own
+///     12       defined by the record
 ///   last    4  CRC32C of everything before
 /// </code>
 /// </remarks>
@@ -20,7 +20,7 @@ internal static class HomeFrame
 {
     public const int ChecksumBytes = 4;
 
-    /// <summary>Writes the frame around a record that is complete but for it.</summary>
+    /// <summary>Writes the header and checksum of an otherwise complete record.</summary>
     public static void Seal(Span<byte> record, ReadOnlySpan<byte> magic, ushort version)
     {
         magic.CopyTo(record);
@@ -30,13 +30,13 @@ internal static class HomeFrame
     }
 
     /// <summary>Checks the frame of a record.</summary>
-    /// <param name="path">Where it comes from, for people.</param>
+    /// <param name="path">The origin of the record, for error messages.</param>
     /// <param name="source">The record.</param>
-    /// <param name="magic">What it should be.</param>
-    /// <param name="leastBytes">How long it is at least, without the checksum.</param>
-    /// <param name="expected">What it should be, for people.</param>
+    /// <param name="magic">The expected magic bytes.</param>
+    /// <param name="leastBytes">The minimum length without the checksum.</param>
+    /// <param name="expected">A description of the expected record, for error messages.</param>
     /// <returns>The format version, which may be one that this release does not know.</returns>
-    /// <exception cref="CorruptionException">It is something else, or damaged.</exception>
+    /// <exception cref="CorruptionException">The bytes are damaged or are another kind of record.</exception>
     public static ushort Check(string path, ReadOnlySpan<byte> source, ReadOnlySpan<byte> magic, int leastBytes, string expected)
     {
         if (source.Length < leastBytes + ChecksumBytes || !source.StartsWith(magic))

@@ -5,9 +5,12 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>The starts of a datacenter on its data, and what it remembers of the others': the file <c>history.bin</c> of a data folder, or a part of a database's home row. Immutable.</summary>
+/// <summary>
+/// The starts of a datacenter on its data, and the restore markers that it remembers of the other datacenters. It is stored in the file <c>history.bin</c> of a
+/// data folder, or in a database's home row. Immutable.
+/// </summary>
 /// <remarks>
-/// A part of its own and not of the formation record, so that a release that does not know it can still read that one.
+/// It is separate from the formation record, so that older releases can still read that record.
 /// Little-endian.
 /// <code>
 /// offset size
@@ -29,10 +32,10 @@ internal sealed class HomeHistory
 {
     public const string FileName = "history.bin";
 
-    /// <summary>Bounds what is read of a file that claims to be this one.</summary>
+    /// <summary>The size limit for reading the file.</summary>
     public const int MaxBytes = 1 << 16;
 
-    /// <summary>How many starts are kept. A memory of an earlier one cannot be judged any more and counts as held.</summary>
+    /// <summary>The number of starts that are kept. A marker from an earlier start cannot be checked and is assumed to be contained.</summary>
     public const int MaxStarts = 256;
 
     private const ushort FormatVersion = 1;
@@ -56,19 +59,22 @@ internal sealed class HomeHistory
     /// <summary>The incarnation of the data.</summary>
     public ulong Incarnation { get; }
 
-    /// <summary>The last mark of each other datacenter that was heard, by ascending datacenter.</summary>
+    /// <summary>The last restore marker received from each other datacenter, by ascending datacenter.</summary>
     public ImmutableArray<RememberedMark> Remembered { get; }
 
-    /// <summary>Whether the data are known to have been put back to an earlier time.</summary>
+    /// <summary>Whether the data are known to have been restored from an earlier state.</summary>
     public bool IsOutdated => (_flags & OutdatedFlag) != 0;
 
-    /// <summary>Whether nothing was written to the data since this was: they were closed in good order. Only databases tell, whose copies hold all that was committed before.</summary>
+    /// <summary>
+    /// Whether the data were closed cleanly, so that nothing was written after this history. Only databases set this flag, because a copy of a database
+    /// contains all earlier commits.
+    /// </summary>
     public bool IsClosed => (_flags & ClosedFlag) != 0;
 
     /// <summary>The last mark.</summary>
     public HistoryMark Last => _starts[^1];
 
-    /// <summary>The history of data that have none, because they are new or were written by a release that kept none.</summary>
+    /// <summary>Creates the history for data that are new or were written by a release that kept none.</summary>
     public static HomeHistory Create(ulong incarnation, ulong startId) => new(incarnation, [new HistoryMark(1, startId, 0)], [], flags: 0);
 
     /// <summary>Begins another start.</summary>
@@ -78,10 +84,10 @@ internal sealed class HomeHistory
         return new HomeHistory(Incarnation, starts.Add(new HistoryMark(Last.Start + 1, startId, 0)), Remembered, flags: 0);
     }
 
-    /// <summary>Makes another mark in the present start.</summary>
+    /// <summary>Adds a restore marker to the current start.</summary>
     public HomeHistory Advance() => new(Incarnation, _starts.SetItem(_starts.Length - 1, Last with { Count = Last.Count + 1 }), Remembered, _flags);
 
-    /// <summary>Notes that the data were put back.</summary>
+    /// <summary>Records that the data were restored from an earlier state.</summary>
     public HomeHistory ToOutdated() => new(Incarnation, _starts, Remembered, OutdatedFlag);
 
     /// <summary>Clears the flags and forgets the marks of the other datacenters, whose data may have been restored as well.</summary>
@@ -90,7 +96,7 @@ internal sealed class HomeHistory
     /// <summary>Notes that the data are closed.</summary>
     public HomeHistory ToClosed() => new(Incarnation, _starts, Remembered, (byte)(_flags | ClosedFlag));
 
-    /// <summary>Remembers the mark of another datacenter; that of an earlier incarnation of it goes.</summary>
+    /// <summary>Remembers the restore marker of another datacenter, replacing any marker of this or an earlier incarnation of it.</summary>
     public HomeHistory Remember(RememberedMark mark) =>
         new(Incarnation, _starts, [.. Remembered.Where(other => other.Datacenter != mark.Datacenter).Append(mark).OrderBy(each => each.Datacenter)], _flags);
 
@@ -98,11 +104,11 @@ internal sealed class HomeHistory
     public HomeHistory WithoutRemoved(Topology topology) =>
         new(Incarnation, _starts, Remembered.RemoveAll(mark => mark.Datacenter <= topology.LastDatacenter && topology.Find(mark.Datacenter) is null), _flags);
 
-    /// <summary>What is remembered of an incarnation; <see cref="HistoryMark.None"/> for nothing.</summary>
+    /// <summary>Returns the remembered marker of an incarnation, or <see cref="HistoryMark.None"/>.</summary>
     public HistoryMark MarkOf(DatacenterId datacenter, ulong incarnation) =>
         Remembered.FirstOrDefault(mark => mark.Datacenter == datacenter && mark.Incarnation == incarnation).Mark;
 
-    /// <summary>Whether a mark was made by these data, as they are now: a peer that remembers another mark has seen a later state.</summary>
+    /// <summary>Returns whether this history contains a marker. A peer that remembers a marker that is not contained has seen a later state.</summary>
     public bool Holds(HistoryMark mark)
     {
         if (mark.Start < _starts[0].Start)
@@ -155,15 +161,18 @@ internal sealed class HomeHistory
         }
 
         var (starts, remembered) = (BinaryPrimitives.ReadUInt16LittleEndian(source[28..]), BinaryPrimitives.ReadUInt16LittleEndian(source[30..]));
-        if (starts == 0 || source[6] > (OutdatedFlag | ClosedFlag) || source.Length != HeaderBytes + (StartBytes * starts) + (RememberedBytes * remembered) + HomeFrame.ChecksumBytes)
+        if (starts == 0 || source[6] > (OutdatedFlag | ClosedFlag)
+            || source.Length != HeaderBytes + (StartBytes * starts) + (RememberedBytes * remembered) + HomeFrame.ChecksumBytes)
         {
-            throw new CorruptionException($"{path} has a valid checksum but not the content of format {FormatVersion}: flags {source[6]}, {starts} starts, {remembered} marks in {source.Length} bytes");
+            throw new CorruptionException(
+                $"{path} has a valid checksum but not the content of format {FormatVersion}: flags {source[6]}, {starts} starts, {remembered} marks in {source.Length} bytes");
         }
 
         var first = BinaryPrimitives.ReadUInt64LittleEndian(source[20..]);
         var rest = source[HeaderBytes..];
         return new HomeHistory(
-            BinaryPrimitives.ReadUInt64LittleEndian(source[12..]), ReadStarts(rest, first, starts), ReadRemembered(rest[(StartBytes * starts)..], remembered), source[6]);
+            BinaryPrimitives.ReadUInt64LittleEndian(source[12..]), ReadStarts(rest, first, starts),
+            ReadRemembered(rest[(StartBytes * starts)..], remembered), source[6]);
     }
 
     private static ImmutableArray<HistoryMark> ReadStarts(ReadOnlySpan<byte> source, ulong first, int count)

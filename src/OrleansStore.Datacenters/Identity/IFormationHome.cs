@@ -2,56 +2,59 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>What formation needs of the place where a datacenter keeps its data: a locked folder, or a claimed database.</summary>
+/// <summary>The operations that cluster bootstrap (formation) needs from a datacenter's home, which is its locked data folder or claimed database.</summary>
 internal interface IFormationHome
 {
-    /// <summary>Where the record is, for people.</summary>
+    /// <summary>The location of the record, for messages.</summary>
     string RecordPath { get; }
 
-    /// <summary>What somebody has to do to make a datacenter whose data is lost join anew, for people.</summary>
+    /// <summary>The instruction for an operator on how to make a datacenter that lost its data rejoin.</summary>
     string HowToStartAnew { get; }
 
-    /// <summary>Whose data the home holds; null while it holds none.</summary>
+    /// <summary>The identity of the stored data, or null while there is none.</summary>
     StoreIdentity? Identity { get; }
 
-    /// <summary>Reads the record; null where there is none.</summary>
+    /// <summary>Reads the record, or returns null if there is none.</summary>
     /// <exception cref="CorruptionException">It is damaged.</exception>
     /// <exception cref="StoreException">Its format is newer, or the home cannot be reached.</exception>
     ValueTask<FormationRecord?> ReadAsync();
 
     /// <summary>Replaces the record, atomically; durable on completion.</summary>
-    /// <exception cref="IOException">Which of the two records is there is not known before the home is opened anew.</exception>
-    /// <exception cref="StoreException">The same.</exception>
+    /// <exception cref="IOException">The write failed. The home may hold either record until it is reopened and read.</exception>
+    /// <exception cref="StoreException">The write failed, with the same uncertainty.</exception>
     ValueTask WriteAsync(FormationRecord record);
 
-    /// <summary>Sets up an empty home for a store. On completion that is durable.</summary>
+    /// <summary>Initializes an empty home for a store. The change is durable on completion.</summary>
     ValueTask InitializeAsync(StoreIdentity identity);
 
-    /// <summary>Looks whether the home may lack what was durable in it. Then only the other datacenters can tell.</summary>
-    /// <returns>Why it may, in words; null where nothing speaks for it.</returns>
+    /// <summary>Checks whether the home may have lost durable writes. Only the other datacenters can then determine whether it did.</summary>
+    /// <returns>The reason for the suspicion, or null if there is none.</returns>
     /// <exception cref="StoreException">The home cannot be reached.</exception>
     ValueTask<string?> FindDoubtAsync();
 
-    /// <summary>Notes that nothing is lacking; durable with the next history.</summary>
+    /// <summary>Records that no writes were lost. This becomes durable with the next history write.</summary>
     void ClearDoubt();
 
     /// <summary>Whether an operator has accepted the data as they are since the last history was written.</summary>
     /// <exception cref="StoreException">The home cannot be reached.</exception>
     ValueTask<bool> IsAcceptedAsync() => new(false);
 
-    /// <summary>Reads the history; null where there is none.</summary>
+    /// <summary>Reads the history, or returns null if there is none.</summary>
     /// <exception cref="CorruptionException">It is damaged.</exception>
     /// <exception cref="StoreException">Its format is newer, or the home cannot be reached.</exception>
     ValueTask<HomeHistory?> ReadHistoryAsync();
 
     /// <summary>Replaces the history, atomically; durable on completion. Only after <see cref="InitializeAsync"/>.</summary>
-    /// <exception cref="IOException">Which of the two is there is not known before the home is opened anew.</exception>
-    /// <exception cref="StoreException">The same.</exception>
+    /// <exception cref="IOException">The write failed. The home may hold either history until it is reopened and read.</exception>
+    /// <exception cref="StoreException">The write failed, with the same uncertainty.</exception>
     ValueTask WriteHistoryAsync(HomeHistory history);
 
-    /// <summary>Makes the home an empty one, which a later start joins anew. On completion that is durable; a crash before is made good by the next opening.</summary>
+    /// <summary>
+    /// Empties the home, so that a later start rejoins the store. The change is durable on completion. If a crash interrupts it, the next open repairs the
+    /// home.
+    /// </summary>
     /// <param name="next">The record of the empty home.</param>
-    /// <returns>What became of the old data, for people.</returns>
-    /// <exception cref="StoreException"><see cref="ErrorCode.DataFolderInUse"/>: somebody still has its storage open. Nothing has changed.</exception>
+    /// <returns>A message that says what happened to the old data.</returns>
+    /// <exception cref="StoreException"><see cref="ErrorCode.DataFolderInUse"/> if the storage is still open. Nothing was changed.</exception>
     ValueTask<string> StartAnewAsync(FormationRecord next);
 }

@@ -2,62 +2,72 @@ using OrleansStore.Consensus.Registers;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>What the links ask and tell about identities. All calls come in the turn of the links' scheduler.</summary>
+/// <summary>The interface through which the links exchange identities with peers. All calls run on the links' scheduler.</summary>
 public interface IHelloExchange
 {
-    /// <summary>What this process says of itself now. All of it is durable.</summary>
+    /// <summary>The current identity of this process. All of it is durable.</summary>
     PeerIdentity Own { get; }
 
-    /// <summary>Raised, on the links' scheduler, after <see cref="Own"/> has changed; the links then tell the peers over the connections that stand.</summary>
+    /// <summary>Raised on the links' scheduler after <see cref="Own"/> has changed. The links then send the change to the connected peers.</summary>
     event EventHandler? OwnChanged;
 
-    /// <summary>The links run. Called once, before anything else is told.</summary>
+    /// <summary>Called once when the links start, before any other notification.</summary>
     void OnStarted();
 
-    /// <summary>Called with every heartbeat interval while the links run: time for what could not be done before.</summary>
+    /// <summary>Called at every heartbeat interval while the links run, so that pending work can be retried.</summary>
     /// <param name="now">The links' clock.</param>
     void OnTick(MonotonicTime now)
     {
     }
 
-    /// <summary>Decides whether a link to this peer may stand.</summary>
-    /// <returns>Null if it may; else why not, with the field and both values.</returns>
+    /// <summary>Decides whether a link to this peer is allowed.</summary>
+    /// <returns>Null if it is. Otherwise, the reason, with the differing field and both values.</returns>
     string? Judge(PeerIdentity peer);
 
-    /// <summary>A peer that was judged fit spoke over the link's present connections. Calls about one peer come in the order in which it spoke; nothing
-    /// an older session said comes after a newer one's.</summary>
+    /// <summary>
+    /// Called when an accepted peer announces its identity over the link's current connections. The calls for one peer are in order, and none from an older
+    /// session follows one from a newer session.
+    /// </summary>
     void OnHello(PeerIdentity peer);
 
-    /// <summary>What to tell a peer of the histories of both, from feature level 2 on; null while there is nothing to tell. It may change whenever <see cref="OwnChanged"/> is raised.</summary>
+    /// <summary>
+    /// Returns the history report for a peer of feature level 2 or later, or null if there is none yet. It may change whenever <see cref="OwnChanged"/> is
+    /// raised.
+    /// </summary>
     PeerHistory? HistoryFor(PeerIdentity peer) => null;
 
-    /// <summary>A peer told of the histories of both, over the link's present connections.</summary>
+    /// <summary>Called with a peer's history report from the link's current connections.</summary>
     void OnHistory(PeerIdentity peer, PeerHistory history)
     {
     }
 
-    /// <summary>What to tell a peer of feature level 3 or later of the program here and of what the data here need; null for nothing. It may change whenever <see cref="OwnChanged"/> is raised.</summary>
+    /// <summary>
+    /// The local program and data versions for peers of feature level 3 or later, or null for none. It may change whenever <see cref="OwnChanged"/> is raised.
+    /// </summary>
     PeerRelease? Release => null;
 
-    /// <summary>A peer told the same of itself, over the link's present connections.</summary>
+    /// <summary>Called with a peer's program and data versions from the link's current connections.</summary>
     void OnRelease(PeerIdentity peer, PeerRelease release)
     {
     }
 
-    /// <summary>What to tell peers of feature level 3 or later that is held here of the topology's register; null for nothing. It may change whenever <see cref="OwnChanged"/> is raised.</summary>
+    /// <summary>
+    /// The local state of the topology register for peers of feature level 3 or later, or null for none. It may change whenever <see cref="OwnChanged"/> is
+    /// raised.
+    /// </summary>
     RegisterState? Register => null;
 
-    /// <summary>A peer told the same of itself, over the link's present connections.</summary>
+    /// <summary>Called with a peer's state of the topology register from the link's current connections.</summary>
     void OnRegister(PeerIdentity peer, RegisterState register)
     {
     }
 
-    /// <summary>Why nothing but hellos and histories may be exchanged with a peer yet, although both hold the store.</summary>
+    /// <summary>Returns the reason why only hellos and histories may be exchanged with a peer so far, although both sides hold the store.</summary>
     /// <param name="peer">The peer.</param>
-    /// <param name="hasSpoken">Whether payloads of it have come over the present connections: then it has found no obstacle.</param>
-    /// <returns>Null where nothing is in the way.</returns>
+    /// <param name="hasSpoken">Whether the peer has sent payloads over the current connections, which shows that it found no obstacle.</param>
+    /// <returns>Null if payloads may be exchanged.</returns>
     string? FindObstacle(PeerIdentity peer, bool hasSpoken) => null;
 
-    /// <summary>The connections to the peer are gone; what it said last may no longer hold.</summary>
+    /// <summary>Called when the connections to a peer are gone. Its last reports may no longer be valid.</summary>
     void OnLost(DatacenterId peer);
 }

@@ -2,8 +2,10 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>Which incarnation each datacenter's folder has, as far as this process has heard. The voters of a bucket are what its log says; this tells whom to
-/// take in next, and whom not to listen to any more. Safe from any thread.</summary>
+/// <summary>
+/// The incarnation of each datacenter's folder, as far as this process knows. A bucket's log defines its voters. This directory tells the bucket which replica
+/// to add next, and which to ignore from now on. Safe to use from any thread.
+/// </summary>
 public interface IMemberDirectory
 {
     /// <summary>The members by ascending datacenter, this one included; empty before the store is formed.</summary>
@@ -13,8 +15,11 @@ public interface IMemberDirectory
     /// formed.</summary>
     ImmutableArray<Founder> Founders { get; }
 
-    /// <summary>The lowest feature level that a program must know to run any datacenter of the store; see <see cref="Buckets.StateMachine.FeatureLevels"/>. It never falls. Nothing is raised when it rises: who goes by it asks.</summary>
-    /// <remarks>A directory that cannot tell gives the lowest: then nothing newer is written.</remarks>
+    /// <summary>
+    /// The lowest feature level that a program must support to run any datacenter of the store (see <see cref="Buckets.StateMachine.FeatureLevels"/>). It never
+    /// decreases. No event is raised when it increases, so callers read it when they need it.
+    /// </summary>
+    /// <remarks>A directory that does not know the level returns the lowest one, so that no newer format is written.</remarks>
     ushort FeatureFloor => Buckets.StateMachine.FeatureLevels.Initial;
 
     /// <summary>Raised, on the links' scheduler, after <see cref="Members"/> has changed; the change is durable.</summary>

@@ -1,14 +1,16 @@
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>What two processes must agree on before they exchange anything.</summary>
+/// <summary>Checks the facts that two processes must agree on before they exchange anything.</summary>
 internal static class IdentityComparison
 {
     /// <summary>Compares two identities.</summary>
-    /// <param name="own">Who speaks here.</param>
-    /// <param name="peer">Who answers.</param>
-    /// <returns>The first field that differs, with both values; null if the two fit.</returns>
-    /// <remarks>Epochs may differ: who has the older topology is told the newer one over this very link. Only the first releases, which know of none but the first topology, are refused.
-    /// Feature levels may differ: the layer that writes formats takes the lowest.</remarks>
+    /// <param name="own">The local identity.</param>
+    /// <param name="peer">The peer's identity.</param>
+    /// <returns>The first field that differs, with both values, or null if the identities are compatible.</returns>
+    /// <remarks>
+    /// Epochs may differ, because the side with the older topology receives the newer one over this link. Only early releases, which support only the first
+    /// topology, are refused in that case. Feature levels may also differ, and the layer that writes formats uses the lowest.
+    /// </remarks>
     public static string? FirstDifference(PeerIdentity own, PeerIdentity peer)
     {
         if (own.BucketCount != peer.BucketCount)
@@ -27,7 +29,7 @@ internal static class IdentityComparison
                 + " (they were started with different datacenters or a different --primary)";
         }
 
-        // A promised store is not held yet: which of two proposals wins is for the formation to find out, over this very link.
+        // A promised store is not held yet. The bootstrap protocol needs this link to determine which of two proposals wins.
         if (!own.HoldsStore || !peer.HoldsStore)
         {
             return null;

@@ -4,8 +4,8 @@ namespace OrleansStore.Datacenters.Identity;
 
 /// <summary>The incarnations that were seen to hold the store. Immutable.</summary>
 /// <param name="own">This folder.</param>
-/// <param name="known">In the order in which each was first seen; the last of a datacenter is its present one.</param>
-/// <param name="joining">The datacenters whose present folder said last that it is joining.</param>
+/// <param name="known">The incarnations in the order first seen. The last entry of a datacenter is its current incarnation.</param>
+/// <param name="joining">The datacenters whose current folder last reported that it is joining.</param>
 internal sealed class MemberBook(PeerIdentity own, ImmutableArray<Founder> known, ImmutableHashSet<DatacenterId> joining)
 {
     public ImmutableArray<Founder> Known => known;
@@ -22,7 +22,9 @@ internal sealed class MemberBook(PeerIdentity own, ImmutableArray<Founder> known
     public static MemberBook Of(FormationRecord record) =>
         new(record.ToIdentity(), record.Phase == FormationPhase.Empty ? [] : record.Known, record.Phase == FormationPhase.Joining ? [record.Datacenter] : []);
 
-    /// <summary>What is known at the moment a folder comes to its store: the founders, and itself if it is none of them.</summary>
+    /// <summary>
+    /// Returns the known incarnations at the moment a folder forms or joins its store: the founders, and the folder itself if it is not one of them.
+    /// </summary>
     public static ImmutableArray<Founder> FirstKnown(ImmutableArray<Founder> founders, PeerIdentity own)
     {
         var self = new Founder(own.Datacenter, own.Incarnation);
@@ -31,10 +33,12 @@ internal sealed class MemberBook(PeerIdentity own, ImmutableArray<Founder> known
 
     /// <summary>The incarnation that has replaced the peer's; null if none has.</summary>
     public ulong? FindRetired(PeerIdentity peer) =>
-        Members.FirstOrDefault(member => member.Datacenter == peer.Datacenter) is { } member && member.Previous.Contains(peer.Incarnation) ? member.Current : null;
+        Members.FirstOrDefault(member => member.Datacenter == peer.Datacenter) is { } member && member.Previous.Contains(peer.Incarnation)
+            ? member.Current
+            : null;
 
-    /// <summary>Takes in what peers say of themselves.</summary>
-    /// <returns>The new book; null if it would say the same.</returns>
+    /// <summary>Records the identities that the peers have announced.</summary>
+    /// <returns>The updated book, or null if nothing changed.</returns>
     public MemberBook? Learn(IEnumerable<PeerIdentity> peers)
     {
         var (newKnown, newJoining) = (known, joining);

@@ -2,13 +2,14 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>The folder of one datacenter, and those it had before.</summary>
+/// <summary>The current and previous incarnations of one datacenter's folder.</summary>
 /// <param name="Datacenter">The datacenter.</param>
-/// <param name="Current">The incarnation that was heard of last.</param>
-/// <param name="IsJoining">Whether that folder said last that it is joining: consensus has to take it in before it votes. False while it has not been heard
-/// since this
-/// process started, unless it is this one.</param>
-/// <param name="Previous">The incarnations before, oldest first; what still speaks under one of them is refused. At most <see cref="MaxPrevious"/>.</param>
+/// <param name="Current">The most recently seen incarnation.</param>
+/// <param name="IsJoining">
+/// Whether that folder last reported that it is joining, which means that it must be added to the Raft groups before it votes. For a peer, it is false until
+/// the peer has connected to this process.
+/// </param>
+/// <param name="Previous">The earlier incarnations, oldest first and at most <see cref="MaxPrevious"/>. A peer that still uses one of them is refused.</param>
 public sealed record MemberIncarnation(DatacenterId Datacenter, ulong Current, bool IsJoining, ImmutableArray<ulong> Previous)
 {
     /// <summary>How many previous incarnations of a datacenter are remembered.</summary>

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>What one datacenter tells another about the histories of both, from feature level 2 on. All of it is durable at the sender.</summary>
+/// <summary>The report that one datacenter sends to another about both their histories, from feature level 2 on. All of it is durable at the sender.</summary>
 /// <remarks>
 /// Little-endian.
 /// <code>
@@ -14,11 +14,14 @@ namespace OrleansStore.Datacenters.Identity;
 ///     57   24  the mark that the addressee said to remember of the sender, found in the sender's history; zeros for none
 /// </code>
 /// </remarks>
-/// <param name="Own">The sender's last mark.</param>
-/// <param name="Remembered">What the sender remembers of the addressee.</param>
-/// <param name="Confirmed">What the addressee remembers of the sender, and the sender's history holds: only then may the addressee remember <paramref name="Own"/> in its place.</param>
-/// <param name="Compared">With whom the sender has compared its history since it started.</param>
-/// <param name="IsSilent">Whether the sender has forgotten something, or may have: it speaks for no replica, and waits to be told that it has not, or to join anew.</param>
+/// <param name="Own">The sender's last restore marker.</param>
+/// <param name="Remembered">The recipient's marker that the sender remembers.</param>
+/// <param name="Confirmed">
+/// The sender's marker that the recipient remembers, once the sender has found it in its history. Only then may the recipient replace it with
+/// <paramref name="Own"/>.
+/// </param>
+/// <param name="Compared">The datacenters with which the sender has compared its history since it started.</param>
+/// <param name="IsSilent">Whether the sender has lost data or may have. It then acts for no replica, and waits until it is cleared or can rejoin.</param>
 public sealed record PeerHistory(HistoryMark Own, HistoryMark Remembered, HistoryMark Confirmed, ulong Compared, bool IsSilent)
 {
     internal const int SizeBytes = 9 + (3 * HistoryMark.SizeBytes);
@@ -43,6 +46,8 @@ public sealed record PeerHistory(HistoryMark Own, HistoryMark Remembered, Histor
             HistoryMark.Read(source[(9 + (2 * HistoryMark.SizeBytes))..]),
             BinaryPrimitives.ReadUInt64LittleEndian(source[1..]),
             source[0] == 1);
-        return source[0] <= 1 && history.Own.Start > 0 ? history : throw new CorruptionException($"a history has flags {source[0]} and begins with {history.Own}");
+        return source[0] <= 1 && history.Own.Start > 0
+            ? history
+            : throw new CorruptionException($"a history has flags {source[0]} and begins with {history.Own}");
     }
 }

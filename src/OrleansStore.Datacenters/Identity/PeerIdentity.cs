@@ -3,18 +3,23 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>What a process says of itself before anything else is said: the content of a hello.</summary>
+/// <summary>The identity that a process announces in its hello, before it sends anything else.</summary>
 public sealed record PeerIdentity
 {
-    /// <summary>The feature level of this release. What a level has added is sent only to those whose hello announces that level or a later one; what is written to logs waits until the
-    /// minimum over all members was raised (invariant "versioned formats").</summary>
+    /// <summary>
+    /// The feature level of this release. The additions of a level are sent only to peers whose hello announces that level or a later one. New log formats are
+    /// written only after the minimum level of all members has been raised (invariant "versioned formats").
+    /// </summary>
     /// <remarks>
     /// <list type="table">
     /// <item><term>1</term><description>The first release.</description></item>
-    /// <item><term>2</term><description>Everything on the wire that the first release does not read. Heartbeats of links carry the sender's <see cref="Service.Peers.DatacenterCondition"/>, and datacenters
+    /// <item><term>2</term><description>Everything on the wire that the first release does not read. Heartbeats of links carry the sender's
+    /// <see cref="Service.Peers.DatacenterCondition"/>, and datacenters
     /// tell each other their histories (<see cref="PeerHistory"/>).</description></item>
-    /// <item><term>3</term><description>Datacenters tell each other what their programs know and their data need (<see cref="PeerRelease"/>).</description></item>
-    /// <item><term>3</term><description>Silos that share a datacenter tell the one with the links what they have noticed (<see cref="Silos.SiloNotice"/>).</description></item>
+    /// <item><term>3</term><description>Datacenters exchange the feature levels that their programs support and their data need
+    /// (<see cref="PeerRelease"/>).</description></item>
+    /// <item><term>3</term><description>Silos that share a datacenter send notices to the silo that holds the links
+    /// (<see cref="Silos.SiloNotice"/>).</description></item>
     /// <item><term>4</term><description>Release 0.3, which knows feature level 3 of the data.</description></item>
     /// </list>
     /// </remarks>
@@ -23,16 +28,18 @@ public sealed record PeerIdentity
     /// <summary>The link feature level of release 0.3. Programs below it know at most feature level 2 of the data.</summary>
     internal const uint RestoreLevel = 4;
 
-    /// <summary>The feature level from which on datacenters tell each other their histories.</summary>
+    /// <summary>The first feature level at which datacenters exchange their histories.</summary>
     internal const uint HistoryLevel = 2;
 
-    /// <summary>The feature level from which on datacenters tell each other their releases and floors. Datacenters below it know only the first level of data.</summary>
+    /// <summary>
+    /// The first feature level at which datacenters exchange their releases and floors. Datacenters below it support only the first data level.
+    /// </summary>
     internal const uint ReleaseLevel = 3;
 
-    /// <summary>The feature level from which on the silo with the links takes notices of the others.</summary>
+    /// <summary>The first feature level at which the silo that holds the links accepts notices from the other silos.</summary>
     internal const uint NoticeLevel = 3;
 
-    /// <summary>The most founders; the most datacenters of a topology.</summary>
+    /// <summary>The maximum number of founders, which equals the maximum number of datacenters in a topology.</summary>
     public const int MaxFounders = 64;
 
     /// <summary>The datacenter's number; not <see cref="DatacenterId.None"/>.</summary>
@@ -41,19 +48,19 @@ public sealed record PeerIdentity
     /// <summary>The datacenter's name; see <see cref="StoreIdentity"/> for what a name is.</summary>
     public required string Name { get; init; }
 
-    /// <summary>What the sender's release can read; at least 1. A difference refuses nothing.</summary>
+    /// <summary>The feature level that the sender's release can read, which is at least 1. A difference alone does not cause a refusal.</summary>
     public uint FeatureLevel { get; init; } = CurrentFeatureLevel;
 
-    /// <summary>The incarnation of the data folder, durable there before it was first said; in [1, <see cref="ReplicaId.MaxIncarnation"/>].</summary>
+    /// <summary>The incarnation of the data folder, in [1, <see cref="ReplicaId.MaxIncarnation"/>]. It is durable before it is first announced.</summary>
     public required ulong Incarnation { get; init; }
 
-    /// <summary>What the folder is in its store.</summary>
+    /// <summary>The state of the folder in its store.</summary>
     public required FormationPhase Phase { get; init; }
 
-    /// <summary>The store that is promised or held; <see cref="StoreId.None"/> exactly where the phase is <see cref="FormationPhase.Empty"/>.</summary>
+    /// <summary>The store that is promised or held. It is <see cref="StoreId.None"/> if and only if the phase is <see cref="FormationPhase.Empty"/>.</summary>
     public StoreId StoreId { get; init; }
 
-    /// <summary>The founders of that store by ascending datacenter; empty exactly where there is no store.</summary>
+    /// <summary>The founders of that store, by ascending datacenter. Empty if and only if there is no store.</summary>
     public ImmutableArray<Founder> Founders { get; init; } = [];
 
     /// <summary>The version of the topology.</summary>
@@ -65,7 +72,7 @@ public sealed record PeerIdentity
     /// <summary>How many buckets the store has; positive.</summary>
     public required int BucketCount { get; init; }
 
-    /// <summary>Whether the folder holds a store: payloads go only between two that do.</summary>
+    /// <summary>Whether the folder holds a store. Payloads are exchanged only between folders that do.</summary>
     public bool HoldsStore => Phase is FormationPhase.Member or FormationPhase.Joining;
 
     /// <summary>Compares the founders element by element, which the generated equality of a record would not.</summary>
@@ -96,7 +103,7 @@ public sealed record PeerIdentity
     /// <exception cref="ArgumentException">A part is outside its range, or two do not fit each other.</exception>
     public PeerIdentity Validated()
     {
-        // The storage's identity has the rules of names and incarnations; any store id serves to ask it.
+        // StoreIdentity validates the name and the incarnation. The store id is only a placeholder.
         _ = new StoreIdentity(new StoreId(1), Incarnation, Name);
         var isEmpty = Phase == FormationPhase.Empty;
         Require(Datacenter != DatacenterId.None, "the datacenter's number is 0");
@@ -113,7 +120,9 @@ public sealed record PeerIdentity
         }
 
         // A member was a founder, or became a member by joining; a folder that joins was no founder.
-        Require(Phase != FormationPhase.Promised || FoundingIncarnationOf(Datacenter) == Incarnation, "a promise to a store that was not proposed to this incarnation");
+        Require(
+            Phase != FormationPhase.Promised || FoundingIncarnationOf(Datacenter) == Incarnation,
+            "a promise to a store that was not proposed to this incarnation");
         Require(Phase != FormationPhase.Joining || FoundingIncarnationOf(Datacenter) != Incarnation, "a founder does not join");
         return this;
     }

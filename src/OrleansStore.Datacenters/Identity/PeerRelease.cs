@@ -4,7 +4,10 @@ using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>What one datacenter tells another of the program that runs it and of what its data need, from link feature level 3 on. The floors are durable at the sender.</summary>
+/// <summary>
+/// The report that one datacenter sends to another about its program and the feature levels of its data, from link feature level 3 on. The floors (minimum
+/// feature levels) are durable at the sender.
+/// </summary>
 /// <remarks>
 /// Little-endian.
 /// <code>
@@ -16,19 +19,19 @@ namespace OrleansStore.Datacenters.Identity;
 ///      8       name of the sender's release, ASCII
 /// </code>
 /// </remarks>
-/// <param name="Supported">What every program of the sending datacenter knows; 0 while one of several has not said.</param>
-/// <param name="Floor">What a program must know to open the sender's data.</param>
-/// <param name="StoreFloor">What a program must know to open the data of any datacenter, as far as the sender knows.</param>
-/// <param name="Due">The level that the sender has seen all datacenters know for long enough to raise its floor to it; 0 for none.</param>
-/// <param name="Name">The version of the sender's program, for people.</param>
+/// <param name="Supported">The highest level that every program of the sending datacenter supports, or 0 if one of its silos has not reported.</param>
+/// <param name="Floor">The level that a program must support to open the sender's data.</param>
+/// <param name="StoreFloor">The level that a program must support to open the data of any datacenter, as far as the sender knows.</param>
+/// <param name="Due">The level that all datacenters have supported for long enough that the sender is ready to raise its floor to it, or 0 for none.</param>
+/// <param name="Name">The version of the sender's program, for display.</param>
 public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFloor, ushort Due, string Name)
 {
     internal const int MinBytes = 8;
     internal const int MaxBytes = MinBytes + ProgramRelease.MaxNameBytes;
 
-    /// <summary>What follows from a link's feature level alone.</summary>
-    /// <param name="linkLevel">What the datacenter announced in its hello.</param>
-    /// <param name="floors">What is known of the store.</param>
+    /// <summary>Returns the release information that can be inferred from a link's feature level alone.</summary>
+    /// <param name="linkLevel">The level that the datacenter announced in its hello.</param>
+    /// <param name="floors">The known floors of the store.</param>
     internal static PeerRelease Of(uint linkLevel, FeatureFloors floors) => linkLevel < PeerIdentity.ReleaseLevel
         ? new PeerRelease(FeatureLevels.Initial, FeatureLevels.Initial, FeatureLevels.Initial, 0, string.Empty)
         : new PeerRelease(

@@ -3,10 +3,10 @@ using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>What a program can read, and what it is called: fixed by its release. Tests run others.</summary>
-/// <param name="LinkLevel">What it announces in its hellos, see <see cref="PeerIdentity.CurrentFeatureLevel"/>.</param>
+/// <summary>The version of a program and the formats that it can read, as fixed by its release. Tests substitute other releases.</summary>
+/// <param name="LinkLevel">The level that it announces in its hellos. See <see cref="PeerIdentity.CurrentFeatureLevel"/>.</param>
 /// <param name="Supported">The highest feature level of data that it knows, see <see cref="FeatureLevels"/>.</param>
-/// <param name="Name">Its version, for people; ASCII, at most <see cref="MaxNameBytes"/> characters.</param>
+/// <param name="Name">Its version, for display. ASCII, at most <see cref="MaxNameBytes"/> characters.</param>
 internal sealed record ProgramRelease(uint LinkLevel, ushort Supported, string Name)
 {
     public const int MaxNameBytes = 28;

@@ -1,6 +1,6 @@
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>The last mark that another datacenter told of.</summary>
+/// <summary>The last restore marker that another datacenter reported.</summary>
 /// <param name="Datacenter">The datacenter.</param>
 /// <param name="Incarnation">Its incarnation.</param>
 /// <param name="Mark">The mark.</param>

@@ -7,8 +7,8 @@ internal sealed class SmallFile(IFileSystem files, string folder, string name, i
 {
     public string Path { get; } = FilePath.Join(folder, name);
 
-    /// <summary>Reads the content; null where there is no such file.</summary>
-    /// <exception cref="CorruptionException">It is longer than such a file can be.</exception>
+    /// <summary>Reads the content, or returns null if the file does not exist.</summary>
+    /// <exception cref="CorruptionException">The file exceeds its size limit.</exception>
     public async ValueTask<byte[]?> ReadAsync()
     {
         await files.DeleteAsync(Path + FileReplacement.TemporarySuffix);
@@ -30,6 +30,6 @@ internal sealed class SmallFile(IFileSystem files, string folder, string name, i
     }
 
     /// <summary>Replaces the content, atomically; durable on completion.</summary>
-    /// <exception cref="IOException">The operating system failed; which of the two contents is there is not known before the folder is opened anew.</exception>
+    /// <exception cref="IOException">The operating system failed. The file may hold either content until the folder is reopened and read.</exception>
     public ValueTask WriteAsync(byte[] content) => files.ReplaceAsync(folder, name, content);
 }

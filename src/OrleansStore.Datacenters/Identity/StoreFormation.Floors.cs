@@ -5,10 +5,10 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <content>What a program must know to open the data of this datacenter, and of all.</content>
+/// <content>Manages the floors: the minimum feature levels of this datacenter's data and of the store.</content>
 public sealed partial class StoreFormation
 {
-    // What each connected peer said last of its program and data; a part of those in _heard.
+    // The latest program and data versions of each connected peer. The keys are a subset of those in _heard.
     private readonly Dictionary<DatacenterId, PeerRelease> _releases = [];
     private readonly ProgramRelease _program;
     private readonly TimeProvider _time;
@@ -34,11 +34,11 @@ public sealed partial class StoreFormation
     /// <summary>As <see cref="Uplinks.IDatacenterUplink.PendingUpgrade"/>.</summary>
     internal string? PendingUpgrade => _own.HoldsStore ? VersionReport.DescribePending(_record, _program, _time.GetUtcNow()) : null;
 
-    /// <summary>Tells what runs the store, and what its data need. Called on the links' scheduler.</summary>
+    /// <summary>Describes the releases that run the store and the feature levels of its data. Called on the links' scheduler.</summary>
     internal StoreVersion DescribeVersion() => VersionReport.Create(_record, _program, _supported, FindRelease, _time.GetUtcNow());
 
-    /// <summary>Tells what all programs of this datacenter know. Called on the links' scheduler.</summary>
-    /// <param name="level">The highest level that all of them know; 0 while one has not said.</param>
+    /// <summary>Sets the feature level that all programs of this datacenter support. Called on the links' scheduler.</summary>
+    /// <param name="level">The highest common level, or 0 if a silo has not reported.</param>
     internal void ReportSupport(ushort level)
     {
         if (_supported != level)
@@ -49,10 +49,10 @@ public sealed partial class StoreFormation
         }
     }
 
-    /// <summary>Looks whether it is time for the floor to rise. Called on the links' scheduler, now and then.</summary>
+    /// <summary>Checks whether the floor is due to be raised. Called periodically on the links' scheduler.</summary>
     internal void CheckFloors() => Step();
 
-    /// <summary>Raises the floor now, if all datacenters are there and know the level; else without effect. Called on the links' scheduler.</summary>
+    /// <summary>Raises the floor now if all datacenters are connected and support the level. Otherwise does nothing. Called on the links' scheduler.</summary>
     internal void RaiseFloors()
     {
         _isRiseAskedFor = true;
@@ -61,10 +61,10 @@ public sealed partial class StoreFormation
 
     private PeerIdentity Identify(FormationRecord record) => record.ToIdentity() with { FeatureLevel = _program.LinkLevel };
 
-    // No older release has ever run these data: they need not wait until it is certain that none comes back.
+    // No older release has ever used these data, so there is no rollback period to wait for.
     private PendingRise RiseOfNewData() => PendingRise.WithoutWait(_program.Supported, _time.GetUtcNow());
 
-    /// <returns>Whether something was done, so that there may be more to do.</returns>
+    /// <returns>Whether a step was taken, in which case more steps may follow.</returns>
     private async ValueTask<bool> RaiseAsync()
     {
         var isAskedFor = _isRiseAskedFor;
@@ -113,10 +113,10 @@ public sealed partial class StoreFormation
         : identity.FeatureLevel < PeerIdentity.ReleaseLevel ? PeerRelease.Of(identity.FeatureLevel, FeatureFloors.Initial)
         : _releases.GetValueOrDefault(peer);
 
-    /// <summary>Why a program of the first releases may not take part.</summary>
+    /// <summary>Returns the reason why a peer of an early release must be refused, or null.</summary>
     private string? JudgeRelease(PeerIdentity peer)
     {
-        // Data that come anew have no floor yet that would keep their program away from what the store holds; those of a member have said theirs.
+        // A new datacenter has no floor yet that would keep an old program away from the store's data, whereas a member has reported its floor.
         var floors = _record.Floors;
         var needed = peer.Phase == FormationPhase.Member ? floors.Store : floors.Own;
         return peer.FeatureLevel < PeerIdentity.ReleaseLevel && needed > FeatureLevels.Initial
@@ -124,7 +124,7 @@ public sealed partial class StoreFormation
             : null;
     }
 
-    /// <summary>Why no payloads may be exchanged with a peer yet: one of both may not know what the other holds.</summary>
+    /// <summary>Returns the reason why no payloads may be exchanged with a peer yet, if one side may not support the other's data.</summary>
     private string? FindFloorObstacle(PeerIdentity peer)
     {
         if (_program.LinkLevel < PeerIdentity.ReleaseLevel || peer.FeatureLevel < PeerIdentity.ReleaseLevel)

@@ -3,20 +3,20 @@ using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <content>Whether the own data still hold all that was made durable in them: what the other datacenters remember tells.</content>
+/// <content>Detects lost durable writes by comparing the local history with the restore markers that the peers remember.</content>
 public sealed partial class StoreFormation
 {
-    // What each connected peer told last; a part of those in _heard.
+    // The latest history report of each connected peer. The keys are a subset of those in _heard.
     private readonly Dictionary<DatacenterId, PeerHistory> _told = [];
 
-    // What each connected peer remembers of this datacenter, found in the own history.
+    // The marker of this datacenter that each connected peer remembers, once it has been found in the local history.
     private readonly Dictionary<DatacenterId, HistoryMark> _confirmed = [];
 
     // Connected peers that were silent at some time while this datacenter doubted its data. A peer that continues a moment earlier stays in
     // the set, so that datacenters in the same situation reach the same verdict.
     private readonly HashSet<DatacenterId> _silentPeers = [];
 
-    // Peers whose replicas were found to lack what they had acknowledged.
+    // Peers whose replicas have lost entries that they had acknowledged.
     private readonly List<Founder> _forgetful = [];
 
     // Invariant: not null while the home holds a store.
@@ -25,10 +25,10 @@ public sealed partial class StoreFormation
     private string? _forgotten;
     private bool _isMarkDue;
 
-    // Whether the home does not say yet that it has forgotten something: its disk was full.
+    // Whether the outdated flag still has to be written, because the disk was full.
     private bool _isOutdatedUnwritten;
 
-    // A datacenter that has forgotten something, or may have, sends nothing: its votes and acknowledgements could contradict earlier ones.
+    // A datacenter that has lost data, or may have, sends no payloads, because its votes and acknowledgements could contradict earlier ones.
     private bool IsSilent => _doubt is not null || _history?.IsOutdated == true;
 
     /// <inheritdoc/>
@@ -89,29 +89,29 @@ public sealed partial class StoreFormation
             : null;
     }
 
-    /// <summary>Makes another mark, soon: there were writes since the last one. Called on the links' scheduler.</summary>
+    /// <summary>Schedules a new restore marker, because there were writes since the last one. Called on the links' scheduler.</summary>
     internal void Mark()
     {
         _isMarkDue = true;
         Step();
     }
 
-    /// <summary>Tells that the home lacks what was durable in it. Called on the links' scheduler.</summary>
-    /// <param name="reason">What it lacks, in words.</param>
+    /// <summary>Reports that the folder or database has lost durable writes. Called on the links' scheduler.</summary>
+    /// <param name="reason">A description of the loss.</param>
     internal void ReportForgotten(string reason)
     {
         _forgotten ??= reason;
         Step();
     }
 
-    /// <summary>Tells that a replica of another datacenter lacks what it had acknowledged to a leader here. Called on the links' scheduler.</summary>
+    /// <summary>Reports that a replica in another datacenter has lost entries that it acknowledged to a leader here. Called on the links' scheduler.</summary>
     internal void ReportForgetful(DatacenterId peer, ulong incarnation)
     {
         _forgetful.Add(new Founder(peer, incarnation));
         Step();
     }
 
-    /// <summary>Begins another start in the history of the home, unless that has forgotten something or may have.</summary>
+    /// <summary>Adds a new start to the history, unless the folder or database has lost data or may have.</summary>
     private async ValueTask BeginHistoryAsync()
     {
         var stored = await _home.ReadHistoryAsync();
@@ -155,8 +155,8 @@ public sealed partial class StoreFormation
     private static string OutdatedText =>
         "its data were put back to an earlier time, so it has forgotten votes and writes that it acknowledged; it joins anew when every bucket has a majority of members that have not";
 
-    /// <summary>Compares what the peers remember with what is here, and takes their marks down.</summary>
-    /// <returns>Whether something was done, so that there may be more to do.</returns>
+    /// <summary>Compares the markers that the peers remember with the local history, and records the peers' own markers.</summary>
+    /// <returns>Whether a step was taken, in which case more steps may follow.</returns>
     private async ValueTask<bool> CompareAsync()
     {
         var history = _history;
@@ -184,7 +184,7 @@ public sealed partial class StoreFormation
             var reason = $"{name} remembers {mark} of it, which is not in {_home.RecordPath} any more";
             if (!isHarmless)
             {
-                // Another silo that shares the home may hold the links by now, and have begun a start of its own: then this one is about to hear of it.
+                // Another silo that shares the database may have taken over the links and added its own start. This silo will then find out shortly.
                 return (await _home.ReadHistoryAsync())?.Holds(mark) != true && await TurnOutdatedAsync(reason);
             }
 
@@ -194,7 +194,7 @@ public sealed partial class StoreFormation
             }
         }
 
-        // All of it is decided before anything is awaited: peers come and go meanwhile.
+        // Decide everything before the first await, because peers can connect and disconnect during it.
         var verdict = _doubt is null ? DoubtVerdict.Wait : DoubtDecider.Decide(history.IsClosed, _own.Datacenter, Topology, _heard, _told, _silentPeers.Count);
         if (verdict == DoubtVerdict.JoinAnew)
         {
@@ -235,7 +235,7 @@ public sealed partial class StoreFormation
             }
             catch (Exception reason) when (reason is DiskFullException or StoreException { Code: ErrorCode.DiskFull })
             {
-                // Nothing of it was recorded.
+                // Nothing was recorded, so keep the changes for the next attempt.
                 _forgetful.AddRange(forgetful);
                 _isMarkDue = true;
                 throw;
@@ -266,9 +266,10 @@ public sealed partial class StoreFormation
         return isNews;
     }
 
-    private bool IsPresent(Founder incarnation) => _book.Members.Any(member => member.Datacenter == incarnation.Datacenter && member.Current == incarnation.Incarnation);
+    private bool IsPresent(Founder incarnation) =>
+        _book.Members.Any(member => member.Datacenter == incarnation.Datacenter && member.Current == incarnation.Incarnation);
 
-    /// <returns>Whether a peer is to be told something new.</returns>
+    /// <returns>Whether there is something new to report to a peer.</returns>
     private bool TakeConfirmed()
     {
         var isNews = false;
@@ -294,19 +295,19 @@ public sealed partial class StoreFormation
         }
     }
 
-    /// <summary>Notes, durably, that the home has forgotten something. What may have spoken for it is ended.</summary>
+    /// <summary>Durably records that the folder or database has lost data, and stops everything that may have acted on it.</summary>
     private async ValueTask<bool> TurnOutdatedAsync(string reason)
     {
         if (HistoryComparison.IsHarmless(Topology))
         {
-            // No majority is left that could take this datacenter in anew, and none is needed: a new start opens what is there.
+            // The remaining datacenters have no majority to readmit this one, and that is unnecessary: a restart simply opens the existing data.
             LogAccepted(_logger, _own.Name, reason);
             throw new StoreException(ErrorCode.DataOutdated, $"{_own.Name} was put back to an earlier time and has to start again: {reason}.");
         }
 
         LogOutdated(_logger, _own.Name, reason);
 
-        // Silent first, for a write can take long: no link is up from here on.
+        // Go silent first, because the write can take a long time. No link is up from here on.
         var outdated = _history!.ToOutdated();
         (_history, _doubt, _waitsFor) = (outdated, null, OutdatedText);
         OwnChanged?.Invoke(this, EventArgs.Empty);
@@ -340,7 +341,7 @@ public sealed partial class StoreFormation
         string end;
         try
         {
-            // The store keeps the topology that it was created with, whether or not the settings say it again.
+            // The store keeps its topology, whether or not the settings repeat it.
             end = await _home.StartAnewAsync(new FormationRecord
             {
                 Datacenter = _record.Datacenter,
@@ -352,12 +353,13 @@ public sealed partial class StoreFormation
         }
         catch (StoreException reason) when (reason.Code == ErrorCode.DataFolderInUse)
         {
-            // Other silos see in the home that it is outdated, and end.
+            // The other silos will see that the database is outdated, and stop.
             (_waitsFor, _triesAgain) = ($"its old data can be removed: {reason.Message}", true);
             return false;
         }
 
         LogJoinsAnew(_logger, _own.Name, _own.Incarnation, end);
-        throw new StoreException(ErrorCode.DataOutdated, $"{_own.Name} has to start anew: its outdated data are out of the way, and it joins the store under a new incarnation.");
+        throw new StoreException(
+            ErrorCode.DataOutdated, $"{_own.Name} has to start anew: its outdated data are out of the way, and it joins the store under a new incarnation.");
     }
 }

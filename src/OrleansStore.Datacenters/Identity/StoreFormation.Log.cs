@@ -34,13 +34,17 @@ public sealed partial class StoreFormation
         + "Acknowledged writes may be missing")]
     private static partial void LogAcceptedByOperator(ILogger logger, string own);
 
-    [LoggerMessage(6108, LogLevel.Warning, "{Own} goes on with data that were put back to an earlier time: {Reason}. No bucket has more than two replicas, so the other one, if there is one, has everything")]
+    [LoggerMessage(
+        6108, LogLevel.Warning,
+        "{Own} goes on with data that were put back to an earlier time: {Reason}. No bucket has more than two replicas, so the other one, if there is one, has everything")]
     private static partial void LogAccepted(ILogger logger, string own, string reason);
 
     [LoggerMessage(6109, LogLevel.Warning, "{Own} has no room to record what it has heard of the other datacenters; it tries again: {Reason}")]
     private static partial void LogNoRoom(ILogger logger, string own, string reason);
 
-    [LoggerMessage(6110, LogLevel.Information, "{Own}: all datacenters run releases that know feature level {Level}. The data rise to it after {Due}, or with `ostore upgrade finalize`; until then the release before may come back")]
+    [LoggerMessage(
+        6110, LogLevel.Information,
+        "{Own}: all datacenters run releases that know feature level {Level}. The data rise to it after {Due}, or with `ostore upgrade finalize`; until then the release before may come back")]
     private static partial void LogRiseBegins(ILogger logger, string own, ushort level, DateTimeOffset due);
 
     [LoggerMessage(EventId = 6111, Message = "{Own}: the data are at feature level {Level} from now on; releases before {Release} cannot open them")]

@@ -9,7 +9,7 @@ public sealed partial class StoreFormation
 {
     private static readonly TimeSpan AttemptInterval = TimeSpan.FromSeconds(1);
 
-    // Whether the last step found no room on the disk, or something else that passes; and when the next attempt is due.
+    // Whether the last step failed because of a full disk or another transient problem, and when the next attempt is due.
     private bool _lacksRoom;
     private bool _triesAgain;
     private MonotonicTime _nextAttempt;
@@ -36,8 +36,7 @@ public sealed partial class StoreFormation
         }
     }
 
-    /// <summary>Tells that the replicas of a joining folder have caught up and that consensus has taken them in everywhere: it is a member from now
-    /// on.</summary>
+    /// <summary>Makes a joining folder a member. Called once its replicas have caught up and have been added to all their Raft groups.</summary>
     /// <remarks>Called on the links' scheduler. Durable on completion.</remarks>
     /// <exception cref="InvalidOperationException">The folder is not joining.</exception>
     /// <exception cref="IOException">The operating system failed, now or at an earlier step.</exception>
@@ -59,7 +58,7 @@ public sealed partial class StoreFormation
         return completed;
     }
 
-    // Steps follow one another: the next is decided from what is durable, never beside a write that is under way.
+    // Steps run one at a time. Each is decided from the durable state, never concurrently with a write.
     private void Step()
     {
         _mustStepAgain = true;
@@ -84,7 +83,7 @@ public sealed partial class StoreFormation
         }
         catch (Exception exception) when (_own.HoldsStore && exception is DiskFullException or StoreException { Code: ErrorCode.DiskFull })
         {
-            // The home is as it was: a file is replaced only when all of the new one is there. The links stay, and their ticks try again.
+            // The stored state is unchanged, because a file is replaced only once the new one is complete. The links stay up, and their ticks retry the step.
             if (!_lacksRoom)
             {
                 _lacksRoom = true;
@@ -100,7 +99,7 @@ public sealed partial class StoreFormation
         }
         catch (Exception exception)
         {
-            // What the folder holds now is not known, or it must not be used any more: only a new start can go on. Nothing more is decided, and no link is up from here on.
+            // The stored state is unknown or must not be used any more, so only a restart can continue. No further step runs, and no link is up from here on.
             if (exception is StoreException { IsTransient: true, Code: ErrorCode.Unavailable })
             {
                 // Only a shared database passes an outage on. SharedUplink opens a new formation when the database is back.
@@ -123,7 +122,7 @@ public sealed partial class StoreFormation
         _isStepping = false;
     }
 
-    /// <returns>Whether something was done, so that there may be more to do.</returns>
+    /// <returns>Whether a step was taken, in which case more steps may follow.</returns>
     private async ValueTask<bool> StepAsync()
     {
         if (_joinCompleted is { } completed)
@@ -137,14 +136,14 @@ public sealed partial class StoreFormation
 
         if (_own.HoldsStore)
         {
-            // Whether anything was forgotten comes before what can wait for room on the disk.
+            // Check for lost data before the steps that can wait for free disk space.
             return await LearnAsync() || await CompareAsync() || await RaiseAsync() || await AgreeAsync();
         }
 
         var decision = FormationDecider.Decide(_own, _peers, _heard);
         if (!IsFirstTopology && decision.Kind is FormationStep.Propose or FormationStep.Promise)
         {
-            // A topology that was changed is that of a store: an empty folder that knows it joins, and founds nothing.
+            // A changed topology belongs to an existing store, so an empty folder with that topology must join instead of founding a store.
             decision = FormationDecision.Wait("a datacenter that holds the store must be reached");
         }
 
@@ -152,7 +151,7 @@ public sealed partial class StoreFormation
         {
             if (_waitsFor != decision.Reason)
             {
-                // The first reason says that somebody is missing; those that follow are steps on the way.
+                // Only the first reason, which names the missing peers, is logged at Information level. Later reasons are intermediate steps.
                 LogWaits(_logger, _isWaitTold ? LogLevel.Debug : LogLevel.Information, _own.Name, decision.Reason);
                 (_waitsFor, _isWaitTold) = (decision.Reason, true);
             }
@@ -183,7 +182,7 @@ public sealed partial class StoreFormation
         return true;
     }
 
-    /// <summary>Takes down incarnations that are new.</summary>
+    /// <summary>Records new incarnations.</summary>
     private async ValueTask<bool> LearnAsync()
     {
         var book = _book.Learn(_heard.Values);
@@ -208,7 +207,7 @@ public sealed partial class StoreFormation
         _record = record;
     }
 
-    /// <summary>Makes the folder ready for its store, if it holds one; ends what a crash has interrupted.</summary>
+    /// <summary>Sets up the folder for its store, if it holds one. This also completes a set-up that a crash interrupted.</summary>
     private async ValueTask SetUpAsync()
     {
         var identity = _record.ToIdentity();
@@ -227,7 +226,7 @@ public sealed partial class StoreFormation
             await SaveAsync(_record with { IsSetUp = true });
         }
 
-        // Before anybody hears of this start.
+        // This start must be durable before any peer learns of it.
         await BeginHistoryAsync();
     }
 

@@ -5,16 +5,16 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <content>The topology is agreed on by a register of its own, without any bucket; the rules are those of <see cref="EpochRegister"/>.</content>
+/// <content>Agrees on the topology through a dedicated register that does not depend on any bucket. The protocol is in <see cref="EpochRegister"/>.</content>
 public sealed partial class StoreFormation : IRosterExchange
 {
-    // Longer than datacenters take to write a file and to hear of each other.
+    // Longer than the datacenters need to write a file and exchange messages.
     private static readonly TimeSpan AttemptPatience = TimeSpan.FromSeconds(1);
 
-    // A new store rises to the feature level of its release by itself, with the next look at that.
+    // A new store raises its feature level to that of its release automatically, at the next periodic check.
     private static readonly TimeSpan FloorPatience = TimeSpan.FromSeconds(3);
 
-    // What peers told since the last step. Invariant: touched on the links' scheduler only, like all that follows.
+    // The register states received since the last step. Invariant: this field and those below are accessed only on the links' scheduler.
     private readonly Dictionary<DatacenterId, (ReplicaId Id, RegisterState State)> _unheard = [];
     private EpochRegister? _register;
     private TopologyChange? _change;
@@ -28,7 +28,7 @@ public sealed partial class StoreFormation : IRosterExchange
     public event EventHandler? TopologyChanged;
 
     /// <inheritdoc/>
-    // While nobody has tried to change the topology there is nothing to tell.
+    // There is nothing to send until a topology change has been attempted.
     public RegisterState? Register => _record.Register is null || IsSilent ? null : _register?.Durable;
 
     Roster IRosterExchange.Roster => Roster.Of(_own.HoldsStore ? _own.StoreId : StoreId.None, Topology, _own.Datacenter);
@@ -46,7 +46,7 @@ public sealed partial class StoreFormation : IRosterExchange
         ArgumentNullException.ThrowIfNull(peer);
         if (peer.HoldsStore)
         {
-            // Also where this folder is about to join that store: nobody says it again.
+            // Keep the state even if this folder has not joined the store yet, because the peer will not send it again.
             _unheard[peer.Datacenter] = (ReplicaId.Create(peer.Datacenter.Value, peer.Incarnation), register);
             Step();
         }
@@ -59,7 +59,7 @@ public sealed partial class StoreFormation : IRosterExchange
     }
 
     /// <summary>Changes the topology. Called on the links' scheduler.</summary>
-    /// <param name="change">The wish; whoever made it watches it.</param>
+    /// <param name="change">The requested change, whose completion the caller observes.</param>
     internal void Change(TopologyChange change)
     {
         if (_change is not null)
@@ -72,7 +72,7 @@ public sealed partial class StoreFormation : IRosterExchange
         Step();
     }
 
-    /// <summary>Gives a wish up. It may come true all the same.</summary>
+    /// <summary>Abandons a requested change. It may still take effect.</summary>
     internal void GiveUp(TopologyChange change)
     {
         if (_change == change)
@@ -84,9 +84,10 @@ public sealed partial class StoreFormation : IRosterExchange
 
     /// <summary>The datacenters that can be reached, this one included, and the topology that each has on its disk. Called on the links' scheduler.</summary>
     internal IReadOnlyDictionary<DatacenterId, Epoch> ListEpochs() =>
-        _heard.Where(static peer => peer.Value.HoldsStore).Select(static peer => (peer.Key, peer.Value.Epoch)).Append((_own.Datacenter, _own.Epoch)).ToDictionary();
+        _heard.Where(static peer => peer.Value.HoldsStore).Select(static peer => (peer.Key, peer.Value.Epoch))
+            .Append((_own.Datacenter, _own.Epoch)).ToDictionary();
 
-    /// <returns>Whether something was done, so that there may be more to do.</returns>
+    /// <returns>Whether a step was taken, in which case more steps may follow.</returns>
     private async ValueTask<bool> AgreeAsync()
     {
         if (IsRemoved)
@@ -96,11 +97,12 @@ public sealed partial class StoreFormation : IRosterExchange
 
         if (IsSilent || _record.Floors.Store < FeatureLevels.Coordination)
         {
-            // Some datacenter may run a release that could not follow. A new store is there in a moment.
+            // A datacenter may be running a release that does not support topology changes. A new store reaches the required level within moments.
             if (_change is { } early && _now >= _refuseAt)
             {
                 _change = null;
-                early.Refuse(new StoreException(ErrorCode.NotUpgraded, "The data of the store are not at the feature level of this release yet: finish the upgrade first."));
+                early.Refuse(new StoreException(
+                    ErrorCode.NotUpgraded, "The data of the store are not at the feature level of this release yet: finish the upgrade first."));
             }
 
             return false;
@@ -154,7 +156,10 @@ public sealed partial class StoreFormation : IRosterExchange
         return true;
     }
 
-    /// <summary>Brings the register back, or begins with what the founders agreed on. Whoever joined later is told by a peer what is in force, and has no part in its choice.</summary>
+    /// <summary>
+    /// Restores the register, or creates it from the founders' topology. A datacenter that joined later gets the current value from a peer, and is not an
+    /// acceptor for it.
+    /// </summary>
     private async ValueTask<EpochRegister?> CreateRegisterAsync()
     {
         var state = _record.Register;
@@ -172,7 +177,10 @@ public sealed partial class StoreFormation : IRosterExchange
         }
 
         state ??= IsFirstTopology
-            ? new RegisterState(_record.Topology.Epoch, new RegisterValue(_own.Founders.Select(static founder => ReplicaId.Create(founder.Datacenter.Value, founder.Incarnation)), _record.Topology.Encode()))
+            ? new RegisterState(
+                _record.Topology.Epoch,
+                new RegisterValue(_own.Founders.Select(static founder => ReplicaId.Create(founder.Datacenter.Value, founder.Incarnation)),
+                _record.Topology.Encode()))
             : null;
         return state is null ? null : new EpochRegister(ReplicaId.Create(_own.Datacenter.Value, _own.Incarnation), state, AttemptPatience, _random);
     }
@@ -182,7 +190,7 @@ public sealed partial class StoreFormation : IRosterExchange
         var topology = _record.Topology;
         if (register.State.Epoch != topology.Epoch || register.IsProposing)
         {
-            // What was chosen is written down first.
+            // The chosen value must be persisted first.
             return;
         }
 
@@ -195,12 +203,13 @@ public sealed partial class StoreFormation : IRosterExchange
                 {
                     if (!register.TryPropose(_now, new RegisterValue(FindAcceptors(next), EncodeForRegister(next))))
                     {
-                        throw new StoreException(ErrorCode.Unavailable, $"{_own.Name} has no part in the choice of topologies yet; ask another datacenter.", isTransient: true);
+                        throw new StoreException(
+                            ErrorCode.Unavailable, $"{_own.Name} has no part in the choice of topologies yet; ask another datacenter.", isTransient: true);
                     }
                 }
                 else if (register.IsSettled || IsFirstTopology)
                 {
-                    // Fewer could be lost together, and the others would not know of it.
+                    // Complete only once a majority has it. A minority could be lost together, and the others would not know of the change.
                     _change = null;
                     change.Complete(topology);
                 }
@@ -213,8 +222,8 @@ public sealed partial class StoreFormation : IRosterExchange
         }
         else if (IsFirstAcceptor(register))
         {
-            // Datacenters that came, or came back with another folder, have a part in the next choice once they hold this topology: else the last of those that founded the store could not be replaced. Who was lost
-            // stays among them until then, for fewer would not do with fewer.
+            // New and replaced datacenters become acceptors once they hold this topology. Otherwise the last founders could never be replaced. A lost acceptor
+            // stays in the set until then, if removing it would reduce the number of failures that can be tolerated.
             var (acceptors, present) = (FindAcceptors(topology), register.State.Value.Acceptors);
             if (CanLose(acceptors.Length) >= CanLose(present.Length) && !acceptors.SequenceEqual(present))
             {
@@ -223,10 +232,14 @@ public sealed partial class StoreFormation : IRosterExchange
         }
     }
 
-    /// <summary>Who is to choose the topology after <paramref name="next"/>: of each datacenter in it the folder that takes part in the present choice; where that was replaced, the new one, once it is a member and
-    /// holds the present topology.</summary>
-    /// <remarks>One that never comes, because its address was wrong, is never among them: else it could keep a majority from taking it out again. One that is drained, and may be lost, is among them only where without it
-    /// fewer others could be lost.</remarks>
+    /// <summary>
+    /// Returns the acceptors that will choose the topology after <paramref name="next"/>. For each of its datacenters, this is the folder that is currently an
+    /// acceptor, or a new folder once that is a member and holds the current topology.
+    /// </summary>
+    /// <remarks>
+    /// A datacenter that never connects, for example because its address was wrong, is never an acceptor. Otherwise it could prevent the majority needed to
+    /// remove it. A draining datacenter may be lost, so it is an acceptor only if fewer failures could be tolerated without it.
+    /// </remarks>
     private ReplicaId[] FindAcceptors(Topology next)
     {
         var present = _register!.State.Value;
@@ -243,17 +256,22 @@ public sealed partial class StoreFormation : IRosterExchange
         return [.. (CanLose(staying.Count) >= CanLose(found.Count) ? staying : found).Order()];
     }
 
-    /// <summary>The folders of all datacenters, if each is a member and holds the present topology; else none. One that joins may not have heard of the latest topology yet.</summary>
+    /// <summary>
+    /// Returns the folders of all datacenters if each is a member and holds the current topology, and an empty array otherwise. A joining folder may not have
+    /// the latest topology yet.
+    /// </summary>
     private ReplicaId[] ListAllMembers()
     {
         var topology = _record.Topology;
-        ReplicaId[] members = [.. _book.Members.Where(member => topology.Find(member.Datacenter) is not null && HoldsTopology(member)).Select(static member => member.Replica)];
+        ReplicaId[] members =
+            [.. _book.Members.Where(member => topology.Find(member.Datacenter) is not null && HoldsTopology(member)).Select(static member => member.Replica)];
         return members.Length == topology.Datacenters.Length ? members : [];
     }
 
     private bool HoldsTopology(MemberIncarnation member) => member.Datacenter == _own.Datacenter
         ? _own.Phase == FormationPhase.Member
-        : _heard.TryGetValue(member.Datacenter, out var peer) && peer.Incarnation == member.Current && peer.Phase == FormationPhase.Member && peer.Epoch == _record.Topology.Epoch;
+        : _heard.TryGetValue(member.Datacenter, out var peer) && peer.Incarnation == member.Current
+            && peer.Phase == FormationPhase.Member && peer.Epoch == _record.Topology.Epoch;
 
     /// <exception cref="StoreException">The topology is too large for the register.</exception>
     private static byte[] EncodeForRegister(Topology topology)
@@ -266,10 +284,12 @@ public sealed partial class StoreFormation : IRosterExchange
 
     private static int CanLose(int acceptors) => (acceptors - 1) / 2;
 
-    // One proposes, so that they do not disturb each other. Whoever is wrong about who is the first disturbs for a moment.
+    // Only one acceptor proposes, so that proposals do not compete. A wrong view of which one is first causes only brief contention.
     private bool IsFirstAcceptor(EpochRegister register) => register.IsOrphaned
         ? ListAllMembers()[0] == register.Id
-        : register.State.Value.Acceptors.FirstOrDefault(acceptor => acceptor == register.Id || (_heard.TryGetValue(new DatacenterId(acceptor.Datacenter), out var peer) && peer.Incarnation == acceptor.Incarnation)) == register.Id;
+        : register.State.Value.Acceptors.FirstOrDefault(acceptor =>
+            acceptor == register.Id
+            || (_heard.TryGetValue(new DatacenterId(acceptor.Datacenter), out var peer) && peer.Incarnation == acceptor.Incarnation)) == register.Id;
 
     /// <returns>False if the topology in <paramref name="register"/> no longer has this datacenter. Nothing is saved then.</returns>
     private async ValueTask<bool> TrySaveAsync(RegisterState register)
@@ -290,13 +310,17 @@ public sealed partial class StoreFormation : IRosterExchange
 
         _peers = PeersOf(_record);
         _own = Identify(_record);
-        LogTopology(_logger, _own.Name, topology.Epoch, string.Join(", ", topology.Datacenters.Select(static datacenter => datacenter.IsDraining ? $"{datacenter.Name} (draining)" : datacenter.Name)));
+        LogTopology(
+            _logger, _own.Name, topology.Epoch,
+            string.Join(", ", topology.Datacenters.Select(static datacenter =>
+            datacenter.IsDraining ? $"{datacenter.Name} (draining)" : datacenter.Name)));
         TopologyChanged?.Invoke(this, EventArgs.Empty);
         return true;
     }
 
     private static Dictionary<DatacenterId, string> PeersOf(FormationRecord record) =>
-        record.Topology.Datacenters.Where(datacenter => datacenter.Id != record.Datacenter).ToDictionary(datacenter => datacenter.Id, datacenter => datacenter.Name);
+        record.Topology.Datacenters.Where(datacenter => datacenter.Id != record.Datacenter)
+            .ToDictionary(datacenter => datacenter.Id, datacenter => datacenter.Name);
 
     [LoggerMessage(6120, LogLevel.Information, "{Own} holds the topology of epoch {Epoch}: {Datacenters}")]
     private static partial void LogTopology(ILogger logger, string own, Epoch epoch, string datacenters);

@@ -6,12 +6,13 @@ using OrleansStore.Storage.Folders;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>Brings a data folder to its store, and keeps book of who the members are: makes the decider's steps durable, then tells the peers.</summary>
+/// <summary>
+/// Runs cluster bootstrap (formation) for a data folder and tracks the members of its store. It makes each step durable before announcing it to the peers.
+/// </summary>
 /// <remarks>
-/// <para>Order of what becomes durable: the incarnation, before any hello carries it; each step, before any hello tells of it; the record of a store that is
-/// held, before
-/// <c>store.json</c> and the log are set up; that they were set up, before anything is served.</para>
-/// <para>Calls of <see cref="IHelloExchange"/> come on the links' scheduler, and the files are written from there. Properties are safe from any thread.</para>
+/// <para>The order of durability is as follows. The incarnation is durable before any hello carries it, and so is each step. The record of a held store is
+/// durable before <c>store.json</c> and the log are set up. The completion of that set-up is durable before anything is served.</para>
+/// <para><see cref="IHelloExchange"/> is called on the links' scheduler, which also writes the files. Properties are safe to read from any thread.</para>
 /// </remarks>
 public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
 {
@@ -57,13 +58,15 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
     /// <summary>The topology of the store; before it is formed, the one that the settings propose.</summary>
     public Topology Topology => _record.Topology;
 
-    /// <summary>Completes when the folder holds a store and is set up for it. Fails if its files cannot be written: then the process must not go on.</summary>
+    /// <summary>
+    /// Completes when the folder holds a store and is set up for it. Faults if its files cannot be written, in which case the process must not continue.
+    /// </summary>
     public Task<PeerIdentity> Formed => _formed.Task;
 
-    /// <summary>What the formation waits for, in words; empty once there is a store.</summary>
+    /// <summary>A description of what the bootstrap is waiting for. Empty once there is a store.</summary>
     public string WaitsFor => _waitsFor;
 
-    /// <summary>Whether a step could not be made durable: nothing more is decided.</summary>
+    /// <summary>Whether a step could not be made durable. No further steps run after that.</summary>
     public bool HasFailed => _failure is not null;
 
     /// <inheritdoc/>
@@ -72,19 +75,20 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
     /// <inheritdoc/>
     public ImmutableArray<Founder> Founders => _own.HoldsStore ? _own.Founders : [];
 
-    /// <summary>Reads what the folder is; makes an empty one an incarnation; ends a set-up that a crash interrupted.</summary>
-    /// <param name="files">The file port that <paramref name="folder"/> was opened with.</param>
+    /// <summary>Reads the folder's state, assigns an incarnation to an empty folder, and completes a set-up that a crash interrupted.</summary>
+    /// <param name="files">The file system that <paramref name="folder"/> was opened with.</param>
     /// <param name="folder">The locked data folder; owned by the caller.</param>
-    /// <param name="configured">The topology that the settings say. Its facts take effect at first creation only.</param>
+    /// <param name="configured">The topology from the settings. It takes effect only when the store is created.</param>
     /// <param name="datacenter">This datacenter's number in <paramref name="configured"/>.</param>
-    /// <param name="random">Draws incarnations and store ids: in production a cryptographic source, since these must never repeat.</param>
-    /// <param name="logger">Where the steps are logged.</param>
+    /// <param name="random">Generates incarnations and store ids. They must never repeat, so production uses a cryptographic source.</param>
+    /// <param name="logger">The logger.</param>
     /// <param name="time">The wall clock.</param>
     /// <exception cref="ArgumentException">The topology has no such datacenter.</exception>
-    /// <exception cref="StoreException"><see cref="ErrorCode.IdentityMismatch"/>: the folder belongs to another datacenter, or the store was created with
-    /// other facts than the settings say, each
-    /// named with both values; or <see cref="ErrorCode.UnsupportedFormat"/>.</exception>
-    /// <exception cref="CorruptionException">A file is damaged, or one of those that belong together is gone.</exception>
+    /// <exception cref="StoreException">
+    /// <see cref="ErrorCode.IdentityMismatch"/> if the folder belongs to another datacenter or the store was created with different settings. The message lists
+    /// both values of each difference. <see cref="ErrorCode.UnsupportedFormat"/> if the data need a newer release.
+    /// </exception>
+    /// <exception cref="CorruptionException">A file is damaged, or a file that belongs with the others is missing.</exception>
     /// <exception cref="IOException">The operating system failed.</exception>
     public static async ValueTask<StoreFormation> OpenAsync(
         IFileSystem files, DataFolder folder, Topology configured, DatacenterId datacenter, IRandomSource random, ILogger logger, TimeProvider time)
@@ -94,12 +98,12 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
         return await OpenAsync(new FolderFormationHome(files, folder), configured, datacenter, random, logger, time, ProgramRelease.Current);
     }
 
-    /// <summary>The same with the system's wall clock.</summary>
+    /// <summary>Opens a folder with the system's wall clock.</summary>
     public static ValueTask<StoreFormation> OpenAsync(
         IFileSystem files, DataFolder folder, Topology configured, DatacenterId datacenter, IRandomSource random, ILogger logger) =>
         OpenAsync(files, folder, configured, datacenter, random, logger, TimeProvider.System);
 
-    /// <summary>The same for any home: a locked folder, or a claimed database.</summary>
+    /// <summary>Opens any home, which is a locked folder or a claimed database.</summary>
     internal static async ValueTask<StoreFormation> OpenAsync(
         IFormationHome home, Topology configured, DatacenterId datacenter, IRandomSource random, ILogger logger, TimeProvider time, ProgramRelease program)
     {
@@ -121,7 +125,7 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
             Phase = FormationPhase.Empty,
             Topology = configured,
 
-            // A home that is to join its store anew remembers the topology of that as long as nobody asks for another one.
+            // A home that is about to rejoin its store keeps that store's topology, unless the settings specify a different one.
             Known = stored?.Topology.Hash == configured.Hash ? stored.Known : [],
         };
         if (!isFixed)
@@ -146,7 +150,7 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
 
         if (peer.FeatureLevel < PeerIdentity.HistoryLevel && _history?.MarkOf(peer.Datacenter, peer.Incarnation) == HistoryMark.Unreachable)
         {
-            // Later releases are told, and see to it themselves.
+            // Later releases receive this in the history report and handle it themselves.
             return $"incarnation {peer.Incarnation} of {peer.Name} lacks entries that it had acknowledged; empty its folder or database, and it joins anew";
         }
 
@@ -155,13 +159,15 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
             return tooOld;
         }
 
-        // A second process with another folder, started by mistake, must not retire a member that is alive. One that is not alive is soon found to be silent.
+        // A second process that was started by mistake with another folder must not retire a live member. A dead member's link soon times out.
         return _heard.TryGetValue(peer.Datacenter, out var present) && present.HoldsStore && present.Incarnation != peer.Incarnation
             ? $"incarnation differs: {peer.Name} comes with {peer.Incarnation}, while {present.Incarnation} is connected"
             : IdentityComparison.FirstDifference(_own, peer) is { } difference ? difference + FindSettings(peer) : null;
     }
 
-    /// <summary>Names the settings with which an empty folder could join the store of a peer; an empty text where it need not, or none would do.</summary>
+    /// <summary>
+    /// Describes the settings with which an empty folder could join a peer's store. Returns an empty string if that is unnecessary or no settings would work.
+    /// </summary>
     private string FindSettings(PeerIdentity peer)
     {
         if (_own.Phase != FormationPhase.Empty || !peer.HoldsStore || !BucketCount.TryCreate(peer.BucketCount, out _))
@@ -171,7 +177,8 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
 
         foreach (var primary in Topology.Datacenters.Select(datacenter => datacenter.Id).Prepend(DatacenterId.None))
         {
-            var created = Topology.Create(new TopologyDraft { Datacenters = Topology.Datacenters, BucketCount = peer.BucketCount, PrimaryDatacenter = primary });
+            var created = Topology.Create(
+                new TopologyDraft { Datacenters = Topology.Datacenters, BucketCount = peer.BucketCount, PrimaryDatacenter = primary });
             if (created.Hash == peer.TopologyHash)
             {
                 var name = Topology.Find(primary)?.Name;

@@ -2,14 +2,16 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>A wish to change the topology, until that is agreed.</summary>
-/// <param name="apply">Gives the topology that is to follow another one; that one itself where it is as wished. It may be asked again, of a later one, and throws a <see cref="StoreException"/> where the wish cannot be
-/// granted.</param>
+/// <summary>A requested topology change that is waiting for agreement.</summary>
+/// <param name="apply">
+/// Returns the successor of a topology, or the same instance if it already satisfies the request. It may be called again with a later topology, and throws a
+/// <see cref="StoreException"/> if the request cannot be satisfied.
+/// </param>
 internal sealed class TopologyChange(Func<Topology, Topology> apply)
 {
     private readonly TaskCompletionSource<Topology> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Gives the topology that is as wished, once a majority of the datacenters that agree on the next one have it on their disks.</summary>
+    /// <summary>Completes with the resulting topology once it is durable on a majority of the datacenters that choose the next one.</summary>
     public Task<Topology> Done => _done.Task;
 
     public Topology Apply(Topology topology) => apply(topology);

@@ -2,10 +2,10 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>Compares the topology that a store was created with to what the settings of a later start say.</summary>
+/// <summary>Compares the topology that a store was created with to the settings of a later start.</summary>
 internal static class TopologyComparison
 {
-    /// <summary>Says what differs, one phrase with both values per fact; empty if nothing does.</summary>
+    /// <summary>Returns one phrase with both values for each difference. The list is empty if there is none.</summary>
     public static IReadOnlyList<string> Differences(Topology stored, Topology configured)
     {
         List<string> differences = [];
@@ -27,5 +27,6 @@ internal static class TopologyComparison
     private static string Primary(Topology topology) => topology.Find(topology.Goal.PrimaryDatacenter)?.Name ?? "none (by the ring)";
 
     private static string Datacenters(Topology topology) =>
-        string.Join(' ', topology.Datacenters.Select(datacenter => $"{datacenter.Name}={datacenter.Id}{(datacenter.Weight == 1 ? string.Empty : $" (weight {datacenter.Weight})")}"));
+        string.Join(' ', topology.Datacenters.Select(datacenter =>
+            $"{datacenter.Name}={datacenter.Id}{(datacenter.Weight == 1 ? string.Empty : $" (weight {datacenter.Weight})")}"));
 }

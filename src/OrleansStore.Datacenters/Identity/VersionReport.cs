@@ -3,16 +3,17 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Identity;
 
-/// <summary>What the formation record and the other datacenters' words say of an upgrade, for people.</summary>
+/// <summary>Describes the state of an upgrade for operators, based on the formation record and the peers' reports.</summary>
 internal static class VersionReport
 {
-    /// <summary>Puts together what is known.</summary>
+    /// <summary>Creates the report.</summary>
     /// <param name="record">The record of this datacenter.</param>
     /// <param name="program">This program.</param>
-    /// <param name="supported">What all programs of this datacenter know; 0 while that is not known.</param>
-    /// <param name="find">Finds what another datacenter has said; null for nothing.</param>
+    /// <param name="supported">The highest level that all programs of this datacenter support, or 0 if it is unknown.</param>
+    /// <param name="find">Returns the report of another datacenter, or null if there is none.</param>
     /// <param name="now">The wall clock.</param>
-    public static StoreVersion Create(FormationRecord record, ProgramRelease program, ushort supported, Func<DatacenterId, PeerRelease?> find, DateTimeOffset now)
+    public static StoreVersion Create(
+        FormationRecord record, ProgramRelease program, ushort supported, Func<DatacenterId, PeerRelease?> find, DateTimeOffset now)
     {
         var own = new PeerRelease(supported, record.Floors.Own, record.Floors.Store, 0, program.Name);
         return new StoreVersion(record.Topology.Find(record.Datacenter)!.Name, record.Floors.Store, program.Supported, [
@@ -23,7 +24,7 @@ internal static class VersionReport
         };
     }
 
-    /// <summary>Says that an upgrade is not finished; null where it is, or is about to be.</summary>
+    /// <summary>Returns a message about an unfinished upgrade, or null if the upgrade is finished or about to be.</summary>
     public static string? DescribePending(FormationRecord record, ProgramRelease program, DateTimeOffset now)
     {
         if (!IsWaiting(record, program, now))
@@ -37,7 +38,7 @@ internal static class VersionReport
         return $"The data are still at feature level {record.Floors.Own}, so that the release before can come back. {rise}.";
     }
 
-    // The level of new data rises at once: no older release has used them.
+    // New data are upgraded immediately, because no older release has used them.
     private static bool IsWaiting(FormationRecord record, ProgramRelease program, DateTimeOffset now) =>
         record.Floors.Own < program.Supported && record.Rise.DueLevel(now) == 0;
 
