@@ -19,14 +19,14 @@ namespace OrleansStore.Datacenters.Links;
 ///      8    4  CRC32C of bytes [0, 8) and of the payload
 ///     12    n  payload
 /// </code>
-/// Length, type, version and flags are judged as soon as the header is there: a peer that claims 2 GiB is not waited for.
+/// Length, type, version and flags are validated as soon as the header has arrived, so a frame that claims 2 GiB is rejected without waiting for it.
 /// </remarks>
 internal static class FrameFormat
 {
     public const int HeaderBytes = 12;
     public const byte Version = 1;
 
-    /// <summary>Bounds what a peer can make this process buffer before it has said who it is.</summary>
+    /// <summary>Limits how much a peer can make this process buffer before it has identified itself.</summary>
     public const int MaxHelloBytes = 2048;
     public const int MaxGoodbyeBytes = 1024;
 
@@ -34,7 +34,7 @@ internal static class FrameFormat
 
     /// <summary>Fills in the header of a payload.</summary>
     /// <param name="header">At least <see cref="HeaderBytes"/> bytes.</param>
-    /// <param name="type">What the payload is.</param>
+    /// <param name="type">The frame type.</param>
     /// <param name="payload">The payload that will follow the header.</param>
     public static void WriteHeader(Span<byte> header, FrameType type, ReadOnlySpan<byte> payload)
     {
@@ -54,11 +54,11 @@ internal static class FrameFormat
         output.Write(payload);
     }
 
-    /// <summary>Judges the header that stands at the start of <paramref name="source"/>.</summary>
-    /// <param name="source">What was received and not yet consumed.</param>
+    /// <summary>Reads and validates the header at the start of <paramref name="source"/>.</summary>
+    /// <param name="source">The received bytes that have not been consumed yet.</param>
     /// <param name="header">The header, if the result is true.</param>
-    /// <returns>False where too few bytes are there.</returns>
-    /// <exception cref="CorruptionException">No frame of this format starts there.</exception>
+    /// <returns>False if the header is incomplete.</returns>
+    /// <exception cref="CorruptionException">The bytes do not start with a frame of this format.</exception>
     public static bool TryReadHeader(in ReadOnlySequence<byte> source, out FrameHeader header)
     {
         header = default;
@@ -86,9 +86,9 @@ internal static class FrameFormat
         return true;
     }
 
-    /// <summary>How many of the bytes that wait make up whole frames.</summary>
+    /// <summary>Returns the length of the longest prefix of whole frames that fits the limit.</summary>
     /// <param name="frames">Frames that this process has encoded; the first byte starts one.</param>
-    /// <param name="maxBytes">Where to stop; the first frame counts however long it is.</param>
+    /// <param name="maxBytes">The limit. The first frame is included even if it exceeds it.</param>
     public static int WholeFrames(in ReadOnlySequence<byte> frames, int maxBytes)
     {
         Span<byte> length = stackalloc byte[sizeof(int)];

@@ -1,30 +1,34 @@
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>What a frame carries. The values stand on the wire: append only, 0 is never valid.</summary>
+/// <summary>The content of a frame. The values are part of the wire format: append only, and 0 is never valid.</summary>
 internal enum FrameType : byte
 {
-    /// <summary>Who speaks; the first frame of each direction of a connection, and only that.</summary>
+    /// <summary>The sender's identity. It is only ever the first frame in each direction of a connection.</summary>
     Hello = 1,
 
-    /// <summary>Why the sender closes the connection: text for the other side's status and log. The last frame of a direction.</summary>
+    /// <summary>The reason why the sender closes the connection, as text for the peer's status and log. It is the last frame in its direction.</summary>
     Goodbye = 2,
 
-    /// <summary>Proof of life with clock readings; on control connections.</summary>
+    /// <summary>A liveness signal with clock readings. Sent on control connections.</summary>
     Heartbeat = 3,
 
     /// <summary>A payload of the layers above.</summary>
     Payload = 4,
 
-    /// <summary>A hello with what has changed since the first: a store is formed while the connection stands. On control connections.</summary>
+    /// <summary>An updated hello, for example after a store was formed while the connection was open. Sent on control connections.</summary>
     Identity = 5,
 
-    /// <summary>What the sender knows of the histories of both sides. On control connections, to peers of feature level 2 or more.</summary>
+    /// <summary>The sender's view of both sides' histories. Sent on control connections, to peers of feature level 2 or later.</summary>
     History = 6,
 
-    /// <summary>What the sender's program knows, and its data need. On control connections, to peers of feature level 3 or more.</summary>
+    /// <summary>
+    /// The feature levels that the sender's program supports and its data need. Sent on control connections, to peers of feature level 3 or later.
+    /// </summary>
     Release = 7,
 
-    /// <summary>What the sender holds of the register that the topology is agreed on with. On control connections, to peers of feature level 3 or more.</summary>
+    /// <summary>
+    /// The sender's state of the register through which the topology is agreed. Sent on control connections, to peers of feature level 3 or later.
+    /// </summary>
     Topology = 8,
 
     /// <summary>

@@ -3,7 +3,7 @@ using OrleansStore.Datacenters.Identity;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>The first frames of a connection, one at a time; nothing behind them is consumed.</summary>
+/// <summary>Exchanges the first frames of a connection, one at a time. It does not consume any bytes that follow them.</summary>
 internal static class Handshake
 {
     /// <summary>Sends a hello.</summary>
@@ -13,7 +13,7 @@ internal static class Handshake
         await connection.Output.FlushAsync(cancellationToken).Stay();
     }
 
-    /// <summary>Tells the peer why the connection ends. A peer that does not listen is not told.</summary>
+    /// <summary>Sends the peer the reason why the connection ends. Delivery is best effort.</summary>
     public static Task SendGoodbyeAsync(IPeerConnection connection, Goodbye goodbye, CancellationToken cancellationToken) =>
         SendLastAsync(connection, FrameType.Goodbye, goodbye.Encode(), cancellationToken);
 
@@ -38,8 +38,8 @@ internal static class Handshake
     }
 
     /// <summary>Waits for the first frame, which is a hello or a roster.</summary>
-    /// <exception cref="CorruptionException">Something else came.</exception>
-    /// <exception cref="PeerGoodbyeException">The peer refuses, and says why.</exception>
+    /// <exception cref="CorruptionException">The frame is invalid or has another type.</exception>
+    /// <exception cref="PeerGoodbyeException">The peer refused the connection and gave a reason.</exception>
     /// <exception cref="IOException">The connection broke or ended.</exception>
     public static async Task<(FrameType Type, byte[] Payload)> ReceiveFrameAsync(IPeerConnection connection, CancellationToken cancellationToken)
     {

@@ -4,7 +4,7 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>Takes connections from outside, finds out who speaks, and hands them to the link of that peer.</summary>
+/// <summary>Accepts incoming connections, identifies the peer, and passes each connection to that peer's link.</summary>
 internal sealed partial class PeerAcceptor(
     Func<PeerLink[]> links, DatacenterId self, string name, IPeerTransport transport, IHelloExchange exchange, LinkOptions options, LinkEnvironment environment,
     Action<Exception> onDefect)
@@ -15,7 +15,7 @@ internal sealed partial class PeerAcceptor(
     private MonotonicTime? _loggedAt;
     private long _unlogged;
 
-    /// <summary>Accepts until the transport is disposed of; then ends what stands.</summary>
+    /// <summary>Accepts connections until the transport is disposed of, then closes the open sessions.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (await AcceptAsync(stop) is { } connection)
@@ -73,7 +73,7 @@ internal sealed partial class PeerAcceptor(
                     return null;
                 }
 
-                // Out of file handles, most likely: that passes, and must not become a loop that burns a core meanwhile.
+                // The process is most likely out of file handles. That is temporary, so wait instead of spinning.
                 Log("the listener", exception.Message);
                 await Task.Delay(options.MaxReconnectDelay, environment.Time, CancellationToken.None);
             }
@@ -135,7 +135,7 @@ internal sealed partial class PeerAcceptor(
         var answer = new Hello(hello.LinkClass, hello.Identity.Datacenter, hello.Session, own);
         if (link.Judge(hello, self, connection) is { } refusal)
         {
-            // Our hello goes first in any case: the peer shall be able to name both values, too.
+            // Send our hello before the refusal, so that the peer can also report both differing values.
             link.Report(refusal);
             await Handshake.SendAsync(connection, answer, cancellationToken);
             return await RefuseAsync(connection, refusal.Reason, cancellationToken);
@@ -173,7 +173,7 @@ internal sealed partial class PeerAcceptor(
 
     private static bool Begin(PeerLink link, IPeerConnection connection, Hello hello, Hello answer)
     {
-        // The session stands before our hello leaves: the bulk connection may follow that hello at once.
+        // Register the session before sending our hello, because the bulk connection may follow immediately.
         var session = new LinkSession(link, hello.Session, connection, hello.Identity, answer.Identity, link.Environment.Now);
         link.Begin(session);
         session.Answer(answer);
@@ -184,7 +184,7 @@ internal sealed partial class PeerAcceptor(
     {
         await Handshake.SendAsync(connection, answer, cancellationToken);
 
-        // While that was sent the session may have ended, or another bulk connection may have been quicker.
+        // During the send, the session may have ended or another bulk connection may have been attached.
         if (FindDisorder(link, hello) is { } disorder)
         {
             Log(connection.Remote, disorder);
@@ -202,7 +202,7 @@ internal sealed partial class PeerAcceptor(
         return false;
     }
 
-    // Anybody who reaches the port can cause these lines, so there is at most one a second.
+    // Anyone who can reach the port can trigger these messages, so log at most one per second.
     private void Log(string remote, string reason)
     {
         var now = environment.Now;

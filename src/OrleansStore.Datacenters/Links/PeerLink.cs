@@ -3,14 +3,13 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>The link to one datacenter: at most one session at a time, and what is known of the peer across sessions.</summary>
+/// <summary>The link to one datacenter. It has at most one session at a time, and keeps information about the peer across sessions.</summary>
 /// <remarks>
-/// <para>Of two datacenters the one with the lower number dials; the other accepts. So there is never a choice between connections of both directions. A line
-/// that is dead one
-/// way only carries no TCP connection whoever dials; one on which the lower number cannot open connections but the higher could is a mistake of a firewall,
-/// and stays down for everybody to see.</para>
-/// <para>The newest attempt wins: a peer that dials again has given up what it had, even if this side has not noticed yet.</para>
-/// <para>Everything but <see cref="TrySend"/>, <see cref="Status"/> and <see cref="State"/> runs on the links' scheduler.</para>
+/// <para>The datacenter with the lower number dials and the other accepts, so there are never competing connections from both directions. A network path that
+/// works in only one direction cannot carry a TCP connection, regardless of which side dials. If only the higher number can open connections, a firewall is
+/// misconfigured, and the link stays visibly down.</para> <para>The newest attempt wins, because a peer that dials again has abandoned its previous session,
+/// even if this side has not noticed yet.</para> <para>Everything except <see cref="TrySend"/>, <see cref="Status"/> and <see cref="State"/> runs on the links'
+/// scheduler.</para>
 /// </remarks>
 internal sealed partial class PeerLink
 {
@@ -24,11 +23,11 @@ internal sealed partial class PeerLink
     // Why the link cannot stand according to the peer's roster. It is more precise than the reason of a refused hello.
     private string? _explanation;
 
-    // Written on the scheduler under the gate, read by anybody under the gate.
+    // Written on the scheduler and read from any thread, always under the gate.
     private LinkState _state = LinkState.Down;
     private string? _reason = "not connected yet";
 
-    // Invariant: set exactly while the state is Up. Senders read it without the gate; one that is late meets a closed queue.
+    // Invariant: set if and only if the state is Up. Senders read it without the gate, and a late sender finds a closed queue.
     private volatile LinkSession? _sendable;
     private volatile LinkSession? _measured;
     private volatile DatacenterCondition _ownCondition;
@@ -50,31 +49,31 @@ internal sealed partial class PeerLink
 
     public LinkEnvironment Environment { get; }
 
-    /// <summary>Is told of what only a bug can cause.</summary>
+    /// <summary>Called with exceptions that only a bug can cause.</summary>
     public Action<Exception> OnDefect { get; }
 
     public ClockFilter Clock { get; } = new();
 
     public LinkTraffic Traffic { get; } = new();
 
-    /// <summary>What this datacenter lacks: heartbeats tell the peer. Safe for concurrent use.</summary>
+    /// <summary>This datacenter's resource pressure, which heartbeats report to the peer. Safe for concurrent use.</summary>
     public DatacenterCondition OwnCondition
     {
         get => _ownCondition;
         set => _ownCondition = value;
     }
 
-    /// <summary>What the peer said last that it lacks. Safe for concurrent use.</summary>
+    /// <summary>The resource pressure that the peer last reported. Safe for concurrent use.</summary>
     public DatacenterCondition Condition
     {
         get => _condition;
         set => _condition = value;
     }
 
-    /// <summary>What the peer's release can read; 1 while the link is not up. Safe for concurrent use.</summary>
+    /// <summary>The feature level that the peer's release can read, or 1 while the link is not up. Safe for concurrent use.</summary>
     public uint FeatureLevel => _sendable?.Peer.FeatureLevel ?? 1;
 
-    /// <summary>The session whose control connection stands; null for none.</summary>
+    /// <summary>The session whose control connection is established, or null if there is none.</summary>
     public LinkSession? Session => _session;
 
     public LinkState State
@@ -127,30 +126,31 @@ internal sealed partial class PeerLink
         return isQueued;
     }
 
-    /// <summary>Judges a hello of this peer.</summary>
-    /// <returns>Null if a connection with it may stand; else why not.</returns>
+    /// <summary>Validates a hello from this peer.</summary>
+    /// <returns>Null if the connection is allowed. Otherwise, the refusal to send.</returns>
     public Goodbye? Judge(Hello hello, DatacenterId self, IPeerConnection connection)
     {
         var peer = hello.Identity;
         var reason =
-            peer.Datacenter != Peer.Datacenter ? $"datacenter number differs: {Peer.Datacenter} ({Peer.Name}) was expected, {peer.Datacenter} ({peer.Name}) answered"
+            peer.Datacenter != Peer.Datacenter
+                ? $"datacenter number differs: {Peer.Datacenter} ({Peer.Name}) was expected, {peer.Datacenter} ({peer.Name}) answered"
             : peer.Name != Peer.Name ? $"name of datacenter {Peer.Datacenter} differs: {_ownName} knows it as {Peer.Name}, it calls itself {peer.Name}"
             : hello.To != self ? $"addressee differs: {peer.Name} means datacenter {hello.To}, but reached {self} ({_ownName})"
             : connection.FindNameMismatch(peer.Name) ?? _exchange.Judge(peer);
         return reason is null ? null : new Goodbye(IsRefusal: true, reason);
     }
 
-    /// <summary>Whether the peer is none any more: nobody dials it.</summary>
+    /// <summary>Whether the link has ended permanently, so that the peer is no longer dialled.</summary>
     public bool IsOver { get; private set; }
 
-    /// <summary>Ends the link for good.</summary>
+    /// <summary>Ends the link permanently.</summary>
     public void End(string reason)
     {
         IsOver = true;
         _session?.Close(new Goodbye(IsRefusal: true, reason));
     }
 
-    /// <summary>Makes a session the link's present one; the one before ends.</summary>
+    /// <summary>Makes a session the current one, and closes the previous one.</summary>
     public void Begin(LinkSession session)
     {
         _session?.Close(new Goodbye(IsRefusal: false, "a newer connection took its place"));
@@ -162,7 +162,7 @@ internal sealed partial class PeerLink
         () => session.Close(new Goodbye(IsRefusal: false, Goodbye.OwnStop)),
         CancellationToken.None, TaskCreationOptions.DenyChildAttach, Environment.Scheduler);
 
-    /// <summary>Both connections of the session stand.</summary>
+    /// <summary>Starts a session once both its connections are established.</summary>
     public void Start(LinkSession session, IPeerConnection bulk)
     {
         Traffic.CountConnect();
@@ -174,7 +174,7 @@ internal sealed partial class PeerLink
         OnRegister(session);
     }
 
-    /// <summary>The peer said who it is, at the start or anew.</summary>
+    /// <summary>Handles the peer's identity, at the start of a session or after a change.</summary>
     public void OnIdentity(LinkSession session)
     {
         if (_exchange.Judge(session.Peer) is { } reason)
@@ -191,7 +191,7 @@ internal sealed partial class PeerLink
         Refresh();
     }
 
-    /// <summary>The peer said what it holds of the topology's register.</summary>
+    /// <summary>Handles the peer's state of the topology register.</summary>
     public void OnRegister(LinkSession session)
     {
         if (session is { IsStarted: true, PeerRegister: { } topology })
@@ -200,7 +200,7 @@ internal sealed partial class PeerLink
         }
     }
 
-    /// <summary>The peer said what its program knows and its data need.</summary>
+    /// <summary>Handles the peer's program and data versions.</summary>
     public void OnRelease(LinkSession session)
     {
         if (session is { IsStarted: true, PeerRelease: { } release })
@@ -210,7 +210,7 @@ internal sealed partial class PeerLink
         }
     }
 
-    /// <summary>The peer said what it knows of the histories of both.</summary>
+    /// <summary>Handles the peer's history report.</summary>
     public void OnHistory(LinkSession session)
     {
         if (session is { IsStarted: true, PeerHistory: { } history })
@@ -220,7 +220,7 @@ internal sealed partial class PeerLink
         }
     }
 
-    /// <summary>We are somebody else than before.</summary>
+    /// <summary>Sends changes of the local identity, release, history and register to the peer.</summary>
     public void Announce()
     {
         if (_session is { } session)
@@ -289,7 +289,7 @@ internal sealed partial class PeerLink
         WarnOfAbsence(now);
     }
 
-    /// <summary>Works the state out anew.</summary>
+    /// <summary>Recomputes the state of the link.</summary>
     public void Refresh()
     {
         if (_session is not { } session)

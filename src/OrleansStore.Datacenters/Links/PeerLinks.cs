@@ -5,13 +5,16 @@ using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Links;
 
-/// <summary>The links of one datacenter over connections: framed, batched, bounded, watched by heartbeats, connected again when they break.</summary>
+/// <summary>
+/// The links from one datacenter to its peers. They frame and batch payloads in bounded queues, monitor connections with heartbeats, and reconnect after
+/// failures.
+/// </summary>
 /// <remarks>
 /// <para>All work is done on the scheduler of the <see cref="LinkEnvironment"/>, one task at a time; the handler is called there. <see cref="TrySend"/>,
 /// <see cref="StateOf"/>, <see cref="ReportCondition"/>, <see cref="ConditionOf"/>, <see cref="FeatureLevelOf"/>,
 /// <see cref="Status"/> and <see cref="OwnClock"/> are safe from any thread.</para>
-/// <para>The two sides do not see the first heartbeats come back at the same time. A payload that arrives before our own echo proves the link as well, so it is up, and an answer can
-/// be sent, when the handler gets it.</para>
+/// <para>The two sides receive their first heartbeat echoes at different times. A payload that arrives before our own echo also proves the link, so the link is
+/// up and a reply can be sent by the time the handler receives the payload.</para>
 /// </remarks>
 public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
 {
@@ -24,7 +27,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
     private readonly RosterProbe? _probe;
     private readonly List<Task> _loops = [];
 
-    // Replaced, never changed, when datacenters come and go. Invariant: by ascending datacenter.
+    // Invariant: sorted by ascending datacenter. The array is replaced, never modified, when datacenters are added or removed.
     private volatile PeerLink[] _links;
     private readonly LinkMetrics _metrics;
     private readonly CancellationTokenSource _stop = new();
@@ -36,9 +39,9 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
 
     /// <summary>Creates the links; nothing is dialled before <see cref="Start"/>.</summary>
     /// <param name="peers">The other datacenters, in any order; may be empty.</param>
-    /// <param name="transport">Where connections come from; disposed of with the links.</param>
-    /// <param name="exchange">Who this process is; not disposed of.</param>
-    /// <param name="options">Times and bounds.</param>
+    /// <param name="transport">The source of connections. It is disposed of with the links.</param>
+    /// <param name="exchange">Provides the identity of this process. The links do not dispose of it.</param>
+    /// <param name="options">The timeouts and limits.</param>
     /// <param name="environment">Scheduler, time, randomness, log.</param>
     /// <exception cref="ArgumentException">An option is out of its range, the scheduler runs several tasks at a time, or a peer is named twice or is this
     /// datacenter.</exception>
@@ -67,8 +70,10 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
         _metrics = new LinkMetrics(_name, () => _links);
     }
 
-    /// <summary>Whether this datacenter's own wall clock must be taken to be wrong: then it must not lead (invariant "state from the log alone"). Null: it need not; else what was
-    /// measured, in words.</summary>
+    /// <summary>
+    /// A description of the measured skew if this datacenter's wall clock must be considered wrong, or null otherwise. A datacenter with a wrong clock must not
+    /// lead (invariant "state from the log alone").
+    /// </summary>
     public string? OwnClock
     {
         get
@@ -91,15 +96,17 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
 
     internal LinkMetrics Metrics => _metrics;
 
-    /// <summary>Completes when the links were disposed of; fails at once on a defect of the links or of the handler. Whoever hosts the links watches it: they
-    /// are not to be relied on afterwards.</summary>
+    /// <summary>
+    /// Completes when the links have been disposed of, and faults immediately on a bug in the links or the handler. The host must observe it, because the links
+    /// are unreliable after a fault.
+    /// </summary>
     public Task Completion => _completion.Task;
 
-    /// <summary>Fails <see cref="Completion"/>: who these links speak for cannot go on.</summary>
+    /// <summary>Faults <see cref="Completion"/>, because the datacenter that uses these links cannot continue.</summary>
     internal void Abort(Exception reason) => _completion.TrySetException(reason);
 
     /// <summary>Begins to dial and to accept. Called once.</summary>
-    /// <param name="handler">Takes what arrives; called on the scheduler.</param>
+    /// <param name="handler">Receives incoming payloads. Called on the scheduler.</param>
     /// <exception cref="InvalidOperationException">The links were started or disposed of before.</exception>
     public void Start(IPeerHandler handler)
     {
@@ -147,7 +154,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
     /// <inheritdoc/>
     public IReadOnlyList<LinkStatus> Status() => [.. _links.Select(link => link.Status)];
 
-    /// <summary>Goes over to other peers: links to new ones are made, those to datacenters that are none any more end. On the links' scheduler.</summary>
+    /// <summary>Changes the set of peers: creates links to new datacenters and ends the links to removed ones. Called on the links' scheduler.</summary>
     /// <param name="peers">The other datacenters, with their addresses where the topology has them.</param>
     internal void ChangePeers(IReadOnlyCollection<(PeerName Peer, string? Address)> peers)
     {
@@ -179,7 +186,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
         }
     }
 
-    /// <summary>Closes all connections and stops. What is queued is lost. When it returns the handler is called no more.</summary>
+    /// <summary>Closes all connections and stops. Queued payloads are lost. The handler is not called after this method returns.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
@@ -195,7 +202,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
         _stop.Dispose();
     }
 
-    // Null for a datacenter that is no peer any more, or not yet: who asks may know another topology.
+    // Returns null for a datacenter that is not a peer, because the caller may have an older or newer topology.
     private PeerLink? Find(DatacenterId peer)
     {
         foreach (var link in _links)
@@ -225,7 +232,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
 
         _exchange.OnStarted();
 
-        // More may come while these run: but not once the first two have ended.
+        // More loops can be added while these run, but not after the first two have ended.
         for (var i = 0; i < _loops.Count; i++)
         {
             await _loops[i];
@@ -275,7 +282,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
                 break;
             }
 
-            // One tick, however long it took to come. Where it is late by more than an interval this process stood still, and so did its ears.
+            // Run one tick, however late it is. If it is late by more than an interval, this process was paused and could not receive.
             var now = _environment.Now;
             var elapsed = now - last;
             var pause = elapsed > 2 * interval ? elapsed - interval : TimeSpan.Zero;
@@ -291,7 +298,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the wait for a clock that was set, where the peers say that it is right now and that the time we go by is wrong.</summary>
+    /// <summary>Adopts a stepped system clock immediately if the peers' clocks show that it is right and that the time currently in use is wrong.</summary>
     private void AdoptClockIfConfirmed()
     {
         if (_environment.Time is not SteadyTimeProvider clock || OwnClock is null || clock.SystemLead is var lead && lead == TimeSpan.Zero)
