@@ -1,18 +1,21 @@
 namespace OrleansStore;
 
-/// <summary>What a <see cref="GuardKind.Compare"/> or <see cref="GuardKind.CompareRange"/> looks at. The values stand in logs and on the wire: append only, 0 is never valid.</summary>
+/// <summary>
+/// The field that a <see cref="GuardKind.Compare"/> or <see cref="GuardKind.CompareRange"/> guard tests. The values stand in logs and on the wire: append only,
+/// 0 is never valid.
+/// </summary>
 public enum CompareField : byte
 {
-    /// <summary>The revision that made the record; 0 where there is none.</summary>
+    /// <summary>The revision that created the record; 0 if the record does not exist.</summary>
     CreateRevision = 1,
 
-    /// <summary>The revision that last changed the record; 0 where there is none.</summary>
+    /// <summary>The revision that last changed the record; 0 if the record does not exist.</summary>
     Revision = 2,
 
-    /// <summary>How often the record was put since it was made; 0 where there is none.</summary>
+    /// <summary>The number of puts since the record was created; 0 if the record does not exist.</summary>
     Version = 3,
 
-    /// <summary>The value, byte by byte. A key without a record has none: only "not equal" holds for it.</summary>
+    /// <summary>The value, compared byte by byte. If the record does not exist, only "not equal" holds.</summary>
     Value = 4,
 
     /// <summary>How many records a range has.</summary>

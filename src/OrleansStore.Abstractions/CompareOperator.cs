@@ -1,17 +1,20 @@
 namespace OrleansStore;
 
-/// <summary>How a <see cref="GuardKind.Compare"/> or <see cref="GuardKind.CompareRange"/> compares what is there with what it names. The values stand in logs and on the wire: append only, 0 is never valid.</summary>
+/// <summary>
+/// The operator of a <see cref="GuardKind.Compare"/> or <see cref="GuardKind.CompareRange"/> guard. The values stand in logs and on the wire: append only, 0 is
+/// never valid.
+/// </summary>
 public enum CompareOperator : byte
 {
-    /// <summary>It is the same.</summary>
+    /// <summary>The stored value equals the operand.</summary>
     Equal = 1,
 
-    /// <summary>It is something else.</summary>
+    /// <summary>The stored value differs from the operand.</summary>
     NotEqual = 2,
 
-    /// <summary>The present value is smaller.</summary>
+    /// <summary>The stored value is less than the operand.</summary>
     Less = 3,
 
-    /// <summary>What is there is greater.</summary>
+    /// <summary>The stored value is greater than the operand.</summary>
     Greater = 4,
 }

@@ -1,7 +1,7 @@
 namespace OrleansStore;
 
-/// <summary>Bytes on disk or from a peer are not what was written: a checksum, length, version or identity does not fit.</summary>
-/// <remarks>Such bytes are never served. A torn tail of a log, which a crash leaves, is not corruption.</remarks>
+/// <summary>The exception that is thrown when data from disk or from a peer has a wrong checksum, length, version or identity.</summary>
+/// <remarks>Corrupt data is never served. A torn write at the end of a log after a crash is not corruption.</remarks>
 public sealed class CorruptionException : Exception
 {
     /// <summary>Creates the exception without a message.</summary>
@@ -10,25 +10,25 @@ public sealed class CorruptionException : Exception
     }
 
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">What is damaged.</param>
+    /// <param name="message">A description of the damage.</param>
     public CorruptionException(string message)
         : base(message)
     {
     }
 
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">What is damaged.</param>
-    /// <param name="innerException">What led here.</param>
+    /// <param name="message">A description of the damage.</param>
+    /// <param name="innerException">The exception that caused this one.</param>
     public CorruptionException(string message, Exception innerException)
         : base(message, innerException)
     {
     }
 
-    /// <summary>Creates the exception for a place in a file.</summary>
+    /// <summary>Creates the exception for an offset in a file.</summary>
     /// <param name="file">The path of the damaged file.</param>
-    /// <param name="offset">Where in the file the damaged structure starts, in bytes.</param>
-    /// <param name="expected">What should stand there.</param>
-    /// <param name="actual">What stands there.</param>
+    /// <param name="offset">The byte offset of the damaged structure in the file.</param>
+    /// <param name="expected">The expected content.</param>
+    /// <param name="actual">The actual content.</param>
     public CorruptionException(string file, long offset, string expected, string actual)
         : base($"{file} is damaged at offset {offset}: expected {expected}, found {actual}")
     {
@@ -38,15 +38,15 @@ public sealed class CorruptionException : Exception
         Actual = actual;
     }
 
-    /// <summary>The path of the damaged file; null where the bytes did not come from a file.</summary>
+    /// <summary>The path of the damaged file; null if the bytes did not come from a file.</summary>
     public string? File { get; }
 
-    /// <summary>Where in <see cref="File"/> the damaged structure starts, in bytes.</summary>
+    /// <summary>The byte offset of the damaged structure in <see cref="File"/>.</summary>
     public long Offset { get; }
 
-    /// <summary>What should stand there; null where the bytes did not come from a file.</summary>
+    /// <summary>The expected content; null if the data did not come from a file.</summary>
     public string? Expected { get; }
 
-    /// <summary>What stands there; null where the bytes did not come from a file.</summary>
+    /// <summary>The actual content; null if the data did not come from a file.</summary>
     public string? Actual { get; }
 }

@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace OrleansStore;
 
-/// <summary>The number of a datacenter in the topology. It is part of every <see cref="ReplicaId"/>, so a number is never given to a second datacenter.</summary>
+/// <summary>
+/// The number of a datacenter in the topology. It is part of every <see cref="ReplicaId"/>, so a number is never given to a second datacenter.
+/// </summary>
 /// <param name="Value">The raw number; 0 means <see cref="None"/>.</param>
 public readonly record struct DatacenterId(ushort Value) : IComparable<DatacenterId>
 {

@@ -3,16 +3,20 @@ using System.Globalization;
 
 namespace OrleansStore;
 
-/// <summary>Lengths of time as the HTTP interface writes them: <c>500ms</c>, <c>30s</c>, <c>10m</c>, <c>24h</c>, <c>7d</c>.</summary>
+/// <summary>Formats durations as the HTTP API does: <c>500ms</c>, <c>30s</c>, <c>10m</c>, <c>24h</c>, <c>7d</c>.</summary>
 public static class Durations
 {
     /// <summary>The units, the shortest first.</summary>
     public static readonly ImmutableArray<(string Unit, TimeSpan Length)> Units =
     [
-        ("ms", TimeSpan.FromMilliseconds(1)), ("s", TimeSpan.FromSeconds(1)), ("m", TimeSpan.FromMinutes(1)), ("h", TimeSpan.FromHours(1)), ("d", TimeSpan.FromDays(1)),
+        ("ms", TimeSpan.FromMilliseconds(1)),
+        ("s", TimeSpan.FromSeconds(1)),
+        ("m", TimeSpan.FromMinutes(1)),
+        ("h", TimeSpan.FromHours(1)),
+        ("d", TimeSpan.FromDays(1)),
     ];
 
-    /// <summary>Writes a length in the largest unit that gives a whole number. A part of a millisecond is cut off.</summary>
+    /// <summary>Formats a duration in the largest unit that gives a whole number. Fractions of a millisecond are truncated.</summary>
     public static string Format(TimeSpan time)
     {
         var (unit, length) = Units.LastOrDefault(each => time.Ticks % each.Length.Ticks == 0, Units[0]);

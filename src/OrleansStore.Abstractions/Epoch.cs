@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansStore;
 
-/// <summary>The version of the stored topology. Epochs only rise.</summary>
+/// <summary>The version of the stored topology. Epochs only increase.</summary>
 /// <param name="Value">The raw number; 0 means <see cref="None"/>.</param>
 public readonly record struct Epoch(ulong Value) : IComparable<Epoch>
 {

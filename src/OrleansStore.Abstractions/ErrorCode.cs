@@ -1,13 +1,15 @@
 namespace OrleansStore;
 
-/// <summary>Why a request or an operation of the environment failed. The values stand on the wire: append only, 0 is never valid.</summary>
-/// <remarks>Codes below 100 answer requests and have a name in the REST facade; codes from 100 on are about the process and its environment.</remarks>
+/// <summary>
+/// Why a request or an operation of the environment failed. The values are part of the wire format: they are append-only, and 0 is never valid.
+/// </summary>
+/// <remarks>Codes below 100 are responses to requests and have a name in the REST facade. Codes from 100 describe the process and its environment.</remarks>
 public enum ErrorCode
 {
     /// <summary>The request is malformed. REST: <c>bad-request</c>.</summary>
     BadRequest = 1,
 
-    /// <summary>Keys or ranges are in several buckets, and what is asked for can be done in one alone. REST: <c>cross-bucket</c>.</summary>
+    /// <summary>The keys or ranges span several buckets, but the request works in a single bucket only. REST: <c>cross-bucket</c>.</summary>
     CrossBucket = 2,
 
     /// <summary>A key is empty or too long. REST: <c>key-too-large</c>.</summary>
@@ -25,13 +27,13 @@ public enum ErrorCode
     /// <summary>The request id was used for another request. REST: <c>idempotency-mismatch</c>.</summary>
     IdempotencyMismatch = 7,
 
-    /// <summary>The request id is older than what is remembered. REST: <c>request-expired</c>.</summary>
+    /// <summary>The request id is older than the deduplication window. REST: <c>request-expired</c>.</summary>
     RequestExpired = 8,
 
     /// <summary>No leader or quorum can be reached; the write was not proposed. REST: <c>unavailable</c>.</summary>
     Unavailable = 9,
 
-    /// <summary>A bound was reached; the write was not proposed. REST: <c>throttled</c>.</summary>
+    /// <summary>A limit was reached; the write was not proposed. REST: <c>throttled</c>.</summary>
     Throttled = 10,
 
     /// <summary>Free disk space is below the reserve; the write was not proposed. REST: <c>disk-full</c>.</summary>
@@ -46,10 +48,10 @@ public enum ErrorCode
     /// <summary>Memory is used up; the write, which would make the store larger, was not proposed. REST: <c>memory-full</c>.</summary>
     MemoryFull = 14,
 
-    /// <summary>The request needs what not all datacenters know yet; nothing was proposed. REST: <c>not-upgraded</c>.</summary>
+    /// <summary>The request needs a feature that not all datacenters support yet; nothing was proposed. REST: <c>not-upgraded</c>.</summary>
     NotUpgraded = 15,
 
-    /// <summary>The history does not reach back to what was asked for. REST: <c>compacted</c>.</summary>
+    /// <summary>The history does not reach back to the requested revision or time. REST: <c>compacted</c>.</summary>
     Compacted = 16,
 
     /// <summary>An increment would leave its bounds; nothing changed. REST: <c>out-of-range</c>.</summary>
@@ -61,28 +63,28 @@ public enum ErrorCode
     /// <summary>The caller has lost the lock that protects its write; nothing changed. REST: <c>lock-lost</c>.</summary>
     LockLost = 19,
 
-    /// <summary>Others hold the lock. REST: <c>lock-held</c>.</summary>
+    /// <summary>Another caller holds the lock. REST: <c>lock-held</c>.</summary>
     LockHeld = 20,
 
     /// <summary>A range that a transaction compares or counts has too many records; nothing was proposed. REST: <c>range-too-large</c>.</summary>
     RangeTooLarge = 21,
 
-    /// <summary>The lease that a record is to belong to has ended; nothing changed. REST: <c>lease-ended</c>.</summary>
+    /// <summary>The lease named in the write has ended; nothing changed. REST: <c>lease-ended</c>.</summary>
     LeaseEnded = 22,
 
-    /// <summary>The lease has as many records, or the store as many leases, as it can; nothing changed. REST: <c>lease-limit</c>.</summary>
+    /// <summary>The limit on records per lease, or on leases, was reached; nothing changed. REST: <c>lease-limit</c>.</summary>
     LeaseLimit = 23,
 
-    /// <summary>There are not as many records as the caller expected; nothing changed. REST: <c>count-differs</c>.</summary>
+    /// <summary>The number of records differs from the expected number; nothing changed. REST: <c>count-differs</c>.</summary>
     CountDiffers = 24,
 
-    /// <summary>What was asked for would take copies of buckets away that are needed; nothing changed. REST: <c>unsafe</c>.</summary>
+    /// <summary>The request would remove replicas that are still needed; nothing changed. REST: <c>unsafe</c>.</summary>
     Unsafe = 25,
 
     /// <summary>The store has no keyspace of that name. REST: <c>keyspace-not-found</c>.</summary>
     KeyspaceNotFound = 26,
 
-    /// <summary>There is such a keyspace, and it differs from what was asked for in what never changes; nothing changed. REST: <c>keyspace-differs</c>.</summary>
+    /// <summary>The keyspace exists, and an immutable setting differs from the request; nothing changed. REST: <c>keyspace-differs</c>.</summary>
     KeyspaceDiffers = 27,
 
     /// <summary>The keyspace is being deleted. REST: <c>keyspace-deleting</c>.</summary>
@@ -109,6 +111,9 @@ public enum ErrorCode
     /// <summary>The storage was closed.</summary>
     Closed = 105,
 
-    /// <summary>The data folder or database was put back to an earlier time, or is to be emptied because of that: the datacenter has to be started anew, in the same process or another.</summary>
+    /// <summary>
+    /// The data folder or database was restored to an earlier state, or must be emptied for that reason. The datacenter must be restarted, in the same process
+    /// or in a new one.
+    /// </summary>
     DataOutdated = 106,
 }

@@ -1,7 +1,7 @@
 namespace OrleansStore;
 
-/// <summary>When a put says its record ends. The default value is <see cref="Never"/>.</summary>
-/// <remarks>A time to live is kept as such until it is applied, so that a retried request has the same content as the first one.</remarks>
+/// <summary>The expiry that a put sets for its record. The default value is <see cref="Never"/>.</summary>
+/// <remarks>A time to live stays relative until the write is applied, so that a retry has the same content as the first attempt.</remarks>
 public readonly record struct Expiry
 {
     private readonly ExpiryKind _kind;
@@ -22,13 +22,13 @@ public readonly record struct Expiry
     /// <summary>Whether this is <see cref="Permanent"/>.</summary>
     public bool IsPermanent => this == Permanent;
 
-    /// <summary>How <see cref="Milliseconds"/> is to be read.</summary>
+    /// <summary>Determines the meaning of <see cref="Milliseconds"/>.</summary>
     public ExpiryKind Kind => _kind == default ? ExpiryKind.Never : _kind;
 
-    /// <summary>The time to live, or the Unix time of the end; 0 for <see cref="Never"/>.</summary>
+    /// <summary>The time to live, or the Unix time of the expiry; 0 for <see cref="Never"/>.</summary>
     public long Milliseconds { get; }
 
-    /// <summary>The record ends this long after it was applied.</summary>
+    /// <summary>The record expires this long after the write is applied.</summary>
     /// <param name="timeToLive">
     /// In [1 ms, <see cref="StoreLimits.MaxTimeToLive"/>], cut to whole milliseconds; or <see cref="Timeout.InfiniteTimeSpan"/> for <see cref="Permanent"/>.
     /// </param>
@@ -45,7 +45,7 @@ public readonly record struct Expiry
         return new Expiry(ExpiryKind.After, timeToLive.Ticks / TimeSpan.TicksPerMillisecond);
     }
 
-    /// <summary>The record ends at this time. A time that has already passed ends it with the bucket's next command.</summary>
+    /// <summary>The record expires at this time. If the time has already passed, the record expires with the bucket's next command.</summary>
     /// <param name="time">After <see cref="WallTime.Zero"/> and storable.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="time"/> is out of range.</exception>
     public static Expiry At(WallTime time)
@@ -55,7 +55,7 @@ public readonly record struct Expiry
         return new Expiry(ExpiryKind.At, time.UnixMilliseconds);
     }
 
-    /// <summary>The end of a record that is put at <paramref name="appliedTime"/>; null where it has none.</summary>
+    /// <summary>Returns the expiry time of a record that is put at <paramref name="appliedTime"/>, or null if the record does not expire.</summary>
     public WallTime? EndsAt(WallTime appliedTime) => Kind switch
     {
         ExpiryKind.After => appliedTime + TimeSpan.FromMilliseconds(Milliseconds),

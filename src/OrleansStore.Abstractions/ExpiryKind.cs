@@ -1,6 +1,8 @@
 namespace OrleansStore;
 
-/// <summary>How a put says when its record ends. The values stand in logs and on the wire: append only, 0 is never valid.</summary>
+/// <summary>
+/// Specifies how a put expresses the expiry of its record. The values are part of the log and wire formats: they are append-only, and 0 is never valid.
+/// </summary>
 public enum ExpiryKind : byte
 {
     /// <summary>The record stays until it is deleted.</summary>

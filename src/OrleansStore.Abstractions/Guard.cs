@@ -18,16 +18,16 @@ public sealed partial class Guard
         Value = value;
     }
 
-    /// <summary>What is demanded.</summary>
+    /// <summary>The kind of condition.</summary>
     public GuardKind Kind { get; }
 
-    /// <summary>Of which key.</summary>
+    /// <summary>The key that the condition tests.</summary>
     public StoreKey Key { get; }
 
     /// <summary>The revisions of <see cref="GuardKind.RevisionIn"/> and <see cref="GuardKind.RevisionNotIn"/>; empty for other kinds.</summary>
     public ImmutableArray<Revision> Revisions { get; }
 
-    /// <summary>What <see cref="GuardKind.ValueEquals"/>, and a compare of a value or lease, compare with; empty for other kinds.</summary>
+    /// <summary>The operand of <see cref="GuardKind.ValueEquals"/> and of value and lease comparisons; empty for other kinds.</summary>
     public ReadOnlyMemory<byte> Value { get; }
 
     /// <summary>The key has a record.</summary>
@@ -54,7 +54,9 @@ public sealed partial class Guard
 
     /// <summary>The key has a record with this value; its content type does not matter.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="value">At most <see cref="StoreLimits.MaxValueBytes"/>. Not copied: nobody may change the bytes before the request is answered.</param>
+    /// <param name="value">
+    /// At most <see cref="StoreLimits.MaxValueBytes"/>. The bytes are not copied, so do not modify them until the request completes.
+    /// </param>
     /// <exception cref="ArgumentException"><paramref name="key"/> is the default value, or <paramref name="value"/> is too long.</exception>
     public static Guard ValueEquals(StoreKey key, ReadOnlyMemory<byte> value)
     {
@@ -76,11 +78,11 @@ public sealed partial class Guard
         return [.. revisions];
     }
 
-    /// <summary>The keyspace of <see cref="Key"/>; null for that of the store which gets the transaction.</summary>
+    /// <summary>The keyspace of <see cref="Key"/>; null for the keyspace of the store that executes the transaction.</summary>
     public string? Keyspace { get; private set; }
 
-    /// <summary>Returns the same for the key of another keyspace, so that one transaction can span several.</summary>
-    /// <param name="keyspace">Its name; null for that of the store which gets the transaction.</param>
+    /// <summary>Returns a copy that refers to the key in another keyspace, so that one transaction can span several keyspaces.</summary>
+    /// <param name="keyspace">The keyspace name; null for the keyspace of the store that executes the transaction.</param>
     public Guard In(string? keyspace)
     {
         if (keyspace == Keyspace)

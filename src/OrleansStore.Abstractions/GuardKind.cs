@@ -1,6 +1,8 @@
 namespace OrleansStore;
 
-/// <summary>What a <see cref="Guard"/> demands. The values stand in logs and on the wire: append only, 0 is never valid.</summary>
+/// <summary>
+/// The condition that a <see cref="Guard"/> tests. The values are part of the log and wire formats: they are append-only, and 0 is never valid.
+/// </summary>
 public enum GuardKind : byte
 {
     /// <summary>The key has a record (<c>If-Match: *</c>).</summary>
@@ -18,12 +20,12 @@ public enum GuardKind : byte
     /// <summary>The key has a record with exactly this value.</summary>
     ValueEquals = 5,
 
-    /// <summary>The key is a place in the line for a lock (<see cref="LockToken"/>), and who stands there holds the lock.</summary>
+    /// <summary>The key is an entry in the wait queue of a lock (<see cref="LockToken"/>), and that entry holds the lock.</summary>
     HoldsLock = 6,
 
-    /// <summary>A field of the key's record compares as demanded.</summary>
+    /// <summary>A field of the key's record satisfies a comparison.</summary>
     Compare = 7,
 
-    /// <summary>A field of every record whose key begins with a prefix compares as demanded, or their number does.</summary>
+    /// <summary>A field of every record with a key prefix, or the number of those records, satisfies a comparison.</summary>
     CompareRange = 8,
 }

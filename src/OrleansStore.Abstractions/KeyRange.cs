@@ -5,9 +5,11 @@ public readonly struct KeyRange : IEquatable<KeyRange>
 {
     /// <summary>Creates a range.</summary>
     /// <param name="namespaceId">The namespace.</param>
-    /// <param name="start">The first key of the range; empty for no bound. At most <see cref="StoreLimits.MaxKeyBytes"/> and one byte more: what follows the longest key.</param>
-    /// <param name="end">The first key behind the range; empty for no bound. Same length as <paramref name="start"/>.</param>
-    /// <remarks>The bytes are not copied: nobody may change them afterwards.</remarks>
+    /// <param name="start">
+    /// The inclusive start; empty for no bound. It can be one byte longer than <see cref="StoreLimits.MaxKeyBytes"/>, to name the successor of the longest key.
+    /// </param>
+    /// <param name="end">The exclusive end; empty for no bound. It has the same length limit as <paramref name="start"/>.</param>
+    /// <remarks>The bytes are not copied, so do not modify them afterwards.</remarks>
     public KeyRange(NamespaceId namespaceId, ReadOnlyMemory<byte> start = default, ReadOnlyMemory<byte> end = default)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(start.Length, StoreLimits.MaxKeyBytes + 1, nameof(start));
@@ -21,7 +23,7 @@ public readonly struct KeyRange : IEquatable<KeyRange>
     /// <summary>The first key of the range; empty for no bound.</summary>
     public ReadOnlyMemory<byte> Start { get; }
 
-    /// <summary>The first key behind the range; empty for no bound.</summary>
+    /// <summary>The exclusive end of the range; empty for no bound.</summary>
     public ReadOnlyMemory<byte> End { get; }
 
     /// <summary>Whether no key can be in the range.</summary>
@@ -31,7 +33,7 @@ public readonly struct KeyRange : IEquatable<KeyRange>
     public bool IsOneKey => !Start.IsEmpty && End.Length == Start.Length + 1 && End.Span[^1] == 0 && End.Span[..^1].SequenceEqual(Start.Span);
 
     /// <summary>The range that holds one key.</summary>
-    /// <exception cref="ArgumentException">The key is the default value, which is none.</exception>
+    /// <exception cref="ArgumentException">The key is the default value.</exception>
     public static KeyRange Of(StoreKey key)
     {
         if (key.IsDefault)
@@ -39,7 +41,7 @@ public readonly struct KeyRange : IEquatable<KeyRange>
             throw new ArgumentException("This is no key.", nameof(key));
         }
 
-        // The smallest key above a key is that key and a zero byte.
+        // The successor of a key is that key followed by a zero byte.
         var end = new byte[key.Bytes.Length + 1];
         key.Bytes.CopyTo(end);
         return new KeyRange(key.Namespace, key.Bytes, end);
@@ -73,7 +75,7 @@ public readonly struct KeyRange : IEquatable<KeyRange>
     /// <summary>A hash that is the same in every process.</summary>
     public override int GetHashCode() => Start.IsEmpty ? unchecked((int)Namespace.Value) : HashOf(Start.Span, Namespace.Value);
 
-    /// <summary>The first key behind all that begin with a prefix; empty where there is none.</summary>
+    /// <summary>Returns the first key after all keys with a prefix; empty if there is none.</summary>
     private static byte[] FindEnd(ReadOnlySpan<byte> prefix)
     {
         var length = prefix.LastIndexOfAnyExcept((byte)0xFF) + 1;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansStore;
 
-/// <summary>The number of a keyspace. A store gives each number once, also where the keyspace that had it is gone.</summary>
+/// <summary>The number of a keyspace. A store never reuses a number, even after the keyspace is deleted.</summary>
 /// <param name="Value">The raw number, at most <see cref="MaxValue"/>.</param>
 public readonly record struct KeyspaceId(uint Value)
 {

@@ -6,15 +6,15 @@ using System.Text;
 
 namespace OrleansStore;
 
-/// <summary>Names a lease: a time to live that records share. They end with it.</summary>
+/// <summary>Identifies a lease, which is a time to live that several records share. The records are deleted when the lease ends.</summary>
 /// <remarks>
-/// <para>A lease is a record of <see cref="NamespaceId.System"/> in the bucket that its id hashes to, its home. The keys there begin with</para>
+/// <para>A lease is a record of <see cref="NamespaceId.System"/> in its home bucket, the bucket that its id hashes to. The keys of a lease are:</para>
 /// <code>
-/// 'E' 1 | '{' 1 | the id in hexadecimal 32 | '}' 1
-/// nothing more      the lease; whoever deletes it ends it
+/// 'E' 1 | '{' 1 | the id in hexadecimal 32 | '}' 1, followed by
+/// nothing more      the lease; deleting this record revokes it
 /// 'k' 1             no record: a linearizable read of it is a keep-alive
 /// 'k' 1 | id 16 …   the same for several leases of a bucket: the first one and these; big-endian
-/// 'i' 1             no record: a linearizable read of it gives a <see cref="LeaseState"/>
+/// 'i' 1             no record: a linearizable read of it returns a <see cref="LeaseState"/>
 /// 'b' 1 | bucket 8  another bucket that has records of the lease; big-endian
 /// </code>
 /// </remarks>
@@ -29,7 +29,7 @@ public readonly record struct LeaseId(UInt128 Value)
     private const byte StateMark = (byte)'i';
     private const byte BucketMark = (byte)'b';
 
-    /// <summary>The most leases that one key names for their keep-alive.</summary>
+    /// <summary>The maximum number of leases that one key names for their keep-alive.</summary>
     public const int MaxInKeepAliveKey = 1 + ((StoreLimits.MaxKeyBytes - KeyBytes - 1) / IdBytes);
 
     private static readonly SearchValues<char> Digits = SearchValues.Create("0123456789abcdef");
@@ -37,10 +37,12 @@ public readonly record struct LeaseId(UInt128 Value)
     /// <summary>The key of the lease's record.</summary>
     public StoreKey Key => KeyWith([]);
 
-    /// <summary>The key whose linearizable read is a keep-alive of the lease's owner: it gives the record of the lease, or none where that has ended.</summary>
+    /// <summary>The keep-alive key. A linearizable read of it renews the lease and returns its record, or no record if the lease has ended.</summary>
     public StoreKey KeepAliveKey => KeyWith([KeepAliveMark]);
 
-    /// <summary>The key whose linearizable read is a keep-alive of several leases that share their home. The answer is read with <see cref="LeaseState.ReadKept"/>.</summary>
+    /// <summary>
+    /// Returns the keep-alive key for several leases with the same home bucket. Decode the result of reading it with <see cref="LeaseState.ReadKept"/>.
+    /// </summary>
     /// <param name="leases">From 1 to <see cref="MaxInKeepAliveKey"/> leases.</param>
     public static StoreKey KeepAliveKeyOf(ReadOnlySpan<LeaseId> leases)
     {
@@ -56,16 +58,16 @@ public readonly record struct LeaseId(UInt128 Value)
         return leases[0].KeyWith(suffix);
     }
 
-    /// <summary>The key whose linearizable read gives a <see cref="LeaseState"/>, and is no keep-alive.</summary>
+    /// <summary>The key whose linearizable read returns a <see cref="LeaseState"/> without renewing the lease.</summary>
     public StoreKey StateKey => KeyWith([StateMark]);
 
-    /// <summary>What the records of all buckets that have records of the lease have in front.</summary>
+    /// <summary>The key prefix of the records that list the buckets with records of this lease.</summary>
     public StoreKey BucketsPrefix => KeyWith([BucketMark]);
 
-    /// <summary>What a record names as its owner.</summary>
+    /// <summary>The owner that a record attached to this lease carries.</summary>
     public RecordOwner Owner => new(RecordOwnerKind.Lease, Value);
 
-    /// <summary>The key of the note that a bucket has records of the lease.</summary>
+    /// <summary>Returns the key that registers a bucket as having records of the lease.</summary>
     public StoreKey KeyOf(BucketId bucket)
     {
         Span<byte> suffix = stackalloc byte[1 + sizeof(ulong)];
@@ -78,7 +80,8 @@ public readonly record struct LeaseId(UInt128 Value)
     public static bool TryParse(ReadOnlySpan<char> text, out LeaseId lease)
     {
         lease = default;
-        if (text.Length != TextLength || text.ContainsAnyExcept(Digits) || !UInt128.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value))
+        if (text.Length != TextLength || text.ContainsAnyExcept(Digits)
+            || !UInt128.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value))
         {
             return false;
         }
@@ -116,7 +119,7 @@ public readonly record struct LeaseId(UInt128 Value)
     /// <summary>Whether a key is a lease's <see cref="StateKey"/>.</summary>
     public static bool IsState(StoreKey key, out LeaseId lease) => TryRead(key, out lease, out var rest) && rest is [StateMark];
 
-    /// <summary>Whether a key is the note of a bucket that has records of a lease.</summary>
+    /// <summary>Whether a key registers a bucket as having records of a lease.</summary>
     public static bool IsBucket(StoreKey key, out LeaseId lease, out BucketId bucket)
     {
         bucket = default;
@@ -127,7 +130,7 @@ public readonly record struct LeaseId(UInt128 Value)
     /// <summary>Whether a key belongs to a lease.</summary>
     /// <param name="key">The key.</param>
     /// <param name="lease">The lease, if the result is true.</param>
-    /// <param name="rest">What follows the lease's own key.</param>
+    /// <param name="rest">The bytes after the key of the lease itself.</param>
     public static bool TryRead(StoreKey key, out LeaseId lease, out ReadOnlySpan<byte> rest)
     {
         lease = default;

@@ -3,30 +3,35 @@ using System.Collections.Immutable;
 
 namespace OrleansStore;
 
-/// <summary>What is known of a lease.</summary>
+/// <summary>The state of a lease.</summary>
 /// <remarks>
-/// The value of a lease's record is its time to live; that of the answer to a read of <see cref="LeaseId.StateKey"/> has more:
+/// The value of a lease's record is only its time to live. A read of <see cref="LeaseId.StateKey"/> returns this layout:
 /// <code>
 /// little-endian
-/// time to live 8, milliseconds | time left 8, milliseconds, -1 for not known | key count 4 | per key: namespace 4 | length 2 | bytes
+/// time to live 8, milliseconds | time left 8, milliseconds, -1 if unknown | key count 4 | per key: namespace 4 | length 2 | bytes
 /// </code>
 /// </remarks>
 /// <param name="TimeToLive">How long the lease outlives its owner's last keep-alive.</param>
 /// <param name="KeyCount">How many records it has.</param>
-/// <param name="Keys">Their keys; not all of them where they are longer than <see cref="MaxKeyBytes"/> together.</param>
+/// <param name="Keys">The keys of the records. The list is truncated if their total length exceeds <see cref="MaxKeyBytes"/>.</param>
 public sealed record LeaseState(TimeSpan TimeToLive, int KeyCount, ImmutableArray<StoreKey> Keys)
 {
-    /// <summary>The most bytes of keys that one answer has.</summary>
+    /// <summary>The maximum total length of the keys in one response, in bytes.</summary>
     public const int MaxKeyBytes = StoreLimits.DefaultMaxValueBytes / 2;
 
     private const int CountOffset = 2 * sizeof(long);
     private const int HeaderBytes = CountOffset + sizeof(int);
 
-    /// <summary>How long the lease lives on where nobody keeps it. Null where that is not known: its end is being written down, or another bucket than its home was asked.</summary>
+    /// <summary>
+    /// The time until the lease expires without a keep-alive. It is null if unknown: the deadline is being written to the log, or a bucket other than the home
+    /// bucket was read.
+    /// </summary>
     public TimeSpan? Remaining { get; init; }
 
     /// <summary>The value of a lease's record.</summary>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="timeToLive"/> is not in [<see cref="StoreLimits.MinLeaseTimeToLive"/>, <see cref="StoreLimits.MaxLeaseTimeToLive"/>].</exception>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// <paramref name="timeToLive"/> is not in [<see cref="StoreLimits.MinLeaseTimeToLive"/>, <see cref="StoreLimits.MaxLeaseTimeToLive"/>].
+    /// </exception>
     public static byte[] Encode(TimeSpan timeToLive)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(timeToLive, StoreLimits.MinLeaseTimeToLive);
@@ -39,15 +44,15 @@ public sealed record LeaseState(TimeSpan TimeToLive, int KeyCount, ImmutableArra
     /// <summary>The time to live in the value of a lease's record.</summary>
     public static TimeSpan TimeToLiveOf(ReadOnlySpan<byte> value) => new(BinaryPrimitives.ReadInt64LittleEndian(value) * TimeSpan.TicksPerMillisecond);
 
-    /// <summary>Whether some bytes are what <see cref="Encode(TimeSpan)"/> gives.</summary>
+    /// <summary>Whether the bytes are a valid result of <see cref="Encode(TimeSpan)"/>.</summary>
     public static bool IsValue(ReadOnlySpan<byte> value) =>
         value.Length == sizeof(long) && BinaryPrimitives.ReadInt64LittleEndian(value) is var milliseconds
         && milliseconds >= (long)StoreLimits.MinLeaseTimeToLive.TotalMilliseconds && milliseconds <= (long)StoreLimits.MaxLeaseTimeToLive.TotalMilliseconds;
 
-    /// <summary>The answer to a read of <see cref="LeaseId.KeepAliveKeyOf"/>.</summary>
+    /// <summary>Creates the response to a read of <see cref="LeaseId.KeepAliveKeyOf"/>.</summary>
     /// <param name="key">The key that was read.</param>
     /// <param name="revision">The revision of the bucket.</param>
-    /// <param name="timesToLive">The time that each lease has again; zero for one that has ended.</param>
+    /// <param name="timesToLive">The renewed time to live of each lease; zero for a lease that has ended.</param>
     public static StoreRecord OfKept(StoreKey key, Revision revision, ReadOnlySpan<TimeSpan> timesToLive)
     {
         var bytes = new byte[timesToLive.Length * sizeof(long)];
@@ -59,11 +64,11 @@ public sealed record LeaseState(TimeSpan TimeToLive, int KeyCount, ImmutableArra
         return new StoreRecord { Key = key, Value = bytes, ValueBytes = bytes.Length, CreateRevision = revision, ModifyRevision = revision, Version = 1 };
     }
 
-    /// <summary>Reads the answer to a read of <see cref="LeaseId.KeepAliveKeyOf"/> for several leases.</summary>
-    /// <param name="record">The answer.</param>
+    /// <summary>Decodes the response to a read of <see cref="LeaseId.KeepAliveKeyOf"/> for several leases.</summary>
+    /// <param name="record">The response.</param>
     /// <param name="count">How many leases the key names.</param>
-    /// <returns>The time that each lease has again; zero for one that has ended.</returns>
-    /// <exception cref="CorruptionException">The record is no such answer.</exception>
+    /// <returns>The renewed time to live of each lease; zero for a lease that has ended.</returns>
+    /// <exception cref="CorruptionException">The record is not a valid response.</exception>
     public static TimeSpan[] ReadKept(StoreRecord record, int count)
     {
         ArgumentNullException.ThrowIfNull(record);
@@ -81,8 +86,8 @@ public sealed record LeaseState(TimeSpan TimeToLive, int KeyCount, ImmutableArra
         return times;
     }
 
-    /// <summary>The answer to a read of <see cref="LeaseId.StateKey"/>.</summary>
-    /// <param name="record">What a bucket has of the lease.</param>
+    /// <summary>Creates the response to a read of <see cref="LeaseId.StateKey"/>.</summary>
+    /// <param name="record">The bucket's record for the lease.</param>
     public StoreRecord InPlaceOf(StoreRecord record)
     {
         ArgumentNullException.ThrowIfNull(record);
@@ -102,8 +107,8 @@ public sealed record LeaseState(TimeSpan TimeToLive, int KeyCount, ImmutableArra
         return record with { Value = bytes, ValueBytes = bytes.Length };
     }
 
-    /// <summary>Reads the answer to a read of <see cref="LeaseId.StateKey"/>.</summary>
-    /// <exception cref="CorruptionException">The record is no such answer.</exception>
+    /// <summary>Decodes the response to a read of <see cref="LeaseId.StateKey"/>.</summary>
+    /// <exception cref="CorruptionException">The record is not a valid response.</exception>
     public static LeaseState Of(StoreRecord record)
     {
         ArgumentNullException.ThrowIfNull(record);

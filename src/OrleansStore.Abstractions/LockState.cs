@@ -2,27 +2,27 @@ using System.Buffers.Binary;
 
 namespace OrleansStore;
 
-/// <summary>What is known of a lock, from its first holder's record.</summary>
+/// <summary>The state of a lock, taken from the record of its first holder.</summary>
 /// <remarks>
-/// The value of such a record, and of the answer to a read of the lock itself, which alone has the two counts:
+/// A holder's record and the response to a read of the lock itself share this layout. Only the response fills in the two counts.
 /// <code>
 /// little-endian
 /// taken at 8, Unix milliseconds | time to live 8, milliseconds | holders 4 | waiters 4 | the holder's value
 /// </code>
 /// </remarks>
-/// <param name="First">Who has stood in line longest.</param>
-/// <param name="Since">When that one asked for the lock, by the store's clock.</param>
+/// <param name="First">The oldest entry of the wait queue.</param>
+/// <param name="Since">When that entry requested the lock, by the store's clock.</param>
 /// <param name="TimeToLive">How long the lock outlives its holder's last keep-alive.</param>
-/// <param name="Value">What the holder says of itself.</param>
+/// <param name="Value">The value that the holder supplied to describe itself.</param>
 public sealed record LockState(LockToken First, WallTime Since, TimeSpan TimeToLive, ReadOnlyMemory<byte> Value)
 {
     private const int CountsOffset = 2 * sizeof(long);
     private const int ValueOffset = CountsOffset + (2 * sizeof(int));
 
-    /// <summary>How many hold the lock; more than 1 only where it has several permits. 0 where a holder's own record was read.</summary>
+    /// <summary>The number of holders, which exceeds 1 only for a lock with several permits; 0 if a holder's own record was read.</summary>
     public int Holders { get; init; }
 
-    /// <summary>How many wait for it; 0 where a holder's own record was read.</summary>
+    /// <summary>The number of waiters; 0 if a holder's own record was read.</summary>
     public int Waiters { get; init; }
 
     /// <summary>Reads a record.</summary>
@@ -36,7 +36,8 @@ public sealed record LockState(LockToken First, WallTime Since, TimeSpan TimeToL
             throw new CorruptionException("A record that should be that of a lock is none.");
         }
 
-        return new LockState(LockToken.OfKey(record.Key), new WallTime(BinaryPrimitives.ReadInt64LittleEndian(value)), TimeToLiveOf(value), record.Value[ValueOffset..])
+        return new LockState(
+            LockToken.OfKey(record.Key), new WallTime(BinaryPrimitives.ReadInt64LittleEndian(value)), TimeToLiveOf(value), record.Value[ValueOffset..])
         {
             Holders = BinaryPrimitives.ReadInt32LittleEndian(value[CountsOffset..]),
             Waiters = BinaryPrimitives.ReadInt32LittleEndian(value[(CountsOffset + sizeof(int))..]),

@@ -4,14 +4,14 @@ using System.Collections.Immutable;
 
 namespace OrleansStore;
 
-/// <summary>A place in the line for a lock, and so what its holder shows with each write that the lock protects.</summary>
+/// <summary>Identifies an entry in the wait queue of a lock. The holder sends the token with each write that the lock protects.</summary>
 /// <remarks>
-/// <para>The place is a record of <see cref="NamespaceId.System"/> in the bucket of the lock's name. Its key is</para>
+/// <para>The entry (a "place" in member names) is a record of <see cref="NamespaceId.System"/> in the bucket of the lock's name. Its key is:</para>
 /// <code>
-/// big-endian, so that those in line for one lock stand together, in the order in which they came
+/// big-endian, so that the entries of one lock are adjacent and in order of arrival
 /// 'L' 1 | length n of the name 2 (1..512) | name n | fence 8 | nonce 8
 /// </code>
-/// <para>A request does not know its fence yet and has 0 there. With 0 for both numbers the key names the lock itself.</para>
+/// <para>A request has no fence yet and uses 0. If both numbers are 0, the key names the lock itself.</para>
 /// </remarks>
 public readonly struct LockToken : IEquatable<LockToken>
 {
@@ -20,15 +20,20 @@ public readonly struct LockToken : IEquatable<LockToken>
     private const int PlaceBytes = 2 * sizeof(ulong);
 
     /// <summary>Creates a token.</summary>
-    /// <param name="name">The lock's name: a key of the default namespace, at most <see cref="StoreLimits.MaxLockNameBytes"/> long. The lock lives in the bucket of that key.</param>
-    /// <param name="fence">The revision at which the place was taken; <see cref="Revision.None"/> in a request.</param>
-    /// <param name="nonce">Chosen by whoever asks, the same in all copies of a request: a store that was wiped may give the same fence again.</param>
-    /// <exception cref="ArgumentException">The name cannot be that of a lock.</exception>
+    /// <param name="name">
+    /// The lock's name: a key of the default namespace, at most <see cref="StoreLimits.MaxLockNameBytes"/> long. The lock lives in the bucket of that key.
+    /// </param>
+    /// <param name="fence">The revision at which the queue entry was created; <see cref="Revision.None"/> in a request.</param>
+    /// <param name="nonce">
+    /// A number that the caller chooses and keeps for all attempts of a request. It is needed because a wiped store may issue the same fence again.
+    /// </param>
+    /// <exception cref="ArgumentException">The name is not a valid lock name.</exception>
     public LockToken(StoreKey name, Revision fence, ulong nonce)
     {
         if (name.IsDefault || name.Namespace != NamespaceId.Default || name.Bytes.Length > StoreLimits.MaxLockNameBytes)
         {
-            throw new ArgumentException($"The name of a lock is a key of the default namespace with at most {StoreLimits.MaxLockNameBytes} bytes.", nameof(name));
+            throw new ArgumentException(
+                $"The name of a lock is a key of the default namespace with at most {StoreLimits.MaxLockNameBytes} bytes.", nameof(name));
         }
 
         Name = name;
@@ -39,13 +44,13 @@ public readonly struct LockToken : IEquatable<LockToken>
     /// <summary>The lock's name.</summary>
     public StoreKey Name { get; }
 
-    /// <summary>The fencing token: who takes the lock later has a higher one, also after the lock was free, and after restarts.</summary>
+    /// <summary>The fencing token. A later holder always has a higher one, even after the lock was free and after restarts.</summary>
     public Revision Fence { get; }
 
-    /// <summary>Tells holders apart whose fences are equal by chance, and lets the store find the keyspace of the lock.</summary>
+    /// <summary>Distinguishes holders whose fences are equal by chance, and lets the store find the keyspace of the lock.</summary>
     public ulong Nonce { get; }
 
-    /// <summary>The key of the record that is this place.</summary>
+    /// <summary>The key of the queue entry's record.</summary>
     public StoreKey Key
     {
         get
@@ -61,17 +66,17 @@ public readonly struct LockToken : IEquatable<LockToken>
         }
     }
 
-    /// <summary>Whether both are the same place.</summary>
+    /// <summary>Whether both tokens identify the same queue entry.</summary>
     public static bool operator ==(LockToken left, LockToken right) => left.Equals(right);
 
-    /// <summary>Whether the places differ.</summary>
+    /// <summary>Whether the tokens identify different queue entries.</summary>
     public static bool operator !=(LockToken left, LockToken right) => !left.Equals(right);
 
     /// <summary>The key that names a lock itself: a linearizable read of it gives a <see cref="LockState"/>.</summary>
-    /// <exception cref="ArgumentException">The name cannot be that of a lock.</exception>
+    /// <exception cref="ArgumentException">The name is not a valid lock name.</exception>
     public static StoreKey KeyOf(StoreKey name) => new LockToken(name, Revision.None, 0).Key;
 
-    /// <summary>Whether a key is a place in the line for a lock.</summary>
+    /// <summary>Whether a key is an entry in the wait queue of a lock.</summary>
     public static bool IsPlace(StoreKey key) => key.Namespace == NamespaceId.System && TryGetName(key.Bytes.Span, out _);
 
     /// <summary>Whether a key of <see cref="NamespaceId.System"/> belongs to a lock.</summary>
@@ -79,17 +84,18 @@ public readonly struct LockToken : IEquatable<LockToken>
     /// <param name="name">The lock's name, a slice of <paramref name="key"/>, if the result is true.</param>
     public static bool TryGetName(ReadOnlySpan<byte> key, out ReadOnlySpan<byte> name)
     {
-        var isPlace = key.Length > HeaderBytes + PlaceBytes && key[0] == Tag && BinaryPrimitives.ReadUInt16BigEndian(key[1..]) == key.Length - HeaderBytes - PlaceBytes
+        var isPlace = key.Length > HeaderBytes + PlaceBytes && key[0] == Tag
+            && BinaryPrimitives.ReadUInt16BigEndian(key[1..]) == key.Length - HeaderBytes - PlaceBytes
             && key.Length <= HeaderBytes + StoreLimits.MaxLockNameBytes + PlaceBytes;
         name = isPlace ? key[HeaderBytes..^PlaceBytes] : default;
         return isPlace;
     }
 
-    /// <summary>The part of a place's key that all places of the lock share.</summary>
+    /// <summary>Returns the key prefix that all queue entries of the lock share.</summary>
     public static ReadOnlyMemory<byte> LineOf(StoreKey place) => place.Bytes[..^PlaceBytes];
 
-    /// <summary>Reads the key of a place.</summary>
-    /// <exception cref="ArgumentException">The key is none.</exception>
+    /// <summary>Parses the key of a queue entry.</summary>
+    /// <exception cref="ArgumentException">The key is not the key of a queue entry.</exception>
     public static LockToken OfKey(StoreKey key)
     {
         if (!IsPlace(key))
@@ -99,11 +105,12 @@ public readonly struct LockToken : IEquatable<LockToken>
 
         var place = key.Bytes.Span[^PlaceBytes..];
         var fence = new Revision(BinaryPrimitives.ReadUInt64BigEndian(place));
-        return new LockToken(new StoreKey(NamespaceId.Default, key.Bytes[HeaderBytes..^PlaceBytes]), fence, BinaryPrimitives.ReadUInt64BigEndian(place[sizeof(ulong)..]));
+        return new LockToken(
+            new StoreKey(NamespaceId.Default, key.Bytes[HeaderBytes..^PlaceBytes]), fence, BinaryPrimitives.ReadUInt64BigEndian(place[sizeof(ulong)..]));
     }
 
     /// <summary>Reads the text that <see cref="ToString"/> writes.</summary>
-    /// <returns>False where it is the token of no holder.</returns>
+    /// <returns>False if the text is not the token of a holder.</returns>
     public static bool TryParse(string? text, out LockToken token)
     {
         token = default;

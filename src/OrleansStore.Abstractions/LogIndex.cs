@@ -25,7 +25,7 @@ public readonly record struct LogIndex(ulong Value) : IComparable<LogIndex>
     /// <summary>Compares by <see cref="Value"/>.</summary>
     public static bool operator >=(LogIndex left, LogIndex right) => left.Value >= right.Value;
 
-    /// <summary>The index <paramref name="count"/> places further on.</summary>
+    /// <summary>Returns the index <paramref name="count"/> entries later.</summary>
     /// <exception cref="OverflowException">The result would exceed 64 bits.</exception>
     public static LogIndex operator +(LogIndex index, ulong count) => new(checked(index.Value + count));
 

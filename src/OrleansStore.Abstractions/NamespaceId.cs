@@ -2,11 +2,11 @@ using System.Globalization;
 
 namespace OrleansStore;
 
-/// <summary>The id in front of every key in log, snapshot and wire: keys of different namespaces never meet.</summary>
+/// <summary>The id that precedes every key in logs, in snapshots and on the wire. Keys of different namespaces never collide.</summary>
 /// <param name="Value">The raw number.</param>
 public readonly record struct NamespaceId(uint Value)
 {
-    /// <summary>The namespace of keys whose caller names none.</summary>
+    /// <summary>The namespace that is used if the caller specifies none.</summary>
     public static readonly NamespaceId Default;
 
     /// <summary>The namespace of the store's own records: locks, leases, intents, files.</summary>

@@ -9,16 +9,19 @@ public sealed partial class Operation
     /// <summary>Whether the step only removes.</summary>
     public bool IsDeletion => Kind is OperationKind.Delete or OperationKind.DeleteRange;
 
-    /// <summary>What an increment adds; 0 for other kinds.</summary>
+    /// <summary>The amount that an increment adds; 0 for other kinds.</summary>
     public long By { get; private init; }
 
-    /// <summary>The least that an increment may result in.</summary>
+    /// <summary>The lowest result that an increment allows.</summary>
     public long Min { get; private init; } = long.MinValue;
 
-    /// <summary>The most that an increment may result in.</summary>
+    /// <summary>The highest result that an increment allows.</summary>
     public long Max { get; private init; } = long.MaxValue;
 
-    /// <summary>The most records that a <see cref="OperationKind.GetRange"/> returns, 0 where it only counts them; the most that a <see cref="OperationKind.DeleteRange"/> removes; 0 for other kinds.</summary>
+    /// <summary>
+    /// The maximum number of records that a <see cref="OperationKind.GetRange"/> returns or a <see cref="OperationKind.DeleteRange"/> removes. It is 0 for a
+    /// range that is only counted, and for other kinds.
+    /// </summary>
     public int Limit { get; private init; }
 
     /// <summary>Reads a record as it is before the transaction changes anything.</summary>
@@ -26,8 +29,8 @@ public sealed partial class Operation
     public static Operation Get(StoreKey key) => new(OperationKind.Get, key);
 
     /// <summary>Reads the first records of a range, in key order, as they are before the transaction changes anything.</summary>
-    /// <param name="prefix">What the keys of the range begin with. It must name their partition key, so that they share a bucket.</param>
-    /// <param name="limit">The most records, in [1, <see cref="ScanRequest.MaxLimit"/>].</param>
+    /// <param name="prefix">The key prefix of the range. It must contain the partition key, so that all keys are in one bucket.</param>
+    /// <param name="limit">The maximum number of records, in [1, <see cref="ScanRequest.MaxLimit"/>].</param>
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
     public static Operation GetRange(StoreKey prefix, int limit = 100)
     {
@@ -41,9 +44,15 @@ public sealed partial class Operation
     /// <exception cref="ArgumentException"><paramref name="prefix"/> is the default value.</exception>
     public static Operation CountRange(StoreKey prefix) => new(OperationKind.GetRange, prefix);
 
-    /// <summary>Removes the first records of a range, in key order; the only operation of its transaction. <see cref="StepResult.HasMore"/> says whether another transaction is needed for the rest.</summary>
+    /// <summary>
+    /// Removes the first records of a range, in key order. It must be the only operation of its transaction. <see cref="StepResult.HasMore"/> indicates whether
+    /// another transaction is needed for the rest.
+    /// </summary>
     /// <param name="prefix">As for <see cref="GetRange(StoreKey, int)"/>; not in the store's own namespace.</param>
-    /// <param name="limit">The most records, in [1, <see cref="StoreLimits.MaxRangeDeletions"/>]. Fewer are removed where they are large: see <see cref="StoreLimits.MaxRangeDeletionBytes"/>.</param>
+    /// <param name="limit">
+    /// The maximum number of records, from 1 to <see cref="StoreLimits.MaxRangeDeletions"/>. Fewer are removed if they are large: see
+    /// <see cref="StoreLimits.MaxRangeDeletionBytes"/>.
+    /// </param>
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
     public static Operation DeleteRange(StoreKey prefix, int limit = StoreLimits.MaxRangeDeletions)
     {
@@ -54,13 +63,17 @@ public sealed partial class Operation
             : new Operation(OperationKind.DeleteRange, prefix) { Limit = limit };
     }
 
-    /// <summary>Adds to the number that a record holds as decimal text; a missing record counts as 0. Content type, end and owner of the record stay.</summary>
+    /// <summary>
+    /// Adds to the number that a record holds as decimal text. A missing record counts as 0. The record keeps its content type, expiry and owner.
+    /// </summary>
     /// <param name="key">The key.</param>
-    /// <param name="by">What to add.</param>
+    /// <param name="by">The amount to add.</param>
     /// <param name="min">The lowest sum allowed.</param>
     /// <param name="max">The highest sum allowed.</param>
-    /// <remarks>Where the sum would lie outside of the bounds, or of 64 bits, the transaction changes nothing: <see cref="WriteStatus.OutOfRange"/>. Where the record holds something else:
-    /// <see cref="WriteStatus.NotANumber"/>.</remarks>
+    /// <remarks>
+    /// If the sum is outside the bounds or overflows 64 bits, the transaction changes nothing and returns <see cref="WriteStatus.OutOfRange"/>. If the record
+    /// does not hold a number, it returns <see cref="WriteStatus.NotANumber"/>.
+    /// </remarks>
     /// <exception cref="ArgumentException"><paramref name="key"/> is the default value, or <paramref name="min"/> is above <paramref name="max"/>.</exception>
     public static Operation Increment(StoreKey key, long by = 1, long min = long.MinValue, long max = long.MaxValue)
     {

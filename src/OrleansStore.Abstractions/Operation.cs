@@ -14,10 +14,10 @@ public sealed partial class Operation
         Key = key;
     }
 
-    /// <summary>What is done.</summary>
+    /// <summary>The kind of operation.</summary>
     public OperationKind Kind { get; }
 
-    /// <summary>To which key.</summary>
+    /// <summary>The key that the operation applies to.</summary>
     public StoreKey Key { get; }
 
     /// <summary>The value of a put; empty for a delete.</summary>
@@ -26,22 +26,24 @@ public sealed partial class Operation
     /// <summary>The content type of a put; the empty text where none was given.</summary>
     public string ContentType { get; private init; } = string.Empty;
 
-    /// <summary>When the record of a put ends.</summary>
+    /// <summary>The expiry of a put.</summary>
     public Expiry Expiry { get; private init; }
 
     /// <summary>The lease or intent that the record of a put belongs to; null for none.</summary>
     public RecordOwner? Owner { get; private init; }
 
-    /// <summary>Bits that the store keeps with the record of a put and does not look at.</summary>
+    /// <summary>Opaque bits that a put stores with the record. The store does not interpret them.</summary>
     public uint Flags { get; private init; }
 
     /// <summary>Creates or replaces a record.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="value">At most <see cref="StoreLimits.MaxValueBytes"/>. Not copied: nobody may change the bytes before the request is answered.</param>
+    /// <param name="value">
+    /// At most <see cref="StoreLimits.MaxValueBytes"/>. The bytes are not copied, so do not modify them until the request completes.
+    /// </param>
     /// <param name="contentType">At most <see cref="StoreLimits.MaxContentTypeBytes"/> characters in [0x20, 0x7E]; null or empty for none.</param>
-    /// <param name="expiry">When the record ends.</param>
+    /// <param name="expiry">When the record expires.</param>
     /// <param name="owner">The lease or intent it belongs to; null for none.</param>
-    /// <param name="flags">Bits that the store keeps and does not look at.</param>
+    /// <param name="flags">Opaque bits that a put stores with the record. The store does not interpret them.</param>
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
     public static Operation Put(
         StoreKey key,
@@ -78,15 +80,15 @@ public sealed partial class Operation
         };
     }
 
-    /// <summary>Removes a record. Where there is none this is no failure: the operation's outcome says so.</summary>
+    /// <summary>Removes a record. A missing record is not a failure; the outcome of the operation reports it.</summary>
     /// <exception cref="ArgumentException"><paramref name="key"/> is the default value.</exception>
     public static Operation Delete(StoreKey key) => new(OperationKind.Delete, key);
 
-    /// <summary>The keyspace of <see cref="Key"/>; null for that of the store which gets the transaction.</summary>
+    /// <summary>The keyspace of <see cref="Key"/>; null for the keyspace of the store that executes the transaction.</summary>
     public string? Keyspace { get; private set; }
 
-    /// <summary>Returns the same for the key of another keyspace, so that one transaction can span several.</summary>
-    /// <param name="keyspace">Its name; null for that of the store which gets the transaction.</param>
+    /// <summary>Returns a copy that refers to the key in another keyspace, so that one transaction can span several keyspaces.</summary>
+    /// <param name="keyspace">The keyspace name; null for the keyspace of the store that executes the transaction.</param>
     public Operation In(string? keyspace)
     {
         if (keyspace == Keyspace)

@@ -1,9 +1,9 @@
 namespace OrleansStore;
 
-/// <summary>What an <see cref="Operation"/> does. The values stand in logs and on the wire: append only, 0 is never valid.</summary>
+/// <summary>The kind of an <see cref="Operation"/>. The values are part of the log and wire formats: they are append-only, and 0 is never valid.</summary>
 public enum OperationKind : byte
 {
-    /// <summary>Creates or replaces a record as a whole: what the put does not name (expiry, owner, flags) is gone afterwards.</summary>
+    /// <summary>Creates or replaces a whole record. An expiry, owner or flags that the put does not specify are cleared.</summary>
     Put = 1,
 
     /// <summary>Removes a record.</summary>
@@ -18,7 +18,7 @@ public enum OperationKind : byte
     /// <summary>Reads or counts the records whose keys begin with a prefix.</summary>
     GetRange = 5,
 
-    /// <summary>Takes a lock, or a place in the line for it. A delete of that place gives it back.</summary>
+    /// <summary>Acquires a lock or joins its wait queue. Deleting the queue entry releases the lock.</summary>
     Lock = 6,
 
     /// <summary>Removes the first records whose keys begin with a prefix.</summary>

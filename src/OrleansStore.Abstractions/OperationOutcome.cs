@@ -1,12 +1,14 @@
 namespace OrleansStore;
 
-/// <summary>What became of one operation of an applied transaction. The values stand in logs and on the wire: append only, 0 is never valid.</summary>
+/// <summary>
+/// The outcome of one operation of an applied transaction. The values are part of the log and wire formats: they are append-only, and 0 is never valid.
+/// </summary>
 public enum OperationOutcome : byte
 {
-    /// <summary>A put made a record where there was none.</summary>
+    /// <summary>A put created a record.</summary>
     Created = 1,
 
-    /// <summary>A put took the place of a record.</summary>
+    /// <summary>A put replaced an existing record.</summary>
     Replaced = 2,
 
     /// <summary>A delete removed a record.</summary>
@@ -15,15 +17,18 @@ public enum OperationOutcome : byte
     /// <summary>A delete found no record and changed nothing.</summary>
     Missing = 4,
 
-    /// <summary>A step read; what it found is in <see cref="WriteResult.Steps"/>.</summary>
+    /// <summary>A read was performed. Its result is in <see cref="WriteResult.Steps"/>.</summary>
     Read = 5,
 
-    /// <summary>An increment put the number that is in <see cref="WriteResult.Steps"/>.</summary>
+    /// <summary>An increment was applied. The new number is in <see cref="WriteResult.Steps"/>.</summary>
     Incremented = 6,
 
-    /// <summary>The lock is held by others: the request has a place in the line. (Who holds it at once has <see cref="Created"/> that place.)</summary>
+    /// <summary>
+    /// The lock is held by another caller, and the request joined the wait queue. A request that acquires the lock at once has the outcome
+    /// <see cref="Created"/>.
+    /// </summary>
     Waiting = 7,
 
-    /// <summary>Records of a range were removed; how many, and whether there are more, is in <see cref="WriteResult.Steps"/>.</summary>
+    /// <summary>Records of a range were removed. <see cref="WriteResult.Steps"/> reports how many, and whether more remain.</summary>
     RangeDeleted = 8,
 }

@@ -1,6 +1,8 @@
 namespace OrleansStore;
 
-/// <summary>The answer to "did my write happen?".</summary>
-/// <param name="Status">What is known.</param>
-/// <param name="Result">The request's first answer for <see cref="OutcomeStatus.Applied"/> and <see cref="OutcomeStatus.Rejected"/>; else null.</param>
+/// <summary>The result of a query for the outcome of a write.</summary>
+/// <param name="Status">The outcome of the write.</param>
+/// <param name="Result">
+/// The original result of the request for <see cref="OutcomeStatus.Applied"/> and <see cref="OutcomeStatus.Rejected"/>; otherwise null.
+/// </param>
 public sealed record OutcomeResult(OutcomeStatus Status, WriteResult? Result = null);

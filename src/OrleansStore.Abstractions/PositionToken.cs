@@ -6,10 +6,11 @@ namespace OrleansStore;
 /// <summary>The text of a <see cref="StorePosition"/>.</summary>
 /// <remarks>
 /// <code>
-/// base64url of: version 1 = 1 | options 1: bit 0 buckets were forgotten, others 0 | store 16 | for each bucket, the one seen last at the end: packed id v, log index v | check 4
-/// little-endian; v = varint: 7 bits a byte, the lowest first, bit 7 set where more follow
+/// base64url of: version 1 = 1 | options 1: bit 0 buckets were forgotten, others 0 | store 16 | buckets | check 4
+/// for each bucket, the most recently seen last: packed id v, log index v
+/// little-endian; v = varint: 7 bits a byte, the lowest first, bit 7 set if more follow
 /// </code>
-/// The check is the FNV-1a hash of all before it: a token that was cut or changed must not become another position.
+/// The check is the FNV-1a hash of all preceding bytes, so that a truncated or modified token is not read as another position.
 /// </remarks>
 internal static class PositionToken
 {
@@ -19,13 +20,13 @@ internal static class PositionToken
     private const int FixedBytes = 2 + StoreId.SizeBytes + CheckBytes;
     private const int MaxVarintBytes = 10;
 
-    /// <summary>The most bytes of buckets and indexes.</summary>
+    /// <summary>The maximum number of bytes of buckets and indexes.</summary>
     public const int MaxSeenBytes = (StorePosition.MaxTextLength / 4 * 3) - FixedBytes;
 
     public static int SizeOf(BucketId bucket, LogIndex index) => SizeOf(bucket.Packed) + SizeOf(index.Value);
 
     /// <summary>Writes a token.</summary>
-    /// <param name="content">What it holds.</param>
+    /// <param name="content">The content of a token.</param>
     /// <param name="seenBytes">The sum of <see cref="SizeOf(BucketId, LogIndex)"/>.</param>
     public static string Encode(in Content content, int seenBytes)
     {
@@ -45,12 +46,13 @@ internal static class PositionToken
     }
 
     /// <summary>Reads a token.</summary>
-    /// <returns>False for what <see cref="Encode"/> did not write.</returns>
+    /// <returns>False if the text was not produced by <see cref="Encode"/>.</returns>
     public static bool TryDecode(ReadOnlySpan<char> token, out Content content)
     {
         content = default;
         Span<byte> buffer = stackalloc byte[StorePosition.MaxTextLength];
-        if (token.Length > StorePosition.MaxTextLength || !Base64Url.IsValid(token) || !Base64Url.TryDecodeFromChars(token, buffer, out var length) || length < FixedBytes)
+        if (token.Length > StorePosition.MaxTextLength || !Base64Url.IsValid(token) || !Base64Url.TryDecodeFromChars(token, buffer, out var length)
+            || length < FixedBytes)
         {
             return false;
         }
@@ -118,6 +120,6 @@ internal static class PositionToken
         return hash;
     }
 
-    /// <summary>What a token holds.</summary>
+    /// <summary>The content of a token.</summary>
     public readonly record struct Content(StoreId Store, bool HasForgotten, List<(BucketId Bucket, LogIndex Index)> Seen);
 }

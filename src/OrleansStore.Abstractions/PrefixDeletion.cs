@@ -2,17 +2,19 @@ using System.Collections.Immutable;
 
 namespace OrleansStore;
 
-/// <summary>Asks to remove all records whose keys begin alike. Immutable.</summary>
-/// <remarks>Buckets are emptied one after the other: there is no instant at which all records are gone, and what is written meanwhile may stay.</remarks>
+/// <summary>A request to delete all records with a key prefix. Immutable.</summary>
+/// <remarks>The deletion is not atomic. Buckets are processed one after another, and records that are written meanwhile may remain.</remarks>
 public sealed record PrefixDeletion
 {
     /// <summary>Creates a request.</summary>
     /// <param name="namespaceId">The namespace; not that of the store's own records.</param>
-    /// <param name="prefix">What the keys begin with; 1 to <see cref="StoreLimits.MaxKeyBytes"/>. Not copied: nobody may change the bytes before the request is answered.</param>
+    /// <param name="prefix">
+    /// The key prefix, 1 to <see cref="StoreLimits.MaxKeyBytes"/> bytes. The bytes are not copied, so do not modify them until the request completes.
+    /// </param>
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
     public PrefixDeletion(NamespaceId namespaceId, ReadOnlyMemory<byte> prefix)
     {
-        // Validates both, the store's own namespace included.
+        // Validates both arguments and rejects the system namespace.
         _ = Operation.DeleteRange(new StoreKey(namespaceId, prefix));
         (Namespace, Prefix) = (namespaceId, prefix);
     }
@@ -20,13 +22,16 @@ public sealed record PrefixDeletion
     /// <summary>The namespace.</summary>
     public NamespaceId Namespace { get; }
 
-    /// <summary>What the keys begin with.</summary>
+    /// <summary>The key prefix.</summary>
     public ReadOnlyMemory<byte> Prefix { get; }
 
-    /// <summary>The caller's own id, the same for all copies of the request and for all that go on from it: each record is removed, and counted, once. Null to be given one.</summary>
+    /// <summary>
+    /// An id that the caller keeps for all retries and continuations of the request, so that each record is removed and counted once. If it is null, an id is
+    /// generated.
+    /// </summary>
     public string? Id { get; init; }
 
-    /// <summary>How many records there must be; null for any number. Not looked at with <see cref="From"/>.</summary>
+    /// <summary>The required number of records; null for any number. It is ignored if <see cref="From"/> is set.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
     public long? Expected
     {
@@ -60,6 +65,6 @@ public sealed record PrefixDeletion
         }
     } = [];
 
-    /// <summary>What <see cref="PrefixDeletionResult.Next"/> of the answer before said; null to begin.</summary>
+    /// <summary>The <see cref="PrefixDeletionResult.Next"/> of the previous result; null for the first request.</summary>
     public string? From { get; init; }
 }

@@ -1,18 +1,23 @@
 namespace OrleansStore;
 
-/// <summary>What a read may miss. The values stand on the wire: append only, 0 is never valid.</summary>
+/// <summary>The consistency level of a read. The values are part of the wire format: they are append-only, and 0 is never valid.</summary>
 public enum ReadConsistency : byte
 {
-    /// <summary>The read sees every write that was answered before it began.</summary>
+    /// <summary>The read sees every write that was acknowledged before the read began.</summary>
     Linearizable = 1,
 
-    /// <summary>The read is answered by the replica at hand from what it has applied.</summary>
+    /// <summary>The local replica serves the read from its applied state.</summary>
     Eventual = 2,
 
-    /// <summary>The read is answered by the replica at hand from all that its log holds, also entries of which it does not know whether they were ever committed. Where the other replicas are lost for
-    /// good, this is the only way to the last writes that they had acknowledged; while they are not, it may show writes that never happen.</summary>
+    /// <summary>
+    /// The local replica serves the read from its whole log, including entries that it does not know to be committed. If the other replicas are permanently
+    /// lost, this is the only way to recover the last acknowledged writes. Otherwise the read may return writes that never commit.
+    /// </summary>
     Uncommitted = 3,
 
-    /// <summary>The read is answered by the replica at hand, and sees every write that was answered longer ago than the age that comes with it. Between datacenters it becomes a log index that the replica must have applied.</summary>
+    /// <summary>
+    /// The local replica serves the read, which sees every acknowledged write older than the given maximum staleness. Between datacenters the bound is sent as
+    /// a log index that the replica must have applied.
+    /// </summary>
     Bounded = 4,
 }

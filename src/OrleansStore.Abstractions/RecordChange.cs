@@ -1,19 +1,19 @@
 namespace OrleansStore;
 
 /// <summary>One change of one record. Immutable.</summary>
-/// <param name="Kind">What happened.</param>
+/// <param name="Kind">The kind of change.</param>
 /// <param name="Key">The key.</param>
 /// <param name="Revision">The revision of the change.</param>
-/// <param name="Record">The record after the change; null where it was removed.</param>
+/// <param name="Record">The record after the change; null if it was removed.</param>
 public sealed record RecordChange(RecordChangeKind Kind, StoreKey Key, Revision Revision, StoreRecord? Record)
 {
-    /// <summary>The record before the change; null where there was none, and where nobody asked for it.</summary>
+    /// <summary>The record before the change; null if there was none or if it was not requested.</summary>
     public StoreRecord? Previous { get; init; }
 
-    /// <summary>Whether there was a record before the change that the store does not know any more: it was changed before the store kept such records.</summary>
+    /// <summary>Whether a previous record existed but is unavailable, because the change predates the store's retention of previous records.</summary>
     public bool LacksPrevious { get; init; }
 
-    /// <summary>Leaves out values, or the record before; returns this very object where there is nothing to leave out.</summary>
+    /// <summary>Omits values or the previous record. Returns this instance if there is nothing to omit.</summary>
     internal RecordChange Reduce(bool includeValues, bool includePrevious)
     {
         var hasPrevious = Previous is not null || LacksPrevious;

@@ -1,6 +1,6 @@
 namespace OrleansStore;
 
-/// <summary>What happened to a record. The values stand on the wire: append only, 0 is never valid.</summary>
+/// <summary>The kind of change to a record. The values are part of the wire format: they are append-only, and 0 is never valid.</summary>
 public enum RecordChangeKind : byte
 {
     /// <summary>It was created or replaced.</summary>
@@ -9,6 +9,6 @@ public enum RecordChangeKind : byte
     /// <summary>It was deleted.</summary>
     Delete = 2,
 
-    /// <summary>Its time was over.</summary>
+    /// <summary>The record expired.</summary>
     Expire = 3,
 }

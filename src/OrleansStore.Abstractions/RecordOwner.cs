@@ -3,7 +3,7 @@ using System.Globalization;
 namespace OrleansStore;
 
 /// <summary>The lease or intent that a record belongs to.</summary>
-/// <param name="Kind">What <paramref name="Id"/> names.</param>
+/// <param name="Kind">The kind of owner that <paramref name="Id"/> identifies.</param>
 /// <param name="Id">The 128-bit id of the lease or intent.</param>
 public readonly record struct RecordOwner(RecordOwnerKind Kind, UInt128 Id)
 {

@@ -1,9 +1,9 @@
 namespace OrleansStore;
 
-/// <summary>What a <see cref="RecordOwner"/> names. The values stand in logs and on the wire: append only, 0 is never valid.</summary>
+/// <summary>The kind of a <see cref="RecordOwner"/>. The values are part of the log and wire formats: they are append-only, and 0 is never valid.</summary>
 public enum RecordOwnerKind : byte
 {
-    /// <summary>A lease: the record lives no longer than it.</summary>
+    /// <summary>A lease. The record is deleted when the lease ends.</summary>
     Lease = 1,
 
     /// <summary>The intent of a transaction over several buckets.</summary>

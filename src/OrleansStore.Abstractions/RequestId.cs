@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansStore;
 
-/// <summary>What makes two copies of a request one request. The default value is <see cref="None"/>.</summary>
+/// <summary>Identifies a request across retries, so that it is applied only once. The default value is <see cref="None"/>.</summary>
 /// <remarks>
 /// The text form, used in headers and in <c>/v1/outcomes</c>, is <c>s:</c>, 32 lower-case hexadecimal digits, <c>:</c> and the sequence number in
 /// decimal; or <c>k:</c> and the caller's key. Each id has exactly one text.
@@ -30,7 +30,7 @@ public readonly record struct RequestId
     /// <summary>The session; 0 unless the form is <see cref="RequestIdForm.Session"/>.</summary>
     public SessionId Session { get; }
 
-    /// <summary>The place of the request in its session, from 1; 0 unless the form is <see cref="RequestIdForm.Session"/>.</summary>
+    /// <summary>The sequence number of the request in its session, from 1; 0 unless the form is <see cref="RequestIdForm.Session"/>.</summary>
     public ulong Sequence { get; }
 
     /// <summary>The caller's key; null unless the form is <see cref="RequestIdForm.Opaque"/>.</summary>
@@ -59,9 +59,9 @@ public readonly record struct RequestId
         : throw new ArgumentException($"An idempotency key has 1 to {MaxKeyLength} characters of printable ASCII.", nameof(key));
 
     /// <summary>Reads the text form.</summary>
-    /// <param name="text">What <see cref="ToString"/> gave.</param>
+    /// <param name="text">A result of <see cref="ToString"/>.</param>
     /// <param name="id">The id, if the result is true.</param>
-    /// <returns>False where the text is not exactly what <see cref="ToString"/> writes, or is empty.</returns>
+    /// <returns>False if the text is empty or not exactly in the format of <see cref="ToString"/>.</returns>
     public static bool TryParse(string? text, out RequestId id)
     {
         id = default;

@@ -1,6 +1,6 @@
 namespace OrleansStore;
 
-/// <summary>The kinds of <see cref="RequestId"/>. The values stand in logs and on the wire: append only, 0 is never valid.</summary>
+/// <summary>The kinds of <see cref="RequestId"/>. The values are part of the log and wire formats: they are append-only, and 0 is never valid.</summary>
 public enum RequestIdForm : byte
 {
     /// <summary>No identity: a retry would be another request. For the store's own use.</summary>

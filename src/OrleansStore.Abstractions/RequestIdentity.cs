@@ -1,12 +1,14 @@
 namespace OrleansStore;
 
-/// <summary>A request id, and how far its session has been answered. The default value is a request without identity.</summary>
+/// <summary>A request id together with the acknowledged sequence number of its session. The default value is a request without an id.</summary>
 public readonly record struct RequestIdentity
 {
     /// <summary>Creates an identity.</summary>
     /// <param name="id">The request id.</param>
-    /// <param name="answeredUpTo">For a session: every request up to this sequence number has been answered to its sender, which will never send it
-    /// again, so the bucket may forget them; below the id's sequence number. For other forms 0.</param>
+    /// <param name="answeredUpTo">
+    /// For a session, the sequence number up to which the sender has received all results and will not retry, so that the bucket may discard them. It must be
+    /// below the sequence number of the id. For other forms it is 0.
+    /// </param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="answeredUpTo"/> is out of range.</exception>
     public RequestIdentity(RequestId id, ulong answeredUpTo = 0)
     {

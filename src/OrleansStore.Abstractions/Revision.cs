@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace OrleansStore;
 
-/// <summary>A counter in a bucket's replicated state, raised by one for each command that changes something; kept in snapshots, never lowered. It is not the log index.</summary>
+/// <summary>
+/// A counter in a bucket's replicated state that increases by one with each command that changes something. It is kept in snapshots and never decreases. It is
+/// not the log index.
+/// </summary>
 /// <param name="Value">The raw number; 0 means <see cref="None"/>.</param>
 public readonly record struct Revision(ulong Value) : IComparable<Revision>
 {

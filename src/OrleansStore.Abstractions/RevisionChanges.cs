@@ -2,13 +2,14 @@ using System.Collections.Immutable;
 
 namespace OrleansStore;
 
-/// <summary>What one revision of a bucket changed, as far as somebody asked for it. Immutable, and shared by all who watch.</summary>
+/// <summary>The changes of one revision of a bucket, limited to those requested. Immutable, and shared by all watchers.</summary>
 /// <param name="Revision">The revision.</param>
 /// <param name="Time">When it was applied, by the bucket's time.</param>
 /// <param name="Changes">The changes in order; at least one.</param>
 public sealed record RevisionChanges(Revision Revision, WallTime Time, ImmutableArray<RecordChange> Changes)
 {
-    // The same for those who want less, made when the first of them does: what is made of a change once, such as its JSON, is kept by the object. No part of the value.
+    // Reduced variants, created on first use. Watchers share them because derived data, such as the JSON of a change, is cached per object. These fields do not
+    // take part in equality.
     private RevisionChanges? _withoutPrevious;
     private RevisionChanges? _withoutValues;
     private RevisionChanges? _withoutBoth;
@@ -16,8 +17,8 @@ public sealed record RevisionChanges(Revision Revision, WallTime Time, Immutable
 
     private RevisionChanges(RevisionChanges original) => (Revision, Time, Changes) = (original.Revision, original.Time, original.Changes);
 
-    /// <summary>Leaves out what lies outside of a range.</summary>
-    /// <returns>This very object where all is inside; null where nothing is.</returns>
+    /// <summary>Omits the changes outside a range.</summary>
+    /// <returns>This instance if all changes are in the range; null if none is.</returns>
     public RevisionChanges? Within(KeyRange range)
     {
         var inside = 0;
@@ -31,8 +32,8 @@ public sealed record RevisionChanges(Revision Revision, WallTime Time, Immutable
             : this with { Changes = Changes.RemoveAll(change => !range.Contains(change.Key)) };
     }
 
-    /// <summary>Leaves out values, or the records before the changes.</summary>
-    /// <returns>The same object for all who want the same; this very one where there is nothing to leave out.</returns>
+    /// <summary>Omits values, previous records or both.</summary>
+    /// <returns>An instance that is shared by all calls with the same arguments; this instance if there is nothing to omit.</returns>
     public RevisionChanges Reduce(bool includeValues, bool includePrevious)
     {
         if (includeValues && includePrevious)
@@ -53,10 +54,10 @@ public sealed record RevisionChanges(Revision Revision, WallTime Time, Immutable
         return known ?? Interlocked.CompareExchange(ref known, Make(includeValues, includePrevious), null) ?? known!;
     }
 
-    /// <summary>What <see cref="Reduce"/> has made these changes of; this very object where nothing was left out.</summary>
+    /// <summary>Returns the instance from which <see cref="Reduce"/> created this one, or this instance if nothing was omitted.</summary>
     public RevisionChanges ToWhole() => _whole ?? this;
 
-    /// <summary>The bytes of keys and values, with those of the records before.</summary>
+    /// <summary>Counts the bytes of keys and values, including the values of previous records.</summary>
     public long CountBytes()
     {
         var bytes = 0L;

@@ -3,16 +3,18 @@ using System.Collections.Immutable;
 namespace OrleansStore;
 
 /// <summary>One page of a scan of one bucket.</summary>
-/// <param name="Status">What happened; <see cref="ReadStatus.Found"/> also for an empty page.</param>
-/// <param name="Records">The records in key order; empty where the scan was not served.</param>
-/// <param name="Next">Where the next page starts, inclusive; null where the range is exhausted or the scan was not served.</param>
-/// <param name="Revision">The bucket's revision that the scan saw, or shows where an earlier moment was asked for; <see cref="Revision.None"/> where it was not served.</param>
-/// <param name="AppliedIndex">The log index that the serving replica had applied; <see cref="LogIndex.None"/> where it was not served.</param>
+/// <param name="Status">The status of the scan; <see cref="ReadStatus.Found"/> even for an empty page.</param>
+/// <param name="Records">The records in key order; empty if the scan was not served.</param>
+/// <param name="Next">Where the next page starts, inclusive; null if the range is exhausted or the scan was not served.</param>
+/// <param name="Revision">
+/// The bucket revision that the page reflects, which is an earlier one for a read of the past; <see cref="Revision.None"/> if the scan was not served.
+/// </param>
+/// <param name="AppliedIndex">The log index that the serving replica had applied; <see cref="LogIndex.None"/> if it was not served.</param>
 public sealed record ScanPage(ReadStatus Status, ImmutableArray<StoreRecord> Records, ReadOnlyMemory<byte>? Next, Revision Revision, LogIndex AppliedIndex)
 {
-    /// <summary>The first moment that is known, with <see cref="ReadStatus.Compacted"/>.</summary>
+    /// <summary>The oldest revision and time in the history. It is set with <see cref="ReadStatus.Compacted"/>.</summary>
     public (Revision Revision, WallTime Time) Oldest { get; init; }
 
-    /// <summary>When a retry makes sense, counted from the answer; null where there is no advice.</summary>
+    /// <summary>The suggested delay before a retry, counted from the response; null if there is no suggestion.</summary>
     public TimeSpan? RetryAfter { get; init; }
 }

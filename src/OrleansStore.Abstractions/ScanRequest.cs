@@ -1,26 +1,30 @@
 namespace OrleansStore;
 
-/// <summary>Asks for a page of records in key order. Immutable.</summary>
+/// <summary>A request for a page of records in key order. Immutable.</summary>
 public sealed class ScanRequest
 {
-    /// <summary>The most records a page can hold.</summary>
+    /// <summary>The maximum number of records a page can hold.</summary>
     public const int MaxLimit = 1000;
 
-    /// <summary>The most bytes a page can hold.</summary>
+    /// <summary>The maximum number of bytes a page can hold.</summary>
     public const int MaxPageBytes = 8 * 1024 * 1024;
 
     /// <summary>Creates a request.</summary>
     /// <param name="namespaceId">The namespace to look in.</param>
     /// <param name="prefix">Only keys that start with these bytes; empty for all. At most <see cref="StoreLimits.MaxKeyBytes"/>.</param>
-    /// <param name="start">Only keys from here on, inclusive; empty for no bound. At most <see cref="StoreLimits.MaxKeyBytes"/>, and one byte more: what
-    /// follows the longest key.</param>
-    /// <param name="end">Only keys before this, exclusive; empty for no bound. Same length as <paramref name="start"/>.</param>
-    /// <param name="limit">The most records, in [1, <see cref="MaxLimit"/>].</param>
-    /// <param name="maxBytes">The most bytes of keys, content types and returned values, in [1, <see cref="MaxPageBytes"/>]. The first record is returned however large it is.</param>
+    /// <param name="start">
+    /// The inclusive start; empty for no bound. It can be one byte longer than <see cref="StoreLimits.MaxKeyBytes"/>, to name the successor of the longest key.
+    /// </param>
+    /// <param name="end">The exclusive end; empty for no bound. It has the same length limit as <paramref name="start"/>.</param>
+    /// <param name="limit">The maximum number of records, in [1, <see cref="MaxLimit"/>].</param>
+    /// <param name="maxBytes">
+    /// The maximum number of bytes of keys, content types and returned values, in [1, <see cref="MaxPageBytes"/>]. The first record is returned however large
+    /// it is.
+    /// </param>
     /// <param name="includeValues">Whether values are returned.</param>
-    /// <param name="consistency">What the read may miss.</param>
+    /// <param name="consistency">The consistency level of the read.</param>
     /// <exception cref="ArgumentException">A parameter is out of range.</exception>
-    /// <remarks>The bytes are not copied: nobody may change them before the request is answered.</remarks>
+    /// <remarks>The bytes are not copied, so do not modify them until the request completes.</remarks>
     public ScanRequest(
         NamespaceId namespaceId,
         ReadOnlyMemory<byte> prefix = default,
@@ -65,27 +69,27 @@ public sealed class ScanRequest
     /// <summary>Only keys before this, exclusive; empty for no bound.</summary>
     public ReadOnlyMemory<byte> End { get; }
 
-    /// <summary>The most records.</summary>
+    /// <summary>The maximum number of records.</summary>
     public int Limit { get; }
 
-    /// <summary>The most bytes of keys, content types and returned values.</summary>
+    /// <summary>The maximum number of bytes of keys, content types and returned values.</summary>
     public int MaxBytes { get; }
 
     /// <summary>Whether values are returned.</summary>
     public bool IncludeValues { get; }
 
-    /// <summary>What the read may miss.</summary>
+    /// <summary>The consistency level of the read.</summary>
     public ReadConsistency Consistency { get; }
 
-    /// <summary>The same request on another level.</summary>
-    /// <param name="consistency">What the read may miss.</param>
+    /// <summary>Returns the same request with another consistency level.</summary>
+    /// <param name="consistency">The consistency level of the read.</param>
     public ScanRequest At(ReadConsistency consistency) =>
         consistency == Consistency ? this : new ScanRequest(Namespace, Prefix, Start, End, Limit, MaxBytes, IncludeValues, consistency) { Moment = Moment };
 
-    /// <summary>The same request for another moment.</summary>
-    /// <param name="moment">The moment at which the records are shown.</param>
+    /// <summary>Returns the same request for another point in time.</summary>
+    /// <param name="moment">The point in time to read at.</param>
     public ScanRequest WithMoment(ReadMoment moment) => new(Namespace, Prefix, Start, End, Limit, MaxBytes, IncludeValues, Consistency) { Moment = moment };
 
-    /// <summary>The moment at which the records are shown; by default as they are. Earlier ones are read with <see cref="ReadConsistency.Linearizable"/> only.</summary>
+    /// <summary>The point in time to read at; by default the present. Reads of the past require <see cref="ReadConsistency.Linearizable"/>.</summary>
     public ReadMoment Moment { get; init; }
 }

@@ -1,12 +1,14 @@
 namespace OrleansStore;
 
-/// <summary>Hands out the sequence numbers of a session, and knows up to which all of them are answered (Raft thesis, section 6.3). Not thread-safe.</summary>
-/// <param name="size">How far numbers may run ahead of what is answered; at least 1.</param>
+/// <summary>
+/// Issues the sequence numbers of a session and tracks up to which number all requests have completed (Raft thesis, section 6.3). Not thread-safe.
+/// </summary>
+/// <param name="size">How far issued numbers may run ahead of the completed ones; at least 1.</param>
 public sealed class SequenceWindow(int size)
 {
     private const int WordBits = 64;
 
-    // Which numbers above AnsweredUpTo are answered, by number modulo the size; it covers the window.
+    // A circular bitmap of the completed numbers above AnsweredUpTo. It is at least as large as the window.
     private readonly ulong[] _answered = new ulong[(size + WordBits - 1) / WordBits];
 
     /// <summary>The last number handed out; 0 for none.</summary>
@@ -18,10 +20,10 @@ public sealed class SequenceWindow(int size)
     /// <summary>Whether another number may be handed out.</summary>
     public bool HasRoom => Last - AnsweredUpTo < (ulong)size;
 
-    /// <summary>Hands out the next number; there must be room.</summary>
+    /// <summary>Issues the next number. <c>HasRoom</c> must be true.</summary>
     public ulong Take() => ++Last;
 
-    /// <summary>Notes that a number is answered: no copy of its request is sent any more. Once for each.</summary>
+    /// <summary>Marks a number as completed, so its request is not sent again. Call this once for each number.</summary>
     /// <param name="sequence">A number that was handed out.</param>
     public void Answer(ulong sequence)
     {

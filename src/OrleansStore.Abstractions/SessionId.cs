@@ -4,8 +4,8 @@ namespace OrleansStore;
 
 /// <summary>A session of one client or router with one bucket: 48 bits of creation time, 80 random bits.</summary>
 /// <remarks>
-/// <para>The creation time is what lets a bucket that has forgotten a session tell so, instead of taking a late copy of one of its requests for
-/// a new one. A session is made for a bucket shortly before its first request, never kept in stock.</para>
+/// <para>The creation time lets a bucket recognize a session that it has evicted, so that it does not mistake a late attempt for a new request. A session is
+/// created for a bucket shortly before its first request, never in advance.</para>
 /// <para>Layout of the number: Unix milliseconds in bits 80 to 127, randomness in bits 0 to 79.</para>
 /// </remarks>
 /// <param name="Value">The packed number; 0 is not a session.</param>
@@ -13,11 +13,11 @@ public readonly record struct SessionId(UInt128 Value) : IComparable<SessionId>
 {
     private const int RandomBits = 80;
 
-    /// <summary>When the session was made, by the clock of its maker.</summary>
+    /// <summary>When the session was created, by the clock of its creator.</summary>
     public WallTime Created => new((long)(ulong)(Value >> RandomBits));
 
     /// <summary>Packs a session id.</summary>
-    /// <param name="created">The maker's wall-clock time; after <see cref="WallTime.Zero"/> and storable.</param>
+    /// <param name="created">The creator's wall-clock time; after <see cref="WallTime.Zero"/> and storable.</param>
     /// <param name="randomHigh">16 random bits.</param>
     /// <param name="randomLow">64 random bits.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="created"/> is out of range.</exception>

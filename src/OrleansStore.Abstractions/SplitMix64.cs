@@ -1,7 +1,9 @@
 namespace OrleansStore;
 
 /// <summary>The SplitMix64 generator (Steele, Lea and Flood, "Fast splittable pseudorandom number generators", 2014).</summary>
-/// <remarks>Ours, and not the runtime's, so that a seed means the same run after a runtime upgrade. Not thread-safe, not for secrets.</remarks>
+/// <remarks>
+/// It replaces the runtime's generator so that a seed gives the same run after a runtime upgrade. It is not thread-safe and not suitable for secrets.
+/// </remarks>
 /// <param name="seed">Any number; equal seeds give equal sequences.</param>
 public sealed class SplitMix64(ulong seed) : IRandomSource
 {
@@ -20,6 +22,6 @@ public sealed class SplitMix64(ulong seed) : IRandomSource
         }
     }
 
-    /// <summary>Creates an independent generator: what it draws does not change what this one draws next, beyond this one step.</summary>
+    /// <summary>Creates an independent generator, seeded with one value drawn from this one.</summary>
     public SplitMix64 Fork() => new(NextUInt64());
 }

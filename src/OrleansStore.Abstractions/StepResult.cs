@@ -2,29 +2,32 @@ using System.Collections.Immutable;
 
 namespace OrleansStore;
 
-/// <summary>What a step of a transaction gave beside its outcome. Immutable; the default value is that of a put or delete.</summary>
+/// <summary>The data that a transaction step returns in addition to its outcome. Immutable. Puts and deletes return the default value.</summary>
 public readonly record struct StepResult
 {
     private readonly ImmutableArray<StoreRecord> _records;
 
-    /// <summary>What a step read, in key order; empty where there was nothing.</summary>
+    /// <summary>The records that the step read, in key order; empty if there were none.</summary>
     public ImmutableArray<StoreRecord> Records
     {
         get => _records.IsDefault ? [] : _records;
         init => _records = value;
     }
 
-    /// <summary>What came of an increment, or how many records were counted or removed; null for other steps.</summary>
+    /// <summary>The result of an increment, or the number of records counted or removed; null for other steps.</summary>
     public long? Number { get; init; }
 
-    /// <summary>Whether there was more than is here: the limit of the step was reached, or that of the answer.</summary>
+    /// <summary>Whether more records remain because the limit of the step or of the response was reached.</summary>
     public bool HasMore { get; init; }
 
-    /// <summary>Whether the store can no longer tell what was read: the answer is a repeated one, and the records have changed too often since.</summary>
+    /// <summary>
+    /// Whether the records that were read are no longer available. This happens on a retry if the history no longer reaches back to the original read.
+    /// </summary>
     public bool IsCompacted { get; init; }
 
-    /// <summary>Whether steps with this outcome have a result beside it.</summary>
-    public static bool IsGivenWith(OperationOutcome outcome) => outcome is OperationOutcome.Read or OperationOutcome.Incremented or OperationOutcome.RangeDeleted;
+    /// <summary>Whether steps with this outcome have a result.</summary>
+    public static bool IsGivenWith(OperationOutcome outcome) =>
+        outcome is OperationOutcome.Read or OperationOutcome.Incremented or OperationOutcome.RangeDeleted;
 
     /// <summary>Compares all members, the records one by one.</summary>
     public bool Equals(StepResult other) =>

@@ -1,6 +1,9 @@
 namespace OrleansStore;
 
-/// <summary>The environment refuses what was asked: storage failed, a folder is in use, no quorum. Expected outcomes are statuses, not exceptions.</summary>
+/// <summary>
+/// The exception that is thrown when the environment prevents an operation, for example a storage failure, a folder in use or a lost quorum. Expected outcomes
+/// are returned as statuses instead.
+/// </summary>
 public sealed class StoreException : Exception
 {
     /// <summary>Creates the exception with <see cref="ErrorCode.Unavailable"/> and no message.</summary>
@@ -10,15 +13,15 @@ public sealed class StoreException : Exception
     }
 
     /// <summary>Creates the exception with <see cref="ErrorCode.Unavailable"/>.</summary>
-    /// <param name="message">What failed.</param>
+    /// <param name="message">A description of the failure.</param>
     public StoreException(string message)
         : this(ErrorCode.Unavailable, message)
     {
     }
 
     /// <summary>Creates the exception with <see cref="ErrorCode.Unavailable"/>.</summary>
-    /// <param name="message">What failed.</param>
-    /// <param name="innerException">What led here.</param>
+    /// <param name="message">A description of the failure.</param>
+    /// <param name="innerException">The exception that caused this one.</param>
     public StoreException(string message, Exception innerException)
         : this(ErrorCode.Unavailable, message, innerException: innerException)
     {
@@ -26,9 +29,9 @@ public sealed class StoreException : Exception
 
     /// <summary>Creates the exception.</summary>
     /// <param name="code">The stable code.</param>
-    /// <param name="message">What failed, with the values that tell why.</param>
-    /// <param name="isTransient">Whether the same operation may succeed later without anybody's help.</param>
-    /// <param name="innerException">What led here; null if nothing did.</param>
+    /// <param name="message">A description of the failure, with the relevant values.</param>
+    /// <param name="isTransient">Whether a later retry may succeed without intervention.</param>
+    /// <param name="innerException">The exception that caused this one, or null.</param>
     public StoreException(ErrorCode code, string message, bool isTransient = false, Exception? innerException = null)
         : base(message, innerException)
     {
@@ -39,6 +42,6 @@ public sealed class StoreException : Exception
     /// <summary>The stable code.</summary>
     public ErrorCode Code { get; }
 
-    /// <summary>Whether the same operation may succeed later without anybody's help. Where false, a restart or an operator is needed.</summary>
+    /// <summary>Whether a later retry may succeed without intervention. If false, a restart or an operator is needed.</summary>
     public bool IsTransient { get; }
 }

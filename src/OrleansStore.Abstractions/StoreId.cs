@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace OrleansStore;
 
-/// <summary>The identity of one store over all its datacenters; minted once, at first creation, and checked in every file and hello.</summary>
+/// <summary>Identifies a store across all its datacenters. It is generated when the store is created, and checked in every file and handshake.</summary>
 /// <param name="Value">The raw number; 0 means <see cref="None"/>.</param>
 public readonly record struct StoreId(UInt128 Value)
 {

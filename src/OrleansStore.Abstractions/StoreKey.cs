@@ -8,7 +8,7 @@ public readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
 {
     /// <summary>Creates a key.</summary>
     /// <param name="namespaceId">The namespace.</param>
-    /// <param name="bytes">The key. Not copied: nobody may change the bytes afterwards.</param>
+    /// <param name="bytes">The key. The bytes are not copied, so do not modify them afterwards.</param>
     /// <exception cref="ArgumentException"><paramref name="bytes"/> is empty or longer than <see cref="StoreLimits.MaxKeyBytes"/>.</exception>
     public StoreKey(NamespaceId namespaceId, ReadOnlyMemory<byte> bytes)
     {
@@ -32,7 +32,7 @@ public readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
     /// <summary>The key's bytes; empty only in the default value.</summary>
     public ReadOnlyMemory<byte> Bytes { get; }
 
-    /// <summary>Whether this is the default value, which is no key.</summary>
+    /// <summary>Whether this is the default value, which is not a valid key.</summary>
     public bool IsDefault => Bytes.IsEmpty;
 
     /// <summary>Creates a key of the default namespace from the UTF-8 bytes of a text.</summary>
@@ -83,7 +83,7 @@ public readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
         return byNamespace != 0 ? byNamespace : Bytes.Span.SequenceCompareTo(other.Bytes.Span);
     }
 
-    /// <summary>Decodes the key as UTF-8; bytes that are none become U+FFFD.</summary>
+    /// <summary>Decodes the key as UTF-8. Invalid bytes become U+FFFD.</summary>
     public string GetText() => Encoding.UTF8.GetString(Bytes.Span);
 
     /// <summary>Returns the key as text for display, such as <c>orders/17</c>. Different keys give different text.</summary>

@@ -2,25 +2,27 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansStore;
 
-/// <summary>How much of the store a caller has seen: what it wrote, and what it read. A read that is given this sees at least as much, whichever replica answers it.</summary>
+/// <summary>Tracks the writes and reads that a caller has seen. A read with this position sees at least that state, whichever replica serves it.</summary>
 /// <remarks>
-/// <para>Answers add to it. <see cref="ToString"/> is a token that other callers go on from, through any datacenter. It tells nothing of keys that share no bucket with what was read or written.</para>
-/// <para>A token has at most <see cref="MaxTextLength"/> characters: more buckets than fit are forgotten, the ones seen longest ago first. Reads of all that is not named are then linearizable.</para>
+/// <para>Each response advances the position. <see cref="ToString"/> returns a token from which other callers can continue, through any datacenter. The
+/// position guarantees nothing for buckets that were not read or written.</para>
+/// <para>A token has at most <see cref="MaxTextLength"/> characters. If not all buckets fit, the least recently seen ones are dropped. Reads of any bucket that
+/// is not in the token are then linearizable.</para>
 /// <para>Safe for concurrent use.</para>
 /// </remarks>
 public sealed class StorePosition
 {
-    /// <summary>The most characters of a token.</summary>
+    /// <summary>The maximum number of characters of a token.</summary>
     public const int MaxTextLength = 1024;
 
-    // Per bucket the index up to which its log was seen; the one seen last is at the end. Also the lock of all members.
+    // The log index seen in each bucket, with the most recently seen bucket last. This list is also the lock for all fields.
     private readonly List<(BucketId Bucket, LogIndex Index)> _seen = new(1);
     private StoreId _store;
     private bool _hasForgotten;
     private int _bytes;
     private string? _text;
 
-    /// <summary>Whether buckets were seen that are no longer known: reads of those that are not named must be linearizable.</summary>
+    /// <summary>Whether buckets were dropped from the position. Reads of buckets that it does not list must then be linearizable.</summary>
     public bool HasForgotten
     {
         get
@@ -32,10 +34,10 @@ public sealed class StorePosition
         }
     }
 
-    /// <summary>Reads one token, or several with commas between them: what all of them have seen.</summary>
+    /// <summary>Parses one token, or merges several comma-separated tokens.</summary>
     /// <param name="text">The tokens.</param>
-    /// <param name="position">What they have seen, if the result is true.</param>
-    /// <returns>False for what is no token, or not all of one, and for tokens of different stores.</returns>
+    /// <param name="position">The merged position, if the result is true.</param>
+    /// <returns>False if a token is invalid or truncated, or if the tokens come from different stores.</returns>
     public static bool TryParse([NotNullWhen(true)] string? text, [NotNullWhen(true)] out StorePosition? position)
     {
         position = null;
@@ -57,9 +59,9 @@ public sealed class StorePosition
         return true;
     }
 
-    /// <summary>Adds what a token has seen.</summary>
+    /// <summary>Merges a token into this position.</summary>
     /// <param name="token">One token.</param>
-    /// <returns>False, and nothing is added, for what is no token or belongs to another store.</returns>
+    /// <returns>False if the token is invalid or belongs to another store. The position is then unchanged.</returns>
     public bool TryAdd(ReadOnlySpan<char> token)
     {
         if (!PositionToken.TryDecode(token, out var content))
@@ -89,9 +91,9 @@ public sealed class StorePosition
         }
     }
 
-    /// <summary>Ties this to a store: called by the store before it uses it.</summary>
+    /// <summary>Binds the position to a store. The store calls this before it uses the position.</summary>
     /// <param name="store">The store.</param>
-    /// <exception cref="StoreException">It belongs to another store, or to this one before it was restored: what was seen there says nothing here.</exception>
+    /// <exception cref="StoreException">The position belongs to another store, or predates a restore of this store.</exception>
     public void Bind(StoreId store)
     {
         lock (_seen)
@@ -102,14 +104,15 @@ public sealed class StorePosition
             }
             else if (_store != store)
             {
-                throw new StoreException(ErrorCode.BadRequest, "The position comes from another store, or from before this one was restored. Read anew without it.");
+                throw new StoreException(
+                    ErrorCode.BadRequest, "The position comes from another store, or from before this one was restored. Read anew without it.");
             }
         }
     }
 
-    /// <summary>Notes up to where a bucket was seen.</summary>
+    /// <summary>Records the log index that was seen in a bucket.</summary>
     /// <param name="bucket">The bucket.</param>
-    /// <param name="index">The log index that had been applied when it answered; <see cref="LogIndex.None"/> where that is not known.</param>
+    /// <param name="index">The applied index at the time of the response; <see cref="LogIndex.None"/> if it is unknown.</param>
     public void Note(BucketId bucket, LogIndex index)
     {
         lock (_seen)
@@ -120,13 +123,16 @@ public sealed class StorePosition
                 return;
             }
 
-            // Something was seen there, and nobody can say what: only a linearizable read shows it for sure.
+            // The index that the caller saw is unknown, so only a linearizable read is sure to include it.
             Remove(_seen.FindIndex(each => each.Bucket == bucket));
             (_hasForgotten, _text) = (true, null);
         }
     }
 
-    /// <summary>Gives up what is known: the next read of each bucket is linearizable. For callers who have learned of changes in another way, such as by taking a lock.</summary>
+    /// <summary>
+    /// Clears the position, so that the next read of each bucket is linearizable. Call this after learning of changes in another way, such as by acquiring a
+    /// lock.
+    /// </summary>
     public void Forget()
     {
         lock (_seen)
@@ -136,9 +142,11 @@ public sealed class StorePosition
         }
     }
 
-    /// <summary>What a replica must have applied to answer.</summary>
+    /// <summary>Returns the log index that a replica must have applied to serve a read.</summary>
     /// <param name="bucket">The bucket.</param>
-    /// <returns><see cref="LogIndex.None"/> where nothing of it was seen; null where that was forgotten, so that the read must be linearizable.</returns>
+    /// <returns>
+    /// <see cref="LogIndex.None"/> if the bucket was never seen; null if it may have been dropped, in which case the read must be linearizable.
+    /// </returns>
     public LogIndex? Find(BucketId bucket)
     {
         lock (_seen)
@@ -155,12 +163,14 @@ public sealed class StorePosition
         }
     }
 
-    /// <summary>The token: letters, digits, <c>-</c> and <c>_</c>; empty where nothing was seen.</summary>
+    /// <summary>The token: letters, digits, <c>-</c> and <c>_</c>; empty if nothing was seen.</summary>
     public override string ToString()
     {
         lock (_seen)
         {
-            return _text ??= _store == StoreId.None || (_seen.Count == 0 && !_hasForgotten) ? "" : PositionToken.Encode(new PositionToken.Content(_store, _hasForgotten, _seen), _bytes);
+            return _text ??= _store == StoreId.None || (_seen.Count == 0 && !_hasForgotten)
+                ? ""
+                : PositionToken.Encode(new PositionToken.Content(_store, _hasForgotten, _seen), _bytes);
         }
     }
 
@@ -172,7 +182,7 @@ public sealed class StorePosition
             return;
         }
 
-        // Invariant: an index never falls. Answers can overtake one another.
+        // Invariant: an index never decreases, although responses can arrive out of order.
         var highest = known >= 0 && _seen[known].Index > index ? _seen[known].Index : index;
         Remove(known);
         _seen.Add((bucket, highest));

@@ -8,7 +8,7 @@ public sealed record StoreRecord
     /// <summary>The key.</summary>
     public required StoreKey Key { get; init; }
 
-    /// <summary>The value; empty where the reader asked for none.</summary>
+    /// <summary>The value; empty if the reader did not request values.</summary>
     public ReadOnlyMemory<byte> Value { get; init; }
 
     /// <summary>The length of the value in bytes, whether or not <see cref="Value"/> holds it.</summary>
@@ -17,22 +17,22 @@ public sealed record StoreRecord
     /// <summary>The content type; the empty text for none.</summary>
     public string ContentType { get; init; } = string.Empty;
 
-    /// <summary>The revision that made the record; a replacing put keeps it.</summary>
+    /// <summary>The revision that created the record. A put that replaces the record keeps it.</summary>
     public required Revision CreateRevision { get; init; }
 
     /// <summary>The revision that last changed the record: its ETag.</summary>
     public required Revision ModifyRevision { get; init; }
 
-    /// <summary>How often the record was put since it was made, from 1.</summary>
+    /// <summary>The number of puts since the record was created, starting at 1.</summary>
     public required ulong Version { get; init; }
 
-    /// <summary>When the record ends; null if it does not end by itself.</summary>
+    /// <summary>When the record expires; null if it has no expiry.</summary>
     public WallTime? ExpiresAt { get; init; }
 
     /// <summary>The lease or intent it belongs to; null for none.</summary>
     public RecordOwner? Owner { get; init; }
 
-    /// <summary>Bits that a put gave and the store does not look at.</summary>
+    /// <summary>Opaque bits that a put stores with the record. The store does not interpret them.</summary>
     public uint Flags { get; init; }
 
     /// <summary>Decodes the value as UTF-8. Invalid bytes become U+FFFD.</summary>

@@ -2,29 +2,44 @@ using System.Collections.Immutable;
 
 namespace OrleansStore;
 
-/// <summary>The one request that changes records: if all guards hold, all operations happen at one revision; else none does, or all of <see cref="Otherwise"/>, which needs all keys to be in one bucket.</summary>
+/// <summary>
+/// An atomic request. If all guards hold, all operations are applied at one revision. Otherwise nothing is applied, or the operations of
+/// <see cref="Otherwise"/> are. A transaction with that second branch must have all its keys in one bucket.
+/// </summary>
 /// <remarks>Put, delete, compare-and-set and put-if-absent are its short forms. Guards and reads see the state before the operations. Immutable.</remarks>
 public sealed class Transaction
 {
     /// <summary>Creates a transaction.</summary>
-    /// <param name="guards">At most <see cref="StoreLimits.MaxGuards"/>; the first that fails is named in the result. Several may speak of one key.</param>
+    /// <param name="guards">
+    /// At most <see cref="StoreLimits.MaxGuards"/> guards. The result identifies the first that fails. Several guards may test the same key.
+    /// </param>
     /// <param name="operations">At most <see cref="StoreLimits.MaxOperations"/>, no key twice.</param>
     /// <param name="maxValueBytes">The longest value allowed, in [0, <see cref="StoreLimits.MaxValueBytes"/>].</param>
-    /// <exception cref="ArgumentException">There are neither guards nor operations, there are too many, a key stands twice among the operations, a value is
-    /// longer than <paramref name="maxValueBytes"/>, or all together have more than <see cref="StoreLimits.MaxTransactionBytes"/>.</exception>
+    /// <exception cref="ArgumentException">
+    /// There are no guards and no operations, there are too many, a key is changed twice, a value is longer than <paramref name="maxValueBytes"/>, or the total
+    /// size exceeds <see cref="StoreLimits.MaxTransactionBytes"/>.
+    /// </exception>
     public Transaction(ImmutableArray<Guard> guards, ImmutableArray<Operation> operations, int maxValueBytes = StoreLimits.DefaultMaxValueBytes)
         : this(guards, operations, otherwise: default, maxValueBytes)
     {
     }
 
     /// <summary>Creates a transaction with two branches.</summary>
-    /// <param name="guards">What decides between them.</param>
-    /// <param name="operations">What happens if all guards hold. No key may be changed twice.</param>
-    /// <param name="otherwise">What happens if one does not; may be empty. The default value for nothing: then the transaction fails. Both branches have at most
-    /// <see cref="StoreLimits.MaxOperations"/> steps together.</param>
+    /// <param name="guards">The conditions that select the branch.</param>
+    /// <param name="operations">The operations to apply if all guards hold. No key may be changed twice.</param>
+    /// <param name="otherwise">
+    /// The operations to apply if a guard fails; may be empty. With the default value there is no second branch, and the transaction fails instead. Both
+    /// branches together have at most <see cref="StoreLimits.MaxOperations"/> steps.
+    /// </param>
     /// <param name="maxValueBytes">The longest value allowed, in [0, <see cref="StoreLimits.MaxValueBytes"/>].</param>
-    /// <exception cref="ArgumentException">As for the other constructor; or there is a second branch and no guard, or a lock beside a second branch or a compare.</exception>
-    public Transaction(ImmutableArray<Guard> guards, ImmutableArray<Operation> operations, ImmutableArray<Operation> otherwise, int maxValueBytes = StoreLimits.DefaultMaxValueBytes)
+    /// <exception cref="ArgumentException">
+    /// As for the other constructor; or there is a second branch without a guard; or a lock is acquired together with a second branch or a comparison.
+    /// </exception>
+    public Transaction(
+        ImmutableArray<Guard> guards,
+        ImmutableArray<Operation> operations,
+        ImmutableArray<Operation> otherwise,
+        int maxValueBytes = StoreLimits.DefaultMaxValueBytes)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(maxValueBytes);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(maxValueBytes, StoreLimits.MaxValueBytes);
@@ -65,13 +80,13 @@ public sealed class Transaction
     /// <summary>Whether it takes a lock or is protected by one.</summary>
     public bool UsesLocks { get; }
 
-    /// <summary>Whether it makes or ends a lease, or puts a record that belongs to one.</summary>
+    /// <summary>Whether it grants or revokes a lease, or puts a record with a lease.</summary>
     public bool UsesLeases { get; }
 
-    /// <summary>Whether the first releases do not know what it says.</summary>
+    /// <summary>Whether it uses features that the first releases do not support.</summary>
     public bool NeedsCoordination => UsesLocks || UsesLeases || IsExtended;
 
-    /// <summary>What happens if a guard does not hold; empty where nothing does.</summary>
+    /// <summary>The operations to apply if a guard fails; empty if there are none.</summary>
     public ImmutableArray<Operation> Otherwise { get; }
 
     /// <summary>Whether the transaction has a second branch, so that a guard that does not hold is no failure.</summary>
@@ -80,10 +95,12 @@ public sealed class Transaction
     /// <summary>The operations of both branches.</summary>
     public ImmutableArray<Operation> AllOperations { get; }
 
-    /// <summary>Whether the transaction says what the first releases do not know: a second branch, compares, reads or increments.</summary>
+    /// <summary>
+    /// Whether the transaction uses a second branch, comparisons, reads, increments or a range deletion. The first releases do not support these.
+    /// </summary>
     public bool IsExtended { get; }
 
-    /// <summary>Whether it changes nothing, whatever it finds.</summary>
+    /// <summary>Whether both branches only read.</summary>
     public bool IsReadOnly { get; }
 
     /// <summary>Whether a guard or an operation names its keyspace.</summary>
@@ -99,7 +116,7 @@ public sealed class Transaction
         {
             if (operation.Kind == OperationKind.Lock)
             {
-                // Its revision is the fence, and nothing else happens at it.
+                // The revision of the transaction becomes the fence, so no other change may share it.
                 return operations.Length == 1 ? true : throw new ArgumentException("A lock is taken in a transaction of its own.", nameof(operations));
             }
 
@@ -127,7 +144,9 @@ public sealed class Transaction
         {
             var isOwn = LeaseId.TryRead(operation.Key, out _, out var rest);
             var isLease = isOwn && rest.IsEmpty;
-            if (isLease && (operation.Kind == OperationKind.Increment || (operation.Kind == OperationKind.Put && (operation.Owner is not null || !LeaseState.IsValue(operation.Value.Span)))))
+            if (isLease
+                && (operation.Kind == OperationKind.Increment
+                    || (operation.Kind == OperationKind.Put && (operation.Owner is not null || !LeaseState.IsValue(operation.Value.Span)))))
             {
                 throw new ArgumentException("The record of a lease holds its time to live, and belongs to nobody.", nameof(operations));
             }
@@ -137,8 +156,10 @@ public sealed class Transaction
             puts |= operation.Owner is { Kind: RecordOwnerKind.Lease };
         }
 
-        // What is put after the end would stay for ever.
-        return puts && ends ? throw new ArgumentException("A lease ends in another transaction than those that put records with a lease.", nameof(operations)) : usesLeases || puts;
+        // A record attached to a revoked lease would never be deleted.
+        return puts && ends
+            ? throw new ArgumentException("A lease ends in another transaction than those that put records with a lease.", nameof(operations))
+            : usesLeases || puts;
     }
 
     private static bool FindExtension(ImmutableArray<Guard> guards, ImmutableArray<Operation> operations)

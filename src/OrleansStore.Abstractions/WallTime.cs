@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansStore;
 
-/// <summary>A point in wall-clock time, for display and expiry. It orders nothing that safety rests on: leases compare <see cref="MonotonicTime"/>.</summary>
+/// <summary>A point in wall-clock time, for display and expiry. Safety never depends on it: leases compare <see cref="MonotonicTime"/>.</summary>
 /// <remarks>In replicated state it only ever enters as data: the leader stamps commands, and replicas compare stamps.</remarks>
 /// <param name="UnixMilliseconds">Milliseconds since 1970-01-01T00:00:00Z; in [0, <see cref="MaxUnixMilliseconds"/>] wherever it is stored or sent.</param>
 public readonly record struct WallTime(long UnixMilliseconds) : IComparable<WallTime>
@@ -32,7 +32,7 @@ public readonly record struct WallTime(long UnixMilliseconds) : IComparable<Wall
     public static WallTime operator +(WallTime time, TimeSpan duration) =>
         new(Math.Clamp(checked(time.UnixMilliseconds + (duration.Ticks / TimeSpan.TicksPerMillisecond)), 0, MaxUnixMilliseconds));
 
-    /// <summary>The time that passed from <paramref name="earlier"/> to <paramref name="later"/>; negative where the order is the other way.</summary>
+    /// <summary>The time that passed from <paramref name="earlier"/> to <paramref name="later"/>; negative if the order is reversed.</summary>
     public static TimeSpan operator -(WallTime later, WallTime earlier) =>
         new(checked((later.UnixMilliseconds - earlier.UnixMilliseconds) * TimeSpan.TicksPerMillisecond));
 
@@ -49,10 +49,11 @@ public readonly record struct WallTime(long UnixMilliseconds) : IComparable<Wall
     public static bool operator >=(WallTime left, WallTime right) => left.UnixMilliseconds >= right.UnixMilliseconds;
 
     /// <summary>Reads a time as RFC 3339 writes it, with its offset or <c>Z</c>; cut to milliseconds.</summary>
-    /// <returns>False where the text is no such time, or one before 1970.</returns>
+    /// <returns>False if the text is not such a time, or if the time is before 1970.</returns>
     public static bool TryParse(string text, out WallTime time)
     {
-        var isTime = DateTimeOffset.TryParseExact(text, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var parsed) && parsed >= DateTimeOffset.UnixEpoch;
+        var isTime = DateTimeOffset.TryParseExact(text, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var parsed)
+            && parsed >= DateTimeOffset.UnixEpoch;
         time = isTime ? new WallTime(parsed.ToUnixTimeMilliseconds()) : Zero;
         return isTime;
     }
@@ -60,7 +61,7 @@ public readonly record struct WallTime(long UnixMilliseconds) : IComparable<Wall
     /// <inheritdoc/>
     public int CompareTo(WallTime other) => UnixMilliseconds.CompareTo(other.UnixMilliseconds);
 
-    /// <summary>The time in UTC, ISO 8601 with milliseconds; the raw number where it is not storable.</summary>
+    /// <summary>Returns the time in UTC as ISO 8601 with milliseconds, or the raw number if the time is not storable.</summary>
     public override string ToString() => IsStorable
         ? DateTimeOffset.FromUnixTimeMilliseconds(UnixMilliseconds).ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture)
         : UnixMilliseconds.ToString(CultureInfo.InvariantCulture);

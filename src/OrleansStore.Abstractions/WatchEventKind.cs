@@ -1,12 +1,12 @@
 namespace OrleansStore;
 
-/// <summary>What a watch tells. The values stand on the wire: append only, 0 is never valid.</summary>
+/// <summary>The kind of a watch event. The values are part of the wire format: they are append-only, and 0 is never valid.</summary>
 public enum WatchEventKind : byte
 {
-    /// <summary>The watch has begun: whatever is acknowledged from now on is told.</summary>
+    /// <summary>The watch has started. It delivers every write that is acknowledged from now on.</summary>
     Open = 1,
 
-    /// <summary>One revision of a bucket changed something; or, before <see cref="Listed"/>, records that were there.</summary>
+    /// <summary>The changes of one revision of a bucket. Before <see cref="Listed"/>, the event carries initial records.</summary>
     Change = 2,
 
     /// <summary>All initial records have been delivered.</summary>
@@ -18,7 +18,10 @@ public enum WatchEventKind : byte
     /// <summary>The watch cannot continue from its position: the history no longer reaches back to it, or the store was restored. The last event.</summary>
     Compacted = 5,
 
-    /// <summary>This datacenter cannot prove any more that nothing is missed, or it stops. The last event of the watch; another datacenter goes on from the last token.</summary>
+    /// <summary>
+    /// This datacenter is stopping, or can no longer prove that no change is missed. This is the last event of the watch. Another datacenter can resume from
+    /// the last token.
+    /// </summary>
     /// <remarks>The .NET clients resume by themselves, and deliver this event only with <see cref="WatchRequest.ReportOutages"/>.</remarks>
     Unavailable = 6,
 }

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace OrleansStore;
 
-/// <summary>What a watch follows. Immutable.</summary>
+/// <summary>Specifies the keys and options of a watch. Immutable.</summary>
 public sealed record WatchRequest
 {
     private WatchRequest(KeyRange range, ReadOnlyMemory<byte> prefix) => (Range, Prefix) = (range, prefix);
@@ -11,19 +11,19 @@ public sealed record WatchRequest
     /// <summary>The keys that are watched.</summary>
     public KeyRange Range { get; }
 
-    /// <summary>What all of them begin with; may be empty.</summary>
+    /// <summary>The common prefix of the keys; may be empty.</summary>
     public ReadOnlyMemory<byte> Prefix { get; }
 
-    /// <summary>The token after which to go on; null for from now on.</summary>
+    /// <summary>The token to resume after; null to start from now.</summary>
     public string? From { get; init; }
 
-    /// <summary>Whether the records that are there are told first. Not looked at where <see cref="From"/> is given.</summary>
+    /// <summary>Whether the existing records are delivered first. It is ignored if <see cref="From"/> is set.</summary>
     public bool Initial { get; init; }
 
-    /// <summary>Whether values are told.</summary>
+    /// <summary>Whether events include values.</summary>
     public bool IncludeValues { get; init; } = true;
 
-    /// <summary>Whether each change comes with the record before it. The records that are there first (<see cref="Initial"/>) have none.</summary>
+    /// <summary>Whether each change includes the previous record. Initial records (<see cref="Initial"/>) have none.</summary>
     public bool IncludePrevious { get; init; }
 
     /// <summary>Whether a client reports that no datacenter has served the watch for the length of its timeout.</summary>
@@ -34,7 +34,7 @@ public sealed record WatchRequest
     public bool ReportOutages { get; init; }
 
     /// <summary>Watches one key.</summary>
-    /// <exception cref="ArgumentException">The key is the default value, which is none.</exception>
+    /// <exception cref="ArgumentException">The key is the default value.</exception>
     public static WatchRequest ForKey(StoreKey key) => new(KeyRange.Of(key), key.Bytes);
 
     /// <inheritdoc cref="ForKey(StoreKey)"/>
@@ -46,7 +46,7 @@ public sealed record WatchRequest
     public static WatchRequest ForPrefix(string prefix) => ForRange(NamespaceId.Default, Encoding.UTF8.GetBytes(prefix));
 
     /// <summary>Watches the keys that begin with some bytes and lie in <c>[start, end)</c>; empty means no bound.</summary>
-    /// <exception cref="ArgumentException">Bytes are longer than those of a key can be.</exception>
+    /// <exception cref="ArgumentException">A bound is longer than a key can be.</exception>
     public static WatchRequest ForRange(
         NamespaceId namespaceId, ReadOnlyMemory<byte> prefix = default, ReadOnlyMemory<byte> start = default, ReadOnlyMemory<byte> end = default) =>
         new(KeyRange.Of(namespaceId, prefix, start, end), prefix);

@@ -2,37 +2,46 @@ using System.Collections.Immutable;
 
 namespace OrleansStore;
 
-/// <summary>The fate of a write. Immutable.</summary>
-/// <param name="Status">What happened.</param>
-/// <param name="Revision">For <see cref="WriteStatus.Applied"/> the revision of the changes (of the state, if there were none); for other answers of a
-/// state machine the bucket's revision when the request was decided; else <see cref="Revision.None"/>.</param>
+/// <summary>The result of a write. Immutable.</summary>
+/// <param name="Status">The status of the request.</param>
+/// <param name="Revision">
+/// For <see cref="WriteStatus.Applied"/>, the revision of the changes, or the current revision if nothing changed. For other results of the state machine, the
+/// bucket's revision when the request was decided. Otherwise <see cref="Revision.None"/>.
+/// </param>
 public sealed record WriteResult(WriteStatus Status, Revision Revision)
 {
     /// <summary>The index of the first guard that failed; null unless the status is <see cref="WriteStatus.PreconditionFailed"/>.</summary>
     public int? FailedGuard { get; init; }
 
-    /// <summary>One outcome per operation, in their order; empty unless the status is <see cref="WriteStatus.Applied"/> or <see cref="WriteStatus.NotFound"/>.</summary>
+    /// <summary>
+    /// One outcome per operation, in their order; empty unless the status is <see cref="WriteStatus.Applied"/> or <see cref="WriteStatus.NotFound"/>.
+    /// </summary>
     public ImmutableArray<OperationOutcome> Operations { get; init; } = [];
 
-    /// <summary>Whether the guards held; false where they did not and the other branch of the transaction was performed.</summary>
+    /// <summary>Whether the guards held; false if they did not and the other branch of the transaction was performed.</summary>
     public bool Succeeded { get; init; } = true;
 
-    /// <summary>What steps that read or compute gave, one element per operation; empty where the transaction has none.</summary>
+    /// <summary>What steps that read or compute gave, one element per operation; empty if the transaction has none.</summary>
     public ImmutableArray<StepResult> Steps { get; init; } = [];
 
-    /// <summary>The index of the step that could not be performed; null unless the status is <see cref="WriteStatus.OutOfRange"/> or <see cref="WriteStatus.NotANumber"/>.</summary>
+    /// <summary>
+    /// The index of the step that could not be performed; null unless the status is <see cref="WriteStatus.OutOfRange"/> or
+    /// <see cref="WriteStatus.NotANumber"/>.
+    /// </summary>
     public int? FailedStep { get; init; }
 
-    /// <summary>How many full copies held the write durably when it was answered; 0 where that is not known.</summary>
+    /// <summary>How many full copies held the write durably when it was answered; 0 if that is not known.</summary>
     public int DurableCopies { get; init; }
 
-    /// <summary>When a retry makes sense, counted from the answer; null where there is no advice.</summary>
+    /// <summary>The suggested delay before a retry, counted from the response; null if there is no suggestion.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>The memory of the process that refused the write; null unless the status is <see cref="WriteStatus.MemoryFull"/>.</summary>
     public MemoryUsage? Memory { get; init; }
 
-    /// <summary>When the record ends that a transaction of one put has written; null where it does not, where it is there no longer, and where the answer does not say.</summary>
+    /// <summary>
+    /// When the record ends that a transaction of one put has written; null if it does not, where it is there no longer, and where the answer does not say.
+    /// </summary>
     public WallTime? ExpiresAt { get; init; }
 
     /// <summary>Compares all members, the outcomes one by one.</summary>

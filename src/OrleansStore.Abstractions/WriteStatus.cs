@@ -1,6 +1,6 @@
 namespace OrleansStore;
 
-/// <summary>Every fate of a write. The values stand in logs, snapshots and on the wire: append only, 0 is never valid.</summary>
+/// <summary>The status of a write. The values are part of the log, snapshot and wire formats: they are append-only, and 0 is never valid.</summary>
 public enum WriteStatus : byte
 {
     /// <summary>The write is committed and applied.</summary>
@@ -9,7 +9,7 @@ public enum WriteStatus : byte
     /// <summary>A guard did not hold; <see cref="WriteResult.FailedGuard"/> names it. Nothing changed.</summary>
     PreconditionFailed = 2,
 
-    /// <summary>The replica that was asked is not the leader. Nothing changed; retry at the leader.</summary>
+    /// <summary>The replica is not the leader. Nothing changed; retry at the leader.</summary>
     NotLeader = 3,
 
     /// <summary>The write may or may not take effect. Retry only with the same request id, or ask for the outcome.</summary>
@@ -18,18 +18,22 @@ public enum WriteStatus : byte
     /// <summary>All operations were deletes and none of their keys had a record. Nothing changed.</summary>
     NotFound = 5,
 
-    /// <summary>The request id lies outside of what the bucket remembers: it was answered and acknowledged before, or its session has ended.
-    /// This copy changed nothing; whether an earlier one did can no longer be told.</summary>
+    /// <summary>
+    /// The bucket no longer remembers the request id: the client already acknowledged the result, or the session has ended. This attempt changed nothing, and
+    /// the outcome of earlier attempts can no longer be determined.
+    /// </summary>
     RequestExpired = 6,
 
-    /// <summary>The request id was used before for a request with another content. Nothing changed.</summary>
+    /// <summary>The request id was already used for a request with different content. Nothing changed.</summary>
     IdempotencyMismatch = 7,
 
-    /// <summary>A bound was reached. This copy of the request changed nothing; retry with the same id after a delay. A sender that has another
-    /// copy under way must not take this for the fate of the request.</summary>
+    /// <summary>
+    /// A limit was reached. This attempt changed nothing; retry with the same id after a delay. If another attempt is in flight, this status is not the outcome
+    /// of the request.
+    /// </summary>
     Throttled = 8,
 
-    /// <summary>An outcome query came first and settled that the request never happens. Nothing changed, and no copy of it ever will.</summary>
+    /// <summary>An earlier outcome query settled the request as never applied. Nothing changed, and no later attempt will be applied.</summary>
     NeverApplied = 9,
 
     /// <summary>The write was not proposed because no leader with a quorum could be reached. Nothing changed.</summary>
@@ -38,10 +42,15 @@ public enum WriteStatus : byte
     /// <summary>The write was not proposed because the disk reserve is used up. Nothing changed.</summary>
     DiskFull = 11,
 
-    /// <summary>The write was not proposed because it would make the store larger and memory is used up; <see cref="WriteResult.Memory"/> has the numbers. Nothing changed.</summary>
+    /// <summary>
+    /// The write was not proposed because it would make the store larger and memory is used up; <see cref="WriteResult.Memory"/> has the numbers. Nothing
+    /// changed.
+    /// </summary>
     MemoryFull = 12,
 
-    /// <summary>The write was not proposed because it needs what not all members of the bucket know yet: an older release runs, or may come back. Nothing changed.</summary>
+    /// <summary>
+    /// The write was not proposed because it needs what not all members of the bucket know yet: an older release runs, or may come back. Nothing changed.
+    /// </summary>
     NotUpgraded = 13,
 
     /// <summary>An increment would leave its bounds; <see cref="WriteResult.FailedStep"/> names it. Nothing changed.</summary>
@@ -50,19 +59,24 @@ public enum WriteStatus : byte
     /// <summary>An increment found a record that holds no number; <see cref="WriteResult.FailedStep"/> names it. Nothing changed.</summary>
     NotANumber = 15,
 
-    /// <summary>The write was not proposed because a range that it compares or counts has more than <see cref="StoreLimits.MaxRangeRecords"/> records. Nothing changed.</summary>
+    /// <summary>
+    /// The write was not proposed because a range that it compares or counts has more than <see cref="StoreLimits.MaxRangeRecords"/> records. Nothing changed.
+    /// </summary>
     RangeTooLarge = 16,
 
     /// <summary>A guard names a lock that its holder has lost. Nothing changed.</summary>
     LockLost = 17,
 
-    /// <summary>Others hold the lock, and the request does not wait, or too many wait already. Nothing changed.</summary>
+    /// <summary>The lock is held by another caller, and the request does not wait or the wait queue is full. Nothing changed.</summary>
     LockHeld = 18,
 
-    /// <summary>A record is to belong to a lease that has ended, or that its bucket does not know. Nothing changed.</summary>
+    /// <summary>A put names a lease that has ended or that its bucket does not know. Nothing changed.</summary>
     LeaseEnded = 19,
 
-    /// <summary>The lease has <see cref="StoreLimits.MaxLeaseRecords"/> records in the bucket, or the bucket <see cref="StoreLimits.MaxLeases"/> leases. Nothing changed.</summary>
+    /// <summary>
+    /// The lease has <see cref="StoreLimits.MaxLeaseRecords"/> records in the bucket, or the bucket <see cref="StoreLimits.MaxLeases"/> leases. Nothing
+    /// changed.
+    /// </summary>
     LeaseLimit = 20,
 
     /// <summary>The keyspace has used up its quota, and the write would make it larger. Nothing was proposed.</summary>

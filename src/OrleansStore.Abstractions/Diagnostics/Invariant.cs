@@ -3,12 +3,12 @@ using System.Runtime.CompilerServices;
 
 namespace OrleansStore.Diagnostics;
 
-/// <summary>Checks of what must never be false. They are on in production; one that fails is a bug of ours and stops the replica.</summary>
+/// <summary>Assertions that stay enabled in production. A failed assertion is a bug in the store, and it stops the replica.</summary>
 public static class Invariant
 {
     /// <summary>Throws when <paramref name="condition"/> is false; formats nothing when it is true.</summary>
-    /// <param name="condition">What must hold.</param>
-    /// <param name="message">The values that tell what was wrong.</param>
+    /// <param name="condition">The condition that must hold.</param>
+    /// <param name="message">A message with the values that explain the failure.</param>
     /// <param name="expression">The text of the condition; the compiler fills it in.</param>
     /// <exception cref="InvariantViolationException"><paramref name="condition"/> is false.</exception>
     public static void Check(
@@ -23,7 +23,7 @@ public static class Invariant
     }
 
     /// <summary>Throws when <paramref name="condition"/> is false.</summary>
-    /// <param name="condition">What must hold.</param>
+    /// <param name="condition">The condition that must hold.</param>
     /// <param name="message">Why it must hold.</param>
     /// <param name="expression">The text of the condition; the compiler fills it in.</param>
     /// <exception cref="InvariantViolationException"><paramref name="condition"/> is false.</exception>
@@ -38,8 +38,8 @@ public static class Invariant
         }
     }
 
-    /// <summary>Throws: this place must not be reached.</summary>
-    /// <param name="message">What brought the program here.</param>
+    /// <summary>Throws because unreachable code was reached.</summary>
+    /// <param name="message">A description of the unexpected state.</param>
     /// <exception cref="InvariantViolationException">Always.</exception>
     [DoesNotReturn]
     public static void Fail(string message) => Throw("unreachable", message);

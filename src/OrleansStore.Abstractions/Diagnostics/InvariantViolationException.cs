@@ -1,6 +1,6 @@
 namespace OrleansStore.Diagnostics;
 
-/// <summary>A bug of ours was caught: the replica that threw this must stop, because what it holds can no longer be trusted.</summary>
+/// <summary>The exception that is thrown when the store detects a bug in itself. The replica must stop, because its state can no longer be trusted.</summary>
 public sealed class InvariantViolationException : Exception
 {
     /// <summary>Creates the exception without a message.</summary>
@@ -9,15 +9,15 @@ public sealed class InvariantViolationException : Exception
     }
 
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">The condition that failed and the values that tell why.</param>
+    /// <param name="message">The condition that failed and the values that explain the failure.</param>
     public InvariantViolationException(string message)
         : base(message)
     {
     }
 
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">The condition that failed and the values that tell why.</param>
-    /// <param name="innerException">What led here.</param>
+    /// <param name="message">The condition that failed and the values that explain the failure.</param>
+    /// <param name="innerException">The exception that caused this one.</param>
     public InvariantViolationException(string message, Exception innerException)
         : base(message, innerException)
     {
