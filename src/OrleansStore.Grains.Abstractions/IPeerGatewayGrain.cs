@@ -43,7 +43,8 @@ public interface IPeerGatewayGrain : IGrainWithIntegerKey
 
     /// <summary>Returns the datacenters that this one knows, so that a caller whose streams are not accepted can find out why.</summary>
     /// <returns>The encoded list, which is versioned by itself. It is empty if the store of this silo has not started.</returns>
+    /// <remarks>The long timeout keeps a silo that starts slowly from logging the call as expired. The caller stops waiting much earlier.</remarks>
     [Alias("roster")]
-    [ResponseTimeout("00:00:01")]
+    [ResponseTimeout("00:00:30")]
     ValueTask<byte[]> GetRosterAsync();
 }
