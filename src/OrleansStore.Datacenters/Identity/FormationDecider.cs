@@ -7,8 +7,7 @@ namespace OrleansStore.Datacenters.Identity;
 /// </summary>
 /// <remarks>
 /// <para>First creation is a two-phase commit whose coordinator is the datacenter with the first name in ordinal order. Agreement is required because the
-/// founders become the
-/// first voters of every bucket, and two datacenters that started with different lists of voters could each find a majority.</para>
+/// founders become the first voters of every bucket, and two datacenters that started with different lists of voters could each find a majority.</para>
 /// <code>
 ///   coordinator  Empty ──propose (all are there, none holds a store)──► Promised ──form (all have promised)──► Member
 ///   others       Empty ──promise (all are there, none holds a store)──► Promised ──form (a peer holds it)────► Member
@@ -18,11 +17,9 @@ namespace OrleansStore.Datacenters.Identity;
 /// <para>1. Only the coordinator's folder decides, and only once, by writing its first record of phase Member. Every other folder forms only after it sees a
 /// peer that holds the store.</para>
 /// <para>2. The coordinator decides when every founder has promised this store under its current incarnation. A promise is abandoned only when the store can no
-/// longer be decided: the coordinator's folder
-/// was wiped (it has another incarnation) or has itself turned to another store.</para>
+/// longer be decided: the coordinator's folder was wiped (it has another incarnation) or has itself turned to another store.</para>
 /// <para>3. A coordinator that was wiped after it decided finds the store at a founder that it notified, and joins. If it notified none, nothing was ever
-/// acknowledged
-/// under that store, and a new proposal may replace it.</para>
+/// acknowledged under that store, and a new proposal may replace it.</para>
 /// <para>The model test explores all interleavings of three datacenters with crashes and wipes against these claims.</para>
 /// </remarks>
 internal static class FormationDecider

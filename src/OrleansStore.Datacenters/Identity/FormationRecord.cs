@@ -37,8 +37,7 @@ namespace OrleansStore.Datacenters.Identity;
 ///   last    4  CRC32C of everything before
 /// </code>
 /// Version 1 is written until the floor rises: from then on, a release that does not know floors must refuse the data. Later versions keep the first 80 bytes,
-/// so that a release that
-/// is too old can name the one that is needed.
+/// so that a release that is too old can name the one that is needed.
 /// </remarks>
 internal sealed record FormationRecord
 {

@@ -180,7 +180,7 @@ public sealed partial class StoreFormation : IRosterExchange
             ? new RegisterState(
                 _record.Topology.Epoch,
                 new RegisterValue(_own.Founders.Select(static founder => ReplicaId.Create(founder.Datacenter.Value, founder.Incarnation)),
-                _record.Topology.Encode()))
+                    _record.Topology.Encode()))
             : null;
         return state is null ? null : new EpochRegister(ReplicaId.Create(_own.Datacenter.Value, _own.Incarnation), state, AttemptPatience, _random);
     }
@@ -313,7 +313,7 @@ public sealed partial class StoreFormation : IRosterExchange
         LogTopology(
             _logger, _own.Name, topology.Epoch,
             string.Join(", ", topology.Datacenters.Select(static datacenter =>
-            datacenter.IsDraining ? $"{datacenter.Name} (draining)" : datacenter.Name)));
+                datacenter.IsDraining ? $"{datacenter.Name} (draining)" : datacenter.Name)));
         TopologyChanged?.Invoke(this, EventArgs.Empty);
         return true;
     }

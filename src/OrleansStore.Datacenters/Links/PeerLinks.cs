@@ -11,8 +11,8 @@ namespace OrleansStore.Datacenters.Links;
 /// </summary>
 /// <remarks>
 /// <para>All work is done on the scheduler of the <see cref="LinkEnvironment"/>, one task at a time; the handler is called there. <see cref="TrySend"/>,
-/// <see cref="StateOf"/>, <see cref="ReportCondition"/>, <see cref="ConditionOf"/>, <see cref="FeatureLevelOf"/>,
-/// <see cref="Status"/> and <see cref="OwnClock"/> are safe from any thread.</para>
+/// <see cref="StateOf"/>, <see cref="ReportCondition"/>, <see cref="ConditionOf"/>, <see cref="FeatureLevelOf"/>, <see cref="Status"/> and
+/// <see cref="OwnClock"/> are safe from any thread.</para>
 /// <para>The two sides receive their first heartbeat echoes at different times. A payload that arrives before our own echo also proves the link, so the link is
 /// up and a reply can be sent by the time the handler receives the payload.</para>
 /// </remarks>
@@ -155,7 +155,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
     public IReadOnlyList<LinkStatus> Status() => [.. _links.Select(link => link.Status)];
 
     /// <summary>Changes the set of peers: creates links to new datacenters and ends the links to removed ones. Called on the links' scheduler.</summary>
-    /// <param name="peers">The other datacenters, with their addresses where the topology has them.</param>
+    /// <param name="peers">The other datacenters, with their addresses if the topology has them.</param>
     internal void ChangePeers(IReadOnlyCollection<(PeerName Peer, string? Address)> peers)
     {
         var before = _links;

@@ -27,7 +27,7 @@ internal sealed partial class DatabaseLog
         {
             Poison(reason);
         }
-#pragma warning disable CA1031 // A driver loop: whatever ends it ends the log, and every waiter is told.
+#pragma warning disable CA1031 // Any exception in this driver loop must fail the log and all pending appends.
         catch (Exception exception)
 #pragma warning restore CA1031
         {

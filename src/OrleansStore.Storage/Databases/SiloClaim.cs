@@ -132,7 +132,7 @@ internal sealed partial class SiloClaim : IAsyncDisposable
             }
             catch (Exception reason)
             {
-                // The edge of a driver loop. Whatever failed: without a renewal the claim expires, and this silo stops serving by itself.
+                // This is the top level of a driver loop. Any failure is safe: without a renewal the claim expires, and this silo stops serving.
                 if (_impediment is null)
                 {
                     LogNotRenewed(_environment.Database.Name, reason);
