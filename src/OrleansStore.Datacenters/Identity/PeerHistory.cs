@@ -8,7 +8,7 @@ namespace OrleansStore.Datacenters.Identity;
 /// <code>
 /// offset size
 ///      0    1  flags: bit 0: the sender is silent
-///      1    8  datacenters whose memory of the sender was compared: bit i for the i-th of the topology
+///      1    8  datacenters whose memory of the sender was compared: bit (n - 1) mod 64 for datacenter number n
 ///      9   24  the sender's last mark: start (8), id (8), count (8)
 ///     33   24  the last mark of the addressee that the sender remembers; zeros for none
 ///     57   24  the mark that the addressee said to remember of the sender, found in the sender's history; zeros for none
