@@ -1,11 +1,13 @@
 namespace OrleansStore.Service.Availability;
 
-/// <summary>How many buckets of the store can work, as one datacenter sees it.</summary>
+/// <summary>Counts the available buckets of the store, as one datacenter sees them.</summary>
 /// <param name="Total">All buckets.</param>
-/// <param name="WithoutMajority">Those of whose voters it cannot reach a majority.</param>
-/// <param name="Lost">Those among them that will never have one again: the data folders of the voters are gone.</param>
+/// <param name="WithoutMajority">The buckets for which it cannot reach a majority of the voters.</param>
+/// <param name="Lost">The buckets among those that have lost their majority permanently, because the data directories of the voters are gone.</param>
 public sealed record BucketReach(int Total, int WithoutMajority, int Lost)
 {
-    /// <summary>The part of the buckets whose keyspaces name their datacenters. That these are away does not mean that this datacenter is cut off.</summary>
+    /// <summary>
+    /// The same counts for keyspaces that are pinned to named datacenters. If those are unreachable, this datacenter is not necessarily cut off.
+    /// </summary>
     internal (int Total, int WithoutMajority) Pinned { get; init; }
 }

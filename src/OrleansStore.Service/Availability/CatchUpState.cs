@@ -1,6 +1,9 @@
 namespace OrleansStore.Service.Availability;
 
-/// <summary>Whether a datacenter has what was written while it was away.</summary>
-/// <param name="IsDone">Whether it had all of it once since it could last reach a majority. What it misses later, because one other datacenter was away, comes over beside the work.</param>
-/// <param name="Missing">Buckets that lack something; 0 also while that is being found out.</param>
+/// <summary>Whether a datacenter has caught up with the writes that it missed.</summary>
+/// <param name="IsDone">
+/// Whether it has caught up once since it last regained a majority. Writes that it misses later, because a single peer was unreachable, are replicated in the
+/// background.
+/// </param>
+/// <param name="Missing">The number of buckets that are behind; also 0 while that number is unknown.</param>
 public sealed record CatchUpState(bool IsDone, int Missing);

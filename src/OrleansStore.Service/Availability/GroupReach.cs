@@ -4,14 +4,14 @@ using OrleansStore.Service.Replicas;
 
 namespace OrleansStore.Service.Availability;
 
-/// <summary>Tells whether a majority of a bucket's voters can be reached. Pure.</summary>
+/// <summary>Determines whether a majority of a bucket's voters is reachable. Does no IO.</summary>
 internal static class GroupReach
 {
-    /// <summary>Looks at a group whose members are known here.</summary>
+    /// <summary>Checks a group whose members are known locally.</summary>
     /// <param name="config">The members, as the replica here has applied them.</param>
-    /// <param name="cluster">Who can be reached, and under which incarnation.</param>
-    /// <param name="members">Who joins.</param>
-    /// <returns>Whether a majority can be reached, and whether there will never be one again.</returns>
+    /// <param name="cluster">The reachability and incarnation of each datacenter.</param>
+    /// <param name="members">Reports which datacenters are joining.</param>
+    /// <returns>Whether a majority is reachable, and whether the majority is permanently lost.</returns>
     public static (bool HasMajority, bool IsLost) Of(GroupConfig config, ClusterView cluster, IMemberDirectory members)
     {
         var (reachable, isLost) = Look(config.Voters.AsSpan(), cluster, members);
@@ -25,7 +25,7 @@ internal static class GroupReach
         return (reachable, isLost);
     }
 
-    /// <summary>Looks at a group whose members are taken to be those that it should have.</summary>
+    /// <summary>Checks a group, assuming that it has the members that the topology assigns.</summary>
     public static bool HasMajority(ReadOnlySpan<DatacenterId> wanted, ClusterView cluster, IMemberDirectory members)
     {
         var reachable = 0;
@@ -44,7 +44,8 @@ internal static class GroupReach
         {
             var datacenter = new DatacenterId(voter.Datacenter);
 
-            // A replica that was replaced is gone for good. Once the new one has joined it votes in its place, also where this replica has not heard of that yet.
+            // A replaced replica never returns. Once its successor has joined, the successor votes in its place, even if the local replica has not learned that
+            // yet.
             var isGone = cluster.Current(datacenter) != voter && members.IsJoining(datacenter);
             gone += isGone ? 1 : 0;
             reachable += !isGone && cluster.IsReachable(datacenter) ? 1 : 0;

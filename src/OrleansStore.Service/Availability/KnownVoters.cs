@@ -3,15 +3,16 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Service.Availability;
 
-/// <summary>Finds out who votes in a bucket's group, from what the replicas say. Pure.</summary>
+/// <summary>Determines the voters of a bucket's group from the reports of its replicas. Does no IO.</summary>
 /// <remarks>
-/// <para>While the topology has never changed that is the ring. Afterwards a bucket may be on its way, and the log of its group alone says who its members are.</para>
-/// <para>A set of voters is known to decide if a majority of them say that it does, each with no later change of the members in its log. For the next change is committed only once it stands in the logs of a majority of
-/// those before it, and two majorities share a voter. So whatever was committed before they were asked stands in the log of one of them.</para>
+/// <para>If the topology has never changed, the ring gives the voters. After a change a bucket may be moving, and only its log defines its members.</para>
+/// <para>A set of voters is authoritative if a majority of them report that set and have no later membership change in their logs. The next change commits only
+/// when a majority of that set has logged it, and any two majorities share a voter. So every entry that was committed before the query is in the log of one of
+/// these voters.</para>
 /// </remarks>
 internal static class KnownVoters
 {
-    /// <summary>Packs the voters of a group: one bit each. 0 where two share a bit, which is as good as not to know them.</summary>
+    /// <summary>Packs the voters of a group into one bit each. Returns 0, which means unknown, if two voters share a bit.</summary>
     public static ulong Pack(IEnumerable<ReplicaId> voters)
     {
         var (bits, count) = (0UL, 0);
@@ -35,10 +36,10 @@ internal static class KnownVoters
         return voters != 0;
     }
 
-    /// <summary>The datacenters that vote in a bucket's group; empty where too few have said so.</summary>
+    /// <summary>The datacenters that vote in a bucket's group; empty if too few of them have confirmed the set.</summary>
     /// <param name="placement">The topology.</param>
     /// <param name="bucket">The bucket.</param>
-    /// <param name="reportOf">What a datacenter has said of its replicas; null for nothing.</param>
+    /// <param name="reportOf">Returns the position report of a datacenter, or null if there is none.</param>
     public static ReadOnlySpan<DatacenterId> Of(PlacementMap placement, BucketId bucket, Func<DatacenterId, PositionReport?> reportOf)
     {
         if (!placement.HasChanged)

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Service.Availability;
 
-/// <summary>Keys that transactions over several buckets keep locked for long, because the vote of another bucket cannot be found out.</summary>
+/// <summary>Keys that cross-bucket transactions have kept locked for a long time, because the vote of another bucket is unavailable.</summary>
 /// <param name="Buckets">The buckets that have such keys, by name.</param>
-/// <param name="Awaited">The buckets whose votes are wanted, by name.</param>
-/// <param name="Longest">For how long the first of them have been locked, at least.</param>
+/// <param name="Awaited">The names of the buckets whose votes are awaited.</param>
+/// <param name="Longest">A lower bound for the age of the oldest lock.</param>
 public sealed record LockedKeys(ImmutableArray<string> Buckets, ImmutableArray<string> Awaited, TimeSpan Longest);

@@ -2,33 +2,34 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Service.Availability;
 
-/// <summary>Finds out which buckets were written while this datacenter was away, and when it has caught up with them. Pure: reports go in, buckets come out.</summary>
+/// <summary>Determines from position reports which buckets were written while this datacenter was away, and when it has caught up. Does no IO.</summary>
 /// <remarks>
-/// <para>A replica has missed nothing if it knows to be committed whatever stands in the logs of enough others that these and itself are a majority: a committed entry is on a majority, and two
-/// majorities share a replica. So asleep groups are compared by what is stored, and nothing wakes where all hold the same.</para>
-/// <para>What is to be reached is fixed when it is first compared, or a busy bucket would never be done. Later reports only lower it: the end of a log that was not committed may be gone by
-/// then.</para>
+/// <para>A replica has missed nothing if its commit index covers the logs of enough other replicas to form a majority with itself. A committed entry is on a
+/// majority, and any two majorities share a replica. Hibernating groups are compared by their stored positions, so no group wakes if all its replicas are
+/// equal.</para>
+/// <para>The target index is fixed at the first comparison, or a busy bucket would never catch up. Later reports can only lower it, because the uncommitted
+/// tail of a log may have been truncated.</para>
 /// </remarks>
-/// <param name="placement">Who holds which bucket.</param>
+/// <param name="placement">The placement of the buckets.</param>
 /// <param name="local">This datacenter.</param>
 internal sealed class MissedWrites(PlacementMap placement, DatacenterId local)
 {
-    // What replicas here have to know to be committed. Null until a comparison was complete.
+    // The commit index that each lagging local replica must reach. Null until a comparison has completed.
     private Dictionary<BucketId, LogIndex>? _targets;
 
-    /// <summary>Whether it is known what is missing.</summary>
+    /// <summary>Whether the lagging buckets are known.</summary>
     public bool IsKnown => _targets is not null;
 
-    /// <summary>The buckets that lack something.</summary>
+    /// <summary>The buckets that are behind.</summary>
     public IReadOnlyCollection<BucketId> Buckets => _targets is null ? [] : _targets.Keys;
 
-    /// <summary>This datacenter was cut off: what was compared before says nothing any more.</summary>
+    /// <summary>Discards the last comparison, because this datacenter was cut off.</summary>
     public void Forget() => _targets = null;
 
-    /// <summary>Compares anew, also where everything was caught up with.</summary>
-    /// <param name="own">What the replicas here hold.</param>
-    /// <param name="others">What every datacenter that can be reached has answered.</param>
-    /// <returns>False, and nothing changes, where too few have answered.</returns>
+    /// <summary>Makes a new comparison, even if all buckets had caught up.</summary>
+    /// <param name="own">The positions of the local replicas.</param>
+    /// <param name="others">The response of every reachable datacenter.</param>
+    /// <returns>False if too few datacenters have responded. Nothing changes then.</returns>
     public bool TryCompare(PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others)
     {
         var targets = new Dictionary<BucketId, LogIndex>();
@@ -36,7 +37,7 @@ internal sealed class MissedWrites(PlacementMap placement, DatacenterId local)
         {
             var holders = placement.HasChanged ? VotersOf(bucket, own, others) : placement.DatacentersOf(bucket);
 
-            // A replica that has stopped for good catches up with nothing; that is told elsewhere.
+            // A failed replica cannot catch up. It is reported separately.
             if (!holders.Contains(local) || !own[bucket].Votes)
             {
                 continue;
@@ -45,7 +46,7 @@ internal sealed class MissedWrites(PlacementMap placement, DatacenterId local)
             var (target, reachable, heard) = Ask(bucket, holders, others);
             if (reachable <= holders.Length / 2)
             {
-                // It cannot work at present, and is compared when more datacenters are back.
+                // The bucket has no majority now. It is compared when more datacenters are back.
                 continue;
             }
 
@@ -64,9 +65,9 @@ internal sealed class MissedWrites(PlacementMap placement, DatacenterId local)
         return true;
     }
 
-    /// <summary>Takes in how far the replicas have come since.</summary>
-    /// <param name="own">What the replicas here hold.</param>
-    /// <param name="others">What every datacenter that can be reached has answered.</param>
+    /// <summary>Updates the lagging buckets from new reports.</summary>
+    /// <param name="own">The positions of the local replicas.</param>
+    /// <param name="others">The response of every reachable datacenter.</param>
     public void Follow(PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others)
     {
         var targets = _targets ?? [];
@@ -77,7 +78,8 @@ internal sealed class MissedWrites(PlacementMap placement, DatacenterId local)
             var target = heard > holders.Length / 2 && found < before ? found : before;
             if (own[bucket] is var position && (position.Commit >= target || !position.Votes || reachable <= holders.Length / 2 || !holders.Contains(local)))
             {
-                // A bucket that cannot work at present is compared anew when more datacenters are back. One that has moved away is no longer sent to the replica here, which may not know it.
+                // A bucket without a majority is compared again when more datacenters are back. A bucket that has moved away is no longer replicated to the
+                // local replica, which may not know about the move.
                 targets.Remove(bucket);
             }
             else
@@ -90,7 +92,8 @@ internal sealed class MissedWrites(PlacementMap placement, DatacenterId local)
     private ReadOnlySpan<DatacenterId> VotersOf(BucketId bucket, PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others) =>
         KnownVoters.Of(placement, bucket, datacenter => datacenter == local ? own : others.GetValueOrDefault(datacenter).Report);
 
-    private (LogIndex Target, int Reachable, int Heard) Ask(BucketId bucket, ReadOnlySpan<DatacenterId> holders, IReadOnlyDictionary<DatacenterId, PositionAnswer> others)
+    private (LogIndex Target, int Reachable, int Heard) Ask(
+        BucketId bucket, ReadOnlySpan<DatacenterId> holders, IReadOnlyDictionary<DatacenterId, PositionAnswer> others)
     {
         var (target, reachable, heard) = (LogIndex.None, 1, 1);
         foreach (var holder in holders)
@@ -104,7 +107,7 @@ internal sealed class MissedWrites(PlacementMap placement, DatacenterId local)
             var position = answer.Report?[bucket];
             reachable += position is { Votes: false } ? 0 : 1;
 
-            // An older release cannot tell. It is not waited for: what it holds comes over when the bucket is used.
+            // An older release cannot report positions. Do not wait for it: its entries are replicated when the bucket is used.
             heard += position is { Votes: true } || answer.IsOlderRelease ? 1 : 0;
             if (position is { Votes: true } held && held.Last > target)
             {

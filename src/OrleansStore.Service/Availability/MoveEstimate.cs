@@ -21,7 +21,7 @@ internal sealed class MoveEstimate
         ? TimeSpan.FromSeconds(Math.Min(Math.Min(remaining.TotalSeconds / 4, (progress.Total - progress.Settled) / BucketsPerSecond), MaxExtraSeconds))
         : TimeSpan.Zero;
 
-    /// <returns>Null where nothing is left, or nothing has arrived lately.</returns>
+    /// <returns>Null if no buckets remain, or none has finished moving recently.</returns>
     public TimeSpan? Update(MoveProgress progress, MonotonicTime now)
     {
         _start = _start.Epoch == progress.Epoch ? _start : (progress.Epoch, now);

@@ -1,14 +1,14 @@
 namespace OrleansStore.Service.Availability;
 
-/// <summary>How far the buckets have followed the topology, as one datacenter sees it.</summary>
+/// <summary>The progress of moving the buckets to a topology, as one datacenter sees it.</summary>
 /// <param name="Epoch">The topology.</param>
-/// <param name="Settled">How many buckets are where it wants them, and nowhere else.</param>
-/// <param name="Total">How many there are.</param>
+/// <param name="Settled">The number of buckets that have exactly the replicas of that topology.</param>
+/// <param name="Total">The total number of buckets.</param>
 public sealed record MoveProgress(Epoch Epoch, int Settled, int Total)
 {
-    /// <summary>Whether all of them are.</summary>
+    /// <summary>Whether all buckets are settled.</summary>
     public bool IsComplete => Settled == Total;
 
-    /// <summary>How long the rest takes at the pace of the last minutes; null where no bucket has arrived in them.</summary>
+    /// <summary>The estimated remaining time at the rate of the last few minutes; null if no bucket finished moving in that time.</summary>
     public TimeSpan? Remaining { get; init; }
 }

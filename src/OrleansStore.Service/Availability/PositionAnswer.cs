@@ -1,6 +1,6 @@
 namespace OrleansStore.Service.Availability;
 
-/// <summary>What came of asking a datacenter for its replicas' positions.</summary>
-/// <param name="Report">The answer; null where there is none.</param>
-/// <param name="IsOlderRelease">Whether its release cannot tell.</param>
+/// <summary>The result of a position query to one datacenter.</summary>
+/// <param name="Report">The response; null if there is none.</param>
+/// <param name="IsOlderRelease">Whether its release is too old to report positions.</param>
 internal readonly record struct PositionAnswer(PositionReport? Report, bool IsOlderRelease = false);

@@ -6,16 +6,16 @@ namespace OrleansStore.Service.Availability;
 /// <param name="Reasons">All reasons, those that block first.</param>
 public sealed record Readiness(ImmutableArray<ReadinessReason> Reasons)
 {
-    /// <summary>Ready, and nothing to say.</summary>
+    /// <summary>Ready, without warnings.</summary>
     public static readonly Readiness Ready = new(ImmutableArray<ReadinessReason>.Empty);
 
     /// <summary>Whether no reason blocks.</summary>
     public bool IsReady => !Reasons.Any(static reason => reason.IsBlocking);
 
-    /// <summary>The first reason that blocks, as a sentence; null where none does.</summary>
+    /// <summary>The text of the first blocking reason; null if there is none.</summary>
     public string? NotReadyReason => Reasons.FirstOrDefault(static reason => reason.IsBlocking)?.Text;
 
-    /// <summary>What is known of a source that tells a sentence alone.</summary>
+    /// <summary>Creates the readiness of a source that reports only a text.</summary>
     /// <param name="notReadyReason">Why it cannot serve; null if it can.</param>
     public static Readiness Of(string? notReadyReason) =>
         notReadyReason is null ? Ready : new Readiness([new ReadinessReason(ReadinessCodes.Unavailable, notReadyReason, IsBlocking: true)]);

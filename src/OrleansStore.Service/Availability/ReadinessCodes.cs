@@ -21,13 +21,13 @@ public static class ReadinessCodes
     /// <summary>Blocks. The storage cannot make anything durable at present.</summary>
     public const string StorageStalled = "storage-stalled";
 
-    /// <summary>Blocks. The datacenter came with empty storage, and not all buckets have come over.</summary>
+    /// <summary>Blocks. The datacenter started with empty storage, and not all buckets have been replicated to it.</summary>
     public const string Joining = "joining";
 
-    /// <summary>Blocks after a start, and after the datacenter was cut off, until it has what was written meanwhile; else warns.</summary>
+    /// <summary>The datacenter is catching up with missed writes. Blocks after a start and after the datacenter was cut off; otherwise warns.</summary>
     public const string CatchingUp = "catching-up";
 
-    /// <summary>Warns. Another datacenter runs a release that does not tell what its replicas hold: whether this one has caught up with it is not known.</summary>
+    /// <summary>Warns. Another datacenter runs a release that does not report log positions, so it is unknown whether this one has caught up with it.</summary>
     public const string OlderRelease = "older-release";
 
     /// <summary>Blocks. This datacenter reaches a majority of the replicas of fewer than half of the buckets.</summary>
@@ -39,7 +39,7 @@ public static class ReadinessCodes
     /// <summary>Warns. Some buckets have no majority that can be reached.</summary>
     public const string BucketsWithoutMajority = "buckets-without-majority";
 
-    /// <summary>Warns. Some buckets have lost the majority of their replicas for good.</summary>
+    /// <summary>Warns. Some buckets have permanently lost the majority of their replicas.</summary>
     public const string BucketsLost = "buckets-lost";
 
     /// <summary>Warns. Transactions keep keys locked until another bucket has a majority again.</summary>
@@ -57,10 +57,10 @@ public static class ReadinessCodes
     /// <summary>Warns. The memory of this machine is short.</summary>
     public const string MemoryShort = "memory-short";
 
-    /// <summary>Warns. The data have not followed the release yet: the one before can come back, and what is new is refused.</summary>
+    /// <summary>Warns. The data is not upgraded to this release yet. A rollback is possible, and new features are refused.</summary>
     public const string UpgradePending = "upgrade-pending";
 
-    /// <summary>Warns. Buckets are on their way to other datacenters, as the topology wants it.</summary>
+    /// <summary>Warns. Buckets are moving to other datacenters after a topology change.</summary>
     public const string BucketsMoving = "buckets-moving";
 
     /// <summary>Warns. The clock disagrees with the others', so this datacenter does not lead.</summary>

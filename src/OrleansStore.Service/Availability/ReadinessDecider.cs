@@ -2,19 +2,19 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Service.Availability;
 
-/// <summary>Decides whether a datacenter should get requests. Pure, and the only place where that is decided.</summary>
+/// <summary>Decides whether a datacenter should receive requests. This is the only place that makes the decision. Does no IO.</summary>
 /// <remarks>
-/// <para>A load balancer asks this of every datacenter, and sends requests to those that say yes. So a reason blocks only where another datacenter would serve better: what is missing here and not
-/// there. What slows the whole store down alike, or what this datacenter makes up for by asking the others, is a warning; if it blocked, a fault that all have in common would take the last
-/// datacenter out of the balancer.</para>
-/// <para>An operator replaces the next machine when the last one says yes, so one that joins is not ready before all its replicas vote.</para>
+/// <para>A load balancer sends requests to the datacenters that are ready. A reason therefore blocks only if another datacenter would serve better. A problem
+/// that affects the whole store, or that this datacenter can work around by forwarding requests, is only a warning. Otherwise a common fault would take every
+/// datacenter out of the load balancer.</para>
+/// <para>An operator replaces the next machine when the previous one is ready, so a joining datacenter is not ready until all its replicas vote.</para>
 /// </remarks>
 public static class ReadinessDecider
 {
-    // Reasons hold what exceptions say: a list of them must stay readable.
+    // Reasons can contain exception messages, so limit how many are listed.
     private const int MaxNamed = 8;
 
-    /// <summary>Decides.</summary>
+    /// <summary>Computes the readiness from the given facts.</summary>
     public static Readiness Decide(ReadinessFacts facts)
     {
         ArgumentNullException.ThrowIfNull(facts);
@@ -43,7 +43,12 @@ public static class ReadinessDecider
         Block(facts.StorageFailure is null && facts.StorageImpediment is not null, ReadinessCodes.StorageStalled, facts.StorageImpediment!);
         if (facts.Joining is { } progress)
         {
-            Block(true, ReadinessCodes.Joining, progress.Total == 0 ? "This datacenter joins the store." : $"This datacenter joins the store: {progress.Settled} of {progress.Total} buckets have come over.");
+            Block(
+                true,
+                ReadinessCodes.Joining,
+                progress.Total == 0
+                    ? "This datacenter joins the store."
+                    : $"This datacenter joins the store: {progress.Settled} of {progress.Total} buckets have come over.");
         }
 
         if (!IsCutOff(facts.Buckets))
@@ -52,7 +57,10 @@ public static class ReadinessDecider
         }
         else
         {
-            Block(true, ReadinessCodes.NoMajority, $"Of {facts.Buckets!.WithoutMajority} of {facts.Buckets.Total} buckets no majority of the replicas can be reached{Describe(facts.Unreachable)}.");
+            Block(
+                true,
+                ReadinessCodes.NoMajority,
+                $"Of {facts.Buckets!.WithoutMajority} of {facts.Buckets.Total} buckets no majority of the replicas can be reached{Describe(facts.Unreachable)}.");
         }
 
         void Block(bool isSo, string code, string text)
@@ -69,7 +77,8 @@ public static class ReadinessDecider
         if (facts.Buckets is { } buckets)
         {
             Warn(
-                buckets.WithoutMajority > 0 && !IsCutOff(buckets), ReadinessCodes.BucketsWithoutMajority, $"Of {buckets.WithoutMajority} of {buckets.Total} buckets no majority of the replicas can be reached.");
+                buckets.WithoutMajority > 0 && !IsCutOff(buckets), ReadinessCodes.BucketsWithoutMajority,
+                $"Of {buckets.WithoutMajority} of {buckets.Total} buckets no majority of the replicas can be reached.");
             Warn(
                 buckets.Lost > 0,
                 ReadinessCodes.BucketsLost,
@@ -85,13 +94,22 @@ public static class ReadinessDecider
         }
 
         Warn(facts.CatchUp is { IsDone: true, Missing: > 0 }, ReadinessCodes.CatchingUp, Describe(facts.CatchUp));
-        Warn(facts.OlderReleases.Length > 0, ReadinessCodes.OlderRelease, $"{string.Join(", ", facts.OlderReleases.Take(MaxNamed))} runs an older release, which does not tell what its replicas hold.");
+        Warn(
+            facts.OlderReleases.Length > 0,
+            ReadinessCodes.OlderRelease,
+            $"{string.Join(", ", facts.OlderReleases.Take(MaxNamed))} runs an older release, which does not tell what its replicas hold.");
         foreach (var (name, reason) in IsCutOff(facts.Buckets) || facts.WaitsFor is not null ? [] : facts.Unreachable.Take(MaxNamed))
         {
-            Warn(true, ReadinessCodes.DatacenterUnreachable, $"Datacenter {name} cannot be reached{(reason is null ? string.Empty : $": {reason.TrimEnd('.')}")}.");
+            Warn(
+                true,
+                ReadinessCodes.DatacenterUnreachable,
+                $"Datacenter {name} cannot be reached{(reason is null ? string.Empty : $": {reason.TrimEnd('.')}")}.");
         }
 
-        Warn(facts.FailedReplicas > 0, ReadinessCodes.ReplicasFailed, $"{facts.FailedReplicas} replicas of this datacenter have stopped until it is restarted; the log says why.");
+        Warn(
+            facts.FailedReplicas > 0,
+            ReadinessCodes.ReplicasFailed,
+            $"{facts.FailedReplicas} replicas of this datacenter have stopped until it is restarted; the log says why.");
         Warn(facts.IsDiskFull, ReadinessCodes.DiskFull, "The disk reserve of this datacenter is used up; it takes no writes but deletes.");
         Warn(facts.IsMemoryShort, ReadinessCodes.MemoryShort, "The memory of this machine is short.");
         Warn(facts.ClockComplaint is not null, ReadinessCodes.ClockOff, $"This datacenter does not lead: {facts.ClockComplaint?.TrimEnd('.')}.");
@@ -105,8 +123,10 @@ public static class ReadinessDecider
         }
     }
 
-    // A datacenter that reaches fewer than half of the buckets is on the smaller side of a partition: another one serves more. Where half of all datacenters are down, what is left still serves what it can.
-    internal static bool IsCutOff(BucketReach? buckets) => buckets is not null && 2 * (buckets.WithoutMajority - buckets.Pinned.WithoutMajority) > buckets.Total - buckets.Pinned.Total;
+    // A datacenter that reaches fewer than half of the buckets is on the smaller side of a partition, so another one serves more. If half of all datacenters
+    // are down, the rest still serve the buckets that they can.
+    internal static bool IsCutOff(BucketReach? buckets) =>
+        buckets is not null && 2 * (buckets.WithoutMajority - buckets.Pinned.WithoutMajority) > buckets.Total - buckets.Pinned.Total;
 
     private static string Describe(CatchUpState state) => state.Missing == 0
         ? "This datacenter finds out what was written while it was away."

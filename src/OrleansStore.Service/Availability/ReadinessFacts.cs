@@ -2,13 +2,13 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Service.Availability;
 
-/// <summary>All that the readiness of a datacenter is decided by. A new reason needs a fact here and a line in <see cref="ReadinessDecider"/>.</summary>
+/// <summary>The inputs of the readiness decision. A new reason needs a property here and a line in <see cref="ReadinessDecider"/>.</summary>
 public sealed record ReadinessFacts
 {
     /// <summary>Whether the process is being stopped.</summary>
     public bool IsStopping { get; init; }
 
-    /// <summary>What the formation of the store waits for; null once there is a store.</summary>
+    /// <summary>The condition that cluster bootstrap is waiting for; null once the store exists.</summary>
     public string? WaitsFor { get; init; }
 
     /// <summary>Whether the storage is open.</summary>
@@ -17,25 +17,25 @@ public sealed record ReadinessFacts
     /// <summary>Why the storage accepts nothing any more; null while it works.</summary>
     public string? StorageFailure { get; init; }
 
-    /// <summary>What keeps the storage from making anything durable at present; null while nothing does.</summary>
+    /// <summary>The reason why the storage temporarily cannot make writes durable; null if it can.</summary>
     public string? StorageImpediment { get; init; }
 
-    /// <summary>How far the datacenter is that joins; null for one that does not.</summary>
+    /// <summary>The join progress; null if the datacenter is not joining.</summary>
     public JoinProgress? Joining { get; init; }
 
-    /// <summary>Which buckets can work; null before anybody has looked.</summary>
+    /// <summary>The availability of the buckets; null before the first check.</summary>
     public BucketReach? Buckets { get; init; }
 
-    /// <summary>What transactions keep locked for long; null where they keep nothing so.</summary>
+    /// <summary>The keys that transactions have kept locked for a long time; null if there are none.</summary>
     public LockedKeys? LockedKeys { get; init; }
 
-    /// <summary>Whether the datacenter has what was written while it was away.</summary>
+    /// <summary>Whether the datacenter has caught up with the writes that it missed.</summary>
     public CatchUpState CatchUp { get; init; } = new(IsDone: true, 0);
 
-    /// <summary>The names of datacenters whose release does not tell what their replicas hold.</summary>
+    /// <summary>The names of the datacenters whose release does not report log positions.</summary>
     public ImmutableArray<string> OlderReleases { get; init; } = [];
 
-    /// <summary>How many replicas here have stopped for good.</summary>
+    /// <summary>The number of local replicas that have failed permanently.</summary>
     public int FailedReplicas { get; init; }
 
     /// <summary>The datacenters that cannot be reached.</summary>
@@ -47,6 +47,6 @@ public sealed record ReadinessFacts
     /// <summary>Whether the memory of this machine is short.</summary>
     public bool IsMemoryShort { get; init; }
 
-    /// <summary>Why the clock of this machine is taken to be wrong; null where it is not.</summary>
+    /// <summary>The reason why the local clock is presumed wrong; null if it is not.</summary>
     public string? ClockComplaint { get; init; }
 }

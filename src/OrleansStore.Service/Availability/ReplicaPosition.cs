@@ -1,15 +1,18 @@
 namespace OrleansStore.Service.Availability;
 
-/// <summary>What a datacenter tells others of its replica of a bucket.</summary>
+/// <summary>The log position of one replica, as its datacenter reports it to the others.</summary>
 /// <param name="Bucket">The bucket.</param>
 /// <param name="Votes">Whether it votes, in a configuration that is stored as final.</param>
 /// <param name="Last">The last entry of its durable log.</param>
 /// <param name="Commit">The last entry that it knows to be committed; at most <paramref name="Last"/>.</param>
 public readonly record struct ReplicaPosition(BucketId Bucket, bool Votes, LogIndex Last, LogIndex Commit)
 {
-    /// <summary>Where the topology has changed: who votes in the bucket's group, one bit each, as the replica has applied it; 0 where it does not vote itself, or its log holds a later change.</summary>
+    /// <summary>
+    /// Set only after a topology change: the voters in the replica's applied configuration, one bit each. It is 0 if the replica does not vote or its log holds
+    /// a later membership change.
+    /// </summary>
     public ulong Voters { get; init; }
 
-    /// <summary>Where the topology has changed: whether the group has the members that the sender's topology wants, and no others.</summary>
+    /// <summary>Set only after a topology change: whether the group has exactly the members that the sender's topology assigns.</summary>
     public bool IsSettled { get; init; }
 }

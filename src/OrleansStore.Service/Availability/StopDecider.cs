@@ -3,14 +3,17 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Service.Availability;
 
-/// <summary>Decides whether a datacenter may be stopped: each of its buckets needs a majority of voters elsewhere that can be reached and have everything that is committed. Pure.</summary>
-/// <param name="placement">Who holds which bucket.</param>
+/// <summary>
+/// Decides whether a datacenter may be stopped. Each of its buckets needs a majority of voters in other datacenters that are reachable and have all committed
+/// entries. Does no IO.
+/// </summary>
+/// <param name="placement">The placement of the buckets.</param>
 /// <param name="local">The datacenter that is to be stopped.</param>
 internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
 {
-    /// <summary>What is known to be committed of each bucket: what the others are measured by.</summary>
-    /// <param name="own">What the replicas here hold.</param>
-    /// <param name="others">What the others have answered.</param>
+    /// <summary>Finds the highest known commit index of each bucket, which the other replicas must reach.</summary>
+    /// <param name="own">The positions of the local replicas.</param>
+    /// <param name="others">The responses of the other datacenters.</param>
     public static Dictionary<BucketId, LogIndex> FindCommitted(PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others)
     {
         var committed = new Dictionary<BucketId, LogIndex>();
@@ -28,19 +31,25 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
         return committed;
     }
 
-    /// <summary>Decides.</summary>
-    /// <param name="committed">What <see cref="FindCommitted"/> found; earlier than <paramref name="others"/> answered, so that writes under way do not count as missing.</param>
-    /// <param name="others">What every datacenter that can be reached has answered.</param>
-    /// <param name="own">What the replicas here hold; needed where the topology has changed, for then who votes in a bucket is only known from all of them.</param>
-    public StopAdvice Decide(IReadOnlyDictionary<BucketId, LogIndex> committed, IReadOnlyDictionary<DatacenterId, PositionAnswer> others, PositionReport? own = null)
+    /// <summary>Computes the advice from the reported positions.</summary>
+    /// <param name="committed">
+    /// The result of <see cref="FindCommitted"/>. It must be older than <paramref name="others"/>, so that writes in flight do not count as missing.
+    /// </param>
+    /// <param name="others">The response of every reachable datacenter.</param>
+    /// <param name="own">The positions of the local replicas. Required after a topology change, when the voters can only be derived from all reports.</param>
+    public StopAdvice Decide(
+        IReadOnlyDictionary<BucketId, LogIndex> committed, IReadOnlyDictionary<DatacenterId, PositionAnswer> others, PositionReport? own = null)
     {
         foreach (var (datacenter, answer) in others.OrderBy(static other => other.Key.Value))
         {
             if (answer.Report?.Epoch > placement.Topology.Epoch)
             {
-                // It may have buckets that count on this datacenter, and of which nothing is known here.
+                // The later topology may have buckets that depend on this datacenter and are unknown here.
                 var name = placement.Topology.Find(datacenter)?.Name;
-                return new StopAdvice(0, [], [new StopObstacle(StopObstacle.OtherTopology, name, 0, $"Datacenter {name} goes by a later topology, which is not known here yet.")]);
+                return new StopAdvice(
+                    0,
+                    [],
+                    [new StopObstacle(StopObstacle.OtherTopology, name, 0, $"Datacenter {name} goes by a later topology, which is not known here yet.")]);
             }
         }
 
@@ -53,7 +62,7 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
         {
             var voters = KnownVoters.Of(placement, bucket, datacenter => datacenter == local ? own : others.GetValueOrDefault(datacenter).Report);
 
-            // Where that is not known the bucket is on its way, and may need everybody.
+            // If the voters are unknown, the bucket is moving and may need every datacenter.
             var holders = voters.IsEmpty ? placement.DatacentersOf(bucket) : voters;
             if ((!voters.IsEmpty && !voters.Contains(local)) || CanDoWithout(bucket, holders, committed.GetValueOrDefault(bucket), others, found: null))
             {
@@ -67,7 +76,10 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
             }
         }
 
-        return new StopAdvice(count, buckets.ToImmutable(), [.. found.Select(obstacle => Describe(obstacle.Key.Datacenter, obstacle.Key.Code, obstacle.Value.Buckets, obstacle.Value.Entries))]);
+        return new StopAdvice(
+            count,
+            buckets.ToImmutable(),
+            [.. found.Select(obstacle => Describe(obstacle.Key.Datacenter, obstacle.Key.Code, obstacle.Value.Buckets, obstacle.Value.Entries))]);
     }
 
     private bool CanDoWithout(
@@ -118,7 +130,7 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
             return (StopObstacle.Unknown, given.IsOlderRelease ? 1UL : 0);
         }
 
-        // Of a keyspace that it has not heard of it says nothing, which would pass for "votes".
+        // A datacenter reports nothing for a keyspace that it does not know yet, and a missing position would count as a voter.
         if (report.Epoch != Epoch.None && report.Epoch < placement.KeyspaceOf(bucket)?.Changed)
         {
             return (StopObstacle.OtherTopology, 0);

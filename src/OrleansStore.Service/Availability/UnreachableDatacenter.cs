@@ -2,5 +2,5 @@ namespace OrleansStore.Service.Availability;
 
 /// <summary>A datacenter that cannot be reached.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Reason">What the link says; null where it says nothing.</param>
+/// <param name="Reason">The reason that the link reports; null if there is none.</param>
 public sealed record UnreachableDatacenter(string Name, string? Reason);

@@ -1,6 +1,6 @@
 namespace OrleansStore.Service.Engine;
 
-/// <summary>How far a call to a replica came.</summary>
+/// <summary>Whether a call reached a replica and was answered.</summary>
 public enum CallStatus
 {
     /// <summary>The replica answered.</summary>

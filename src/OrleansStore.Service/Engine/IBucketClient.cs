@@ -2,7 +2,7 @@ using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Engine;
 
-/// <summary>Reaches the replica of a bucket in any datacenter: a port of the engine. The local one is activated on first use.</summary>
+/// <summary>The engine port for calling the replica of a bucket in any datacenter. The local replica is activated on first use.</summary>
 /// <remarks>Safe for concurrent use.</remarks>
 public interface IBucketClient
 {
@@ -15,41 +15,47 @@ public interface IBucketClient
     /// <summary>The wall clock.</summary>
     WallTime Wall { get; }
 
-    /// <summary>Whether a datacenter can be reached now without the help of another; true for the local one.</summary>
+    /// <summary>Whether a datacenter can be reached directly now; true for the local one.</summary>
     bool IsReachable(DatacenterId datacenter);
 
-    /// <summary>Whether a datacenter has room for writes, as far as is known. Where another one has, the replicas of one that has none do not lead.</summary>
+    /// <summary>
+    /// Whether a datacenter has free capacity for writes, as far as is known. Replicas without capacity leave leadership to those that have it.
+    /// </summary>
     bool HasRoom(DatacenterId datacenter) => true;
 
-    /// <summary>Tells what changes; null where the engine cannot.</summary>
+    /// <summary>The source of change events for watches; null if the engine has none.</summary>
     IChangeSource? Changes => null;
 
-    /// <summary>Takes in who brings errands from buckets of this process to others.</summary>
+    /// <summary>Registers the carrier that delivers outbox messages from the buckets of this process to other buckets.</summary>
     void UseCarrier(IErrandCarrier carrier)
     {
     }
 
     /// <summary>Passes a request to a replica, at most once.</summary>
-    /// <remarks>At the request's deadline the replica gives up and says so. Its word may take a moment to arrive and is worth waiting for, because without it a
-    /// write that was never proposed counts as <see cref="CallStatus.Lost"/>; whoever calls leaves that moment between the request's deadline and the end of its own
-    /// waiting, the token. The call itself ends soon after the request's deadline.
-    /// Nothing but the token makes it throw: however it fails, the result says how far it came.</remarks>
-    /// <param name="datacenter">Where the replica is.</param>
+    /// <remarks>
+    /// At the request's deadline the replica gives up and sends a refusal. Without that refusal, a write that was never proposed counts as
+    /// <see cref="CallStatus.Lost"/>, so the caller should cancel the token only a little after the deadline. The call itself ends soon after the deadline. It
+    /// throws only on cancellation; every other failure is reported in the result.
+    /// </remarks>
+    /// <param name="datacenter">The datacenter of the replica.</param>
     /// <param name="bucket">The bucket.</param>
     /// <param name="request">The request.</param>
-    /// <param name="context">Who asks.</param>
-    /// <param name="cancellationToken">Ends the waiting with <see cref="OperationCanceledException"/>; the request goes on.</param>
-    ValueTask<CallResult> CallAsync(DatacenterId datacenter, BucketId bucket, BucketRequest request, RequestContext context, CancellationToken cancellationToken);
+    /// <param name="context">The caller.</param>
+    /// <param name="cancellationToken">Cancels the wait with <see cref="OperationCanceledException"/>. The request itself continues.</param>
+    ValueTask<CallResult> CallAsync(
+        DatacenterId datacenter, BucketId bucket, BucketRequest request, RequestContext context, CancellationToken cancellationToken);
 
-    /// <summary>Passes a request to a replica through a third datacenter, which passes it on to the replica directly and never to a fourth: for a datacenter whose
-    /// own link to the leader is broken while others reach it.</summary>
-    /// <remarks>Otherwise as <see cref="CallAsync"/>. <see cref="CallStatus.NotSent"/> also where the third one cannot reach the replica.</remarks>
+    /// <summary>
+    /// Passes a request to a replica through a third datacenter, which forwards it directly and never to a fourth. Use it if the local link to the leader is
+    /// broken but other datacenters can reach the leader.
+    /// </summary>
+    /// <remarks>Behaves like <see cref="CallAsync"/>, and also returns <see cref="CallStatus.NotSent"/> if the relay cannot reach the replica.</remarks>
     /// <param name="relay">The datacenter in between: neither <see cref="Local"/> nor <paramref name="datacenter"/>.</param>
-    /// <param name="datacenter">Where the replica is.</param>
+    /// <param name="datacenter">The datacenter of the replica.</param>
     /// <param name="bucket">The bucket.</param>
     /// <param name="request">The request.</param>
-    /// <param name="context">Who asks.</param>
-    /// <param name="cancellationToken">Ends the waiting with <see cref="OperationCanceledException"/>; the request goes on.</param>
+    /// <param name="context">The caller.</param>
+    /// <param name="cancellationToken">Cancels the wait with <see cref="OperationCanceledException"/>. The request itself continues.</param>
     ValueTask<CallResult> RelayAsync(
         DatacenterId relay, DatacenterId datacenter, BucketId bucket, BucketRequest request, RequestContext context, CancellationToken cancellationToken);
 }

@@ -1,6 +1,9 @@
 namespace OrleansStore.Service.Engine;
 
-/// <summary>The gate of an engine whose datacenter is one process: the lock on the storage is all the right it needs (invariant "one writer per replica").</summary>
+/// <summary>
+/// The gate of an engine with one process per datacenter. It admits every bucket, because the storage lock already excludes other processes
+/// (invariant "one writer per replica").
+/// </summary>
 public sealed class OpenGate : IActivationGate
 {
     private static readonly Activation Always = new();

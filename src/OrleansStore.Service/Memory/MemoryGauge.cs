@@ -1,39 +1,40 @@
 namespace OrleansStore.Service.Memory;
 
-/// <summary>Decides by the size of a garbage-collected heap whether there is room, and when a full collection is due. Pure.</summary>
+/// <summary>Derives the memory pressure from the size of the managed heap, and decides when a full garbage collection is due. Does no IO.</summary>
 /// <remarks>
-/// <para>The heap holds what lives and what waits to be collected, and only a full collection tells them apart. So the state follows what was there right after the last one, and another one is asked for where
-/// the answer could be different by now.</para>
-/// <para>Large values need that most: each write of a megabyte leaves several behind, and the runtime lets their heap grow to a multiple of what lives before it looks.</para>
+/// <para>The heap holds live objects and garbage, and only a full collection tells them apart. The state therefore follows the heap size after the last full
+/// collection, and the gauge requests another collection when the state may have changed.</para>
+/// <para>This matters most for large values. Each write of a megabyte leaves several megabytes of garbage, and the runtime lets the large object heap grow to a
+/// multiple of its live size before it collects.</para>
 /// </remarks>
 public sealed class MemoryGauge
 {
-    /// <summary>The share of the limit from which on memory is short.</summary>
+    /// <summary>The share of the limit at which memory counts as scarce.</summary>
     public const double ScarceShare = 0.55;
 
-    /// <summary>The share from which on writes are refused.</summary>
+    /// <summary>The share of the limit at which writes are refused.</summary>
     public const double FullShare = 0.7;
 
-    /// <summary>The share below which they are taken again.</summary>
+    /// <summary>The share of the limit below which writes are accepted again.</summary>
     public const double ResumeShare = 0.65;
 
-    /// <summary>The share from which on replicas take nothing that makes them larger, and from which on writes wait for a collection.</summary>
+    /// <summary>The share of the limit at which replicas stop accepting data that makes them larger, and writes wait for a collection.</summary>
     public const double CriticalShare = 0.85;
 
-    // Less garbage than this is not worth a collection, nor less than a quarter of what lives.
+    // A collection is worthwhile only if the garbage reaches both this size and a quarter of the live size.
     private const long MinGarbageBytes = 64L << 20;
     private const int GarbageDivisor = 4;
 
-    // Collections asked for here take at most about a twentieth of a processor; near the limit, a third.
+    // Requested collections take at most about a twentieth of a processor, or a third near the limit.
     private const int RestFactor = 20;
     private const int HurriedRestFactor = 2;
     private static readonly TimeSpan MinRest = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxRest = TimeSpan.FromSeconds(30);
 
-    // While writes are refused somebody must find out that records were deleted.
+    // While writes are refused, collect regularly to notice that records were deleted.
     private static readonly TimeSpan RestWhileFull = TimeSpan.FromSeconds(1);
 
-    // The runtime may decline, for it is collecting already.
+    // The runtime may ignore a request because it is already collecting, so a request times out.
     private static readonly TimeSpan AskPatience = TimeSpan.FromSeconds(10);
 
     private MonotonicTime _collectedAt;
@@ -42,12 +43,12 @@ public sealed class MemoryGauge
     private long _live;
     private bool _isFull;
 
-    /// <summary>Looks again.</summary>
+    /// <summary>Updates the gauge with a new measurement.</summary>
     /// <param name="now">The time.</param>
     /// <param name="heapBytes">The bytes of the heap that are not free.</param>
-    /// <param name="limitBytes">What the heap may have.</param>
-    /// <param name="isCollected">Whether a full collection has ended since the last look.</param>
-    /// <returns>What was found.</returns>
+    /// <param name="limitBytes">The heap limit.</param>
+    /// <param name="isCollected">Whether a full collection has ended since the last measurement.</param>
+    /// <returns>The new reading.</returns>
     public MemoryReading Look(MonotonicTime now, long heapBytes, long limitBytes, bool isCollected)
     {
         if (isCollected)
@@ -73,10 +74,10 @@ public sealed class MemoryGauge
         return new MemoryReading(state, isCollecting, new MemoryUsage(_live, limitBytes));
     }
 
-    /// <summary>Whether a full collection should be started, as of the last look. Report its start with <see cref="OnCollectionStarted"/>.</summary>
+    /// <summary>Whether a full collection should be started, as of the last measurement. Report its start with <see cref="OnCollectionStarted"/>.</summary>
     public bool IsCollectionDue { get; private set; }
 
-    /// <summary>Notes that a full collection was asked for.</summary>
+    /// <summary>Records that a full collection was requested.</summary>
     public void OnCollectionStarted(MonotonicTime now) => (_askedAt, IsCollectionDue) = (now, false);
 
     private TimeSpan Rest(int factor)

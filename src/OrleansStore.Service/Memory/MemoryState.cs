@@ -1,17 +1,19 @@
 namespace OrleansStore.Service.Memory;
 
-/// <summary>How much of its memory a process has left, from the best to the worst.</summary>
+/// <summary>The memory pressure of a process, from lowest to highest.</summary>
 public enum MemoryState
 {
-    /// <summary>There is room.</summary>
+    /// <summary>There is enough free memory.</summary>
     Ample = 1,
 
-    /// <summary>Nothing is kept that can be had from disk: buckets that sleep leave memory, and logs are kept short.</summary>
+    /// <summary>Data that can be reloaded from disk is dropped: hibernating buckets are unloaded, and logs are kept short.</summary>
     Scarce = 2,
 
     /// <summary>Writes that make the store larger are refused.</summary>
     Full = 3,
 
-    /// <summary>Replicas take nothing from their leaders either that makes them larger: a process that ended here would end again after each start.</summary>
+    /// <summary>
+    /// Replicas also refuse data from their leaders that makes them larger. Otherwise the process would run out of memory again after each restart.
+    /// </summary>
     Critical = 4,
 }

@@ -1,10 +1,13 @@
 namespace OrleansStore.Service.Peers;
 
-/// <summary>What a datacenter lacks, as it tells the others: its replicas do not lead while one that has room can. The values stand on the wire: append only; who does not know a flag passes over it.</summary>
+/// <summary>
+/// The resources that a datacenter reports as exhausted. Its replicas do not lead while a replica with free capacity can. The values are part of the wire
+/// format: append only, and receivers ignore unknown flags.
+/// </summary>
 [Flags]
 public enum DatacenterCondition : uint
 {
-    /// <summary>It has room, or its release does not tell.</summary>
+    /// <summary>It has free capacity, or its release does not report conditions.</summary>
     None = 0,
 
     /// <summary>Its storage is below the reserve: it refuses writes.</summary>

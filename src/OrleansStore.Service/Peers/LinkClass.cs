@@ -1,6 +1,6 @@
 namespace OrleansStore.Service.Peers;
 
-/// <summary>The two connections of a datacenter pair. The values stand on the wire: append only, 0 is never valid.</summary>
+/// <summary>The two connections of a datacenter pair. The values are part of the wire format: append only, and 0 is never valid.</summary>
 public enum LinkClass : byte
 {
     /// <summary>Votes, heartbeats, acknowledgements, forwarded requests and their answers: small, and never behind anything large.</summary>

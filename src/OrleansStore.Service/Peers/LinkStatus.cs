@@ -1,9 +1,9 @@
 namespace OrleansStore.Service.Peers;
 
-/// <summary>What is known of the link to one datacenter; for status and metrics.</summary>
+/// <summary>The status and metrics of the link to one datacenter.</summary>
 /// <param name="Peer">The datacenter.</param>
 /// <param name="State">Whether it can be reached.</param>
-/// <param name="Reason">Why it is not up; null where it is.</param>
+/// <param name="Reason">The reason why the link is not up; null if it is up.</param>
 public sealed record LinkStatus(DatacenterId Peer, LinkState State, string? Reason)
 {
     /// <summary>The last measured round trip of a heartbeat; null before the first one.</summary>

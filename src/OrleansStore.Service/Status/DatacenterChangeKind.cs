@@ -1,15 +1,15 @@
 namespace OrleansStore.Service.Status;
 
-/// <summary>What can become of a datacenter while the store runs.</summary>
+/// <summary>The changes that can be made to a datacenter while the store runs.</summary>
 public enum DatacenterChangeKind
 {
-    /// <summary>It joins the store, and takes its part of the buckets.</summary>
+    /// <summary>The datacenter joins the store and takes its share of the buckets.</summary>
     Add = 1,
 
-    /// <summary>Its buckets go to the others. It stays linked, and takes part in agreements.</summary>
+    /// <summary>Its buckets move to the other datacenters. It stays connected and still takes part in store-wide agreements.</summary>
     Drain = 2,
 
-    /// <summary>It is not to be drained any more, and takes buckets again.</summary>
+    /// <summary>Draining is cancelled, and the datacenter takes buckets again.</summary>
     Resume = 3,
 
     /// <summary>It leaves the store; it was drained before.</summary>

@@ -1,6 +1,6 @@
 namespace OrleansStore.Service.Status;
 
-/// <summary>Where clients reach a datacenter.</summary>
+/// <summary>The client address of a datacenter.</summary>
 /// <param name="Datacenter">Its name.</param>
 /// <param name="Address">Scheme, host and port, as <c>https://dc1.example.com</c>.</param>
 public sealed record DatacenterEndpoint(string Datacenter, string Address);

@@ -6,19 +6,19 @@ namespace OrleansStore.Service.Status;
 /// <summary>A keyspace as its users see it.</summary>
 /// <param name="Id">Its number, which never changes and is never used again.</param>
 /// <param name="Name">Its name.</param>
-/// <param name="Buckets">How many buckets it has, for ever. With one there is one order over all its keys.</param>
-/// <param name="Primary">The name of the datacenter that leads its buckets; null where the ring spreads them.</param>
-/// <param name="IsDeleting">Whether it is being deleted, and serves nobody any more.</param>
-/// <param name="Changed">The epoch of the topology that brought it or changed it last.</param>
+/// <param name="Buckets">Its fixed number of buckets. With one bucket, the changes of all its keys are totally ordered.</param>
+/// <param name="Primary">The name of the datacenter that leads its buckets; null if the ring spreads the leaders.</param>
+/// <param name="IsDeleting">Whether it is being deleted and no longer serves requests.</param>
+/// <param name="Changed">The topology epoch in which it was created or last changed.</param>
 public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, string? Primary, bool IsDeleting, Epoch Changed)
 {
-    /// <summary>Whether the request that this answers has created it.</summary>
+    /// <summary>Whether the request that returned this status created the keyspace.</summary>
     public bool IsNew { get; init; }
 
     /// <summary>Whether <see cref="Primary"/> moves to where most requests come from.</summary>
     public bool FollowsCallers { get; init; }
 
-    /// <summary>What differs from a keyspace without a policy.</summary>
+    /// <summary>The settings that differ from the defaults.</summary>
     public KeyspacePolicy Policy { get; init; } = new();
 
     /// <summary>Describes a keyspace of a topology.</summary>
@@ -28,8 +28,20 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
     {
         ArgumentNullException.ThrowIfNull(topology);
         return keyspace is null
-            ? new(KeyspaceId.Default, Keyspace.DefaultName, topology.BucketCount.Value, topology.Find(topology.Goal.PrimaryDatacenter)?.Name, IsDeleting: false, Epoch.None.Next)
-            : new(keyspace.Id, keyspace.Name, keyspace.BucketCount.Value, topology.Find(keyspace.Primary)?.Name, keyspace.State == KeyspaceState.Deleting, keyspace.Changed)
+            ? new(
+                KeyspaceId.Default,
+                Keyspace.DefaultName,
+                topology.BucketCount.Value,
+                topology.Find(topology.Goal.PrimaryDatacenter)?.Name,
+                IsDeleting: false,
+                Epoch.None.Next)
+            : new(
+                keyspace.Id,
+                keyspace.Name,
+                keyspace.BucketCount.Value,
+                topology.Find(keyspace.Primary)?.Name,
+                keyspace.State == KeyspaceState.Deleting,
+                keyspace.Changed)
             {
                 FollowsCallers = keyspace.Rules.FollowsCallers,
                 Policy = Describe(topology, keyspace.Layout, keyspace.Rules),

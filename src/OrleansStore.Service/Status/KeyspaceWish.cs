@@ -1,33 +1,36 @@
 namespace OrleansStore.Service.Status;
 
-/// <summary>How a keyspace is to be. What is not said stays as it is; a new one gets what is usual.</summary>
+/// <summary>The specification of a keyspace. An omitted setting keeps its current value, or gets the default in a new keyspace.</summary>
 /// <param name="Name">Its name.</param>
 public sealed record KeyspaceWish(string Name)
 {
-    /// <summary>What <see cref="Primary"/> says for a keyspace whose buckets the ring spreads.</summary>
+    /// <summary>The <see cref="Primary"/> value that lets the ring spread the leaders.</summary>
     public const string Ring = "ring";
 
-    /// <summary>What <see cref="Primary"/> says for the datacenter that is asked.</summary>
+    /// <summary>The <see cref="Primary"/> value for the datacenter that receives the request.</summary>
     public const string Here = "here";
 
-    /// <summary>What <see cref="Primary"/> says for the datacenter that most requests come from, whichever that is.</summary>
+    /// <summary>The <see cref="Primary"/> value that follows the datacenter from which most requests come.</summary>
     public const string FollowCallers = "follow-callers";
 
-    /// <summary>How many buckets it has: a power of two. With one there is one order over all its keys. It never changes.</summary>
+    /// <summary>The number of buckets, a power of two. It cannot be changed later. With one bucket, the changes of all keys are totally ordered.</summary>
     public int? Buckets { get; init; }
 
     /// <summary>The name of the datacenter that is to lead its buckets, or <see cref="Ring"/>, <see cref="Here"/> or <see cref="FollowCallers"/>.</summary>
     public string? Primary { get; init; }
 
-    /// <summary>The <see cref="KeyspaceStatus.Changed"/> that it must have for the change to be made; <see cref="Epoch.None"/>: there must be none of that name yet; null: whatever there is.</summary>
+    /// <summary>
+    /// The <see cref="KeyspaceStatus.Changed"/> epoch that the keyspace must have. <see cref="Epoch.None"/> requires that the keyspace does not exist; null
+    /// sets no condition.
+    /// </summary>
     public Epoch? Expected { get; init; }
 
-    /// <summary>Whether there must be one of that name already.</summary>
+    /// <summary>Whether the keyspace must already exist.</summary>
     public bool MustExist { get; init; }
 
     /// <summary>Whether it goes on following its callers although <see cref="Primary"/> names a datacenter.</summary>
     public bool KeepsFollowing { get; init; }
 
-    /// <summary>What changes in its policy.</summary>
+    /// <summary>The policy settings to change.</summary>
     public KeyspacePolicy Policy { get; init; } = new();
 }

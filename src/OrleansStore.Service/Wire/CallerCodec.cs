@@ -5,7 +5,7 @@ using System.Text;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of who asks, and in which trace.</summary>
+/// <summary>Encodes and decodes the caller's principal and trace context.</summary>
 /// <remarks>
 /// <code>
 /// v = varint (PayloadHeader)
@@ -21,7 +21,7 @@ internal static class CallerCodec
     // Strict in both directions, so that a name is exactly what the authentication gave.
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <exception cref="ArgumentException">Name or authentication type are too long, or no valid text.</exception>
+    /// <exception cref="ArgumentException">The name or the authentication type is too long or is not valid text.</exception>
     public static void Write(ref WireWriter writer, ClaimsPrincipal principal)
     {
         Write(ref writer, principal.Identity?.Name, WireLimits.MaxPrincipalNameBytes, nameof(IIdentity.Name));
@@ -55,10 +55,10 @@ internal static class CallerCodec
         return new ActivityContext(ActivityTraceId.CreateFromBytes(traceId), ActivitySpanId.CreateFromBytes(spanId), flags, traceState: null, isRemote: true);
     }
 
-    /// <summary>Whether both ids are set: what is not a trace context is left out.</summary>
+    /// <summary>Whether both ids are set. An invalid trace context is not sent.</summary>
     public static bool IsValid(ActivityContext trace)
     {
-        // An id of zeros does not equal the default id, so the bytes are looked at.
+        // An id of zeros does not equal the default id, so check the bytes.
         Span<byte> ids = stackalloc byte[TraceIdBytes + SpanIdBytes];
         trace.TraceId.CopyTo(ids[..TraceIdBytes]);
         trace.SpanId.CopyTo(ids[TraceIdBytes..]);

@@ -3,14 +3,15 @@ using OrleansStore.Consensus.Messages;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of the entries of a message, at its end.</summary>
+/// <summary>Encodes and decodes the log entries at the end of a Raft message.</summary>
 /// <remarks>
 /// <code>
 /// v = varint (PayloadHeader)
 /// entries   count v (1..WireLimits.MaxEntries) | entry each
 /// entry     type 1 | in an append: term v, less that of the entry before, of the first less the message's log term | length v | data
 /// </code>
-/// Indexes do not travel: an append's entries follow its index one by one, and proposals have none yet. So a gap or a falling term cannot be written down.
+/// Indexes are not sent: the entries of an append follow its index consecutively, and proposals have no index yet.
+/// The format therefore cannot express a gap or a decreasing term.
 /// </remarks>
 internal static class EntriesCodec
 {
@@ -32,14 +33,14 @@ internal static class EntriesCodec
     }
 
     /// <summary>Decodes the entries of a message.</summary>
-    /// <param name="bytes">All of the message from the count on; the entries keep it.</param>
+    /// <param name="bytes">The rest of the message, starting at the entry count. The entries refer to this memory.</param>
     /// <param name="message">The message without its entries.</param>
     public static Entry[] Decode(ReadOnlyMemory<byte> bytes, in RaftMessage message)
     {
         var reader = new WireReader(bytes);
         var count = reader.Count("entry count", 1, WireLimits.MaxEntries);
 
-        // The shortest entry has two bytes; a count that promises more than there is must not cost an array.
+        // An entry takes at least two bytes. Reject an impossible count before allocating the array.
         reader.Require(count <= reader.Remaining / 2, "entry count", (uint)count);
         var isAppend = message.Type == RaftMessageType.Append;
         reader.Require(!isAppend || message.Index.Value <= ulong.MaxValue - (uint)count, "index", message.Index.Value);

@@ -6,11 +6,12 @@ using OrleansStore.Service.Engine;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of a <see cref="ForwardedReply"/>.</summary>
+/// <summary>Encodes and decodes a <see cref="ForwardedReply"/>.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
-/// reply     header 18, kind 3 | correlation id v | reply kind 1 | options 1: bit 0 leader follows, bit 1 expiry follows (Write only; feature level 2), bit 2 what was applied follows (Write, Outcome, Vote and Query; feature level 3), others 0
+/// reply     header 18, kind 3 | correlation id v | reply kind 1 | options 1: bit 0 leader follows, bit 1 expiry follows (Write only; feature level 2),
+///             bit 2 what was applied follows (Write, Outcome, Vote and Query; feature level 3), others 0
 ///           | [leader 8, not 0] | [expiry 8] | [log index v, not 0] | body
 /// Write     write result (ResultCodec)
 /// Outcome   outcome result (ResultCodec)
@@ -30,10 +31,12 @@ public static class ForwardedReplyCodec
     private const byte WithApplied = 4;
 
     /// <summary>Encodes a reply. It goes on the connection that <see cref="LinkChoice"/> names for its length.</summary>
-    /// <param name="reply">The reply. Advice when to retry is rounded up to whole milliseconds and cut to [0, <see cref="WireLimits.MaxRetryAfter"/>].</param>
+    /// <param name="reply">The reply. Its retry delay is rounded up to whole milliseconds and clamped to [0, <see cref="WireLimits.MaxRetryAfter"/>].</param>
     /// <param name="output">Receives the payload.</param>
-    /// <returns>False, and nothing is written, if it is longer than a payload can be: a record, or the first one of a page, is larger than
-    /// <see cref="WireLimits.MaxTransactionBytes"/> would have let in, or the page was not bounded by <see cref="WireLimits.MaxPageBytes"/>.</returns>
+    /// <returns>
+    /// False if the reply does not fit into a payload; nothing is written then. This happens if a record (or the first record of a page) is larger than
+    /// <see cref="WireLimits.MaxTransactionBytes"/> allows, or if the page was not limited to <see cref="WireLimits.MaxPageBytes"/>.
+    /// </returns>
     /// <exception cref="InvariantViolationException">The reply breaks a rule of its kind, which every recipient would refuse.</exception>
     public static bool TryEncode(ForwardedReply reply, IBufferWriter<byte> output)
     {
@@ -51,7 +54,7 @@ public static class ForwardedReplyCodec
         return true;
     }
 
-    /// <summary>Reads which call a reply ends, and leaves the rest unchecked: for whoever passes it on.</summary>
+    /// <summary>Reads the correlation id of a reply without validating the rest, so that a relay can pass the reply on.</summary>
     /// <param name="payload">A payload of kind <see cref="WireKind.Reply"/>; not kept.</param>
     /// <exception cref="CorruptionException">The bytes are not the beginning of a reply.</exception>
     /// <exception cref="UnknownPayloadException">Kind or format version are not known to this version.</exception>
@@ -65,7 +68,9 @@ public static class ForwardedReplyCodec
     /// <summary>Decodes a reply.</summary>
     /// <param name="payload">A payload of kind <see cref="WireKind.Reply"/>; not kept. Keys and values of the result are slices of one copy of it.</param>
     /// <exception cref="CorruptionException">The bytes are not the encoding of a reply.</exception>
-    /// <exception cref="UnknownPayloadException">Kind, format version, or a status within the reply are not known to this version. The request must be taken for lost.</exception>
+    /// <exception cref="UnknownPayloadException">
+    /// The kind, the format version or a status in the reply is unknown to this version. The request must be treated as lost.
+    /// </exception>
     public static ForwardedReply Decode(ReadOnlySpan<byte> payload)
     {
         var reader = new WireReader(new ReadOnlyMemory<byte>(payload.ToArray()));
@@ -73,7 +78,8 @@ public static class ForwardedReplyCodec
         var correlationId = reader.Varint("correlation id");
         var kind = (ReplyKind)reader.Enum("reply kind", (byte)ReplyKind.Query);
         var isAnswered = kind is <= ReplyKind.Page or >= ReplyKind.History;
-        var options = reader.Options("reply options", (byte)((isAnswered ? WithLeader : 0) | (kind == ReplyKind.Write ? WithExpiry : 0) | (TellsApplied(kind) ? WithApplied : 0)));
+        var options = reader.Options(
+            "reply options", (byte)((isAnswered ? WithLeader : 0) | (kind == ReplyKind.Write ? WithExpiry : 0) | (TellsApplied(kind) ? WithApplied : 0)));
         var hasLeader = (options & WithLeader) != 0;
         var leader = new ReplicaId(hasLeader ? reader.Fixed64("leader") : 0);
         reader.Require(!hasLeader || leader != ReplicaId.None, "leader", leader.Value);
@@ -81,7 +87,8 @@ public static class ForwardedReplyCodec
         var applied = new LogIndex((options & WithApplied) == 0 ? 0 : reader.Varint("applied index", 1, ulong.MaxValue));
         var result = kind switch
         {
-            ReplyKind.Write => Answered(new BucketReply(0, Write: ResultCodec.ReadWrite(ref reader) with { ExpiresAt = expiresAt }, Leader: leader) { Applied = applied }),
+            ReplyKind.Write => Answered(
+                new BucketReply(0, Write: ResultCodec.ReadWrite(ref reader) with { ExpiresAt = expiresAt }, Leader: leader) { Applied = applied }),
             ReplyKind.Outcome => Answered(new BucketReply(0, Outcome: ResultCodec.ReadOutcome(ref reader), Leader: leader) { Applied = applied }),
             ReplyKind.Read => Answered(new BucketReply(0, Read: ResultCodec.ReadRead(ref reader), Leader: leader)),
             ReplyKind.Page => Answered(new BucketReply(0, Page: PageCodec.Read(ref reader), Leader: leader)),
@@ -95,7 +102,7 @@ public static class ForwardedReplyCodec
         return new ForwardedReply(header.Bucket, header.Epoch, correlationId, result);
     }
 
-    // Answers to reads have it in themselves.
+    // Read results carry the applied index themselves.
     private static bool TellsApplied(ReplyKind kind) => kind is ReplyKind.Write or ReplyKind.Outcome or ReplyKind.Vote or ReplyKind.Query;
 
     private static Vote ReadVote(ref WireReader reader)
@@ -172,7 +179,8 @@ public static class ForwardedReplyCodec
         }
 
         var reply = result.Reply;
-        var answers = (reply.Write is null ? 0 : 1) + (reply.Outcome is null ? 0 : 1) + (reply.Read is null ? 0 : 1) + (reply.Page is null ? 0 : 1) + (reply.History is null ? 0 : 1) + (reply.Vote is null ? 0 : 1)
+        var answers = (reply.Write is null ? 0 : 1) + (reply.Outcome is null ? 0 : 1) + (reply.Read is null ? 0 : 1) + (reply.Page is null ? 0 : 1)
+            + (reply.History is null ? 0 : 1) + (reply.Vote is null ? 0 : 1)
             + (reply.Query is null ? 0 : 1);
         Invariant.Check(answers == 1, $"a reply has {answers} answers");
         return reply.Write is not null ? ReplyKind.Write

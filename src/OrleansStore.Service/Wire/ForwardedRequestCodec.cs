@@ -4,7 +4,7 @@ using OrleansStore.Buckets.Commands;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of a <see cref="ForwardedRequest"/>.</summary>
+/// <summary>Encodes and decodes a <see cref="ForwardedRequest"/>.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
@@ -20,11 +20,18 @@ public static class ForwardedRequestCodec
 
     /// <summary>Encodes a request. It goes on the connection that <see cref="LinkChoice"/> names for its length.</summary>
     /// <param name="request">The request. A page's bound is lowered to <see cref="WireLimits.MaxPageBytes"/>.</param>
-    /// <param name="now">The local time; what is left until the request's deadline is cut to whole milliseconds and to [0, <see cref="WireLimits.MaxRemainingTime"/>].</param>
+    /// <param name="now">
+    /// The local time. The time until the request's deadline is rounded down to whole milliseconds and clamped to [0,
+    /// <see cref="WireLimits.MaxRemainingTime"/>].
+    /// </param>
     /// <param name="output">Receives the payload.</param>
-    /// <returns>False, and nothing is written, if it is longer than a payload can be: a transaction beyond <see cref="WireLimits.MaxTransactionBytes"/>.</returns>
-    /// <exception cref="ArgumentException">Name or authentication type of the principal are longer than <see cref="WireLimits"/> says or no valid text, or an outcome is asked
-    /// for a request without identity. Nothing is written.</exception>
+    /// <returns>
+    /// False if the request does not fit into a payload, because its transaction exceeds <see cref="WireLimits.MaxTransactionBytes"/>. Nothing is written then.
+    /// </returns>
+    /// <exception cref="ArgumentException">
+    /// The principal's name or authentication type exceeds <see cref="WireLimits"/> or is not valid text, or an outcome query has no request id. Nothing is
+    /// written.
+    /// </exception>
     public static bool TryEncode(ForwardedRequest request, MonotonicTime now, IBufferWriter<byte> output)
     {
         ArgumentNullException.ThrowIfNull(request);
@@ -60,11 +67,15 @@ public static class ForwardedRequestCodec
             ActivityContext? trace = (options & WithTrace) != 0 ? CallerCodec.ReadTrace(ref reader) : null;
             var destination = (options & WithDestination) != 0 ? (ushort)reader.Varint("destination", 1, ushort.MaxValue) : (ushort)0;
             var request = RequestBodyCodec.Read(ref reader, memory, now + TimeSpan.FromMilliseconds((long)milliseconds));
-            return new ForwardedRequest(header.Bucket, header.Epoch, correlationId, request, principal) { Trace = trace, Destination = new DatacenterId(destination) };
+            return new ForwardedRequest(header.Bucket, header.Epoch, correlationId, request, principal)
+            {
+                Trace = trace,
+                Destination = new DatacenterId(destination)
+            };
         }
         catch (ArgumentException e)
         {
-            // The types of a request validate what they are made of; here that is not the caller's mistake but damage.
+            // The request types validate their arguments. Here a violation means a corrupt payload, not a caller's mistake.
             throw new CorruptionException($"A forwarded request breaks a rule of requests: {e.Message}", e);
         }
         catch (UnknownCommandException e)
@@ -96,7 +107,7 @@ public static class ForwardedRequestCodec
 
     private static ulong RemainingMilliseconds(MonotonicTime deadline, MonotonicTime now)
     {
-        // Unsigned, because "never" less a reading before the clock's origin exceeds 63 bits.
+        // Unsigned, because an infinite deadline minus a negative clock reading exceeds 63 bits.
         var ticks = deadline <= now ? 0 : unchecked((ulong)(deadline.Ticks - now.Ticks));
         return Math.Min(ticks, (ulong)WireLimits.MaxRemainingTime.Ticks) / TimeSpan.TicksPerMillisecond;
     }

@@ -4,7 +4,10 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of the heartbeats, or of the answers to heartbeats, of many buckets between one pair of replicas: what an idle bucket costs on a link.</summary>
+/// <summary>
+/// Encodes and decodes a batch of heartbeats, or of heartbeat responses, for many buckets between one pair of replicas. This is the only traffic that an idle
+/// bucket causes on a link.
+/// </summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
@@ -21,8 +24,8 @@ namespace OrleansStore.Service.Wire;
 ///         v  context
 ///         v  sent at less base time, zigzag; 0 in the first
 /// </code>
-/// Each is the same message that <see cref="RaftCodec"/> would carry alone, and says what that would: a lease is extended by an answer that names the bucket's term, never by the
-/// payload as such (invariant "lease safety").
+/// Each heartbeat means the same as the single message that <see cref="RaftCodec"/> would carry. Only a response that names the bucket's term
+/// extends the leader lease; the payload as a whole never does (invariant "lease safety").
 /// </remarks>
 public static class HeartbeatsCodec
 {
@@ -53,7 +56,7 @@ public static class HeartbeatsCodec
 
     /// <summary>Decodes a batch.</summary>
     /// <param name="payload">A payload of kind <see cref="WireKind.Heartbeats"/>; not kept.</param>
-    /// <param name="heartbeats">Receives the heartbeats, after what it holds.</param>
+    /// <param name="heartbeats">The list to which the heartbeats are appended.</param>
     /// <returns>Type, sender and recipient of all of them.</returns>
     /// <exception cref="CorruptionException">The bytes are not the encoding of a batch.</exception>
     /// <exception cref="UnknownPayloadException">Kind or format version are not known to this version.</exception>

@@ -4,19 +4,20 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of the question what has changed, and of its answer. From feature level 3 on.</summary>
+/// <summary>Encodes and decodes history requests and their responses. Requires feature level 3.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
 /// request   options 1: bit 0 may wait, bit 1 a range follows, others 0 | from v | [namespace v | start: length v, bytes | end: length v, bytes]
 /// answer    status 1 | through v | oldest v | applied index v | Read: count v, revisions
 /// revision  revision v, above the one before | time 8, Unix milliseconds | count v, at least 1, changes
-/// change    kind 1, with bit 6 where the record before follows, bit 7 where there was one that is not known | Put: record (RecordCodec), else: key (RecordCodec) | [record before]
+/// change    kind 1, with bit 6 where the record before follows, bit 7 where there was one that is not known | Put: record (RecordCodec),
+///             else: key (RecordCodec) | [record before]
 /// </code>
 /// </remarks>
 internal static class HistoryCodec
 {
-    // One revision may hold more than an answer is cut at: those of a transaction, and the records that ended with it.
+    // One revision may exceed the size limit of a response: it holds all changes of a transaction, and the records that expired with it.
     private const int MaxChangesPerRevision = 64 * 1024;
     private const byte MayWait = 1;
     private const byte WithRange = 2;

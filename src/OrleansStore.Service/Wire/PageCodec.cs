@@ -3,12 +3,12 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of a page of a scan.</summary>
+/// <summary>Encodes and decodes a page of a scan.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
 /// page   status 1 | revision v | applied index v | advice (ResultCodec) | Compacted: first known revision v, its time 8, Unix milliseconds
-///                                                                       | Found: count v (0..1,000), records (RecordCodec) | length of next v (0 for none, ..1,025), bytes
+///                               | Found: count v (0..1,000), records (RecordCodec) | length of next v (0 for none, ..1,025), bytes
 /// </code>
 /// Records are of one namespace and in key order, and next comes after the last: a page that broke this would make a scan skip or repeat keys.
 /// </remarks>
@@ -57,14 +57,16 @@ internal static class PageCodec
         var advice = ResultCodec.ReadAdvice(ref reader);
         if (status != ReadStatus.Found)
         {
-            var oldest = status == ReadStatus.Compacted ? (new Revision(reader.Varint("oldest revision")), reader.Time("oldest time", allowZero: true)) : default;
+            var oldest = status == ReadStatus.Compacted
+                ? (new Revision(reader.Varint("oldest revision")), reader.Time("oldest time", allowZero: true))
+                : default;
             return new ScanPage(status, [], null, revision, applied) { RetryAfter = advice, Oldest = oldest };
         }
 
         var records = ReadRecords(ref reader);
         var bytes = reader.Counted("next", 0, StoreLimits.MaxKeyBytes + 1);
 
-        // Without the type, null would become the empty memory: it converts to an array, and that to a memory.
+        // Without the explicit type, null would convert to an array and then to an empty memory.
         var next = bytes.IsEmpty ? default(ReadOnlyMemory<byte>?) : bytes;
         reader.Require(IsNext(next, records.IsEmpty ? null : records[^1]), "next", (uint)bytes.Length);
         return new ScanPage(status, records, next, revision, applied) { RetryAfter = advice };

@@ -2,13 +2,15 @@ using System.Buffers;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>Where a payload is encoded before it is sent. Its memory comes from a pool, so that a value of a megabyte leaves none behind for each datacenter that it is sent to.</summary>
-/// <remarks>One owner at a time; what was written is valid until <see cref="Reset"/>.</remarks>
+/// <summary>
+/// A buffer in which a payload is encoded before it is sent. It uses pooled memory, so that sending a large value does not create garbage for each destination.
+/// </summary>
+/// <remarks>Not thread-safe. The written bytes are valid until <see cref="Reset"/>.</remarks>
 internal sealed class PayloadBuffer : IBufferWriter<byte>
 {
     private const int InitialBytes = 256;
 
-    // What is kept from payload to payload.
+    // A buffer up to this size is reused for the next payload.
     private const int MaxKeptBytes = 64 * 1024;
 
     private byte[] _bytes = [];
@@ -16,7 +18,7 @@ internal sealed class PayloadBuffer : IBufferWriter<byte>
     /// <summary>How many bytes were written.</summary>
     public int WrittenCount { get; private set; }
 
-    /// <summary>What was written.</summary>
+    /// <summary>The written bytes.</summary>
     public ReadOnlySpan<byte> WrittenSpan => _bytes.AsSpan(0, WrittenCount);
 
     /// <inheritdoc/>
@@ -40,7 +42,7 @@ internal sealed class PayloadBuffer : IBufferWriter<byte>
         return _bytes.AsSpan(WrittenCount);
     }
 
-    /// <summary>Empties the buffer, and gives back what a large payload took.</summary>
+    /// <summary>Empties the buffer, and returns a large array to the pool.</summary>
     public void Reset()
     {
         WrittenCount = 0;

@@ -2,7 +2,7 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>What every payload between datacenters starts with; read it first, and let the kind choose the codec.</summary>
+/// <summary>The header of every payload between datacenters. Read it first: its kind selects the codec.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; the frame of the link around a payload carries length, CRC32C and the identity of the sender
@@ -17,9 +17,9 @@ namespace OrleansStore.Service.Wire;
 /// </code>
 /// Every payload has exactly one encoding: whatever a decoder accepts, its encoder would write.
 /// </remarks>
-/// <param name="Kind">What the payload holds.</param>
-/// <param name="Bucket">The bucket it is about; 0 where it is about many.</param>
-/// <param name="Epoch">The epoch of the topology that the sender went by; never <see cref="Epoch.None"/>. Only the router compares it (invariant "epochs only rise").</param>
+/// <param name="Kind">The kind of the payload.</param>
+/// <param name="Bucket">The bucket that the payload concerns; 0 if it concerns several.</param>
+/// <param name="Epoch">The sender's topology epoch; never <see cref="Epoch.None"/>. Only the router compares it (invariant "epochs only rise").</param>
 public readonly record struct PayloadHeader(WireKind Kind, BucketId Bucket, Epoch Epoch)
 {
     /// <summary>The length of a header in bytes.</summary>
@@ -30,7 +30,7 @@ public readonly record struct PayloadHeader(WireKind Kind, BucketId Bucket, Epoc
 
     /// <summary>Reads the header of a payload and leaves the rest unchecked.</summary>
     /// <param name="payload">A payload.</param>
-    /// <exception cref="CorruptionException">The bytes are no header.</exception>
+    /// <exception cref="CorruptionException">The bytes are not a valid header.</exception>
     /// <exception cref="UnknownPayloadException">Kind or format version are not known to this version.</exception>
     public static PayloadHeader Read(ReadOnlySpan<byte> payload)
     {

@@ -5,7 +5,7 @@ using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of the question what a datacenter's replicas hold, and of its answer, which comes in parts. From feature level 2 on.</summary>
+/// <summary>Encodes and decodes the query for the log positions of a datacenter's replicas, and its multi-part response. Requires feature level 2.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader); the bucket of the header is 0 and means nothing
@@ -31,9 +31,9 @@ public static class PositionsCodec
     private const byte SettledOption = 2;
     private const byte VotersOption = 4;
 
-    /// <summary>Encodes a question.</summary>
+    /// <summary>Encodes a position query.</summary>
     /// <param name="epoch">The sender's topology epoch.</param>
-    /// <param name="correlationId">Comes back with the answer.</param>
+    /// <param name="correlationId">The id that the response repeats.</param>
     /// <param name="output">Receives the payload.</param>
     public static void EncodeQuestion(Epoch epoch, ulong correlationId, IBufferWriter<byte> output)
     {
@@ -51,9 +51,9 @@ public static class PositionsCodec
         }
     }
 
-    /// <summary>Decodes a question.</summary>
+    /// <summary>Decodes a position query.</summary>
     /// <returns>Its correlation id.</returns>
-    /// <exception cref="CorruptionException">The bytes are no question.</exception>
+    /// <exception cref="CorruptionException">The bytes are not a valid position query.</exception>
     public static ulong DecodeQuestion(ReadOnlySpan<byte> payload)
     {
         var reader = new WireReader(payload);
@@ -80,7 +80,7 @@ public static class PositionsCodec
         writer.Commit(output);
     }
 
-    /// <summary>Reads which question an answer belongs to, and leaves the rest unchecked: for whoever passes it on.</summary>
+    /// <summary>Reads the correlation id of a response without validating the rest, so that the response can be passed on.</summary>
     /// <exception cref="CorruptionException">The bytes are not the beginning of an answer.</exception>
     public static ulong ReadCorrelationId(ReadOnlySpan<byte> payload)
     {
@@ -90,7 +90,7 @@ public static class PositionsCodec
     }
 
     /// <summary>Decodes a part of an answer.</summary>
-    /// <exception cref="CorruptionException">The bytes are none.</exception>
+    /// <exception cref="CorruptionException">The bytes are not a valid part of a response.</exception>
     public static PositionsPart Decode(ReadOnlySpan<byte> payload)
     {
         var reader = new WireReader(payload);
@@ -153,7 +153,8 @@ public static class PositionsCodec
         writer.Varint((uint)part.Positions.Length);
         foreach (var position in part.Positions)
         {
-            Invariant.Check(position.Commit <= position.Last, $"bucket {position.Bucket}: {position.Commit} is committed of a log that ends at {position.Last}");
+            Invariant.Check(
+                position.Commit <= position.Last, $"bucket {position.Bucket}: {position.Commit} is committed of a log that ends at {position.Last}");
             writer.Varint(position.Bucket.Packed);
             writer.Byte((byte)((position.Votes ? IsSet : 0) | (position.IsSettled ? SettledOption : 0) | (position.Voters != 0 ? VotersOption : 0)));
             if (position.Voters != 0)

@@ -5,7 +5,7 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of a <see cref="RaftMessage"/> between two replicas of a bucket.</summary>
+/// <summary>Encodes and decodes a <see cref="RaftMessage"/> between two replicas of a bucket.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
@@ -46,10 +46,12 @@ public static class RaftCodec
     /// <summary>Encodes a message. It goes on the connection that <see cref="LinkChoice"/> names for its type.</summary>
     /// <param name="bucket">The bucket whose group the message belongs to.</param>
     /// <param name="epoch">The sender's topology epoch; not <see cref="Epoch.None"/>.</param>
-    /// <param name="message">A message as consensus gives it, to another replica.</param>
+    /// <param name="message">A message from the Raft core to another replica.</param>
     /// <param name="output">Receives the payload; nothing else is allocated.</param>
-    /// <returns>False, and nothing is written, if the message is longer than a payload can be or has more than <see cref="WireLimits.MaxEntries"/>: only where
-    /// <see cref="WireLimits.MaxTransactionBytes"/> or <see cref="WireLimits.MaxAppendBytes"/> were not kept to.</returns>
+    /// <returns>
+    /// False if the message does not fit into a payload or has more than <see cref="WireLimits.MaxEntries"/> entries; nothing is written then. This happens
+    /// only if <see cref="WireLimits.MaxTransactionBytes"/> or <see cref="WireLimits.MaxAppendBytes"/> was exceeded.
+    /// </returns>
     /// <exception cref="InvariantViolationException">The message breaks a rule of its type, which every recipient would refuse.</exception>
     public static bool TryEncode(BucketId bucket, Epoch epoch, in RaftMessage message, IBufferWriter<byte> output)
     {
@@ -75,7 +77,9 @@ public static class RaftCodec
     }
 
     /// <summary>Decodes a message; bucket and epoch are in <see cref="PayloadHeader.Read(ReadOnlySpan{byte})"/>.</summary>
-    /// <param name="payload">A payload of kind <see cref="WireKind.Raft"/>; not kept. The data of all entries are slices of one copy of the entries' part of it.</param>
+    /// <param name="payload">
+    /// A payload of kind <see cref="WireKind.Raft"/>; not kept. The data of all entries are slices of one copy of the entries' part of it.
+    /// </param>
     /// <exception cref="CorruptionException">The bytes are not the encoding of a message.</exception>
     /// <exception cref="UnknownPayloadException">Kind, format version, message type or an entry's type are not known to this version.</exception>
     public static RaftMessage Decode(ReadOnlySpan<byte> payload)
@@ -184,7 +188,7 @@ public static class RaftCodec
             return message with { Snapshot = snapshot };
         }
 
-        // No message has entries and a snapshot, so the entries are all the rest: the one copy, which they stay slices of.
+        // No message has both entries and a snapshot, so the rest is entries. Copy it once; the entries are slices of that copy.
         var mayHaveEntries = message.Type is RaftMessageType.Append or RaftMessageType.Propose;
         reader.Require(mayHaveEntries && !Has(fields, Fields.Snapshot), "fields", (ulong)fields);
         return message with { Entries = EntriesCodec.Decode(reader.Rest.ToArray(), message) };

@@ -3,8 +3,10 @@ using OrleansStore.Consensus.Messages;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>What holds of every message that consensus sends. The encoder checks it so that our own mistake is found where it was made; the decoder so that bytes which cannot
-/// be such a message never reach consensus.</summary>
+/// <summary>
+/// The rules that every Raft message satisfies. The encoder checks them to catch a local bug at its source. The decoder checks them so that invalid messages
+/// never reach the Raft core.
+/// </summary>
 internal static class RaftMessageRules
 {
     /// <summary>Finds a broken rule.</summary>

@@ -3,7 +3,7 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of keys, and of records as readers see them.</summary>
+/// <summary>Encodes and decodes keys, and records as readers see them.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
@@ -12,7 +12,8 @@ namespace OrleansStore.Service.Wire;
 ///          | create revision v, at least 1 | modify revision v, not less | version v, at least 1 | flags v (32 bits)
 ///          | content type: length v (0..255), printable ASCII | value length v | [value] | [expiry 8, Unix milliseconds, above 0] | [owner kind 1, id 16]
 /// </code>
-/// An empty value always "follows"; one that the reader did not ask for does not, and has a length above 0. It is not Buckets' packed form, which sorts but needs the value.
+/// An empty value is always marked as present. A value that the reader did not request is omitted, and its length is above 0.
+/// This format differs from the packed form in the Buckets project, which is sortable but requires the value.
 /// </remarks>
 internal static class RecordCodec
 {

@@ -1,6 +1,10 @@
 namespace OrleansStore.Service.Wire;
 
-/// <summary>How a forwarded request ended; the first four are answers to the <see cref="RequestKind"/> of the same value, as is <see cref="History"/> to that of the same name (a <see cref="RequestKind.RememberedWrite"/> is answered like any write). The values stand on the wire: append only, 0 is never valid.</summary>
+/// <summary>
+/// How a forwarded request ended; the first four are answers to the <see cref="RequestKind"/> of the same value, as is <see cref="History"/> to that of the
+/// same name (a <see cref="RequestKind.RememberedWrite"/> is answered like any write). The values are part of the wire format: append only, and 0 is never
+/// valid.
+/// </summary>
 internal enum ReplyKind : byte
 {
     Write = 1,
@@ -10,7 +14,7 @@ internal enum ReplyKind : byte
     NotSent = 5,
     Lost = 6,
 
-    /// <summary>What has changed. From feature level 3 on.</summary>
+    /// <summary>A response from the change history. Requires feature level 3.</summary>
     History = 7,
 
     /// <summary>The answer to a <see cref="RequestKind.Part"/>. From feature level 3 on.</summary>

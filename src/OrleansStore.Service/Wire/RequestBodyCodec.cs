@@ -4,7 +4,7 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of what a forwarded request asks, at its end.</summary>
+/// <summary>Encodes and decodes the body at the end of a forwarded request.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
@@ -12,7 +12,8 @@ namespace OrleansStore.Service.Wire;
 /// Write     identity (Buckets' RequestIdCodec) | transaction (Buckets' TransactionCodec); RememberedWrite the same
 /// Outcome   identity of a form other than None, answered up to = 0 | first sent: 0, or 1 and 8, Unix milliseconds
 /// Read      consistency | key (RecordCodec)
-/// Page      consistency | options 1: bit 0 with values, bits 1 and 2 the moment: 0 now, 1 a revision v, 2 a time 8, 3 what was deleted since a time 8 (from feature level 3 on), others 0 | namespace v | limit v (1..1,000) | bytes v (1..WireLimits.MaxPageBytes)
+/// Page      consistency | options 1: bit 0 with values, bits 1 and 2 the moment: 0 now, 1 a revision v, 2 a time 8,
+///             3 what was deleted since a time 8 (from feature level 3 on), others 0 | namespace v | limit v (1..1,000) | bytes v (1..WireLimits.MaxPageBytes)
 ///           | prefix: length v, bytes | start: length v, bytes | end: length v, bytes | moment
 /// History   HistoryCodec; from feature level 3 on
 /// consistency  1 (Uncommitted from feature level 2 on); or 4 and a log index v: an eventual read by one who has seen as much (from feature level 3 on)
@@ -28,7 +29,7 @@ internal static class RequestBodyCodec
     private const byte AtTime = 2;
     private const byte DeletedSince = 3;
 
-    // What a bounded read becomes, and an eventual one by a client that says what it has seen.
+    // Used for bounded reads, and for eventual reads whose client passes the log index that it has seen.
     private const byte EventualAfter = (byte)ReadConsistency.Bounded;
 
     public static void Write(ref WireWriter writer, BucketRequest request)
@@ -86,9 +87,9 @@ internal static class RequestBodyCodec
         }
     }
 
-    /// <summary>Reads all that is left of a request.</summary>
-    /// <param name="reader">Stands before the request kind.</param>
-    /// <param name="memory">What <paramref name="reader"/> reads, from its start; the request keeps it.</param>
+    /// <summary>Reads the rest of a request.</summary>
+    /// <param name="reader">A reader positioned at the request kind.</param>
+    /// <param name="memory">The whole buffer of <paramref name="reader"/>. The request refers to this memory.</param>
     /// <param name="deadline">The request's deadline by the local clock.</param>
     /// <exception cref="ArgumentException">The bytes break a rule of requests.</exception>
     /// <exception cref="UnknownCommandException">A part of a transaction or request id is not known to this version.</exception>
@@ -105,7 +106,10 @@ internal static class RequestBodyCodec
         if (kind is RequestKind.Write or RequestKind.RememberedWrite)
         {
             var identity = ReadIdentity(ref reader);
-            return new WriteRequest(identity, TransactionCodec.Decode(memory[reader.Offset..]), deadline, kind == RequestKind.RememberedWrite) { IsOverQuota = isOverQuota };
+            return new WriteRequest(identity, TransactionCodec.Decode(memory[reader.Offset..]), deadline, kind == RequestKind.RememberedWrite)
+            {
+                IsOverQuota = isOverQuota
+            };
         }
 
         if (kind == RequestKind.Part)
@@ -157,7 +161,9 @@ internal static class RequestBodyCodec
     private static (ReadConsistency Consistency, LogIndex After) ReadConsistencyOf(ref WireReader reader)
     {
         var value = reader.Enum("consistency", EventualAfter);
-        return value == EventualAfter ? (ReadConsistency.Eventual, new LogIndex(reader.Varint("log index", 1, ulong.MaxValue))) : ((ReadConsistency)value, LogIndex.None);
+        return value == EventualAfter
+            ? (ReadConsistency.Eventual, new LogIndex(reader.Varint("log index", 1, ulong.MaxValue)))
+            : ((ReadConsistency)value, LogIndex.None);
     }
 
     private static void WriteIdentity(ref WireWriter writer, RequestIdentity identity)
@@ -242,7 +248,10 @@ internal static class RequestBodyCodec
         var prefix = reader.Counted("prefix", 0, StoreLimits.MaxKeyBytes);
         var start = reader.Counted("start", 0, StoreLimits.MaxKeyBytes + 1);
         var end = reader.Counted("end", 0, StoreLimits.MaxKeyBytes + 1);
-        var scan = new ScanRequest(space, prefix, start, end, limit, maxBytes, includeValues, consistency) { Moment = ReadMomentOf(ref reader, options >> MomentShift) };
+        var scan = new ScanRequest(space, prefix, start, end, limit, maxBytes, includeValues, consistency)
+        {
+            Moment = ReadMomentOf(ref reader, options >> MomentShift)
+        };
         return new PageRequest(scan, deadline) { After = after };
     }
 

@@ -1,6 +1,8 @@
 namespace OrleansStore.Service.Wire;
 
-/// <summary>Which <see cref="Buckets.Replicas.BucketRequest"/> is forwarded. The values stand on the wire: append only, 0 is never valid.</summary>
+/// <summary>
+/// The type of a forwarded <see cref="Buckets.Replicas.BucketRequest"/>. The values are part of the wire format: append only, and 0 is never valid.
+/// </summary>
 internal enum RequestKind : byte
 {
     Write = 1,
@@ -11,15 +13,15 @@ internal enum RequestKind : byte
     /// <summary>A write whose rejection is to be remembered.</summary>
     RememberedWrite = 5,
 
-    /// <summary>What has changed. From feature level 3 on.</summary>
+    /// <summary>A read of the change history. Requires feature level 3.</summary>
     History = 6,
 
-    /// <summary>A part of a transaction over several buckets. From feature level 3 on.</summary>
+    /// <summary>A prepare or resolve command of a transaction over several buckets. Requires feature level 3.</summary>
     Part = 7,
 
-    /// <summary>A transaction that changes nothing. From feature level 3 on.</summary>
+    /// <summary>A read-only transaction. Requires feature level 3.</summary>
     Query = 8,
 
-    /// <summary>Stands before the kind of a write or part whose keyspace has used up its quota. From feature level 3 on.</summary>
+    /// <summary>A prefix to the kind of a write or transaction part whose keyspace has used up its quota. Requires feature level 3.</summary>
     OverQuota = 9,
 }

@@ -3,21 +3,23 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of the answers to writes, outcome queries and reads of one key.</summary>
+/// <summary>Encodes and decodes the results of writes, outcome queries and single-key reads.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
 /// advice    0 for none, else v: 1 more than the milliseconds to wait (0..3,600,000)
 /// write     status 1 | revision v | durable copies v (0..65,535) | advice | PreconditionFailed: index of the failed guard 1 (0..127)
-///                                                                        | Applied, NotFound: count v (0..128), outcome 1 each; Read, Incremented: and a step; only to peers of feature level 3 or later
+///                                | Applied, NotFound: count v (0..128), outcome 1 each; Read, Incremented: and a step;
+///             only to peers of feature level 3 or later
 ///                                                                        | OutOfRange, NotANumber: index of the failed step 1 (0..127)
 ///                                                                        | MemoryFull: used v | limit v; only to peers of feature level 2 or later
 ///           256 is added to the count of outcomes where the second branch of the transaction was performed
-/// step      options 1: bit 0 a number follows, bit 1 there was more, bit 2 it can no longer be told, others 0 | [number 8] | count v (0..1,000), records (RecordCodec)
+/// step      options 1: bit 0 a number follows, bit 1 there was more, bit 2 the result is compacted, others 0 | [number 8] | count v (0..1,000),
+///             records (RecordCodec)
 /// outcome   status 1 | Applied, Rejected: write, of a status that fits
 /// read      status 1 | revision v | applied index v | advice | Found: record (RecordCodec)
 /// </code>
-/// Buckets' form of a remembered answer is another: it knows decided writes only, and neither copies nor advice.
+/// The Buckets project stores results in a different format, which covers only decided writes and has no copy count or retry delay.
 /// </remarks>
 internal static class ResultCodec
 {
@@ -27,8 +29,11 @@ internal static class ResultCodec
     {
         var hasOutcomes = result.Status is WriteStatus.Applied or WriteStatus.NotFound;
         Invariant.Check(IsKnown(result.Status), $"write status {result.Status}");
-        Invariant.Check((result.FailedGuard is not null) == (result.Status == WriteStatus.PreconditionFailed), $"{result.Status} with failed guard {result.FailedGuard}");
-        Invariant.Check((result.FailedStep is not null) == (result.Status is WriteStatus.OutOfRange or WriteStatus.NotANumber), $"{result.Status} with failed step {result.FailedStep}");
+        Invariant.Check(
+            (result.FailedGuard is not null) == (result.Status == WriteStatus.PreconditionFailed), $"{result.Status} with failed guard {result.FailedGuard}");
+        Invariant.Check(
+            (result.FailedStep is not null) == (result.Status is WriteStatus.OutOfRange or WriteStatus.NotANumber),
+            $"{result.Status} with failed step {result.FailedStep}");
         Invariant.Check(hasOutcomes || result.Operations.IsEmpty, $"{result.Status} with {result.Operations.Length} outcomes");
         Invariant.Check(result.DurableCopies is >= 0 and <= ushort.MaxValue, $"{result.DurableCopies} durable copies");
         writer.Byte((byte)result.Status);
@@ -87,7 +92,10 @@ internal static class ResultCodec
                 reader.Require(step < StoreLimits.MaxOperations, "failed step", step);
                 return result with { FailedStep = step };
             case WriteStatus.MemoryFull:
-                return result with { Memory = new MemoryUsage((long)reader.Varint("used memory", 0, long.MaxValue), (long)reader.Varint("memory limit", 0, long.MaxValue)) };
+                return result with
+                {
+                    Memory = new MemoryUsage((long)reader.Varint("used memory", 0, long.MaxValue), (long)reader.Varint("memory limit", 0, long.MaxValue))
+                };
             default:
                 return result;
         }
@@ -143,7 +151,7 @@ internal static class ResultCodec
             return;
         }
 
-        // Rounded up: who asks a little later than advised does no harm.
+        // Round up: retrying slightly late is harmless.
         var ticks = Math.Clamp(delay.Ticks, 0, WireLimits.MaxRetryAfter.Ticks);
         writer.Varint(1 + (ulong)((ticks + TimeSpan.TicksPerMillisecond - 1) / TimeSpan.TicksPerMillisecond));
     }
@@ -159,7 +167,9 @@ internal static class ResultCodec
     private static bool Fits(OutcomeStatus outcome, WriteStatus? write) => outcome switch
     {
         OutcomeStatus.Applied => write == WriteStatus.Applied,
-        OutcomeStatus.Rejected => write is WriteStatus.PreconditionFailed or WriteStatus.NotFound or WriteStatus.OutOfRange or WriteStatus.NotANumber or WriteStatus.LockLost or WriteStatus.LockHeld
+        OutcomeStatus.Rejected =>
+            write is WriteStatus.PreconditionFailed or WriteStatus.NotFound or WriteStatus.OutOfRange or WriteStatus.NotANumber or WriteStatus.LockLost
+                or WriteStatus.LockHeld
             or WriteStatus.LeaseLimit,
         >= OutcomeStatus.NeverApplied and <= OutcomeStatus.Unknown => write is null,
         _ => false,

@@ -5,7 +5,7 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of a <see cref="SnapshotMetadata"/>.</summary>
+/// <summary>Encodes and decodes a <see cref="SnapshotMetadata"/>.</summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)

@@ -4,8 +4,10 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of <see cref="SnapshotOffer"/>, <see cref="SnapshotChunk"/> and <see cref="SnapshotProgress"/>. Offers and chunks go on the bulk connection, where
-/// each offer stays before its chunks; progress goes on the control connection.</summary>
+/// <summary>
+/// Encodes and decodes <see cref="SnapshotOffer"/>, <see cref="SnapshotChunk"/> and <see cref="SnapshotProgress"/>. Offers and chunks use the bulk connection,
+/// so an offer arrives before its chunks. Progress messages use the control connection.
+/// </summary>
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
@@ -14,7 +16,7 @@ namespace OrleansStore.Service.Wire;
 /// chunk      header 18, kind 5 | transfer id 8 | offset v | length v (1..65,536), bytes; offset and length add up to 2^63 - 1 at most
 /// progress   header 18, kind 6 | transfer id 8 | next offset v (0..2^63 - 1) | status 1
 /// </code>
-/// Bytes of a chunk are covered by the checksum of the link's frame only on the way; the receiver verifies the whole by the snapshot's own.
+/// The frame checksum of the link protects a chunk only in transit. The receiver verifies the whole snapshot with the snapshot's own checksum.
 /// </remarks>
 public static class SnapshotTransferCodec
 {

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>The bytes of what a step of a transaction read or computed; <see cref="ResultCodec"/> draws them.</summary>
+/// <summary>Encodes and decodes the result of a transaction step. <see cref="ResultCodec"/> documents the layout.</summary>
 internal static class StepResultCodec
 {
     private const byte WithNumber = 1;
@@ -36,6 +36,12 @@ internal static class StepResultCodec
             records.Add(RecordCodec.Read(ref reader));
         }
 
-        return new StepResult { Records = records.MoveToImmutable(), Number = number, HasMore = (options & HasMore) != 0, IsCompacted = (options & IsCompacted) != 0 };
+        return new StepResult
+        {
+            Records = records.MoveToImmutable(),
+            Number = number,
+            HasMore = (options & HasMore) != 0,
+            IsCompacted = (options & IsCompacted) != 0
+        };
     }
 }

@@ -1,7 +1,9 @@
 namespace OrleansStore.Service.Wire;
 
-/// <summary>A payload is of a kind or format version, or holds a type or status, that this version does not know: a newer peer sent it. It is dropped and
-/// logged; the connection stays. (A new format is written only after every member can read it, invariant "versioned formats", so this points to a peer that does not keep to that.)</summary>
+/// <summary>
+/// A newer peer sent a payload with a kind, format version, type or status that this version does not know. The payload is logged and dropped, and the
+/// connection stays open. A new format may be written only after every member can read it (invariant "versioned formats"), so the peer has broken that rule.
+/// </summary>
 public sealed class UnknownPayloadException : Exception
 {
     /// <summary>Creates the exception without a message.</summary>
@@ -10,15 +12,15 @@ public sealed class UnknownPayloadException : Exception
     }
 
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">What is not known.</param>
+    /// <param name="message">Names the unknown value.</param>
     public UnknownPayloadException(string message)
         : base(message)
     {
     }
 
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">What is not known.</param>
-    /// <param name="innerException">What led here.</param>
+    /// <param name="message">Names the unknown value.</param>
+    /// <param name="innerException">The cause.</param>
     public UnknownPayloadException(string message, Exception innerException)
         : base(message, innerException)
     {

@@ -1,6 +1,6 @@
 namespace OrleansStore.Service.Wire;
 
-/// <summary>What a payload between datacenters holds. The values stand on the wire: append only, 0 is never valid.</summary>
+/// <summary>The kind of a payload between datacenters. The values are part of the wire format: append only, and 0 is never valid.</summary>
 public enum WireKind : byte
 {
     /// <summary>A message between two replicas of a bucket's Raft group: <see cref="RaftCodec"/>.</summary>
@@ -9,7 +9,7 @@ public enum WireKind : byte
     /// <summary>A request that a router forwards to a replica in another datacenter: <see cref="ForwardedRequestCodec"/>.</summary>
     Request = 2,
 
-    /// <summary>The end of such a request: <see cref="ForwardedReplyCodec"/>.</summary>
+    /// <summary>The reply to a forwarded request: <see cref="ForwardedReplyCodec"/>.</summary>
     Reply = 3,
 
     /// <summary>A leader announces a snapshot: <see cref="SnapshotTransferCodec"/>.</summary>
@@ -18,15 +18,15 @@ public enum WireKind : byte
     /// <summary>A piece of an announced snapshot: <see cref="SnapshotTransferCodec"/>.</summary>
     SnapshotChunk = 5,
 
-    /// <summary>How far the receiver of a snapshot is: <see cref="SnapshotTransferCodec"/>.</summary>
+    /// <summary>The progress of the receiver of a snapshot: <see cref="SnapshotTransferCodec"/>.</summary>
     SnapshotProgress = 6,
 
     /// <summary>The heartbeats of many buckets, or the answers to them: <see cref="HeartbeatsCodec"/>.</summary>
     Heartbeats = 7,
 
-    /// <summary>Asks a datacenter what its replicas hold: <see cref="PositionsCodec"/>. From feature level 2 on.</summary>
+    /// <summary>A query for the log positions of a datacenter's replicas: <see cref="PositionsCodec"/>. Requires feature level 2.</summary>
     PositionsQuestion = 8,
 
-    /// <summary>A part of the answer: <see cref="PositionsCodec"/>. From feature level 2 on.</summary>
+    /// <summary>One part of the response to a position query: <see cref="PositionsCodec"/>. Requires feature level 2.</summary>
     Positions = 9,
 }

@@ -2,8 +2,9 @@ using System.Buffers.Binary;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>Reads the fields of a payload from bytes that may be damaged or hostile: whatever is read is there and is the one encoding of its value, or
-/// <see cref="CorruptionException"/> says what is wrong.</summary>
+/// <summary>
+/// Reads the fields of a payload from untrusted bytes. It throws <see cref="CorruptionException"/> if a field is truncated or not in its canonical encoding.
+/// </summary>
 internal ref struct WireReader
 {
     private readonly ReadOnlySpan<byte> _bytes;
@@ -23,7 +24,7 @@ internal ref struct WireReader
 
     public readonly int Remaining => _bytes.Length - Offset;
 
-    /// <summary>All that was not read yet.</summary>
+    /// <summary>The unread bytes.</summary>
     public readonly ReadOnlySpan<byte> Rest => _bytes[Offset..];
 
     public byte Byte(string field) => Take(1, field)[0];

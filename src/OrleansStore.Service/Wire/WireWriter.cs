@@ -6,8 +6,10 @@ using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Service.Wire;
 
-/// <summary>Writes the fields of a payload. Each format is written down once and runs twice: a first writer only counts, a second one, made by
-/// <see cref="TryReserve"/>, writes into exactly that many bytes of the output. So a payload that is too long leaves no trace, and nothing is copied twice.</summary>
+/// <summary>
+/// Writes the fields of a payload. Each encoder runs twice: the first writer only counts bytes, and the second, created by <see cref="TryReserve"/>, writes
+/// exactly that many into the output. An oversized payload therefore leaves the output untouched, and nothing is copied twice.
+/// </summary>
 internal ref struct WireWriter
 {
     private readonly Span<byte> _bytes;
@@ -19,11 +21,11 @@ internal ref struct WireWriter
         _isWriting = true;
     }
 
-    /// <summary>The bytes counted or written so far. 64 bits: what is counted may be far too long.</summary>
+    /// <summary>The number of bytes counted or written so far. It has 64 bits because the count may far exceed the payload limit.</summary>
     public long Length { get; private set; }
 
-    /// <summary>Makes the writer for what this one counted.</summary>
-    /// <returns>False, and nothing is touched, if that is longer than a payload may be.</returns>
+    /// <summary>Creates a writer for the number of bytes that this one counted.</summary>
+    /// <returns>False if the count exceeds the payload limit. The output is untouched then.</returns>
     public readonly bool TryReserve(IBufferWriter<byte> output, out WireWriter writer)
     {
         Invariant.Check(!_isWriting, "only a counting writer knows the length beforehand");
@@ -32,7 +34,7 @@ internal ref struct WireWriter
         return fits;
     }
 
-    /// <summary>Hands the written bytes over.</summary>
+    /// <summary>Advances the output past the written bytes.</summary>
     public readonly void Commit(IBufferWriter<byte> output)
     {
         Invariant.Check(_isWriting && Length == _bytes.Length, $"wrote {Length} of {_bytes.Length} bytes");
