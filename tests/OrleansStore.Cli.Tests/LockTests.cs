@@ -11,7 +11,7 @@ public sealed class LockTests(RealStore real)
     private readonly string _name = $"{{{TestKeys.Unique()}}}";
     private readonly Ostore _ostore = new(real.Addresses);
 
-    [Fact]
+    [LinuxFact]
     public async Task Lock_EndsAsItsCommand()
     {
         (await LockAsync("sh", "-c", "exit 7")).Ends((ExitCode)7);
@@ -20,7 +20,7 @@ public sealed class LockTests(RealStore real)
         (await LockAsync("sh", "-c", "kill -KILL $$")).Ends((ExitCode)137);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Lock_IsRefused_WhileOthersHoldIt()
     {
         using var store = real.Connect();
@@ -28,7 +28,7 @@ public sealed class LockTests(RealStore real)
         Assert.Contains("Others hold the lock", (await LockAsync("true")).Ends(ExitCode.PreconditionFailed).Errors);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Command_HasTokenAndFence()
     {
         using var folder = new TestFolder();
@@ -40,7 +40,7 @@ public sealed class LockTests(RealStore real)
     }
 
     // A holder whose lock was taken away learns of it with the next keep-alive.
-    [Fact]
+    [LinuxFact]
     public async Task Command_IsEnded_WhenTheLockIsLost()
     {
         using var store = real.Connect();
@@ -51,7 +51,7 @@ public sealed class LockTests(RealStore real)
         Assert.Contains("lock was lost", (await running).Ends(ExitCode.PreconditionFailed).Errors);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Elect_NeedsACommandOrToListen()
     {
         (await _ostore.RunAsync("elect", _name)).Ends(ExitCode.Usage);

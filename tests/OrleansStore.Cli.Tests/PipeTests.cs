@@ -9,7 +9,7 @@ public sealed class PipeTests
 {
     private const string Page = """{"items":[{"key":"a","revision":1,"size":1,"contentType":"x","value":"AA=="}],"next":"c"}""";
 
-    [Theory]
+    [LinuxTheory]
     [InlineData("export")]
     [InlineData("scan")]
     [InlineData("status --watch --interval 50ms")]
@@ -23,7 +23,7 @@ public sealed class PipeTests
         Assert.Equal(((int)ExitCode.Failed, "", ""), await RunAsync($"exec 3> >(:); wait $!; ostore {arguments} >&3", server.Address));
     }
 
-    [Theory]
+    [LinuxTheory]
     [InlineData("get a")]
     [InlineData("--help")]
     public async Task Command_EndsWith1AndSaysWhy_WhenItsOutputIsFull(string arguments)
@@ -36,7 +36,7 @@ public sealed class PipeTests
         Assert.StartsWith("ostore: No space left", errors);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Outputs_FollowEachOther_InOneFile()
     {
         await using var server = ScriptedServer.Answering(ScriptedReply.Value("1"), ScriptedReply.Value("2"), ScriptedReply.Value("3"));

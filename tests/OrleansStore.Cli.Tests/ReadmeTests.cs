@@ -10,7 +10,7 @@ namespace OrleansStore.Cli.Tests;
 [Collection(RealStoreCollection.Name), Trait("Category", "Slow")]
 public sealed partial class ReadmeTests(RealStore real)
 {
-    [Fact]
+    [LinuxFact]
     public async Task Tour_GoesAsItSays()
     {
         var lines = LinesOf("infra", "docs", "cli.md");
@@ -60,7 +60,7 @@ public sealed partial class ReadmeTests(RealStore real)
         }
     }
 
-    [Fact, Trait("Category", "Long")]
+    [LinuxFact, Trait("Category", "Long")]
     public async Task TestingPage_VerifiesAsItSays()
     {
         const string tool = "dotnet run --project client/OrleansStore.Cli -c Release -- ";

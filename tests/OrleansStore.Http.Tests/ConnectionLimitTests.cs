@@ -112,14 +112,9 @@ public sealed class ConnectionLimitTests
     }
 
     // The process itself may have most of its descriptors open: then the number of connections says little. A few are served all the same.
-    [Fact]
+    [LinuxFact]
     public async Task ConnectionsWithHighDescriptors_NeedThatOthersGo_ButForAFew()
     {
-        if (OperatingSystem.IsWindows())
-        {
-            return;
-        }
-
         ConnectionLimit? limit = null;
         await using var host = await TestHost.StartAsync(limit: loggers => limit = new ConnectionLimit("high", 100, new StandingTime(), loggers) { HighestDescriptor = 1 });
         var served = new List<IDisposable>();

@@ -11,14 +11,14 @@ public sealed class FailureTests(ITestOutputHelper output)
     // What a machine that also builds and tests is granted; the gap itself is printed.
     private static readonly TimeSpan WorstGap = TimeSpan.FromSeconds(10);
 
-    [Fact, Trait("Category", "Integration")]
+    [LinuxFact, Trait("Category", "Integration")]
     public async Task AnyDatacenter_MayDie_AndCatchesUpOnReturn()
     {
         await using var cluster = await Cluster.StartAsync();
         await KillAndReturnAsync(cluster, victim: 0);
     }
 
-    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    [LinuxFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public async Task EveryDatacenter_MayDie_OneAfterTheOther()
     {
         await using var cluster = await Cluster.StartAsync();
@@ -28,7 +28,7 @@ public sealed class FailureTests(ITestOutputHelper output)
         }
     }
 
-    [Fact, Trait("Category", "Slow")]
+    [LinuxFact, Trait("Category", "Slow")]
     public async Task AnyDatacenter_MayHang_AndCatchesUpOnReturn()
     {
         await using var cluster = await Cluster.StartAsync();
@@ -47,7 +47,7 @@ public sealed class FailureTests(ITestOutputHelper output)
         }
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [LinuxFact, Trait("Category", "Integration")]
     public async Task EveryAcknowledgedWrite_IsThere_WhenAllDiedAtOnce()
     {
         await using var cluster = await Cluster.StartAsync();
@@ -62,7 +62,7 @@ public sealed class FailureTests(ITestOutputHelper output)
         await load.VerifyAsync(cluster.Clients);
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [LinuxFact, Trait("Category", "Integration")]
     public async Task WipedDatacenter_JoinsAnew_AndCarriesItsPart()
     {
         await using var cluster = await Cluster.StartAsync();
@@ -83,7 +83,7 @@ public sealed class FailureTests(ITestOutputHelper output)
         Assert.Equal(HttpStatusCode.Created, (await cluster.Clients[1].SendAsync("PUT", "/v1/kv/after", "1", ("OrleansStore-Timeout", "20000"))).Status);
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [LinuxFact, Trait("Category", "Integration")]
     public async Task Minority_AcknowledgesNothing_AndServesNoLinearizableRead()
     {
         await using var cluster = await Cluster.StartAsync();

@@ -20,14 +20,9 @@ public sealed class LeakingClientTests : IDisposable
         _folder.Dispose();
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Store_GoesOn_WhenClientsLeakMoreConnectionsThanItMayOpen()
     {
-        if (OperatingSystem.IsWindows())
-        {
-            return;
-        }
-
         await using var run = SiloRun.WithDescriptors(Descriptors, _folder.Path, $"--http-port 0 --peer-port {FreePorts.Take(Cluster.Size)}");
         var addresses = await run.ReadyAsync(Cluster.Size);
         using var client = new StoreClient(addresses[0]);
@@ -62,14 +57,9 @@ public sealed class LeakingClientTests : IDisposable
     }
 
     // The runtime would call it a missing assembly, or missing memory.
-    [Fact]
+    [LinuxFact]
     public async Task Process_DoesNotStart_WhereItMayOpenTooFewFiles()
     {
-        if (OperatingSystem.IsWindows())
-        {
-            return;
-        }
-
         await using var run = SiloRun.WithDescriptors(180, _folder.Path, $"--http-port 0 --peer-port {FreePorts.Take(Cluster.Size)}");
         Assert.Equal(2, await run.ExitAsync());
         Assert.Contains("ulimit -n", run.Errors, StringComparison.Ordinal);

@@ -15,7 +15,7 @@ public sealed class MemoryTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [LinuxFact]
     public async Task Writes_AreRefusedWhenMemoryIsFull_AndTakenAgainAfterDeletes_AlsoAfterARestart()
     {
         var value = new string('v', 100_000);
@@ -53,7 +53,7 @@ public sealed class MemoryTests : IDisposable
     }
 
     // Each write of a megabyte leaves several behind as garbage, in each of the three datacenters.
-    [Fact]
+    [LinuxFact]
     public async Task LargeValues_ThatAreOverwritten_DoNotUseMemoryUp()
     {
         await using var run = Run(limit: 512 * Megabyte);

@@ -13,7 +13,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
 {
     private const ulong Seed = 20_261_120;
 
-    [Fact, Trait("Category", "Slow")]
+    [LinuxFact, Trait("Category", "Slow")]
     public async Task History_IsLinearizable_UnderEveryFault()
     {
         var report = await RunAsync(TimeSpan.FromSeconds(60), Enum.GetValues<FaultKind>(), new LinkConditions());
@@ -23,7 +23,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
         Assert.All(report.Operations, row => Assert.True(row.Answered > 0, $"No {row.Name} was answered."));
     }
 
-    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    [LinuxFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public async Task History_IsLinearizable_WhereDatacentersAreFarApart()
     {
         var links = new LinkConditions { Delay = TimeSpan.FromMilliseconds(40), Jitter = TimeSpan.FromMilliseconds(10), BytesPerSecond = 20_000_000 };
@@ -35,7 +35,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
         Assert.True(put.P50 >= TimeSpan.FromMilliseconds(80), $"Half of the puts took less than {put.P50}: the proxies are not between the datacenters.");
     }
 
-    [Fact, Trait("Category", "Slow")]
+    [LinuxFact, Trait("Category", "Slow")]
     public async Task History_IsLinearizable_WhenAllDatacentersAreReplacedByOthers()
     {
         using var folder = new TestFolder();

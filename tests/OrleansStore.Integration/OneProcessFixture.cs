@@ -19,8 +19,9 @@ public sealed class OneProcessFixture : IAsyncLifetime, IDisposable
 
     public async Task DisposeAsync()
     {
-        var code = await _run!.TerminateAsync();
-        await _run.DisposeAsync();
+        // Other systems skip the tests of this fixture, and have no signal to send.
+        var code = OperatingSystem.IsLinux() ? await _run!.TerminateAsync() : 0;
+        await _run!.DisposeAsync();
         foreach (var client in Clients)
         {
             client.Dispose();

@@ -11,7 +11,7 @@ public sealed class OneProcessTests(OneProcessFixture fixture) : IClassFixture<O
 {
     private readonly IReadOnlyList<StoreClient> _dc = fixture.Clients;
 
-    [Fact]
+    [LinuxFact]
     public async Task Write_IsReadEverywhere()
     {
         for (var i = 0; i < Cluster.Size; i++)
@@ -27,7 +27,7 @@ public sealed class OneProcessTests(OneProcessFixture fixture) : IClassFixture<O
         }
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task CompareAndSet_HoldsAcrossDatacenters()
     {
         var first = await _dc[0].SendAsync("PUT", "/v1/kv/cas", "1", ("If-None-Match", "*"));
@@ -43,7 +43,7 @@ public sealed class OneProcessTests(OneProcessFixture fixture) : IClassFixture<O
         Assert.Equal(HttpStatusCode.NotModified, (await _dc[0].SendAsync("GET", "/v1/kv/cas", null, ("If-None-Match", second.Headers["ETag"]))).Status);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Retry_GetsTheFirstAnswer_AtAnotherDatacenter()
     {
         var first = await _dc[0].SendAsync("PUT", "/v1/kv/retry", "a", ("Idempotency-Key", "once"));
@@ -56,7 +56,7 @@ public sealed class OneProcessTests(OneProcessFixture fixture) : IClassFixture<O
         Assert.Equal("b", (await _dc[2].SendAsync("GET", "/v1/kv/retry")).Body);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Outcome_IsSettled_AtAnotherDatacenter()
     {
         var put = await _dc[0].SendAsync("PUT", "/v1/kv/outcome", "a");
@@ -70,7 +70,7 @@ public sealed class OneProcessTests(OneProcessFixture fixture) : IClassFixture<O
         Assert.Equal("a", (await _dc[1].SendAsync("GET", "/v1/kv/outcome")).Body);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Scan_PagesThroughAllBucketsInOrder()
     {
         var keys = Enumerable.Range(0, 50).Select(i => string.Create(CultureInfo.InvariantCulture, $"scan/{i:00}")).ToList();
@@ -91,7 +91,7 @@ public sealed class OneProcessTests(OneProcessFixture fixture) : IClassFixture<O
         Assert.True(pages >= 8, $"50 keys came in {pages} pages of 7.");
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Transaction_IsAllOrNothing_InOneBucketAndInSeveral()
     {
         const string Create = """{"guards":[{"key":"%7Bt%7D/1","exists":false}],"then":[{"put":{"key":"%7Bt%7D/1","value":"YQ=="}},{"put":{"key":"%7Bt%7D/2","value":"Yg=="}}]}""";
@@ -108,7 +108,7 @@ public sealed class OneProcessTests(OneProcessFixture fixture) : IClassFixture<O
         Assert.Equal(("a", "b"), ((await _dc[0].SendAsync("GET", "/v1/kv/o1")).Body, (await _dc[1].SendAsync("GET", "/v1/kv/o2")).Body));
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Delete_HoldsEverywhere_AndEventualReadsFollow()
     {
         await _dc[0].SendAsync("PUT", "/v1/kv/gone", "a");
@@ -121,7 +121,7 @@ public sealed class OneProcessTests(OneProcessFixture fixture) : IClassFixture<O
         await Until.TrueAsync("the local replica has the deletion", async () => (await _dc[2].SendAsync("GET", "/v1/kv/gone?consistency=eventual")).Status == HttpStatusCode.NotFound);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Status_AgreesInAllDatacenters()
     {
         var answers = await Task.WhenAll(_dc.Select(dc => dc.SendAsync("GET", "/v1/status")));
@@ -131,7 +131,7 @@ public sealed class OneProcessTests(OneProcessFixture fixture) : IClassFixture<O
         Assert.All(answers, answer => Assert.Equal(64, JsonDocument.Parse(answer.Body).RootElement.GetProperty("buckets").GetArrayLength()));
     }
 
-    [Theory]
+    [LinuxTheory]
     [InlineData("/health/live", "live")]
     [InlineData("/health/ready", "ready")]
     [InlineData("/metrics", "orleansstore_router_in_flight{")]
@@ -151,7 +151,7 @@ public sealed class OneProcessTests(OneProcessFixture fixture) : IClassFixture<O
         }
     }
 
-    [Theory]
+    [LinuxTheory]
     [InlineData("orleansstore_buckets_wait_duration_seconds_count")]
     [InlineData("orleansstore_buckets_commit_duration_seconds_count")]
     [InlineData("orleansstore_storage_wait_duration_seconds_count")]

@@ -12,7 +12,7 @@ public sealed class PeerTlsTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [LinuxFact]
     public async Task Datacenters_ServeTogether_WithCertificatesOfOneAuthority()
     {
         using var authority = new Certificates(_folder.Path, "authority");
@@ -23,7 +23,7 @@ public sealed class PeerTlsTests : IDisposable
         Assert.Equal("1", (await cluster.Clients[2].SendAsync("GET", "/v1/kv/a")).Body);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Datacenter_IsNotLetIn_WithACertificateOfAnotherAuthority()
     {
         using var ours = new Certificates(_folder.Path, "ours");

@@ -13,7 +13,7 @@ public sealed class PutBackTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [LinuxFact]
     public async Task Datacenter_JoinsAnewWithinItsProcess_WhenItsFolderIsOlder()
     {
         var (folder, copy) = (_folder.Child("data/dc2"), _folder.Child("copy"));

@@ -9,7 +9,7 @@ namespace OrleansStore.Integration;
 [Trait("Category", "Slow")]
 public sealed class ReplacementTests(ITestOutputHelper output)
 {
-    [Theory]
+    [LinuxTheory]
     [InlineData("/health/ready")]
     [InlineData("/health/ok-to-stop")]
     public async Task AllDatacenters_AreReplaced_AndNoAcknowledgedWriteIsLost(string question)

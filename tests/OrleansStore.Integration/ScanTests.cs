@@ -10,7 +10,7 @@ public sealed class ScanTests
 {
     private const int Records = 60;
 
-    [Fact]
+    [LinuxFact]
     public async Task FirstScan_WakesEveryBucket_WhenAllDiedAtOnce()
     {
         await using var cluster = await Cluster.StartAsync(_ => "--buckets 1024");
@@ -25,7 +25,7 @@ public sealed class ScanTests
         Assert.Equal(Records, CountOf(scan));
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Survivor_StillHasAllThatItsLogHolds_WhenTheOthersAreLost_AndItWasRestarted()
     {
         await using var cluster = await Cluster.StartAsync();

@@ -16,7 +16,7 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [LinuxFact]
     public async Task Program_IsReadySoon_KeepsItsDataInTheCallersFolder_AndServesItAgain()
     {
         var watch = Stopwatch.StartNew();
@@ -37,7 +37,7 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
         Assert.Equal("1", (await reader.SendAsync("GET", "/v1/kv/a")).Body);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Program_Ends2_WithAllMistakes_WhenSettingsAreBad()
     {
         string[] mistakes = ["--nonsense", "63", "akka"];
@@ -48,7 +48,7 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
         Assert.Empty(run.Output);
     }
 
-    [Theory]
+    [LinuxTheory]
     [InlineData("--buckets 128", "64", "128")]
     [InlineData("--primary dc3", "by the ring", "dc3")]
     public async Task Program_Ends2_WithBothValues_WhenTheStoreWasCreatedWithOthers(string arguments, string stored, string wanted)
@@ -66,7 +66,7 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
     }
 
     // With the variable set .NET takes no lock, which is the usual advice for network file systems.
-    [Theory]
+    [LinuxTheory]
     [InlineData(null, null)]
     [InlineData("1", "1")]
     [InlineData(null, "1")]
@@ -80,7 +80,7 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
         await Until.TrueAsync("the holder is told", () => second.Errors.Contains($"is in use by process {first.ProcessId}", StringComparison.Ordinal));
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Program_Ends4_WithFileAndOffset_WhenDataIsDamaged()
     {
         await using (var first = Run())
@@ -98,7 +98,7 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
         await Until.TrueAsync("file and offset are told", () => second.Errors.Contains($"{segment} is damaged at offset", StringComparison.Ordinal));
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Program_Ends1_WhenAPortIsTaken()
     {
         using var holder = new TcpListener(IPAddress.Loopback, 0);
@@ -110,7 +110,7 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
         await Until.TrueAsync("the port is told", () => run.Errors.Contains($"127.0.0.1:{port}", StringComparison.Ordinal));
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Program_StopsAtASignal_AlsoBeforeItsStoreIsFormed()
     {
         await using var run = new SiloRun(_folder.Path, $"--datacenter a --http 127.0.0.1:0 --peers a=127.0.0.1:{_peerPort},b=127.0.0.1:{_peerPort + 1}");
@@ -120,7 +120,7 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
         Assert.Empty(run.Output);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Stop_IsQuiet()
     {
         await using var run = Run();
@@ -133,7 +133,7 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
         Assert.DoesNotContain("warn:", run.Errors[before..], StringComparison.Ordinal);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Stop_AnswersWhatIsUnderWay()
     {
         await using var run = Run();
@@ -153,15 +153,10 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
         clients.ForEach(client => client.Dispose());
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Program_IsScheduledForThroughput_OnLinux()
     {
         const string Batch = "3";
-        if (!OperatingSystem.IsLinux())
-        {
-            return;
-        }
-
         await using var run = Run();
         await run.ReadyAsync(Cluster.Size);
 

@@ -20,7 +20,7 @@ public sealed class StoredDataTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     // The second was written by the release that introduced the level, after `ostore upgrade finalize`; the first before there was anything to finalize.
-    [Theory]
+    [LinuxTheory]
     [InlineData("data-2.tgz")]
     [InlineData("data-3.tgz")]
     public Task Data_OfEveryFormat_AreOpened(string archive) =>

@@ -48,14 +48,8 @@ public sealed class DescriptorWatchTests
         Assert.Contains("all 400 file descriptors are in use", reason.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Free_Descriptor_IsFound()
-    {
-        if (!OperatingSystem.IsWindows())
-        {
-            Assert.InRange(DescriptorLimit.FindFree()!.Value, 3, int.MaxValue);
-        }
-    }
+    [LinuxFact]
+    public void Free_Descriptor_IsFound() => Assert.InRange(DescriptorLimit.FindFree()!.Value, 3, int.MaxValue);
 
     private DescriptorWatch Watch() => new(Limit, HighestOfCallers, () => _free, () => _madeRoom++, _time);
 

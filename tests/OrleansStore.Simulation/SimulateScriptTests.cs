@@ -6,7 +6,7 @@ public sealed class SimulateScriptTests
 {
     private const string Right = "echo \"ran $SIM_SEED $SIM_SEEDS\" >> \"$RAN\"; echo \"$SIM_SEEDS seeds from $SIM_SEED: 300 simulated seconds, 50 operations, 1 s\"; echo '  fault Crash: 4'; echo '  get Found: 1'";
 
-    [Fact]
+    [LinuxFact]
     public async Task Script_CoversEverySeedOnce_InBatches()
     {
         var run = await RunAsync(Right, "--seeds", "450", "--first-seed", "7", "--batch", "200");
@@ -18,7 +18,7 @@ public sealed class SimulateScriptTests
         Assert.Contains("  fault Crash: 12\n  get Found: 3\n", run.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Script_NamesTheSeedsThatFailed_AndGoesOn()
     {
         var run = await RunAsync("echo \"seed $((SIM_SEED + 1)) at 00:00:03: not linearizable\"; exit 1", "--seeds", "4", "--first-seed", "10", "--batch", "2");
@@ -30,7 +30,7 @@ public sealed class SimulateScriptTests
     }
 
     // A fault that is never injected finds nothing.
-    [Theory]
+    [LinuxTheory]
     [InlineData(1000, 0)]
     [InlineData(3000, 1)]
     public async Task Script_Fails_WhenSomethingWasNeverReached_InAllItsSeeds(int seeds, int exit)
@@ -44,13 +44,13 @@ public sealed class SimulateScriptTests
         Assert.DoesNotContain("never reached: fault Crash", run.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Script_EndsWith2_WhenTheSimulationDoesNotRun() => Assert.Equal(2, (await RunAsync("echo no such project; exit 1", "--seeds", "4")).Exit);
 
-    [Fact]
+    [LinuxFact]
     public async Task Script_EndsAfterItsTime() => Assert.Equal(0, (await RunAsync(Right, "--hours", "0")).Exit);
 
-    [Theory]
+    [LinuxTheory]
     [InlineData("how long")]
     [InlineData("no number", "--seeds", "many")]
     [InlineData("needs a value", "--hours")]

@@ -87,14 +87,9 @@ public sealed class ExportTests
     }
 
     // A pipe stands for everything that is there and is no file, devices among them.
-    [Fact]
+    [LinuxFact]
     public async Task Export_WritesIntoWhatIsNoFile()
     {
-        if (OperatingSystem.IsWindows())
-        {
-            return;
-        }
-
         await using var server = Serve(Survivor);
         using var folder = new TestFolder();
         var path = Path.Combine(folder.Path, "pipe");

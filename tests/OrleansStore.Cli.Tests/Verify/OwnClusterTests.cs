@@ -14,7 +14,7 @@ public sealed class OwnClusterTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [LinuxFact]
     public async Task LastWordsOfAProcess_AreTold_WhenItCannotStart()
     {
         var program = Write("echo 'the disk is on fire'; exit 4");
@@ -24,7 +24,7 @@ public sealed class OwnClusterTests : IDisposable
         Assert.Contains("dc1 ended by itself with exit code 4:\nthe disk is on fire", failed.Errors);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task NothingIsLeft_WhenTheTerminalCloses()
     {
         var program = Write("echo $$ > \"$0.$2\"; exec sleep 600");

@@ -7,6 +7,7 @@ public sealed class OlderReleaseFactAttribute : FactAttribute
 
     public OlderReleaseFactAttribute()
     {
+        Skip = LinuxFactAttribute.SkipReason;
         if (!File.Exists(Program))
         {
             Skip = $"No program of an earlier release; set {Variable} to the path of its OrleansStore.Silo.dll, as `dotnet publish silo` makes it.";

@@ -5,6 +5,7 @@ public sealed class ReleasedDataFactAttribute : FactAttribute
 {
     public ReleasedDataFactAttribute()
     {
+        Skip = LinuxFactAttribute.SkipReason;
         if (!Directory.Exists(ReleasedData.Folder))
         {
             Skip = $"No data of earlier releases in {ReleasedData.Folder}; set ORLEANSSTORE_RELEASES to their folder.";

@@ -4,7 +4,7 @@ namespace OrleansStore.Simulation.Mutations;
 [Trait("Category", "Integration")]
 public sealed class MutationScriptTests
 {
-    [Fact]
+    [LinuxFact]
     public async Task Script_PlantsEachBugInACopy_AndTakesItBack()
     {
         // The first of the two bugs is one line that is not there while the other is planted.
@@ -26,7 +26,7 @@ public sealed class MutationScriptTests
         Assert.Contains("2 of 2 bugs", run.Output, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [LinuxTheory]
     [InlineData("echo 'seed 3 at 00:00:01, found by no checker: failed'; exit 1", "FOUND BY no checker after 3 seeds, not by LeaderPerTerm")]
     [InlineData("echo 'seed 3 at 00:00:01, found by LogMatching: failed'; exit 1", "FOUND BY LogMatching after 3 seeds, not by LeaderPerTerm")]
     [InlineData("echo \"'leader change' was never reached in $SIM_SEEDS runs\"; exit 1", "NOT FOUND in 7 seeds")]
@@ -40,7 +40,7 @@ public sealed class MutationScriptTests
         Assert.Contains("0 of 1 bugs", run.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Script_GoesOn_UntilTheCheckerOfTheBugHasFoundIt()
     {
         var run = await RunAsync(
@@ -60,10 +60,10 @@ public sealed class MutationScriptTests
         Assert.Contains("(LogMatching after 3)", run.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task Script_EndsWith2_WhenTheSimulationDoesNotRun() => Assert.Equal(2, (await RunAsync("echo no such project; exit 1", "--only", "2")).Exit);
 
-    [Fact]
+    [LinuxFact]
     public async Task Script_WritesTheTable()
     {
         var table = Path.GetTempFileName();
@@ -81,7 +81,7 @@ public sealed class MutationScriptTests
         }
     }
 
-    [Theory]
+    [LinuxTheory]
     [InlineData("no number above 0", "--seeds", "0")]
     [InlineData("needs a value", "--table")]
     [InlineData("no patch 99", "--only", "99")]

@@ -399,15 +399,10 @@ public sealed class DiskSpaceTests
         Assert.NotNull(host.Recorder.Completions.Single().Failure);
     }
 
-    [Fact, Trait("Category", "Unit")]
+    [LinuxFact, Trait("Category", "Unit")]
     public async Task LocalFile_TellsAFullDiskFromOneThatFailed()
     {
         // A device that is always full.
-        if (!OperatingSystem.IsLinux())
-        {
-            return;
-        }
-
         await using var file = await new LocalFileSystem().OpenAsync("/dev/full", FileOpenMode.ReadWrite);
         await Assert.ThrowsAsync<DiskFullException>(async () => await file.WriteAsync(0, new byte[1]));
     }

@@ -42,7 +42,7 @@ public sealed class OwnClusterTests : IAsyncLifetime
         _folder.Delete(recursive: true);
     }
 
-    [Theory]
+    [LinuxTheory]
     [InlineData(FaultKind.Kill)]
     [InlineData(FaultKind.AllKilled)]
     [InlineData(FaultKind.Stop)]
@@ -58,7 +58,7 @@ public sealed class OwnClusterTests : IAsyncLifetime
         Assert.Contains("dc2 is here", complaint, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task ProcessThatEndedByItself_IsComplainedOfEachTime()
     {
         for (var times = 1; times <= 2; times++)
@@ -70,7 +70,7 @@ public sealed class OwnClusterTests : IAsyncLifetime
         }
     }
 
-    [Theory]
+    [LinuxTheory]
     [InlineData(FaultKind.Kill)]
     [InlineData(FaultKind.AllKilled)]
     [InlineData(FaultKind.Stop)]
@@ -81,7 +81,7 @@ public sealed class OwnClusterTests : IAsyncLifetime
         Assert.Empty(_cluster.FindComplaints());
     }
 
-    [Fact]
+    [LinuxFact]
     public async Task ProcessThatIsReplaced_HasAnEmptyFolder_AndIsNotComplainedOf()
     {
         var data = Path.Combine(_folder.FullName, "data", "dc2", "data");
