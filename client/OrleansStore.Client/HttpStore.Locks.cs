@@ -35,7 +35,9 @@ public sealed partial class HttpStore : ILockSource
         async Task<LockPlace?> RepeatAsync()
         {
             var repeated = new TakeLockCall(name, options, waits, used!, _options.MaxAnswerBytes);
-            await new CallRun<WriteOutcome>(_environment, repeated, _options.Timeout, CancellationToken.None).RunAsync().ConfigureAwait(false);
+
+            // The place says what the outcome would: it is set only if the request was applied.
+            _ = await new CallRun<WriteOutcome>(_environment, repeated, _options.Timeout, CancellationToken.None).RunAsync().ConfigureAwait(false);
             return repeated.Place;
         }
     }

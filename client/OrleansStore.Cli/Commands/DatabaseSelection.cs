@@ -1,5 +1,4 @@
 using System.CommandLine;
-using OrleansStore.Cli.Sessions;
 using OrleansStore.Storage.Postgres;
 
 namespace OrleansStore.Cli.Commands;

@@ -25,7 +25,7 @@ public sealed partial class StoreRouter
             throw new StoreException(ErrorCode.BadRequest, "No key can be in this range.");
         }
 
-        var events = WithReadinessAsync(changes.WatchAsync(request, BucketsOf(_map, request), cancellationToken));
+        var events = WithReadinessAsync(changes.WatchAsync(request, BucketsOf(_map, request), cancellationToken), cancellationToken);
         return request.IncludePrevious ? WithPreviousAsync(events, request.IncludeValues, cancellationToken) : events;
     }
 
