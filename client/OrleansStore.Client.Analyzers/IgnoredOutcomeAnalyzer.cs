@@ -5,7 +5,9 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace OrleansStore.Client.Analyzers;
 
-/// <summary>Finds writes whose outcome nobody looks at. A write that did not happen, or whose fate is unknown, throws nothing: it says so in what it returns.</summary>
+/// <summary>
+/// Reports writes whose outcome is ignored. A failed precondition or an unknown outcome throws no exception; only the return value reports it.
+/// </summary>
 /// <remarks>To ignore an outcome on purpose, use a discard: <c>_ = await store.PutAsync(…)</c>.</remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class IgnoredOutcomeAnalyzer : DiagnosticAnalyzer
@@ -35,7 +37,7 @@ public sealed class IgnoredOutcomeAnalyzer : DiagnosticAnalyzer
 
     private static void Check(OperationAnalysisContext context)
     {
-        // An assignment is somebody who looks, or says that he does not want to.
+        // An assignment either uses the outcome or discards it deliberately, so it is not reported.
         var ignored = ((IExpressionStatementOperation)context.Operation).Operation;
         if (ignored is IAwaitOperation or IInvocationOperation && ignored.Type is INamedTypeSymbol type && FindRemedy(Awaited(type)) is { } remedy)
         {
@@ -43,11 +45,13 @@ public sealed class IgnoredOutcomeAnalyzer : DiagnosticAnalyzer
         }
     }
 
-    // A task that nobody awaits is ignored with all that it would have said.
-    private static ITypeSymbol Awaited(INamedTypeSymbol type) => type is { Name: "Task" or "ValueTask", TypeArguments.Length: 1 } ? type.TypeArguments[0] : type;
+    // A task that is never awaited is treated like its ignored result.
+    private static ITypeSymbol Awaited(INamedTypeSymbol type) =>
+        type is { Name: "Task" or "ValueTask", TypeArguments.Length: 1 } ? type.TypeArguments[0] : type;
 
-    /// <returns>What throws unless the write happened; null for what is no outcome of a write.</returns>
-    private static string? FindRemedy(ITypeSymbol type) => type.ContainingNamespace?.ToDisplayString() != "OrleansStore.Client" ? null : type.MetadataName switch
+    /// <returns>The name of the method that throws if the write was not confirmed; null if the type is not a write outcome.</returns>
+    private static string? FindRemedy(ITypeSymbol type) =>
+        type.ContainingNamespace?.ToDisplayString() != "OrleansStore.Client" ? null : type.MetadataName switch
     {
         "WriteOutcome" => "ThrowIfNotApplied",
         "UpdateOutcome`1" => "ThrowIfUnknown",

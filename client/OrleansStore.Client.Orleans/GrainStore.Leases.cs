@@ -14,9 +14,11 @@ public sealed partial class GrainStore : ILeaseSource
     async ValueTask<LeaseId> ILeaseSource.MakeLeaseAsync(TimeSpan timeToLive, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         var lease = new LeaseId(new UInt128(_settings.Random.NextUInt64(), _settings.Random.NextUInt64()));
-        return await CommitLockAsync(Transaction.Of(Operation.Grant(lease, timeToLive), Guard.NotExists(lease.Key)), timeout, cancellationToken) is WriteOutcome.Applied
+        return await CommitLockAsync(
+            Transaction.Of(Operation.Grant(lease, timeToLive), Guard.NotExists(lease.Key)), timeout, cancellationToken) is WriteOutcome.Applied
             ? lease
-            : throw new StoreException(ErrorCode.Unavailable, "The store did not answer in time. A lease that was made all the same ends after its time to live.", isTransient: true);
+            : throw new StoreException(
+                ErrorCode.Unavailable, "The store did not answer in time. A lease that was made all the same ends after its time to live.", isTransient: true);
     }
 
     /// <inheritdoc/>
@@ -43,7 +45,8 @@ public sealed partial class GrainStore : ILeaseSource
     }
 
     /// <inheritdoc/>
-    ValueTask<bool> ILeaseSource.KeepLeaseWithOthersAsync(LeaseId lease, TimeSpan timeout, CancellationToken cancellationToken) => _leaseKeeper.KeepAsync(lease, timeout, cancellationToken);
+    ValueTask<bool> ILeaseSource.KeepLeaseWithOthersAsync(LeaseId lease, TimeSpan timeout, CancellationToken cancellationToken) =>
+        _leaseKeeper.KeepAsync(lease, timeout, cancellationToken);
 
     /// <inheritdoc/>
     ValueTask<LeaseState?> ILeaseSource.FindLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) =>
@@ -54,6 +57,7 @@ public sealed partial class GrainStore : ILeaseSource
         await CommitLockAsync(Transaction.Of(Operation.Delete(lease.Key)), timeout, cancellationToken) switch
         {
             WriteOutcome.Applied ended => ended.HasChanged,
-            _ => throw new StoreException(ErrorCode.Unavailable, "The store did not answer in time. A lease that nobody keeps ends after its time to live.", isTransient: true),
+            _ => throw new StoreException(
+                ErrorCode.Unavailable, "The store did not answer in time. A lease that nobody keeps ends after its time to live.", isTransient: true),
         };
 }

@@ -11,7 +11,8 @@ public sealed partial class GrainStore : ILockSource
     TimeProvider ILockSource.LockClock => _settings.Time;
 
     /// <inheritdoc/>
-    async ValueTask<LockPlace?> ILockSource.TakeLockAsync(StoreKey name, LockOptions options, bool waits, TimeSpan? timeout, CancellationToken cancellationToken)
+    async ValueTask<LockPlace?> ILockSource.TakeLockAsync(
+        StoreKey name, LockOptions options, bool waits, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         var bits = _settings.Random.NextUInt64();
         var asked = new LockToken(name, Revision.None, _router.KeyspaceName is { } keyspace ? LockNonce.Create(keyspace, bits) : bits);
@@ -67,5 +68,6 @@ public sealed partial class GrainStore : ILockSource
         };
 
     private ValueTask<WriteOutcome> CommitLockAsync(Transaction transaction, TimeSpan? timeout, CancellationToken cancellationToken) => _tickets.CommitAsync(
-        null, timeout ?? _settings.Options.Timeout, (ticket, left) => new CommitCall(_router, transaction, ticket).RunAsync(_settings, left, cancellationToken));
+        null, timeout ?? _settings.Options.Timeout,
+        (ticket, left) => new CommitCall(_router, transaction, ticket).RunAsync(_settings, left, cancellationToken));
 }

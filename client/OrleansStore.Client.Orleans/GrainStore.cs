@@ -8,10 +8,13 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Client.Orleans;
 
-/// <summary>The store through router grains: of the cluster that a client is connected to, or of the silo that the caller is in. Make one and keep it.</summary>
+/// <summary>
+/// A client that reaches the store through Orleans: through the router grains of a cluster, or through the router of the caller's own silo. Create one instance
+/// and reuse it.
+/// </summary>
 /// <remarks>
-/// The answers, errors and retries are those of <see cref="HttpStore"/>. What only HTTP cannot carry is carried here: other namespace ids, owners, flags, guards of several revisions.
-/// Within a silo nothing is copied: keys, values and records are the store's own, and nobody may change their bytes.
+/// Results, errors and retries are the same as with <see cref="HttpStore"/>. This client also supports other namespace ids, all owners, and guards with several
+/// revisions. Within a silo nothing is copied: keys, values and records are shared with the store, so do not modify their bytes.
 /// </remarks>
 public sealed partial class GrainStore : IStore
 {
@@ -21,21 +24,21 @@ public sealed partial class GrainStore : IStore
     private readonly LeaseKeeper _leaseKeeper;
     private readonly KeyspaceViews<GrainStore> _keyspaces = new();
 
-    /// <summary>Creates the store over the routers of a cluster.</summary>
+    /// <summary>Creates a client that uses the routers of a cluster.</summary>
     /// <param name="grains">A cluster client, or the grain factory of a silo.</param>
-    /// <param name="options">How it is called; null for the defaults. Not to be changed afterwards.</param>
-    /// <param name="time">The clock; null for that of the system.</param>
-    /// <exception cref="ArgumentException">The options have mistakes; the message names all of them.</exception>
+    /// <param name="options">The call settings; null for the defaults. Do not modify them afterwards.</param>
+    /// <param name="time">The clock; null for the system clock.</param>
+    /// <exception cref="ArgumentException">The options are invalid. The message lists all errors.</exception>
     public GrainStore(IGrainFactory grains, GrainStoreOptions? options = null, TimeProvider? time = null)
         : this(new ClusterRouter(grains, time ?? TimeProvider.System), options ?? new GrainStoreOptions(), time ?? TimeProvider.System)
     {
     }
 
-    /// <summary>Creates the store over one router: that of the caller's own silo.</summary>
+    /// <summary>Creates a client that uses one router, that of the caller's own silo.</summary>
     /// <param name="router">The router.</param>
-    /// <param name="options">How it is called. Not to be changed afterwards.</param>
+    /// <param name="options">The call settings. Do not modify them afterwards.</param>
     /// <param name="time">The clock.</param>
-    /// <exception cref="ArgumentException">The options have mistakes; the message names all of them.</exception>
+    /// <exception cref="ArgumentException">The options are invalid. The message lists all errors.</exception>
     public GrainStore(IStoreRouter router, GrainStoreOptions options, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(router);
@@ -56,7 +59,7 @@ public sealed partial class GrainStore : IStore
         : this(whole._router.InKeyspace(keyspace), whole._settings.Options, whole._settings.Time) => _keyspaces = whole._keyspaces;
 
     /// <summary>Returns the same store with the keys, locks and leases of a keyspace.</summary>
-    /// <param name="name">The keyspace. Until it is there, calls fail with <see cref="ErrorCode.KeyspaceNotFound"/>.</param>
+    /// <param name="name">The keyspace. Until it exists, calls fail with <see cref="ErrorCode.KeyspaceNotFound"/>.</param>
     public GrainStore InKeyspace(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
@@ -93,7 +96,8 @@ public sealed partial class GrainStore : IStore
         var start = options.Start;
         while (true)
         {
-            var page = await Run(new PageCall(_router, PageCall.Request(options, start), options.MaxStaleness) { Seen = options.Seen }, options, cancellationToken);
+            var page = await Run(
+                new PageCall(_router, PageCall.Request(options, start), options.MaxStaleness) { Seen = options.Seen }, options, cancellationToken);
             if (page.IncompleteBuckets > 0)
             {
                 options.OnHistoryGap?.Invoke(new HistoryGap(page.IncompleteBuckets, page.OldestTime));
@@ -114,7 +118,8 @@ public sealed partial class GrainStore : IStore
     }
 
     /// <inheritdoc/>
-    public ValueTask<DeletePrefixOutcome> DeletePrefixAsync(ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options = null, CancellationToken cancellationToken = default) =>
+    public ValueTask<DeletePrefixOutcome> DeletePrefixAsync(
+        ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options = null, CancellationToken cancellationToken = default) =>
         PrefixRun.RunAsync(prefix, options, request => Run(new PrefixDeletionCall(_router, request) { Seen = options?.Seen }, options, cancellationToken));
 
     /// <inheritdoc/>
@@ -142,7 +147,10 @@ public sealed partial class GrainStore : IStore
     private async ValueTask<StoreItem?> GetPastAsync(StoreKey key, Revision revision, ReadOptions options, CancellationToken cancellationToken)
     {
         var range = KeyRange.Of(key);
-        var scan = new ScanRequest(range.Namespace, default, range.Start, range.End, limit: 1, consistency: options.Consistency) { Moment = ReadMoment.At(revision) };
+        var scan = new ScanRequest(range.Namespace, default, range.Start, range.End, limit: 1, consistency: options.Consistency)
+        {
+            Moment = ReadMoment.At(revision)
+        };
         var page = await Run(new PageCall(_router, scan) { Seen = options.Seen }, options, cancellationToken);
         return page.Records is [var record] ? StoreItems.Of(record) : null;
     }

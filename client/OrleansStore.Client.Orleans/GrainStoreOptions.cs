@@ -1,23 +1,33 @@
 namespace OrleansStore.Client.Orleans;
 
-/// <summary>How the store is called through grains. Checked as a whole, with <see cref="FindErrors"/>, before it is used.</summary>
+/// <summary>The settings of the Orleans client. They are validated together by <see cref="FindErrors"/> before use.</summary>
 public sealed class GrainStoreOptions
 {
-    /// <summary>How long a call may take with all its retries, in [1 ms, 60 s]. Default 5 s. Shorter than a fail-over of the store (about 2 s), writes end as unknown during one.</summary>
+    /// <summary>
+    /// The timeout of a call including all retries, in [1 ms, 60 s]. Default 5 s. If it is shorter than a failover of the store (about 2 s), writes during a
+    /// failover return an unknown outcome.
+    /// </summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long one copy of a request is waited for before the next is sent, in [1 ms, 60 s]. Default 2 s: so long a call hangs at a silo that died with it. The copy
-    /// after one that used all of its time gets twice as much.</summary>
+    /// <summary>
+    /// How long to wait for one attempt before the next is sent, in [1 ms, 60 s]. Default 2 s. A call waits this long if its silo fails. After an attempt that
+    /// used all its time, the timeout doubles.
+    /// </summary>
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The first pause between two copies of a request, in [1 ms, <see cref="MaxBackoff"/>]; it doubles from one to the next. Half of each pause is random. Default 20 ms.</summary>
+    /// <summary>
+    /// The first delay between two attempts, from 1 ms to <see cref="MaxBackoff"/>. It doubles with each retry, and half of each delay is random. Default 20
+    /// ms.
+    /// </summary>
     public TimeSpan InitialBackoff { get; set; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The longest pause between two copies of a request, in [1 ms, 60 s]. Default 500 ms. What a router asks for is honoured beyond it.</summary>
+    /// <summary>
+    /// The longest delay between two attempts, in [1 ms, 60 s]. Default 500 ms. A delay that a router requests is honored even if it is longer.
+    /// </summary>
     public TimeSpan MaxBackoff { get; set; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Checks everything.</summary>
-    /// <returns>One sentence per mistake, with the value at fault; empty if there is none.</returns>
+    /// <summary>Validates all options.</summary>
+    /// <returns>One sentence per error, with the invalid value; empty if the options are valid.</returns>
     public IReadOnlyList<string> FindErrors()
     {
         List<string> errors = [];

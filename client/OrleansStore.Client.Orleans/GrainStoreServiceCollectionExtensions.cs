@@ -9,10 +9,16 @@ namespace OrleansStore.Client.Orleans;
 /// <summary>Adds the store to the services of an Orleans application.</summary>
 public static class GrainStoreServiceCollectionExtensions
 {
-    /// <summary>Adds <see cref="IStore"/> as a singleton: in a silo that runs the store, over that silo's own router and without a network hop; elsewhere over the router grains of the cluster.</summary>
+    /// <summary>
+    /// Registers <see cref="IStore"/> as a singleton. In a silo that runs the store, it uses that silo's own router, without a network hop. Elsewhere it uses
+    /// the router grains of the cluster.
+    /// </summary>
     /// <param name="services">The services of a silo, or of a cluster client.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
-    /// <returns>The options, for further configuration. They are checked when the store is first asked for; mistakes are thrown as <see cref="ArgumentException"/>, all in one.</returns>
+    /// <returns>
+    /// The options builder, for further configuration. The options are validated when the store is first resolved, and all errors are reported in one
+    /// <see cref="ArgumentException"/>.
+    /// </returns>
     public static OptionsBuilder<GrainStoreOptions> AddOrleansStoreClient(this IServiceCollection services, Action<GrainStoreOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(services);

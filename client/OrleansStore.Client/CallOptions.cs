@@ -1,9 +1,9 @@
 namespace OrleansStore.Client;
 
-/// <summary>What every call can be told. Immutable.</summary>
+/// <summary>Options that every call accepts. Immutable.</summary>
 public record CallOptions
 {
-    /// <summary>How long the call may take with all its retries, in [1 ms, <see cref="MaxTimeout"/>]; null for the default of the store object.</summary>
+    /// <summary>The timeout of the call including all retries, from 1 ms to <see cref="MaxTimeout"/>; null for the client's default.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public TimeSpan? Timeout
     {
@@ -20,10 +20,13 @@ public record CallOptions
         }
     }
 
-    /// <summary>What the caller has seen of the store. Answers add to it, and reads that are not linearizable show at least as much, whichever replica gives them. Null for a caller who does not mind.</summary>
+    /// <summary>
+    /// The position that the caller has seen. Responses advance it, and non-linearizable reads return at least this state, whichever replica serves them. Null
+    /// if the caller does not need this guarantee.
+    /// </summary>
     /// <remarks><see cref="StoreSession"/> sets it for every call.</remarks>
     public StorePosition? Seen { get; init; }
 
-    /// <summary>The longest deadline that a store takes: 60 s.</summary>
+    /// <summary>The longest timeout that a store accepts: 60 s.</summary>
     public static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(60);
 }

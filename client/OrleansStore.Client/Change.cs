@@ -14,7 +14,7 @@ public readonly struct Change<T>
     /// <summary>Deletes the record.</summary>
     public static Change<T> Delete => new() { Kind = OperationKind.Delete };
 
-    /// <summary>What is done; 0 for nothing.</summary>
+    /// <summary>The kind of operation; 0 for no change.</summary>
     internal OperationKind Kind { get; private init; }
 
     /// <summary>The value of a put.</summary>

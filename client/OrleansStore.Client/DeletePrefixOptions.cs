@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Client;
 
-/// <summary>How the records of a prefix are removed. The deadline is that of each request: a large prefix takes several. Immutable.</summary>
+/// <summary>Options for a deletion by prefix. The timeout applies to each request, and a large prefix takes several requests. Immutable.</summary>
 public sealed record DeletePrefixOptions : CallOptions
 {
-    /// <summary>How many records there must be: where there are more or fewer, none is removed. Null for any number.</summary>
+    /// <summary>The required number of records. If the actual number differs, nothing is removed. Null accepts any number.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
     public long? ExpectedCount
     {
@@ -20,10 +20,13 @@ public sealed record DeletePrefixOptions : CallOptions
     /// <summary>Whether the records are only counted.</summary>
     public bool IsDryRun { get; init; }
 
-    /// <summary>Told after each request how many records have been removed; null for nobody.</summary>
+    /// <summary>Receives the number of removed records after each request; null for no reports.</summary>
     public IProgress<long>? Progress { get; init; }
 
-    /// <summary>The caller's own id, as <see cref="WriteOptions.IdempotencyKey"/>; null to be given one. A call that was broken off goes on under it, and counts what was removed before.</summary>
+    /// <summary>
+    /// The caller's idempotency key, as <see cref="WriteOptions.IdempotencyKey"/>; null to generate an id. Repeating an interrupted call with the same key
+    /// continues it, and the count includes the records removed earlier.
+    /// </summary>
     /// <exception cref="ArgumentException">The value is out of range.</exception>
     public string? IdempotencyKey
     {

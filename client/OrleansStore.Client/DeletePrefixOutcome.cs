@@ -1,6 +1,9 @@
 namespace OrleansStore.Client;
 
-/// <summary>What became of a deletion by prefix.</summary>
-/// <param name="Count">How many records were removed or, with <see cref="DeletePrefixOptions.IsDryRun"/>, counted. Where there were not as many as expected, how many there are: none was removed.</param>
-/// <param name="IsAsExpected">Whether there were as many as <see cref="DeletePrefixOptions.ExpectedCount"/> says; true where it says nothing.</param>
+/// <summary>The result of a deletion by prefix.</summary>
+/// <param name="Count">
+/// The number of records removed, or counted with <see cref="DeletePrefixOptions.IsDryRun"/>. If the expected count did not match, nothing was removed and this
+/// is the actual count.
+/// </param>
+/// <param name="IsAsExpected">Whether the count matched <see cref="DeletePrefixOptions.ExpectedCount"/>; true if that option is not set.</param>
 public readonly record struct DeletePrefixOutcome(long Count, bool IsAsExpected);

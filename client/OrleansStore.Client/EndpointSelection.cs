@@ -1,20 +1,23 @@
 namespace OrleansStore.Client;
 
-/// <summary>Which datacenter a request goes to first. Whatever the choice, one that fails is left alone for a while, and the request goes on to the next.</summary>
+/// <summary>
+/// Selects the datacenter that a request is sent to first. With every strategy, a failed endpoint is skipped for a while and the request fails over to the
+/// next.
+/// </summary>
 public enum EndpointSelection
 {
-    /// <summary>The first of <see cref="StoreClientOptions.Endpoints"/> that serves.</summary>
+    /// <summary>The first healthy endpoint in <see cref="StoreClientOptions.Endpoints"/>.</summary>
     Ordered = 1,
 
-    /// <summary>The one with the shortest way, measured now and then. Those that are about as near keep their order.</summary>
+    /// <summary>The endpoint with the lowest network latency, which is measured periodically. Endpoints with similar latency keep their order.</summary>
     Nearest = 2,
 
-    /// <summary>Each in turn.</summary>
+    /// <summary>Each endpoint in turn.</summary>
     RoundRobin = 3,
 
-    /// <summary>Any.</summary>
+    /// <summary>A random endpoint.</summary>
     Random = 4,
 
-    /// <summary>The one that answered fastest of late. One request in 16 goes to another in turn, to know how fast that is.</summary>
+    /// <summary>The endpoint with the lowest recent response time. One request in 16 goes to another endpoint in turn, to measure it.</summary>
     LeastResponseTime = 5,
 }

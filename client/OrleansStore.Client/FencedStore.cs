@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Client;
 
-/// <summary>A store whose every write carries a lock.</summary>
+/// <summary>A view of a store that adds a lock guard to every write.</summary>
 /// <param name="store">The store.</param>
 /// <param name="token">The lock.</param>
 /// <param name="onLost">Called when the store refuses a write because this lock, or another lock of the write, is lost. May be null.</param>
@@ -14,13 +14,14 @@ internal sealed class FencedStore(IStore store, LockToken token, Func<Task>? onL
 
     private ILockSource Locks => LockExtensions.SourceOf(store);
 
-    public ValueTask<StoreItem?> GetAsync(StoreKey key, ReadOptions? options = null, CancellationToken cancellationToken = default) => store.GetAsync(key, options, cancellationToken);
+    public ValueTask<StoreItem?> GetAsync(StoreKey key, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
+        store.GetAsync(key, options, cancellationToken);
 
     public async ValueTask<WriteOutcome> CommitAsync(Transaction transaction, WriteOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(transaction);
 
-        // Behind the others, whose numbers callers know.
+        // The lock guard goes last, so that the caller's guards keep their indexes.
         var fenced = new Transaction(
             [.. transaction.Guards, _guard], transaction.Operations, transaction.HasOtherwise ? transaction.Otherwise : default, StoreLimits.MaxValueBytes);
         return await FenceAsync(() => store.CommitAsync(fenced, options, cancellationToken)).ConfigureAwait(false);
@@ -48,21 +49,30 @@ internal sealed class FencedStore(IStore store, LockToken token, Func<Task>? onL
         }
     }
 
-    public IAsyncEnumerable<StoreItem> ScanAsync(ScanOptions? options = null, CancellationToken cancellationToken = default) => store.ScanAsync(options, cancellationToken);
+    public IAsyncEnumerable<StoreItem> ScanAsync(ScanOptions? options = null, CancellationToken cancellationToken = default) =>
+        store.ScanAsync(options, cancellationToken);
 
-    public IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, CancellationToken cancellationToken = default) => store.WatchAsync(request, cancellationToken);
+    public IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, CancellationToken cancellationToken = default) =>
+        store.WatchAsync(request, cancellationToken);
 
-    public ValueTask<OutcomeResult> GetOutcomeAsync(StoreKey key, RequestId requestId, OutcomeOptions? options = null, CancellationToken cancellationToken = default) =>
+    public ValueTask<OutcomeResult> GetOutcomeAsync(
+        StoreKey key,
+        RequestId requestId,
+        OutcomeOptions? options = null,
+        CancellationToken cancellationToken = default) =>
         store.GetOutcomeAsync(key, requestId, options, cancellationToken);
 
     public ValueTask<LockPlace?> TakeLockAsync(StoreKey name, LockOptions options, bool waits, TimeSpan? timeout, CancellationToken cancellationToken) =>
         Locks.TakeLockAsync(name, options, waits, timeout, cancellationToken);
 
-    public ValueTask<LockStanding> KeepLockAsync(LockToken place, TimeSpan? timeout, CancellationToken cancellationToken) => Locks.KeepLockAsync(place, timeout, cancellationToken);
+    public ValueTask<LockStanding> KeepLockAsync(LockToken place, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Locks.KeepLockAsync(place, timeout, cancellationToken);
 
-    public ValueTask<bool> ReleaseLockAsync(LockToken place, TimeSpan? timeout, CancellationToken cancellationToken) => Locks.ReleaseLockAsync(place, timeout, cancellationToken);
+    public ValueTask<bool> ReleaseLockAsync(LockToken place, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Locks.ReleaseLockAsync(place, timeout, cancellationToken);
 
-    public ValueTask<LockInfo?> FindLockAsync(StoreKey name, TimeSpan? timeout, CancellationToken cancellationToken) => Locks.FindLockAsync(name, timeout, cancellationToken);
+    public ValueTask<LockInfo?> FindLockAsync(StoreKey name, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Locks.FindLockAsync(name, timeout, cancellationToken);
 
     public IAsyncEnumerable<ListedLock> ScanLocksAsync(ReadOnlyMemory<byte> prefix, CancellationToken cancellationToken) =>
         Locks.ScanLocksAsync(prefix, cancellationToken);
@@ -73,15 +83,21 @@ internal sealed class FencedStore(IStore store, LockToken token, Func<Task>? onL
 
     private ILeaseSource Leases => LeaseExtensions.SourceOf(store);
 
-    public ValueTask<LeaseId> MakeLeaseAsync(TimeSpan timeToLive, TimeSpan? timeout, CancellationToken cancellationToken) => Leases.MakeLeaseAsync(timeToLive, timeout, cancellationToken);
+    public ValueTask<LeaseId> MakeLeaseAsync(TimeSpan timeToLive, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Leases.MakeLeaseAsync(timeToLive, timeout, cancellationToken);
 
-    public ValueTask<bool> KeepLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) => Leases.KeepLeaseAsync(lease, timeout, cancellationToken);
+    public ValueTask<bool> KeepLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Leases.KeepLeaseAsync(lease, timeout, cancellationToken);
 
-    public ValueTask<ImmutableArray<bool?>> KeepLeasesAsync(ImmutableArray<LeaseId> leases, TimeSpan? timeout, CancellationToken cancellationToken) => Leases.KeepLeasesAsync(leases, timeout, cancellationToken);
+    public ValueTask<ImmutableArray<bool?>> KeepLeasesAsync(ImmutableArray<LeaseId> leases, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Leases.KeepLeasesAsync(leases, timeout, cancellationToken);
 
-    public ValueTask<bool> KeepLeaseWithOthersAsync(LeaseId lease, TimeSpan timeout, CancellationToken cancellationToken) => Leases.KeepLeaseWithOthersAsync(lease, timeout, cancellationToken);
+    public ValueTask<bool> KeepLeaseWithOthersAsync(LeaseId lease, TimeSpan timeout, CancellationToken cancellationToken) =>
+        Leases.KeepLeaseWithOthersAsync(lease, timeout, cancellationToken);
 
-    public ValueTask<bool> EndLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) => Leases.EndLeaseAsync(lease, timeout, cancellationToken);
+    public ValueTask<bool> EndLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Leases.EndLeaseAsync(lease, timeout, cancellationToken);
 
-    public ValueTask<LeaseState?> FindLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) => Leases.FindLeaseAsync(lease, timeout, cancellationToken);
+    public ValueTask<LeaseState?> FindLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Leases.FindLeaseAsync(lease, timeout, cancellationToken);
 }

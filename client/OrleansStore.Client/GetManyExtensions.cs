@@ -8,7 +8,7 @@ namespace OrleansStore.Client;
 /// <summary>Reads many keys with one call.</summary>
 public static class GetManyExtensions
 {
-    /// <summary>The most keys of one call.</summary>
+    /// <summary>The maximum number of keys in one call.</summary>
     public const int MaxKeys = 10_000;
 
     private const int MaxConcurrentReads = 16;
@@ -18,7 +18,7 @@ public static class GetManyExtensions
     /// <param name="store">The store.</param>
     /// <param name="keys">At most <see cref="MaxKeys"/> keys. A key may appear more than once.</param>
     /// <param name="options">The consistency and deadline of each read; null for the defaults.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>One element for each key, in the order of the keys. An element is null if its key has no record.</returns>
     /// <exception cref="ArgumentException">There are too many keys, or one of them is invalid.</exception>
     /// <exception cref="StoreException">A read was refused or was not served before its deadline. There is no partial result.</exception>

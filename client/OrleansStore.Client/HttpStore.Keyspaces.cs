@@ -18,54 +18,62 @@ public sealed partial class HttpStore
         _leaseKeeper = new LeaseKeeper(this);
     }
 
-    // What is about the store as a whole is asked for outside of every keyspace.
+    // Store-wide requests are sent without a keyspace.
     private CallEnvironment Whole => _environment.Keyspace is null ? _environment : _environment with { Keyspace = null };
 
-    /// <summary>Returns the same store with the keys, locks and leases of a keyspace. It shares the connections of this object and ends with it.</summary>
-    /// <param name="name">The keyspace: 1 to 63 letters, digits, <c>-</c> and <c>_</c>, first a letter or digit. It need not be there yet: until it is, calls fail with <see cref="ErrorCode.KeyspaceNotFound"/>.</param>
-    /// <exception cref="ArgumentException"><paramref name="name"/> can name no keyspace.</exception>
+    /// <summary>Returns a view of the store with the keys, locks and leases of a keyspace. The view shares this object's connections and lifetime.</summary>
+    /// <param name="name">
+    /// The keyspace name: 1 to 63 letters, digits, <c>-</c> and <c>_</c>, starting with a letter or digit. Until the keyspace exists, calls fail with
+    /// <see cref="ErrorCode.KeyspaceNotFound"/>.
+    /// </param>
+    /// <exception cref="ArgumentException"><paramref name="name"/> is not a valid keyspace name.</exception>
     public HttpStore InKeyspace(string name) => _keyspaces.GetOrCreate(CheckName(name), keyspace => new HttpStore(this, keyspace));
 
     /// <inheritdoc/>
     IStore IStore.InKeyspace(string name) => InKeyspace(name);
 
     /// <summary>Lists all keyspaces, <c>default</c> first.</summary>
-    /// <param name="options">The deadline; null for the default one.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="StoreException">There was no answer before the deadline.</exception>
+    /// <param name="options">The timeout; null for the default.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="StoreException">The call timed out.</exception>
     public ValueTask<ImmutableArray<StoreKeyspace>> ListKeyspacesAsync(CallOptions? options = null, CancellationToken cancellationToken = default) =>
         RunKeyspaceCallAsync(KeyspaceCall.List(_options.MaxAnswerBytes), options, cancellationToken);
 
-    /// <summary>Creates a keyspace, or changes it. Repeating it is harmless, so a program can do it whenever it starts.</summary>
-    /// <param name="name">Its name.</param>
-    /// <param name="options">What it is to be like, and the deadline; null for what is usual.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the change.</param>
-    /// <returns>The keyspace; it is found through every datacenter from now on.</returns>
-    /// <exception cref="ArgumentException"><paramref name="name"/> can name no keyspace.</exception>
-    /// <exception cref="StoreException"><see cref="ErrorCode.KeyspaceDiffers"/>: there is one with another number of buckets; <see cref="ErrorCode.KeyspaceDeleting"/>; <see cref="ErrorCode.BadRequest"/>; or there was no answer before the
-    /// deadline, and it may have been created.</exception>
+    /// <summary>Creates or updates a keyspace. The call is idempotent, so a program can make it at every start.</summary>
+    /// <param name="name">The keyspace name.</param>
+    /// <param name="options">The settings of the keyspace and the timeout; null for the defaults.</param>
+    /// <param name="cancellationToken">Stops waiting for the result. The change may still take effect.</param>
+    /// <returns>The keyspace, which is now reachable through every datacenter.</returns>
+    /// <exception cref="ArgumentException"><paramref name="name"/> is not a valid keyspace name.</exception>
+    /// <exception cref="StoreException">
+    /// <see cref="ErrorCode.KeyspaceDiffers"/> if the keyspace exists with another number of buckets; <see cref="ErrorCode.KeyspaceDeleting"/>; or
+    /// <see cref="ErrorCode.BadRequest"/>. If the call timed out, the keyspace may have been created.
+    /// </exception>
     public async ValueTask<StoreKeyspace> CreateKeyspaceAsync(string name, KeyspaceOptions? options = null, CancellationToken cancellationToken = default) =>
         (await RunKeyspaceCallAsync(KeyspaceCall.Put(CheckName(name), options, _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(false))[0];
 
-    /// <summary>Deletes a keyspace with everything in it, for good. When it has, no datacenter serves it any more.</summary>
-    /// <param name="name">Its name.</param>
-    /// <param name="options">The deadline; null for the default one.</param>
-    /// <param name="cancellationToken">Ends the waiting; it may be deleted all the same.</param>
-    /// <returns>False where there is none of that name, or none any more.</returns>
-    /// <exception cref="ArgumentException"><paramref name="name"/> can name no keyspace.</exception>
-    /// <exception cref="StoreException">It is the default one, or there was no answer before the deadline: ask again.</exception>
+    /// <summary>Permanently deletes a keyspace and all its contents. After the call, no datacenter serves the keyspace.</summary>
+    /// <param name="name">The keyspace name.</param>
+    /// <param name="options">The timeout; null for the default.</param>
+    /// <param name="cancellationToken">Stops waiting for the result. The keyspace may still be deleted.</param>
+    /// <returns>False if the keyspace does not exist or was already deleted.</returns>
+    /// <exception cref="ArgumentException"><paramref name="name"/> is not a valid keyspace name.</exception>
+    /// <exception cref="StoreException">The keyspace is the default keyspace, or the call timed out. After a timeout, repeat the call.</exception>
     public ValueTask<bool> DeleteKeyspaceAsync(string name, CallOptions? options = null, CancellationToken cancellationToken = default) =>
         RemoveKeyspaceAsync(name, isForced: false, options, cancellationToken);
 
-    /// <summary>Deletes a keyspace without asking its buckets, which may be lost. A transaction that is under way between it and others may then be performed in part.</summary>
+    /// <summary>
+    /// Deletes a keyspace without contacting its buckets, which may be lost. A transaction in progress between this keyspace and others may then be applied
+    /// only in part.
+    /// </summary>
     /// <inheritdoc cref="DeleteKeyspaceAsync"/>
     public ValueTask<bool> AbandonKeyspaceAsync(string name, CallOptions? options = null, CancellationToken cancellationToken = default) =>
         RemoveKeyspaceAsync(name, isForced: true, options, cancellationToken);
 
-    /// <summary>Describes a keyspace with its <see cref="StoreKeyspace.Usage"/>. That wakes all its buckets.</summary>
-    /// <param name="name">Its name.</param>
-    /// <param name="options">The deadline; null for the default one.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <summary>Returns a keyspace with its <see cref="StoreKeyspace.Usage"/>. The call wakes all buckets of the keyspace.</summary>
+    /// <param name="name">The keyspace name.</param>
+    /// <param name="options">The timeout; null for the default.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="StoreException">There is no such keyspace, or a bucket did not answer before the deadline.</exception>
     public async ValueTask<StoreKeyspace> MeasureKeyspaceAsync(string name, CallOptions? options = null, CancellationToken cancellationToken = default) =>
         (await RunKeyspaceCallAsync(KeyspaceCall.Measure(CheckName(name), _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(false))[0];
@@ -92,7 +100,8 @@ public sealed partial class HttpStore
     {
         try
         {
-            await RunKeyspaceCallAsync(KeyspaceCall.Delete(CheckName(name), isForced, _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(false);
+            await RunKeyspaceCallAsync(KeyspaceCall.Delete(CheckName(name), isForced, _options.MaxAnswerBytes), options, cancellationToken)
+                .ConfigureAwait(false);
             return true;
         }
         catch (StoreException e) when (e.Code == ErrorCode.KeyspaceNotFound)
@@ -107,8 +116,10 @@ public sealed partial class HttpStore
     private static string CheckName(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return name.Length is >= 1 and <= 63 && char.IsAsciiLetterOrDigit(name[0]) && name.All(static character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_')
+        return name.Length is >= 1 and <= 63 && char.IsAsciiLetterOrDigit(name[0])
+            && name.All(static character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_')
             ? name
-            : throw new ArgumentException($"'{name}' can name no keyspace: that takes 1 to 63 letters, digits, - and _, first a letter or digit.", nameof(name));
+            : throw new ArgumentException(
+                $"'{name}' can name no keyspace: that takes 1 to 63 letters, digits, - and _, first a letter or digit.", nameof(name));
     }
 }

@@ -27,7 +27,8 @@ public sealed partial class HttpStore : ILeaseSource
         (await KeepAliveAsync(new KeepLeaseCall(lease, _options.MaxAnswerBytes), timeout, cancellationToken).ConfigureAwait(false)).IsAlive;
 
     /// <inheritdoc/>
-    async ValueTask<ImmutableArray<bool?>> ILeaseSource.KeepLeasesAsync(ImmutableArray<LeaseId> leases, TimeSpan? timeout, CancellationToken cancellationToken) =>
+    async ValueTask<ImmutableArray<bool?>> ILeaseSource.KeepLeasesAsync(
+        ImmutableArray<LeaseId> leases, TimeSpan? timeout, CancellationToken cancellationToken) =>
         (await KeepAliveAsync(new KeepLeasesCall(leases, _options.MaxAnswerBytes), timeout, cancellationToken).ConfigureAwait(false)).Lives;
 
     /// <inheritdoc/>
@@ -35,7 +36,8 @@ public sealed partial class HttpStore : ILeaseSource
         ListAsync(cursor => ListingCall.ForLeases(cursor, _options.MaxAnswerBytes), cancellationToken);
 
     /// <inheritdoc/>
-    ValueTask<bool> ILeaseSource.KeepLeaseWithOthersAsync(LeaseId lease, TimeSpan timeout, CancellationToken cancellationToken) => _leaseKeeper.KeepAsync(lease, timeout, cancellationToken);
+    ValueTask<bool> ILeaseSource.KeepLeaseWithOthersAsync(LeaseId lease, TimeSpan timeout, CancellationToken cancellationToken) =>
+        _leaseKeeper.KeepAsync(lease, timeout, cancellationToken);
 
     /// <inheritdoc/>
     ValueTask<LeaseState?> ILeaseSource.FindLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) =>
@@ -47,10 +49,13 @@ public sealed partial class HttpStore : ILeaseSource
         try
         {
             var outcome = await _tickets.CommitAsync(null, timeout ?? _options.Timeout, (ticket, left) =>
-                new CallRun<WriteOutcome>(_environment, new EndLeaseCall(lease, ticket, _options.MaxAnswerBytes), left, cancellationToken).RunAsync()).ConfigureAwait(false);
+                new CallRun<WriteOutcome>(_environment, new EndLeaseCall(lease, ticket, _options.MaxAnswerBytes), left, cancellationToken).RunAsync())
+                    .ConfigureAwait(false);
 
-            // A copy that found nothing after one was lost: that one has ended the lease.
-            return outcome is WriteOutcome.Applied or WriteOutcome.Unknown { Cause: StoreException { Code: ErrorCode.NotFound } } ? true : throw LeaseExtensions.Unknown(outcome);
+            // If a retry finds no lease after an attempt with an unknown outcome, treat the lease as revoked by that attempt.
+            return outcome is WriteOutcome.Applied or WriteOutcome.Unknown { Cause: StoreException { Code: ErrorCode.NotFound } }
+                ? true
+                : throw LeaseExtensions.Unknown(outcome);
         }
         catch (StoreException e) when (e.Code == ErrorCode.NotFound)
         {

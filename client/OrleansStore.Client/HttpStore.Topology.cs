@@ -4,29 +4,32 @@ using OrleansStore.Client.Http.Requests;
 
 namespace OrleansStore.Client;
 
-/// <content>Datacenters that come and go while the store runs.</content>
+/// <content>Adding, changing and removing datacenters while the store runs.</content>
 public sealed partial class HttpStore
 {
-    /// <summary>Tells which datacenters the store has, and how far its buckets have followed.</summary>
-    /// <param name="options">The deadline; null for the default one.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="StoreException">There was no answer before the deadline.</exception>
+    /// <summary>Returns the datacenters of the store, and how many buckets have moved to their assigned datacenters.</summary>
+    /// <param name="options">The timeout; null for the default.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="StoreException">The call timed out.</exception>
     public ValueTask<StoreTopology> GetTopologyAsync(CallOptions? options = null, CancellationToken cancellationToken = default) =>
         RunAsync(new TopologyCall(HttpMethod.Get, "/v1/topology", _options.MaxAnswerBytes), options, cancellationToken);
 
     /// <summary>
-    /// Takes another datacenter in; start it with <see cref="StoreTopology.Join"/>. If the datacenter exists, the call only returns that text, and is
-    /// refused if an option differs from what the datacenter has.
+    /// Adds a datacenter to the store. Start the new datacenter with <see cref="StoreTopology.Join"/>. If the datacenter exists, the call only returns that
+    /// text, and fails if an option differs from the datacenter's settings.
     /// </summary>
     /// <param name="name">The datacenter.</param>
     /// <param name="options">The details and the deadline; null for the defaults.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the change.</param>
-    /// <returns>The topology that was agreed on. Buckets follow it by themselves, and repeating the call changes nothing more.</returns>
-    /// <exception cref="StoreException"><see cref="ErrorCode.BadRequest"/> or <see cref="ErrorCode.Unsafe"/>: nothing changed. <see cref="ErrorCode.OutcomeUnknown"/>: ask again.</exception>
+    /// <param name="cancellationToken">Stops waiting for the result. The change may still take effect.</param>
+    /// <returns>The agreed topology. Buckets move to it automatically, and repeating the call changes nothing further.</returns>
+    /// <exception cref="StoreException">
+    /// With <see cref="ErrorCode.BadRequest"/> or <see cref="ErrorCode.Unsafe"/>, nothing changed. With <see cref="ErrorCode.OutcomeUnknown"/>, repeat the
+    /// call.
+    /// </exception>
     public ValueTask<StoreTopology> AddDatacenterAsync(string name, TopologyChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         RunAsync(TopologyCall.Change(name, "add", options, _options.MaxAnswerBytes), options, cancellationToken);
 
-    /// <summary>Gives a datacenter another weight or region.</summary>
+    /// <summary>Changes the weight or region of a datacenter.</summary>
     /// <inheritdoc cref="AddDatacenterAsync"/>
     public ValueTask<StoreTopology> SetDatacenterAsync(string name, TopologyChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         RunAsync(TopologyCall.Change(name, "set", options, _options.MaxAnswerBytes), options, cancellationToken);
@@ -41,7 +44,7 @@ public sealed partial class HttpStore
     public ValueTask<StoreTopology> ResumeDatacenterAsync(string name, TopologyChangeOptions? options = null, CancellationToken cancellationToken = default) =>
         RunAsync(TopologyCall.Change(name, "resume", options, _options.MaxAnswerBytes), options, cancellationToken);
 
-    /// <summary>Takes a datacenter out of the store, after it was drained and its buckets have moved.</summary>
+    /// <summary>Removes a datacenter from the store, after it was drained and its buckets have moved.</summary>
     /// <remarks>
     /// A datacenter cannot remove itself, so the request goes on to another endpoint. If the client knows none, the call fails with
     /// <see cref="ErrorCode.Unsafe"/>.
@@ -74,12 +77,14 @@ public sealed partial class HttpStore
         }
     }
 
-    /// <summary>Asks one datacenter whether it may be stopped, or replaced by an empty one, now. No other one can answer for it.</summary>
-    /// <param name="datacenter">Its address.</param>
-    /// <param name="options">The deadline; null for the default one.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>False where a bucket would lose its majority, or the datacenter cannot tell.</returns>
-    /// <exception cref="StoreException"><see cref="ErrorCode.Unavailable"/>: it did not answer.</exception>
+    /// <summary>
+    /// Checks whether a datacenter can be stopped, or replaced by an empty one, now. The request goes only to that datacenter, without failover.
+    /// </summary>
+    /// <param name="datacenter">The address of the datacenter.</param>
+    /// <param name="options">The timeout; null for the default.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>False if a bucket would lose its majority, or if the datacenter cannot determine that.</returns>
+    /// <exception cref="StoreException"><see cref="ErrorCode.Unavailable"/>: the datacenter did not respond.</exception>
     public async ValueTask<bool> IsOkToStopAsync(Uri datacenter, CallOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(datacenter);
@@ -93,7 +98,8 @@ public sealed partial class HttpStore
         }
         catch (Exception reason) when ((TransportFailure.Is(reason) || reason is OperationCanceledException) && !cancellationToken.IsCancellationRequested)
         {
-            throw new StoreException(ErrorCode.Unavailable, $"{datacenter.Authority} does not say whether it may be stopped: {reason.Message}", isTransient: true, reason);
+            throw new StoreException(
+                ErrorCode.Unavailable, $"{datacenter.Authority} does not say whether it may be stopped: {reason.Message}", isTransient: true, reason);
         }
     }
 

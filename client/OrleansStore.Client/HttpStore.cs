@@ -14,11 +14,12 @@ using OrleansStore.Client.Namespaces;
 
 namespace OrleansStore.Client;
 
-/// <summary>The store over its HTTP interface. Make one per store and keep it: it owns the connections.</summary>
+/// <summary>A client for the store's HTTP API. It owns the connections, so create one instance per store and reuse it.</summary>
 /// <remarks>
-/// Limits of the interface: keys are those of the default namespace id; a put has no owner or flags; a guard of a transaction names one revision. What it cannot carry is refused with
-/// <see cref="ArgumentException"/>. Writes are told apart by sessions of this object, so make one and keep it. What the caller names itself (<see cref="WriteOptions.IdempotencyKey"/>) each bucket remembers for a time and up to a number
-/// (100,000 in 10 minutes by default); beyond it, such writes are throttled.
+/// <para>The HTTP API has limits: keys must have the default namespace id, the owner of a put can only be a lease, and a guard names one revision. A request
+/// that the API cannot express throws <see cref="ArgumentException"/>.</para>
+/// <para>Writes are deduplicated through the sessions of this object. Each bucket remembers caller-supplied ids (<see cref="WriteOptions.IdempotencyKey"/>) for
+/// a limited time and up to a limited number, by default 100,000 in 10 minutes. Beyond that number, such writes are throttled.</para>
 /// </remarks>
 public sealed partial class HttpStore : IStore, IDisposable
 {
@@ -30,13 +31,18 @@ public sealed partial class HttpStore : IStore, IDisposable
     // Whether another object owns the connections.
     private readonly bool _isPart;
 
-    /// <summary>Creates the store; connections are made when they are needed.</summary>
-    /// <param name="options">Where the store is and how it is called. Not to be changed afterwards.</param>
-    /// <param name="time">The clock; null for that of the system.</param>
-    /// <param name="logger">Is told when an endpoint fails and serves again; null for nobody.</param>
-    /// <exception cref="ArgumentException">The options have mistakes; the message names all of them.</exception>
+    /// <summary>Creates the client. Connections are opened on demand.</summary>
+    /// <param name="options">The endpoints and call settings. Do not modify them afterwards.</param>
+    /// <param name="time">The clock; null for the system clock.</param>
+    /// <param name="logger">Logs when an endpoint fails and recovers; null for no logging.</param>
+    /// <exception cref="ArgumentException">The options are invalid. The message lists all errors.</exception>
     public HttpStore(StoreClientOptions options, TimeProvider? time = null, ILogger<HttpStore>? logger = null)
-        : this(options, CreateHandler(Check(options), options.MaxConnectionsPerEndpoint), new SplitMix64(RandomBits()), time ?? TimeProvider.System, logger ?? NullLogger<HttpStore>.Instance,
+        : this(
+            options,
+            CreateHandler(Check(options), options.MaxConnectionsPerEndpoint),
+            new SplitMix64(RandomBits()),
+            time ?? TimeProvider.System,
+            logger ?? NullLogger<HttpStore>.Instance,
             () => CreateHandler(options, int.MaxValue))
     {
         if (options.LearnsEndpoints)
@@ -48,22 +54,26 @@ public sealed partial class HttpStore : IStore, IDisposable
 
     /// <summary>Creates the store with default options: <c>new HttpStore("http://127.0.0.1:5101")</c>.</summary>
     /// <param name="endpoint">The address of the nearest datacenter.</param>
-    /// <param name="others">Those of the others, the nearest first: without them the store is lost with the first one.</param>
-    /// <exception cref="ArgumentException">What is given are no addresses; the message names all mistakes.</exception>
+    /// <param name="others">
+    /// The addresses of the other datacenters, the nearest first. Without them, the client can fail over only after it has discovered the others through the
+    /// first.
+    /// </param>
+    /// <exception cref="ArgumentException">An address is invalid. The message lists all errors.</exception>
     public HttpStore(string endpoint, params string[] others)
         : this(StoreClientOptions.For([endpoint, .. others]))
     {
     }
 
-    /// <summary>Creates the store over a transport of the caller's, which this object disposes of.</summary>
-    /// <param name="options">Where the store is and how it is called.</param>
+    /// <summary>Creates the client with the caller's transport, which this object disposes of.</summary>
+    /// <param name="options">The endpoints and call settings.</param>
     /// <param name="handler">The transport.</param>
-    /// <param name="randomSource">Spreads pauses.</param>
+    /// <param name="randomSource">The source of backoff jitter.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="logger">Is told when an endpoint fails and serves again.</param>
-    /// <param name="createWatching">Creates the transport of watches, each of which has a connection for itself; null for the same.</param>
+    /// <param name="logger">Logs when an endpoint fails and recovers.</param>
+    /// <param name="createWatching">Creates the transport for watches, each of which occupies a connection; null to use the same transport.</param>
     internal HttpStore(
-        StoreClientOptions options, HttpMessageHandler handler, IRandomSource randomSource, TimeProvider time, ILogger<HttpStore> logger, Func<HttpMessageHandler>? createWatching = null)
+        StoreClientOptions options, HttpMessageHandler handler, IRandomSource randomSource, TimeProvider time, ILogger<HttpStore> logger,
+        Func<HttpMessageHandler>? createWatching = null)
     {
         _options = Check(options);
         var random = new LockedRandom(randomSource);
@@ -114,19 +124,27 @@ public sealed partial class HttpStore : IStore, IDisposable
         StoreKey key, WriteCondition condition = default, WriteOptions? options = null, CancellationToken cancellationToken = default) =>
         CommitAsync(condition.Guarding(Operation.Delete(key)), options, cancellationToken);
 
-    /// <summary>Tells which releases run the store, how far its data have followed them, and whether the release before can come back.</summary>
-    /// <param name="options">The deadline; null for the default one.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="StoreException">There was no answer before the deadline; or <see cref="ErrorCode.NotFound"/>: the datacenter runs a release that does not tell.</exception>
+    /// <summary>Returns the releases that run the store, the feature level of its data, and whether a rollback to the previous release is possible.</summary>
+    /// <param name="options">The timeout; null for the default.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="StoreException">
+    /// The call timed out, or the datacenter runs a release that does not report its version (<see cref="ErrorCode.NotFound"/>).
+    /// </exception>
     public ValueTask<StoreVersion> GetVersionAsync(CallOptions? options = null, CancellationToken cancellationToken = default) =>
-        new CallRun<StoreVersion>(Whole, new VersionCall(isFinal: false, _options.MaxAnswerBytes), options?.Timeout ?? _options.Timeout, cancellationToken).RunAsync();
+        new CallRun<StoreVersion>(Whole, new VersionCall(isFinal: false, _options.MaxAnswerBytes), options?.Timeout ?? _options.Timeout, cancellationToken)
+            .RunAsync();
 
-    /// <summary>Finishes an upgrade: the data follow the new release now, and the one before cannot open them any more. Repeating it is harmless.</summary>
-    /// <param name="options">The deadline; null for the default one.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the upgrade.</param>
-    /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/>: a datacenter runs an older release or is away, and nothing changed; or there was no answer before the deadline.</exception>
+    /// <summary>
+    /// Finalizes an upgrade by raising the feature level of the data. The previous release can then no longer open the data. The call is idempotent.
+    /// </summary>
+    /// <param name="options">The timeout; null for the default.</param>
+    /// <param name="cancellationToken">Stops waiting for the result. The upgrade may still be finalized.</param>
+    /// <exception cref="StoreException">
+    /// The call timed out; or a datacenter runs an older release or is unreachable, and nothing changed (<see cref="ErrorCode.NotUpgraded"/>).
+    /// </exception>
     public ValueTask<StoreVersion> FinalizeUpgradeAsync(CallOptions? options = null, CancellationToken cancellationToken = default) =>
-        new CallRun<StoreVersion>(Whole, new VersionCall(isFinal: true, _options.MaxAnswerBytes), options?.Timeout ?? _options.Timeout, cancellationToken).RunAsync();
+        new CallRun<StoreVersion>(Whole, new VersionCall(isFinal: true, _options.MaxAnswerBytes), options?.Timeout ?? _options.Timeout, cancellationToken)
+            .RunAsync();
 
     /// <inheritdoc/>
     public IStore Namespace(string name) => new NamespacedStore(this, new StoreNamespace(name));
@@ -160,7 +178,8 @@ public sealed partial class HttpStore : IStore, IDisposable
     }
 
     /// <inheritdoc/>
-    public ValueTask<DeletePrefixOutcome> DeletePrefixAsync(ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options = null, CancellationToken cancellationToken = default) =>
+    public ValueTask<DeletePrefixOutcome> DeletePrefixAsync(
+        ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options = null, CancellationToken cancellationToken = default) =>
         PrefixRun.RunAsync(prefix, options, request => RunAsync(new PrefixDeletionCall(request, _options.MaxAnswerBytes), options, cancellationToken));
 
     /// <inheritdoc/>
@@ -169,7 +188,8 @@ public sealed partial class HttpStore : IStore, IDisposable
         ArgumentNullException.ThrowIfNull(request);
         return request.Range.Namespace == NamespaceId.Default
             ? new WatchRun(_environment, request).RunAsync(cancellationToken)
-            : throw new ArgumentException("Over HTTP only keys of the default namespace id can be named. Use IStore.Namespace for namespaces by name.", nameof(request));
+            : throw new ArgumentException(
+                "Over HTTP only keys of the default namespace id can be named. Use IStore.Namespace for namespaces by name.", nameof(request));
     }
 
     /// <inheritdoc/>
@@ -187,7 +207,10 @@ public sealed partial class HttpStore : IStore, IDisposable
             : RunAsync(new OutcomeCall(key, requestId, options?.FirstSentTime, _options.MaxAnswerBytes), options, cancellationToken);
     }
 
-    /// <summary>Closes the connections. Calls under way send no more copies: a write of which one was lost ends as <see cref="WriteOutcome.Unknown"/>. What <see cref="InKeyspace"/> gave has none of its own: there this does nothing.</summary>
+    /// <summary>
+    /// Closes the connections. Calls in progress stop retrying, and a write with an unanswered attempt returns <see cref="WriteOutcome.Unknown"/>. On a view
+    /// returned by <see cref="InKeyspace"/>, this method does nothing.
+    /// </summary>
     public void Dispose()
     {
         if (_isPart)
@@ -216,7 +239,7 @@ public sealed partial class HttpStore : IStore, IDisposable
         return options.FindErrors() is { Count: > 0 } errors ? throw new ArgumentException(string.Join(' ', errors), nameof(options)) : options;
     }
 
-    /// <summary>Asks an endpoint whether its process is alive, which it answers without looking at anything.</summary>
+    /// <summary>Probes the liveness route of an endpoint, which responds without doing any work.</summary>
     private static async ValueTask<bool> AskAsync(HttpMessageInvoker invoker, Endpoint endpoint, CancellationToken cancellationToken)
     {
         try
@@ -227,16 +250,16 @@ public sealed partial class HttpStore : IStore, IDisposable
         }
         catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException or ObjectDisposedException)
         {
-            // Away, or this object was disposed of: requests find out themselves.
+            // The endpoint is unreachable, or this object was disposed of. Regular requests detect either case themselves.
             return false;
         }
     }
 
-    /// <summary>Waits for the search for other datacenters that is under way.</summary>
+    /// <summary>Waits for the endpoint discovery in progress.</summary>
     internal Task LearnAsync() => _environment.Endpoints.Discovery?.Searching ?? Task.CompletedTask;
 
-    /// <summary>Asks a datacenter where the others are.</summary>
-    /// <returns>Null where it cannot be reached, is an older release, or none at all.</returns>
+    /// <summary>Requests the addresses of the other datacenters from one datacenter.</summary>
+    /// <returns>Null if the address is unreachable, runs an older release, or is not a datacenter.</returns>
     private async ValueTask<KnownEndpoints?> FindEndpointsAsync(Uri address, CancellationToken cancellationToken)
     {
         const int maxBytes = 64 * 1024;
@@ -269,7 +292,7 @@ public sealed partial class HttpStore : IStore, IDisposable
             MaxConnectionsPerServer = maxConnections,
             PooledConnectionLifetime = options.ConnectionLifetime,
 
-            // The trace context is that of the call, not of each copy, and is set with the other headers.
+            // The trace context belongs to the call, not to each attempt, and is set with the other headers.
             ActivityHeadersPropagator = null,
         };
         options.ConfigureHandler?.Invoke(handler);

@@ -4,12 +4,12 @@ namespace OrleansStore.Client;
 /// <typeparam name="T">The type of the values.</typeparam>
 public interface IStore<T>
 {
-    /// <summary>The store underneath, for what needs bytes.</summary>
+    /// <summary>The underlying store, for access to raw bytes.</summary>
     IStore Store { get; }
 
     /// <summary>Reads one record.</summary>
     /// <inheritdoc cref="IStore.GetAsync"/>
-    /// <exception cref="FormatException">The value is not of this type; or whatever else the serializer throws.</exception>
+    /// <exception cref="FormatException">The value is not of this type. Other exceptions of the serializer are passed through.</exception>
     ValueTask<StoreItem<T>?> GetAsync(StoreKey key, ReadOptions? options = null, CancellationToken cancellationToken = default);
 
     /// <summary>Creates or replaces one record.</summary>
@@ -25,10 +25,12 @@ public interface IStore<T>
     /// <summary>Reads records with their values in the order of their keys.</summary>
     /// <inheritdoc cref="IStore.ScanAsync"/>
     /// <exception cref="ArgumentException">The options ask for records without values.</exception>
-    /// <exception cref="FormatException">While enumerating: a value is not of this type; or whatever else the serializer throws.</exception>
+    /// <exception cref="FormatException">
+    /// Thrown during enumeration if a value is not of this type. Other exceptions of the serializer are passed through.
+    /// </exception>
     IAsyncEnumerable<StoreItem<T>> ScanAsync(ScanOptions? options = null, CancellationToken cancellationToken = default);
 
-    /// <summary>Follows a key or a range of keys, with typed values.</summary>
+    /// <summary>Watches a key or a range of keys, with typed values.</summary>
     /// <inheritdoc cref="IStore.WatchAsync"/>
     /// <exception cref="ArgumentException">The request asks for changes without values.</exception>
     IAsyncEnumerable<WatchEvent<T>> WatchAsync(WatchRequest request, CancellationToken cancellationToken = default) =>
@@ -40,11 +42,15 @@ public interface IStore<T>
     /// <param name="change">
     /// Gets the record, or null if there is none, and returns the change. It runs once per round on the caller's scheduler, and must be safe to repeat.
     /// </param>
-    /// <param name="options">The deadline of the update, and once more that of settling a write whose fate is not known; null for the default of each call in it.</param>
-    /// <param name="cancellationToken">Ends the waiting, not a write under way.</param>
-    /// <returns>What became of it. A write whose fate was not known is settled before another round begins, so the change takes effect at most once.</returns>
-    /// <exception cref="StoreException">As for <see cref="IStore.CommitAsync"/>; nothing changed. <see cref="ErrorCode.Throttled"/>, transient, where others were faster in each of
-    /// <see cref="UpdateOutcome{T}.MaxRounds"/> rounds.</exception>
+    /// <param name="options">
+    /// The timeout of the whole update, which applies once more to settling a write with an unknown outcome; null for the default timeout on each call.
+    /// </param>
+    /// <param name="cancellationToken">Stops waiting for the result. A write in flight may still take effect.</param>
+    /// <returns>The outcome. A write with an unknown outcome is settled before another round begins, so the change takes effect at most once.</returns>
+    /// <exception cref="StoreException">
+    /// As for <see cref="IStore.CommitAsync"/>; nothing changed. The transient <see cref="ErrorCode.Throttled"/> means that each of
+    /// <see cref="UpdateOutcome{T}.MaxRounds"/> rounds conflicted with another writer.
+    /// </exception>
     ValueTask<UpdateOutcome<T>> UpdateAsync(
         StoreKey key, Func<StoreItem<T>?, Change<T>> change, CallOptions? options = null, CancellationToken cancellationToken = default);
 }

@@ -11,11 +11,11 @@ public interface IValueSerializer<T>
 
     /// <summary>Writes a value.</summary>
     /// <param name="value">The value.</param>
-    /// <param name="destination">Where to; valid until the call returns.</param>
+    /// <param name="destination">The buffer to write to; valid until the call returns.</param>
     void Serialize(T value, IBufferWriter<byte> destination);
 
     /// <summary>Reads a value.</summary>
-    /// <param name="bytes">What <see cref="Serialize"/> wrote, perhaps long ago; valid until the call returns.</param>
-    /// <exception cref="FormatException">The bytes are no such value. Exceptions of other types pass through as they are.</exception>
+    /// <param name="bytes">The output of <see cref="Serialize"/>, possibly written long ago; valid until the call returns.</param>
+    /// <exception cref="FormatException">The bytes are not a valid value. Exceptions of other types pass through unchanged.</exception>
     T Deserialize(ReadOnlySpan<byte> bytes);
 }

@@ -2,15 +2,15 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansStore.Client;
 
-/// <summary>Sends keep-alives in the background for something that ends without them: a lock, or a lease.</summary>
+/// <summary>Sends keep-alives for a lock or a lease in the background.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "Its owner disposes of it after the last use.")]
 internal sealed class KeepAliveLoop
 {
-    // Of the time to live: how often keep-alives are sent, and what is left of it for clocks that do not run alike.
+    // The number of keep-alives per time to live, and the fraction of it that is relied on, which allows for clock drift.
     private const int SignsPerLife = 3;
     private const double Trust = 0.98;
 
-    // Of the time between two keep-alives: by how much one may come earlier, to fall due with others.
+    // A keep-alive may be sent early by up to a tenth of the interval, so that it can be batched with others.
     private const int SlotsPerSign = 10;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
@@ -25,30 +25,35 @@ internal sealed class KeepAliveLoop
     private long _confirmedAt;
 
     /// <param name="clock">The clock by which time is counted.</param>
-    /// <param name="timeToLive">How long what is kept outlives a keep-alive.</param>
-    /// <param name="sentAt">When the request was sent whose answer says that it lives.</param>
-    /// <param name="keep">Gives a keep-alive, within a time; false says that it came too late.</param>
-    /// <param name="afterLoss">What is done once after it was lost; null for nothing.</param>
-    public KeepAliveLoop(TimeProvider clock, TimeSpan timeToLive, long sentAt, Func<TimeSpan, CancellationToken, ValueTask<bool>> keep, Func<Task>? afterLoss = null)
+    /// <param name="timeToLive">How long the lock or lease outlives a keep-alive.</param>
+    /// <param name="sentAt">The send time of the request that last confirmed the lock or lease.</param>
+    /// <param name="keep">Sends a keep-alive with a timeout. It returns false if the lock or lease has already ended.</param>
+    /// <param name="afterLoss">Runs once after the lock or lease is lost; may be null.</param>
+    public KeepAliveLoop(
+        TimeProvider clock,
+        TimeSpan timeToLive,
+        long sentAt,
+        Func<TimeSpan, CancellationToken, ValueTask<bool>> keep,
+        Func<Task>? afterLoss = null)
     {
         (_clock, _timeToLive, _keep, _afterLoss) = (clock, timeToLive, keep, afterLoss);
         _confirmedAt = sentAt;
         _lost = new CancellationTokenSource(Left(sentAt), clock);
     }
 
-    /// <summary>Cancelled once what is kept may no longer live.</summary>
+    /// <summary>Cancelled as soon as the lock or lease may have ended.</summary>
     public CancellationToken Lost => _lost.Token;
 
     /// <summary>The time until the last confirmed keep-alive runs out. An earlier loss is reported only by <see cref="Lost"/>.</summary>
     public TimeSpan TimeLeft => Left(Volatile.Read(ref _confirmedAt));
 
-    /// <summary>Begins, when the owner is complete.</summary>
+    /// <summary>Starts the loop. Call it after the owner is fully constructed.</summary>
     public void Start(long sentAt) => _keeping = KeepAsync(sentAt);
 
-    /// <summary>Says that it is lost, or given back.</summary>
+    /// <summary>Signals that the lock or lease was lost or released.</summary>
     public Task LoseAsync() => _lost.CancelAsync();
 
-    /// <summary>Ends the keep-alives: when this has ended none is under way.</summary>
+    /// <summary>Stops the keep-alives. None is in flight when the task completes.</summary>
     public async ValueTask StopAsync()
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
@@ -63,7 +68,7 @@ internal sealed class KeepAliveLoop
         return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 
-    /// <summary>How long to wait for the next keep-alive. Those of one process fall into common slots, so that one request can carry many of them.</summary>
+    /// <summary>Returns the delay until the next keep-alive. Due times in a process are aligned to common slots, so that one request can carry many.</summary>
     private TimeSpan PauseAfter(long sentAt)
     {
         var interval = (long)(_timeToLive.TotalSeconds / SignsPerLife * _clock.TimestampFrequency);
@@ -83,7 +88,8 @@ internal sealed class KeepAliveLoop
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)
         {
-            // Given back or lost. What was lost gets no more keep-alives: a new leader of its bucket could take them, and it would belong to nobody and be free for nobody.
+            // Released or lost. A lost lock or lease gets no more keep-alives, because a new leader of its bucket could accept them. It would then stay alive
+            // without an owner and block other callers.
         }
 
         if (!_stopping.IsCancellationRequested && _afterLoss is not null)
@@ -101,7 +107,7 @@ internal sealed class KeepAliveLoop
             var timeout = _timeToLive < CallOptions.MaxTimeout ? _timeToLive : CallOptions.MaxTimeout;
             if (!await _keep(timeout, cancellationToken).ConfigureAwait(false))
             {
-                // Not from here: who hears of it may dispose of the owner at once, and that waits for this task.
+                // Cancel asynchronously: a callback may dispose of the owner at once, and disposing waits for this task.
                 _lost.CancelAfter(TimeSpan.Zero);
             }
             else if (Left(sentAt) is { Ticks: > 0 } left)
@@ -114,7 +120,7 @@ internal sealed class KeepAliveLoop
         }
         catch (StoreException)
         {
-            // It may work in a moment; all is lost when the time is over, whoever is at fault.
+            // Retry soon. If the failures continue, the timer signals the loss when the time to live runs out.
             return RetryPause;
         }
     }

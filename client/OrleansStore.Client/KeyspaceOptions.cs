@@ -1,17 +1,22 @@
 namespace OrleansStore.Client;
 
-/// <summary>How a keyspace is to be. What is not set stays as it is; a new one gets what is usual.</summary>
+/// <summary>The settings of a keyspace. A setting that is not set keeps its current value, or gets its default in a new keyspace.</summary>
 public sealed record KeyspaceOptions : CallOptions
 {
-    /// <summary>How many buckets it has: a power of two, 64 by default. It never changes.</summary>
+    /// <summary>The number of buckets: a power of two, 64 by default. It cannot be changed later.</summary>
     public int? Buckets { get; init; }
 
-    /// <summary>The datacenter that is to lead its buckets; or <c>ring</c>: they are spread over all; <c>here</c>: the one that answers; <c>follow-callers</c>: the one that most requests come from.</summary>
+    /// <summary>
+    /// The datacenter that leads the keyspace's buckets. Three values are special: <c>ring</c> spreads the leaders over all datacenters, <c>here</c> selects
+    /// the datacenter that handles this request, and <c>follow-callers</c> selects the one that most requests come from.
+    /// </summary>
     public string? Primary { get; init; }
 
-    /// <summary>Whether only a keyspace that is there is changed, and none created: else the call fails with <see cref="ErrorCode.PreconditionFailed"/>.</summary>
+    /// <summary>
+    /// Whether the keyspace must already exist. If it does not, the call fails with <see cref="ErrorCode.PreconditionFailed"/> instead of creating it.
+    /// </summary>
     public bool MustExist { get; init; }
 
-    /// <summary>What changes in its policy.</summary>
+    /// <summary>The policy settings to change.</summary>
     public KeyspacePolicy Policy { get; init; } = new();
 }

@@ -2,16 +2,21 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Client;
 
-/// <summary>Leases: a time to live that records of all buckets share, and that a living process extends.</summary>
+/// <summary>Extension methods for leases. A lease is a time to live that records of any bucket share and that a running process renews.</summary>
 public static class LeaseExtensions
 {
-    /// <summary>Makes a lease and keeps it alive: <c>await using var lease = await store.GrantLeaseAsync(TimeSpan.FromSeconds(30));</c>, and then puts with <see cref="WriteOptions.Lease"/>.</summary>
+    /// <summary>
+    /// Grants a lease and keeps it alive: <c>await using var lease = await store.GrantLeaseAsync(TimeSpan.FromSeconds(30));</c>. Attach records to it with
+    /// <see cref="WriteOptions.Lease"/>.
+    /// </summary>
     /// <param name="store">The store.</param>
-    /// <param name="timeToLive">How long its records outlive this process; in [<see cref="StoreLimits.MinLeaseTimeToLive"/>, <see cref="StoreLimits.MaxLeaseTimeToLive"/>].</param>
-    /// <param name="cancellationToken">Ends the waiting. A lease that was made at that very moment ends after its time to live.</param>
+    /// <param name="timeToLive">
+    /// How long its records outlive this process; in [<see cref="StoreLimits.MinLeaseTimeToLive"/>, <see cref="StoreLimits.MaxLeaseTimeToLive"/>].
+    /// </param>
+    /// <param name="cancellationToken">Cancels the call. A lease that was granted anyway expires after its time to live.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="timeToLive"/> is out of range.</exception>
-    /// <exception cref="StoreException">The store refused the request, or could not take it.</exception>
-    /// <exception cref="NotSupportedException">This flavour of the store has no leases.</exception>
+    /// <exception cref="StoreException">The store was unavailable or refused the request.</exception>
+    /// <exception cref="NotSupportedException">This store implementation does not support leases.</exception>
     public static async Task<StoreLease> GrantLeaseAsync(this IStore store, TimeSpan timeToLive, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(timeToLive, StoreLimits.MinLeaseTimeToLive);
@@ -24,7 +29,7 @@ public static class LeaseExtensions
             var lives = true;
             if (source.LeaseClock.GetElapsedTime(sentAt) > timeToLive / 2)
             {
-                // An answer that took long says little of now.
+                // After a slow response the lease may be close to expiry, so renew it first.
                 sentAt = source.LeaseClock.GetTimestamp();
                 lives = await source.KeepLeaseAsync(lease, timeout: null, cancellationToken).ConfigureAwait(false);
             }
@@ -36,7 +41,7 @@ public static class LeaseExtensions
         }
     }
 
-    /// <summary>Makes a lease that somebody keeps alive with <see cref="KeepLeaseAsync"/>.</summary>
+    /// <summary>Grants a lease without automatic renewal. Keep it alive with <see cref="KeepLeaseAsync"/>.</summary>
     /// <inheritdoc cref="GrantLeaseAsync"/>
     public static ValueTask<LeaseId> MakeLeaseAsync(this IStore store, TimeSpan timeToLive, CancellationToken cancellationToken = default)
     {
@@ -45,22 +50,23 @@ public static class LeaseExtensions
         return SourceOf(store).MakeLeaseAsync(timeToLive, timeout: null, cancellationToken);
     }
 
-    /// <summary>Gives a keep-alive for a lease that was made elsewhere.</summary>
+    /// <summary>Sends a keep-alive for a lease that was granted elsewhere.</summary>
     /// <param name="store">The store.</param>
     /// <param name="lease">The lease.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>Whether the lease lives: for its whole time to live, counted from before this call.</returns>
-    /// <exception cref="StoreException">There was no answer in time.</exception>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>Whether the lease is alive. If so, it has its full time to live, counted from before this call.</returns>
+    /// <exception cref="StoreException">The call timed out.</exception>
     public static ValueTask<bool> KeepLeaseAsync(this IStore store, LeaseId lease, CancellationToken cancellationToken = default) =>
         SourceOf(store).KeepLeaseAsync(lease, timeout: null, cancellationToken);
 
-    /// <summary>Gives keep-alives of leases that were made elsewhere, up to <see cref="StoreLimits.MaxKeptLeases"/> with one request.</summary>
+    /// <summary>Sends keep-alives for leases that were granted elsewhere, up to <see cref="StoreLimits.MaxKeptLeases"/> per request.</summary>
     /// <param name="store">The store.</param>
     /// <param name="leases">The leases.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>For each whether it lives, as <see cref="KeepLeaseAsync"/> tells it; null where that could not be found out in time.</returns>
-    /// <exception cref="StoreException">There was no answer in time.</exception>
-    public static async ValueTask<ImmutableArray<bool?>> KeepLeasesAsync(this IStore store, IEnumerable<LeaseId> leases, CancellationToken cancellationToken = default)
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>For each lease, whether it is alive, as <see cref="KeepLeaseAsync"/> returns it; null if that could not be determined in time.</returns>
+    /// <exception cref="StoreException">The call timed out.</exception>
+    public static async ValueTask<ImmutableArray<bool?>> KeepLeasesAsync(
+        this IStore store, IEnumerable<LeaseId> leases, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(leases);
         var source = SourceOf(store);
@@ -73,12 +79,12 @@ public static class LeaseExtensions
         return lives.ToImmutable();
     }
 
-    /// <summary>Tells what belongs to a lease.</summary>
+    /// <summary>Returns the state and keys of a lease.</summary>
     /// <param name="store">The store.</param>
     /// <param name="lease">The lease.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>Null where it has ended.</returns>
-    /// <exception cref="StoreException">There was no answer in time.</exception>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>Null if the lease has ended.</returns>
+    /// <exception cref="StoreException">The call timed out.</exception>
     public static ValueTask<LeaseState?> FindLeaseAsync(this IStore store, LeaseId lease, CancellationToken cancellationToken = default) =>
         SourceOf(store).FindLeaseAsync(lease, timeout: null, cancellationToken);
 
@@ -90,12 +96,12 @@ public static class LeaseExtensions
     public static IAsyncEnumerable<ListedLease> ListLeasesAsync(this IStore store, CancellationToken cancellationToken = default) =>
         SourceOf(store).ScanLeasesAsync(cancellationToken);
 
-    /// <summary>Ends a lease that somebody else keeps.</summary>
+    /// <summary>Revokes a lease by its id, for example one that another process keeps alive.</summary>
     /// <param name="store">The store.</param>
     /// <param name="lease">The lease.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>False where it had ended before.</returns>
-    /// <exception cref="StoreException">The store could not take the request.</exception>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>False if the lease had already ended.</returns>
+    /// <exception cref="StoreException">The store was unavailable.</exception>
     public static ValueTask<bool> RevokeLeaseAsync(this IStore store, LeaseId lease, CancellationToken cancellationToken = default) =>
         SourceOf(store).EndLeaseAsync(lease, timeout: null, cancellationToken);
 
@@ -105,7 +111,8 @@ public static class LeaseExtensions
         return store as ILeaseSource ?? throw new NotSupportedException($"{store.GetType().Name} has no leases: it does not implement {nameof(ILeaseSource)}.");
     }
 
-    /// <summary>Nobody can say what became of a request for a lease: it may be asked for again, and what was made ends by itself.</summary>
+    /// <summary>Creates the exception for a lease request with an unknown outcome. The caller may retry, because an orphaned lease expires.</summary>
     internal static StoreException Unknown(WriteOutcome outcome) => new(
-        ErrorCode.Unavailable, "The store did not answer in time. A lease that was made all the same ends after its time to live.", isTransient: true, (outcome as WriteOutcome.Unknown)?.Cause);
+        ErrorCode.Unavailable, "The store did not answer in time. A lease that was made all the same ends after its time to live.", isTransient: true,
+        (outcome as WriteOutcome.Unknown)?.Cause);
 }

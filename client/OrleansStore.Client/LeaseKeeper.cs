@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Client;
 
-/// <summary>Gathers the keep-alives of leases that fall due at the same time, and sends them as one request. Safe for concurrent use.</summary>
+/// <summary>Batches the keep-alives of leases that are due at the same time into one request. Safe for concurrent use.</summary>
 /// <param name="source">Sends them.</param>
 internal sealed class LeaseKeeper(ILeaseSource source)
 {
@@ -22,7 +22,7 @@ internal sealed class LeaseKeeper(ILeaseSource source)
             _due.Add(waiter);
         }
 
-        // The first one sends for all, and does not end with its own caller.
+        // The first caller sends the batch. Its cancellation does not cancel the request.
         var sending = isFirst ? SendAsync() : Task.CompletedTask;
         var lives = await waiter.Answer.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
         await sending.ConfigureAwait(false);
@@ -43,7 +43,7 @@ internal sealed class LeaseKeeper(ILeaseSource source)
         await Task.WhenAll(parts.Select(part => SendAsync(part, part.Min(static waiter => waiter.Timeout)))).ConfigureAwait(false);
     }
 
-    /// <summary>Sends some keep-alives. Whatever becomes of them is told to those who wait, and to nobody else.</summary>
+    /// <summary>Sends a batch of keep-alives. Results and failures go to the waiters, so this task never throws.</summary>
     private async Task SendAsync(Waiter[] part, TimeSpan timeout)
     {
         var sent = AskAsync(part, timeout);
@@ -75,7 +75,7 @@ internal sealed class LeaseKeeper(ILeaseSource source)
         {
             Answer.SetException(reason);
 
-            // Its caller may have gone.
+            // Observe the exception, because the caller may have stopped waiting.
             _ = Answer.Task.Exception;
         }
     }

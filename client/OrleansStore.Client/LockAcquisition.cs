@@ -52,7 +52,9 @@ internal sealed class LockAcquisition(IStore store, StoreKey name, LockOptions o
         }
     }
 
-    /// <summary>Takes the lock or a place in its queue. The request itself is never cancelled, because only its answer tells what to release.</summary>
+    /// <summary>
+    /// Acquires the lock or joins its queue. The request itself is never cancelled, because only its response identifies the entry to release.
+    /// </summary>
     private async Task<LockPlace?> JoinAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();

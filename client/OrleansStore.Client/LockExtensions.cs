@@ -8,14 +8,25 @@ public static class LockExtensions
 {
     private static readonly LockOptions Default = new();
 
-    /// <summary>Takes a lock: <c>await using var l = await store.AcquireLockAsync("{order-17}");</c>, and then writes through <c>l.Store</c>.</summary>
+    /// <summary>
+    /// Acquires a lock: <c>await using var l = await store.AcquireLockAsync("{order-17}");</c>. Make protected writes through <c>l.Store</c>.
+    /// </summary>
     /// <param name="store">The store.</param>
-    /// <param name="name">The lock's name, at most <see cref="StoreLimits.MaxLockNameBytes"/> as UTF-8. Locks and records do not meet: <c>{order-17}</c> can be both.</param>
+    /// <param name="name">
+    /// The lock's name, at most <see cref="StoreLimits.MaxLockNameBytes"/> as UTF-8. Lock names are separate from keys, so <c>{order-17}</c> can be both.
+    /// </param>
     /// <param name="options">How to take it; null for a time to live of 30 s and waiting without limit.</param>
     /// <param name="cancellationToken">Ends the waiting. The call leaves the queue, or releases a lock that was just granted, which takes up to 2 s.</param>
-    /// <exception cref="StoreException">With <see cref="ErrorCode.LockHeld"/> where others hold it for longer than <see cref="LockOptions.Wait"/>; else the store refused the request, or could not take it.</exception>
-    /// <exception cref="NotSupportedException">This flavour of the store has no locks.</exception>
-    public static Task<StoreLock> AcquireLockAsync(this IStore store, string name, LockOptions? options = null, CancellationToken cancellationToken = default) =>
+    /// <exception cref="StoreException">
+    /// The lock was held for longer than <see cref="LockOptions.Wait"/> (<see cref="ErrorCode.LockHeld"/>), or the store was unavailable or refused the
+    /// request.
+    /// </exception>
+    /// <exception cref="NotSupportedException">This store implementation does not support locks.</exception>
+    public static Task<StoreLock> AcquireLockAsync(
+        this IStore store,
+        string name,
+        LockOptions? options = null,
+        CancellationToken cancellationToken = default) =>
         store.AcquireLockAsync(StoreKey.FromText(name), options, cancellationToken);
 
     /// <inheritdoc cref="AcquireLockAsync(IStore, string, LockOptions?, CancellationToken)"/>
@@ -41,15 +52,23 @@ public static class LockExtensions
     /// <param name="store">The store.</param>
     /// <param name="name">The lock's name.</param>
     /// <param name="options">How to take it; null for a time to live of 30 s and no waiting.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>The lock; null where others hold it for longer than <see cref="LockOptions.Wait"/>.</returns>
-    /// <exception cref="StoreException">The store refused the request, or could not take it.</exception>
-    /// <exception cref="NotSupportedException">This flavour of the store has no locks.</exception>
-    public static Task<StoreLock?> TryAcquireLockAsync(this IStore store, string name, LockOptions? options = null, CancellationToken cancellationToken = default) =>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>The lock; null if others hold it for longer than <see cref="LockOptions.Wait"/>.</returns>
+    /// <exception cref="StoreException">The store was unavailable or refused the request.</exception>
+    /// <exception cref="NotSupportedException">This store implementation does not support locks.</exception>
+    public static Task<StoreLock?> TryAcquireLockAsync(
+        this IStore store,
+        string name,
+        LockOptions? options = null,
+        CancellationToken cancellationToken = default) =>
         store.TryAcquireLockAsync(StoreKey.FromText(name), options, cancellationToken);
 
     /// <inheritdoc cref="TryAcquireLockAsync(IStore, string, LockOptions?, CancellationToken)"/>
-    public static async Task<StoreLock?> TryAcquireLockAsync(this IStore store, StoreKey name, LockOptions? options = null, CancellationToken cancellationToken = default)
+    public static async Task<StoreLock?> TryAcquireLockAsync(
+        this IStore store,
+        StoreKey name,
+        LockOptions? options = null,
+        CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(store);
         return await new LockAcquisition(store, name, options ?? Default, options?.Wait ?? TimeSpan.Zero).RunAsync(cancellationToken).ConfigureAwait(false);
@@ -111,23 +130,28 @@ public static class LockExtensions
         return SourceOf(store).ScanLocksAsync(bytes, cancellationToken);
     }
 
-    /// <summary>Returns who holds a lock.</summary>
+    /// <summary>Returns the holder of a lock.</summary>
     /// <param name="store">The store.</param>
     /// <param name="name">The lock's name.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>Null where nobody does.</returns>
-    /// <exception cref="StoreException">There was no answer in time.</exception>
-    public static ValueTask<LockInfo?> FindLockAsync(this IStore store, string name, CancellationToken cancellationToken = default) => store.FindLockAsync(StoreKey.FromText(name), cancellationToken);
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>Null if the lock is free.</returns>
+    /// <exception cref="StoreException">The call timed out.</exception>
+    public static ValueTask<LockInfo?> FindLockAsync(this IStore store, string name, CancellationToken cancellationToken = default) =>
+        store.FindLockAsync(StoreKey.FromText(name), cancellationToken);
 
     /// <inheritdoc cref="FindLockAsync(IStore, string, CancellationToken)"/>
     public static ValueTask<LockInfo?> FindLockAsync(this IStore store, StoreKey name, CancellationToken cancellationToken = default) =>
         SourceOf(store).FindLockAsync(name, timeout: null, cancellationToken);
 
-    /// <summary>The store with every write protected by a lock that somebody else keeps, such as the process that started this one: as <see cref="StoreLock.Store"/>.</summary>
+    /// <summary>
+    /// Returns a view that protects every write with a lock, like <see cref="StoreLock.Store"/>. Use it for a lock that is kept alive elsewhere, for example by
+    /// the parent process.
+    /// </summary>
     /// <param name="store">The store.</param>
     /// <param name="token">The lock's token.</param>
     /// <exception cref="ArgumentException"><paramref name="token"/> is not the token of a holder.</exception>
     public static IStore ProtectedBy(this IStore store, LockToken token) => new FencedStore(store, token, onLost: null);
 
-    internal static ILockSource SourceOf(IStore store) => store as ILockSource ?? throw new NotSupportedException($"{store.GetType().Name} has no locks: it does not implement {nameof(ILockSource)}.");
+    internal static ILockSource SourceOf(IStore store) =>
+        store as ILockSource ?? throw new NotSupportedException($"{store.GetType().Name} has no locks: it does not implement {nameof(ILockSource)}.");
 }

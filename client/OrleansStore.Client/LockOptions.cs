@@ -2,11 +2,14 @@ using System.Text;
 
 namespace OrleansStore.Client;
 
-/// <summary>How a lock is taken. Immutable.</summary>
+/// <summary>Options for acquiring a lock. Immutable.</summary>
 public sealed record LockOptions
 {
-    /// <summary>How long the lock outlives the last keep-alive of this process; the library sends three in that time. 30 s by default; in [<see cref="StoreLimits.MinLockTimeToLive"/>,
-    /// <see cref="StoreLimits.MaxLockTimeToLive"/>]. A shorter time frees the lock of a dead process sooner; a longer one lets its holder survive longer faults.</summary>
+    /// <summary>
+    /// How long the lock outlives the last keep-alive of this process; the library sends three in that time. 30 s by default; in
+    /// [<see cref="StoreLimits.MinLockTimeToLive"/>, <see cref="StoreLimits.MaxLockTimeToLive"/>]. A shorter time frees the lock of a dead process sooner; a
+    /// longer one lets its holder survive longer faults.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public TimeSpan TimeToLive
     {
@@ -32,8 +35,10 @@ public sealed record LockOptions
         }
     }
 
-    /// <summary>How many may hold the lock at a time: more than 1, the default, make it a semaphore. At most <see cref="StoreLimits.MaxLockPermits"/>. All callers name the same number: who names another
-    /// one never holds it together with them.</summary>
+    /// <summary>
+    /// The number of concurrent holders, from 1 (the default) to <see cref="StoreLimits.MaxLockPermits"/>. More than 1 makes the lock a semaphore. All callers
+    /// should pass the same number, because callers with different numbers never hold the lock together.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public int Permits
     {
@@ -46,7 +51,9 @@ public sealed record LockOptions
         }
     } = 1;
 
-    /// <summary>A text about this holder for those who ask who holds the lock, such as its address. At most <see cref="StoreLimits.MaxLockValueBytes"/> as UTF-8.</summary>
+    /// <summary>
+    /// A description of this holder that other callers can read, such as its address. At most <see cref="StoreLimits.MaxLockValueBytes"/> as UTF-8.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is too long.</exception>
     public string Value
     {

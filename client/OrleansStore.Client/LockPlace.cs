@@ -1,6 +1,6 @@
 namespace OrleansStore.Client;
 
-/// <summary>A place in the line for a lock.</summary>
-/// <param name="Token">What names it.</param>
-/// <param name="IsHeld">Whether who stands there holds the lock.</param>
+/// <summary>An entry in the wait queue of a lock.</summary>
+/// <param name="Token">The token that identifies the entry.</param>
+/// <param name="IsHeld">Whether the entry holds the lock.</param>
 public sealed record LockPlace(LockToken Token, bool IsHeld);

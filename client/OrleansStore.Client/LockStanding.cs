@@ -1,14 +1,14 @@
 namespace OrleansStore.Client;
 
-/// <summary>How somebody stands to a lock.</summary>
+/// <summary>The state of an entry in the wait queue of a lock.</summary>
 public enum LockStanding
 {
-    /// <summary>The place is gone.</summary>
+    /// <summary>The entry no longer exists.</summary>
     Lost = 1,
 
     /// <summary>Others hold the lock.</summary>
     Waiting = 2,
 
-    /// <summary>It holds the lock for the whole time to live, counted from before it asked.</summary>
+    /// <summary>The entry holds the lock for the full time to live, counted from before the request.</summary>
     Held = 3,
 }

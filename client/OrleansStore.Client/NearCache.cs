@@ -4,13 +4,16 @@ using OrleansStore.Client.Caches;
 
 namespace OrleansStore.Client;
 
-/// <summary>Answers reads from the memory of this process. A watch removes what changes, usually within milliseconds.</summary>
-/// <remarks>A cache is late by its nature, so it answers only eventual and bounded reads, and passes all others on. It also remembers that a key has no record. Safe for concurrent use; make one and keep it.</remarks>
+/// <summary>An in-process read cache. A watch invalidates changed keys, usually within milliseconds.</summary>
+/// <remarks>
+/// A cache can be stale, so it serves only eventual and bounded reads and passes all others to the store. It also caches the absence of a record. Safe for
+/// concurrent use; create one instance and reuse it.
+/// </remarks>
 public sealed class NearCache : IAsyncDisposable
 {
     private static readonly TimeSpan WatchAgainAfter = TimeSpan.FromSeconds(1);
 
-    // Half of a read's time, or this, goes to the leader. The rest is for the replica nearby, which answers without one.
+    // The leader gets half of a read's timeout, or this long if none is set. The rest is for the nearest replica, which needs no leader.
     private static readonly TimeSpan LeaderPatience = TimeSpan.FromSeconds(2);
 
     private readonly IStore _store;
@@ -47,10 +50,10 @@ public sealed class NearCache : IAsyncDisposable
     /// </remarks>
     public StoreException? WatchFailure { get; private set; }
 
-    /// <summary>Makes a cache and waits until its watch has begun.</summary>
+    /// <summary>Creates a cache and waits until its watch has started.</summary>
     /// <param name="store">The store, keyspace or namespace. Dispose of the cache before it.</param>
-    /// <param name="options">What is kept; null for the defaults.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <param name="options">The cache settings; null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ArgumentException">An option is out of its range.</exception>
     /// <exception cref="StoreException">The watch did not begin.</exception>
     public static async ValueTask<NearCache> OpenAsync(IStore store, NearCacheOptions? options = null, CancellationToken cancellationToken = default)
@@ -76,12 +79,14 @@ public sealed class NearCache : IAsyncDisposable
     [OverloadResolutionPriority(-1)]
     public static ValueTask<NearCache> OpenAsync(IStore store, CancellationToken cancellationToken) => OpenAsync(store, options: null, cancellationToken);
 
-    /// <summary>Reads a record. Callers who miss the same key at the same time share one request.</summary>
+    /// <summary>Reads a record. Concurrent misses of the same key share one request.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="options">Null for an eventual read. A bounded one keeps its bound whatever the watch does: the age counts from when the leader was asked.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>Null where there is no record. Callers share the value, and must not change it.</returns>
-    /// <exception cref="StoreException">The store had to be asked, and did not answer in time.</exception>
+    /// <param name="options">
+    /// Null for an eventual read. A bounded read keeps its bound even if the watch fails, because the age counts from the request to the leader.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>The record, or null if it does not exist. Callers share the value and must not modify it.</returns>
+    /// <exception cref="StoreException">The key was not cached, and the store did not respond in time.</exception>
     public async ValueTask<StoreItem?> GetAsync(StoreKey key, ReadOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= ReadOptions.Eventual;
@@ -104,14 +109,14 @@ public sealed class NearCache : IAsyncDisposable
         }
         catch (Exception reason) when (reason is TimeoutException or StoreException { IsTransient: true })
         {
-            // No leader answers. The read below needs none, and fails in its turn if nobody does.
+            // The leader is unreachable. The read below needs no leader, and fails only if no replica responds.
         }
 
         Interlocked.Increment(ref _misses);
         return await _store.GetAsync(key, options with { Timeout = options.Timeout / 2 }, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Forgets a key at once. Call it after a write that the next read must see.</summary>
+    /// <summary>Removes a key from the cache at once. Call it after a write that the next read must see.</summary>
     public void Invalidate(StoreKey key) => _table.Remove(key);
 
     /// <summary>Ends the watch and empties the cache. Later reads go to the store.</summary>
@@ -130,17 +135,19 @@ public sealed class NearCache : IAsyncDisposable
     {
         { Revision: not null } or { Seen: not null } => null,
         { Consistency: ReadConsistency.Eventual } => _options.MaxAge,
-        { Consistency: ReadConsistency.Bounded } => TimeSpan.FromTicks(Math.Min(_options.MaxAge.Ticks, (options.MaxStaleness ?? ReadOptions.DefaultStaleness).Ticks)),
+        { Consistency: ReadConsistency.Bounded } =>
+            TimeSpan.FromTicks(Math.Min(_options.MaxAge.Ticks, (options.MaxStaleness ?? ReadOptions.DefaultStaleness).Ticks)),
         _ => null,
     };
 
-    // Linearizable: a replica that lags could show what the watch has already told as changed, and no later event would remove it.
+    // The read is linearizable because a lagging replica could return a value that the watch has already invalidated. No later event would remove it.
     private async Task FillAsync(CacheTable.Entry entry, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var (isRead, item) = (false, (StoreItem?)null);
         try
         {
-            item = await _store.GetAsync(entry.Key, new ReadOptions { Consistency = ReadConsistency.Linearizable, Timeout = timeout }, cancellationToken).ConfigureAwait(false);
+            item = await _store.GetAsync(entry.Key, new ReadOptions { Consistency = ReadConsistency.Linearizable, Timeout = timeout }, cancellationToken)
+                .ConfigureAwait(false);
             isRead = true;
         }
         finally

@@ -1,12 +1,16 @@
 namespace OrleansStore.Client;
 
-/// <summary>How the outcome of a write is asked for. Immutable.</summary>
+/// <summary>Options for querying the outcome of a write. Immutable.</summary>
 public sealed record OutcomeOptions : CallOptions
 {
-    /// <summary>When the first copy of the write was sent, by a clock within a minute of the store's; null if that is not known. Only for ids of the caller's own
-    /// (<see cref="WriteOptions.IdempotencyKey"/>).</summary>
-    /// <remarks>A bucket forgets such an id after some time (10 minutes unless the store is configured otherwise). With this it can tell an id that never came from one that it forgot; without,
-    /// the answer for an id that it does not know is <see cref="OutcomeStatus.Expired"/> as soon as it has forgotten any.</remarks>
+    /// <summary>
+    /// When the write was first sent, by a clock within a minute of the store's; null if unknown. It applies only to caller-supplied ids
+    /// (<see cref="WriteOptions.IdempotencyKey"/>).
+    /// </summary>
+    /// <remarks>
+    /// A bucket forgets such an id after some time, 10 minutes by default. This time lets the bucket distinguish an id that never arrived from one that it has
+    /// forgotten. Without it, an unknown id is reported as <see cref="OutcomeStatus.Expired"/> once the bucket has forgotten any id.
+    /// </remarks>
     /// <exception cref="ArgumentOutOfRangeException">The value is before 1970.</exception>
     public DateTimeOffset? FirstSent
     {
@@ -22,7 +26,7 @@ public sealed record OutcomeOptions : CallOptions
         }
     }
 
-    /// <summary>The keyspace of the key, where the write named one (<see cref="Operation.In"/>); null for that of the store.</summary>
+    /// <summary>The keyspace of the key, if the write named one (<see cref="Operation.In"/>); null for the client's keyspace.</summary>
     public string? Keyspace { get; init; }
 
     /// <summary><see cref="FirstSent"/> as the store takes it.</summary>

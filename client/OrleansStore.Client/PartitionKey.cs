@@ -2,8 +2,14 @@ using System.Text;
 
 namespace OrleansStore.Client;
 
-/// <summary>What is hashed of a key that contains <c>{x}</c>: keys with one partition key share a bucket, and so can be in one transaction.</summary>
-/// <remarks>Keys made here are <c>{x}</c> and what follows. The store takes the first opening brace and the next closing one, so the partition key itself holds no closing brace.</remarks>
+/// <summary>
+/// The part <c>{x}</c> of a key, which is hashed in place of the whole key. Keys with the same partition key share a bucket, so a transaction over them needs
+/// only that bucket.
+/// </summary>
+/// <remarks>
+/// The keys that this class creates start with <c>{x}</c>. The store uses the text between the first opening brace and the next closing brace, so a partition
+/// key cannot contain a closing brace.
+/// </remarks>
 public sealed class PartitionKey
 {
     private readonly byte[] _prefix;
@@ -26,7 +32,7 @@ public sealed class PartitionKey
         _prefix = [(byte)'{', .. bytes, (byte)'}'];
     }
 
-    /// <summary>The partition key in braces: what all its keys begin with, for scans.</summary>
+    /// <summary>The partition key in braces. Use it as the prefix of a scan.</summary>
     public ReadOnlyMemory<byte> Prefix => _prefix;
 
     /// <summary>Creates a partition key from the UTF-8 bytes of a text.</summary>
@@ -34,12 +40,12 @@ public sealed class PartitionKey
     public static PartitionKey FromText(string text) => new(Encoding.UTF8.GetBytes(text));
 
     /// <summary>A key of this partition: <c>{x}</c> and the UTF-8 bytes of a text.</summary>
-    /// <param name="rest">What follows; may be empty.</param>
+    /// <param name="rest">The rest of the key; may be empty.</param>
     /// <exception cref="ArgumentException">The key is too long.</exception>
     public StoreKey Key(string rest) => Key(Encoding.UTF8.GetBytes(rest));
 
     /// <summary>A key of this partition: <c>{x}</c> and these bytes.</summary>
-    /// <param name="rest">What follows; may be empty. Copied.</param>
+    /// <param name="rest">The rest of the key; may be empty. The bytes are copied.</param>
     /// <exception cref="ArgumentException">The key is too long.</exception>
     public StoreKey Key(ReadOnlySpan<byte> rest) => new(NamespaceId.Default, (byte[])[.. _prefix, .. rest]);
 }

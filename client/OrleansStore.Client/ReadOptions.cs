@@ -1,29 +1,34 @@
 namespace OrleansStore.Client;
 
-/// <summary>How a record is read. Immutable.</summary>
+/// <summary>Options for reading a record. Immutable.</summary>
 public sealed record ReadOptions : CallOptions
 {
     internal static readonly ReadOptions Default = new();
 
-    /// <summary>How old bounded reads may be that do not say so themselves.</summary>
+    /// <summary>The staleness bound of bounded reads that specify none.</summary>
     internal static readonly TimeSpan DefaultStaleness = TimeSpan.FromSeconds(5);
 
-    /// <summary>An eventual read with the default deadline: answered by the replica at hand, also while its datacenter is cut off.</summary>
+    /// <summary>An eventual read with the default timeout. The local replica serves it, even while its datacenter is partitioned from the others.</summary>
     public static readonly ReadOptions Eventual = new() { Consistency = ReadConsistency.Eventual };
 
-    /// <summary>The revision of the record's bucket after which it is shown, as answers name it; null for the record as it is. Linearizable reads only.</summary>
+    /// <summary>
+    /// The bucket revision to read the record at, as returned by an earlier call; null for the current state. It requires a linearizable read.
+    /// </summary>
     public Revision? Revision { get; init; }
 
-    /// <summary>What the read may miss. Default <see cref="ReadConsistency.Linearizable"/>.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The value is none of the enumeration.</exception>
+    /// <summary>The consistency level. The default is <see cref="ReadConsistency.Linearizable"/>.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is not a member of the enumeration.</exception>
     public ReadConsistency Consistency
     {
         get => GivenConsistency ?? (MaxStaleness is null ? ReadConsistency.Linearizable : ReadConsistency.Bounded);
         init => GivenConsistency = Enum.IsDefined(value) ? value : throw new ArgumentOutOfRangeException(nameof(Consistency), value, "Unknown consistency.");
     }
 
-    /// <summary>How old the read may be, in [1 ms, <see cref="StoreLimits.MaxStaleness"/>]: it sees every write that was answered so long before it began, and is answered nearby where that can be. It makes the read
-    /// <see cref="ReadConsistency.Bounded"/> unless <see cref="Consistency"/> says otherwise; bounded ones without it may be 5 s old.</summary>
+    /// <summary>
+    /// The staleness bound, from 1 ms to <see cref="StoreLimits.MaxStaleness"/>. The read sees every write that was acknowledged at least this long before it
+    /// began, and a nearby replica serves it if possible. Setting this makes the read <see cref="ReadConsistency.Bounded"/> unless <see cref="Consistency"/> is
+    /// set. The default bound of a bounded read is 5 s.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public TimeSpan? MaxStaleness
     {
@@ -36,6 +41,6 @@ public sealed record ReadOptions : CallOptions
         }
     }
 
-    /// <summary>What the caller has set; null for nothing.</summary>
+    /// <summary>The level that the caller set explicitly; null if none.</summary>
     internal ReadConsistency? GivenConsistency { get; init; }
 }

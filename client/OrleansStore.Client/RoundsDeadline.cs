@@ -2,15 +2,15 @@ using System.Diagnostics;
 
 namespace OrleansStore.Client;
 
-/// <summary>The deadline that all rounds of a read, compute and write share. Begins when it is made.</summary>
+/// <summary>The deadline that all rounds of a read-modify-write loop share. The time starts at construction.</summary>
 /// <param name="timeout">How long all rounds may take; null for no bound.</param>
-/// <param name="message">What the exception says when the time has passed between two rounds.</param>
+/// <param name="message">The message of the exception that is thrown if the deadline passes between two rounds.</param>
 internal sealed class RoundsDeadline(TimeSpan? timeout, string message)
 {
     private readonly long _started = Stopwatch.GetTimestamp();
 
-    /// <summary>What is left; null where there is no bound.</summary>
-    /// <exception cref="StoreException">Nothing is left.</exception>
+    /// <summary>Returns the remaining time; null if there is no deadline.</summary>
+    /// <exception cref="StoreException">The deadline has passed.</exception>
     public TimeSpan? Remaining()
     {
         if (timeout is not { } whole)

@@ -2,25 +2,32 @@ using System.Text;
 
 namespace OrleansStore.Client;
 
-/// <summary>Which records a scan reads, and how. The deadline is that of each page. Immutable. The bytes are not copied: nobody may change them before the scan has ended.</summary>
+/// <summary>
+/// The range and options of a scan. The timeout applies to each page. Immutable. The bytes are not copied, so do not modify them until the scan ends.
+/// </summary>
 public sealed record ScanOptions : CallOptions
 {
-    /// <summary>How many records a page has unless something else is asked for.</summary>
+    /// <summary>The default number of records per page.</summary>
     public const int DefaultPageSize = 256;
 
     /// <summary>Only keys that begin with these bytes; empty for all. At most <see cref="StoreLimits.MaxKeyBytes"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is too long.</exception>
     public ReadOnlyMemory<byte> Prefix { get; init => field = Checked(value, StoreLimits.MaxKeyBytes, nameof(Prefix)); }
 
-    /// <summary>Only keys from here on, inclusive; empty for no bound. At most <see cref="StoreLimits.MaxKeyBytes"/> and one more: what follows the longest key.</summary>
+    /// <summary>
+    /// The inclusive start; empty for no bound. It can be one byte longer than <see cref="StoreLimits.MaxKeyBytes"/>, to name the successor of the longest key.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is too long.</exception>
     public ReadOnlyMemory<byte> Start { get; init => field = Checked(value, StoreLimits.MaxKeyBytes + 1, nameof(Start)); }
 
-    /// <summary>Only keys before this, exclusive; empty for no bound. At most as long as <see cref="Start"/>.</summary>
+    /// <summary>The exclusive end; empty for no bound. It has the same length limit as <see cref="Start"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is too long.</exception>
     public ReadOnlyMemory<byte> End { get; init => field = Checked(value, StoreLimits.MaxKeyBytes + 1, nameof(End)); }
 
-    /// <summary>The most records per request, in [1, <see cref="ScanRequest.MaxLimit"/>]. A page holds at most <see cref="ScanRequest.MaxPageBytes"/>, whatever this is.</summary>
+    /// <summary>
+    /// The maximum number of records per request, in [1, <see cref="ScanRequest.MaxLimit"/>]. A page holds at most <see cref="ScanRequest.MaxPageBytes"/>,
+    /// whatever this is.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public int PageSize
     {
@@ -36,16 +43,22 @@ public sealed record ScanOptions : CallOptions
     /// <summary>Whether values come with the records. Default true.</summary>
     public bool IncludeValues { get; init; } = true;
 
-    /// <summary>What the scan may miss. Default <see cref="ReadConsistency.Linearizable"/>; the others are answered by the replicas at hand, also where a majority of datacenters is lost.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The value is none of the enumeration.</exception>
+    /// <summary>
+    /// The consistency level. The default is <see cref="ReadConsistency.Linearizable"/>. With the other levels the local replicas serve the scan; an eventual
+    /// or uncommitted scan works even if a majority of the datacenters is lost.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is not a member of the enumeration.</exception>
     public ReadConsistency Consistency
     {
         get => GivenConsistency ?? (MaxStaleness is null ? ReadConsistency.Linearizable : ReadConsistency.Bounded);
         init => GivenConsistency = Enum.IsDefined(value) ? value : throw new ArgumentOutOfRangeException(nameof(Consistency), value, "Unknown consistency.");
     }
 
-    /// <summary>How old the scan may be, in [1 ms, <see cref="StoreLimits.MaxStaleness"/>]: it sees every write that was answered so long before it began, and is answered nearby where that can be. It makes the scan
-    /// <see cref="ReadConsistency.Bounded"/> unless <see cref="Consistency"/> says otherwise; bounded ones without it may be 5 s old.</summary>
+    /// <summary>
+    /// The staleness bound, from 1 ms to <see cref="StoreLimits.MaxStaleness"/>. The scan sees every write that was acknowledged at least this long before it
+    /// began, and nearby replicas serve it if possible. Setting this makes the scan <see cref="ReadConsistency.Bounded"/> unless <see cref="Consistency"/> is
+    /// set. The default bound of a bounded scan is 5 s.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public TimeSpan? MaxStaleness
     {
@@ -58,17 +71,20 @@ public sealed record ScanOptions : CallOptions
         }
     }
 
-    /// <summary>What the caller has set; null for nothing.</summary>
+    /// <summary>The level that the caller set explicitly; null if none.</summary>
     internal ReadConsistency? GivenConsistency { get; init; }
 
-    /// <summary>The time at which the records are shown, the same on all pages; null for the records as they are. Linearizable scans only.</summary>
-    /// <remarks>Where a page is the first to show a time that is just over, it waits until no clock of the store is behind it: a second at most.</remarks>
+    /// <summary>The time to read the records at, on all pages; null for the current state. It requires a linearizable scan.</summary>
+    /// <remarks>If the time is very recent, the first page waits until all clocks of the store have passed it. This takes at most a second.</remarks>
     public DateTimeOffset? At { get; init; }
 
-    /// <summary>The revision after which the records are shown, the same on all pages; null for the records as they are. All keys must share a bucket, because the prefix names their partition key.</summary>
+    /// <summary>
+    /// The revision to read the records at, on all pages; null for the current state. The prefix must contain the partition key, so that all keys are in one
+    /// bucket.
+    /// </summary>
     public Revision? Revision { get; init; }
 
-    /// <summary>Whether the records are read that have been deleted since <see cref="At"/> and are not there now, each as it was when it was deleted.</summary>
+    /// <summary>Whether to return only the records that were deleted since <see cref="At"/> and do not exist now, each as it was at its deletion.</summary>
     public bool OnlyDeleted { get; init; }
 
     /// <summary>Lets a scan with <see cref="OnlyDeleted"/> continue if a bucket's history begins after <see cref="At"/>.</summary>
@@ -76,7 +92,7 @@ public sealed record ScanOptions : CallOptions
     public Action<HistoryGap>? OnHistoryGap { get; init; }
 
     /// <summary>The moment that the options name.</summary>
-    /// <exception cref="ArgumentException">They name none, or several.</exception>
+    /// <exception cref="ArgumentException">The combination of time, revision and deleted records is invalid.</exception>
     internal ReadMoment Moment => (At, Revision, OnlyDeleted) switch
     {
         (null, null, false) => default,
@@ -86,8 +102,10 @@ public sealed record ScanOptions : CallOptions
         _ => throw new ArgumentException("A scan shows a time or a revision, and what was deleted since a time."),
     };
 
-    /// <summary>Told by a scan with <see cref="ReadConsistency.Uncommitted"/>, before the records of a page, how many buckets it lacks because no datacenter that has them can be reached. Null for nobody; every
-    /// other scan fails there, as does this one over grains.</summary>
+    /// <summary>
+    /// In a scan with <see cref="ReadConsistency.Uncommitted"/>, receives the number of buckets that a page lacks because none of their datacenters is
+    /// reachable. It is called before the records of the page, and may be null. Scans with other levels, and scans through the Orleans client, fail instead.
+    /// </summary>
     public Action<int>? OnLostBuckets { get; init; }
 
     /// <summary>Whether the scan has a callback. If so, it must continue on the caller's scheduler after each page.</summary>

@@ -2,25 +2,27 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Client;
 
-/// <summary>What a step of a transaction read or computed. Immutable; the default value is that of a put or delete.</summary>
+/// <summary>The data that a transaction step read or computed. Immutable. Puts and deletes return the default value.</summary>
 public readonly record struct StepOutcome
 {
     private readonly ImmutableArray<StoreItem> _items;
 
-    /// <summary>What a step read, in key order; empty where there was nothing.</summary>
+    /// <summary>The records that the step read, in key order; empty if there were none.</summary>
     public ImmutableArray<StoreItem> Items
     {
         get => _items.IsDefault ? [] : _items;
         init => _items = value;
     }
 
-    /// <summary>What came of an increment, or how many records were counted; null for other steps.</summary>
+    /// <summary>The result of an increment, or the number of records counted; null for other steps.</summary>
     public long? Number { get; init; }
 
-    /// <summary>Whether there was more than is here: the limit of the step was reached, or that of the answer.</summary>
+    /// <summary>Whether more records remain because the limit of the step or of the response was reached.</summary>
     public bool HasMore { get; init; }
 
-    /// <summary>Whether the store can no longer tell what was read: the write was sent again, and the records have changed too often since the first copy.</summary>
+    /// <summary>
+    /// Whether the records that were read are no longer available. This happens on a retry if the history no longer reaches back to the first attempt.
+    /// </summary>
     public bool IsCompacted { get; init; }
 
     /// <summary>Compares all members, the items one by one.</summary>

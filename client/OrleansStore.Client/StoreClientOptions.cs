@@ -1,68 +1,104 @@
 namespace OrleansStore.Client;
 
-/// <summary>Where the store is and how it is called over HTTP. Checked as a whole, with <see cref="FindErrors"/>, before it is used.</summary>
+/// <summary>The endpoints and settings of the HTTP client. They are validated together by <see cref="FindErrors"/> before use.</summary>
 public sealed class StoreClientOptions
 {
-    /// <summary>The HTTP addresses of the datacenters, the nearest first: unless <see cref="Selection"/> says otherwise, an address is used as long as it serves, and those after it only while it does not. At least one, each once:
-    /// <c>http</c> or <c>https</c>, without path, query and user.</summary>
+    /// <summary>
+    /// The HTTP addresses of the datacenters, the nearest first. Unless <see cref="Selection"/> is changed, the client uses the first healthy address. At least
+    /// one is required. Each must be a distinct <c>http</c> or <c>https</c> address without path, query or user.
+    /// </summary>
     public IList<Uri> Endpoints { get; init; } = [];
 
-    /// <summary>Whether the client finds the other datacenters by itself, and keeps them up to date. Default true: the address of one datacenter is enough, as long as that one serves when the client starts.</summary>
-    /// <remarks>Once a minute, while there are requests, it asks the store where clients reach its datacenters. An address is used only if that datacenter answers there; it stands behind <see cref="Endpoints"/>. False where requests must go to
-    /// the given addresses only.</remarks>
+    /// <summary>
+    /// Whether the client discovers the other datacenters and keeps their addresses up to date. The default is true. One address is then enough, provided that
+    /// its datacenter is up when the client starts.
+    /// </summary>
+    /// <remarks>
+    /// While there are requests, the client fetches the datacenters' addresses from the store once a minute. It uses an address only if the expected datacenter
+    /// responds there, and ranks it after <see cref="Endpoints"/>. Set this to false if requests must go to the configured addresses only.
+    /// </remarks>
     public bool LearnsEndpoints { get; set; } = true;
 
     /// <summary>Which endpoint a request goes to first. Default <see cref="EndpointSelection.Ordered"/>.</summary>
     public EndpointSelection Selection { get; set; } = EndpointSelection.Ordered;
 
-    /// <summary>How long a call may take with all its retries, in [1 ms, 60 s]. Default 5 s. Shorter than a fail-over of the store (about 2 s), writes end as unknown during one.</summary>
+    /// <summary>
+    /// The timeout of a call including all retries, in [1 ms, 60 s]. Default 5 s. If it is shorter than a failover of the store (about 2 s), writes during a
+    /// failover return an unknown outcome.
+    /// </summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long one endpoint is waited for before the same request goes to another, in [1 ms, 60 s]. Default 2 s. Short values move requests away from a slow endpoint, and repeat
-    /// them where only the store is slow. Once every endpoint was too slow it doubles: what is large or far away arrives at last.</summary>
+    /// <summary>
+    /// How long to wait for one endpoint before the request goes to another, in [1 ms, 60 s]. Default 2 s. A short value moves requests away from a slow
+    /// endpoint, but causes needless retries if the store itself is slow. The timeout doubles after every endpoint has exceeded it, so that large or distant
+    /// requests eventually complete.
+    /// </summary>
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a connection is tried for, in [1 ms, 60 s]. Default 1 s. An address that swallows packets costs each call that tries it this long.</summary>
+    /// <summary>
+    /// The timeout for opening a connection, in [1 ms, 60 s]. Default 1 s. An address that drops packets delays each call that tries it by this long.
+    /// </summary>
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The first pause between two copies of a request, in [1 ms, <see cref="MaxBackoff"/>]; it doubles from one to the next. Half of each pause is random. Default 20 ms.</summary>
+    /// <summary>
+    /// The first delay between two attempts, from 1 ms to <see cref="MaxBackoff"/>. It doubles with each retry, and half of each delay is random. Default 20
+    /// ms.
+    /// </summary>
     public TimeSpan InitialBackoff { get; set; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The longest pause between two copies of a request, in [1 ms, 60 s]. Default 500 ms. What a server asks for in <c>Retry-After</c> is honoured beyond it.</summary>
+    /// <summary>
+    /// The longest delay between two attempts, in [1 ms, 60 s]. Default 500 ms. A server's <c>Retry-After</c> is honored even if it is longer.
+    /// </summary>
     public TimeSpan MaxBackoff { get; set; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How long an endpoint that failed is not used at first, in [1 ms, <see cref="MaxEndpointRest"/>]; it doubles with each failed probe. Default 200 ms.</summary>
+    /// <summary>
+    /// How long a failed endpoint is skipped at first, from 1 ms to <see cref="MaxEndpointRest"/>. It doubles with each failed probe. Default 200 ms.
+    /// </summary>
     public TimeSpan EndpointRest { get; set; } = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How long an endpoint that fails is not used, at most, in [1 ms, 1 h]. Default 10 s, so the nearest endpoint is used again within that time after it came back.</summary>
+    /// <summary>
+    /// The longest time that a failing endpoint is skipped, in [1 ms, 1 h]. Default 10 s. The nearest endpoint is used again within this time after it
+    /// recovers.
+    /// </summary>
     public TimeSpan MaxEndpointRest { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How many requests in a row an endpoint must fail by time-out or as unavailable before it is left alone, in [1, 1,000]. A refused or broken connection counts as that many.
-    /// Default 5.</summary>
+    /// <summary>
+    /// The number of consecutive timeouts or "unavailable" responses after which an endpoint is skipped, in [1, 1,000]. A refused or broken connection has this
+    /// effect at once. Default 5.
+    /// </summary>
     public int FailuresBeforeRest { get; set; } = 5;
 
-    /// <summary>The most connections per endpoint, in [1, 65,535]. Default 256. A connection carries one request at a time, so this bounds what is under way; further calls wait for one.</summary>
+    /// <summary>
+    /// The maximum number of connections per endpoint, in [1, 65,535]. Default 256. A connection carries one request at a time, so this limits the requests in
+    /// flight. Further calls wait for a connection.
+    /// </summary>
     public int MaxConnectionsPerEndpoint { get; set; } = 256;
 
     /// <summary>How long a connection is used, at least 1 s. Default 10 minutes, so a change of an address in DNS takes effect within that time.</summary>
     public TimeSpan ConnectionLifetime { get; set; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>The most bytes of an answer that are taken into memory, in [64 KiB, 1 GiB]. Default 32 MiB; a page of a scan stays below 16 MiB. A read whose answer is longer
-    /// fails, with <see cref="ErrorCode.ValueTooLarge"/>.</summary>
+    /// <summary>
+    /// The maximum size of a buffered response, in [64 KiB, 1 GiB]. Default 32 MiB; a page of a scan stays below 16 MiB. A read with a longer response fails
+    /// with <see cref="ErrorCode.ValueTooLarge"/>.
+    /// </summary>
     public int MaxAnswerBytes { get; set; } = 32 * 1024 * 1024;
 
     /// <summary>Changes the handler before it is used: client certificates, proxies. It must not turn on redirects or retries. Null for no change.</summary>
     public Action<SocketsHttpHandler>? ConfigureHandler { get; set; }
 
-    /// <summary>Headers that go with every request, as a proxy in front of the store may ask for: <c>Authorization</c>, for example. Those of the store itself cannot be replaced. Empty by default.</summary>
+    /// <summary>
+    /// Headers that are sent with every request, such as <c>Authorization</c> for a proxy in front of the store. The store's own headers cannot be replaced.
+    /// Empty by default.
+    /// </summary>
     public IDictionary<string, string> Headers { get; init; } = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Options with these endpoints, and defaults for the rest.</summary>
-    /// <param name="endpoints">The addresses, the nearest first. What is no address <see cref="FindErrors"/> tells.</param>
-    public static StoreClientOptions For(params IEnumerable<string> endpoints) => new() { Endpoints = [.. endpoints.Select(text => new Uri(text, UriKind.RelativeOrAbsolute))] };
+    /// <param name="endpoints">The addresses, the nearest first. <see cref="FindErrors"/> reports invalid ones.</param>
+    public static StoreClientOptions For(params IEnumerable<string> endpoints) =>
+        new() { Endpoints = [.. endpoints.Select(text => new Uri(text, UriKind.RelativeOrAbsolute))] };
 
-    /// <summary>Checks everything.</summary>
-    /// <returns>One sentence per mistake, with the value at fault; empty if there is none.</returns>
+    /// <summary>Validates all options.</summary>
+    /// <returns>One sentence per error, with the invalid value; empty if the options are valid.</returns>
     public IReadOnlyList<string> FindErrors()
     {
         List<string> errors = [];

@@ -16,10 +16,13 @@ public static class StoreExtensions
         return new TransactionBuilder(store);
     }
 
-    /// <summary>Begins a session: reads through it are answered by the nearest replica, and show what was written and read through it before.</summary>
+    /// <summary>Starts a session. The nearest replica serves its reads, and they reflect all earlier writes and reads of the session.</summary>
     /// <param name="store">The store.</param>
-    /// <param name="after">The text of another session's <see cref="StoreSession.Position"/>, or of the header <c>OrleansStore-Position</c>, to see as much as that; null to begin with nothing.</param>
-    /// <exception cref="ArgumentException"><paramref name="after"/> is no position, or not all of one.</exception>
+    /// <param name="after">
+    /// A position to continue from: the text of another session's <see cref="StoreSession.Position"/>, or the header <c>OrleansStore-Position</c>. Null starts
+    /// an empty session.
+    /// </param>
+    /// <exception cref="ArgumentException"><paramref name="after"/> is not a valid position or is truncated.</exception>
     public static StoreSession StartSession(this IStore store, string? after = null)
     {
         ArgumentNullException.ThrowIfNull(store);
@@ -29,19 +32,27 @@ public static class StoreExtensions
             : throw new ArgumentException("This is no position of a store, or a part of it is missing.", nameof(after));
     }
 
-    /// <summary>Adds to the number that a record holds as decimal text; a missing record counts as 0. <see cref="WriteOutcome.Applied.Number"/> is the sum.</summary>
+    /// <summary>
+    /// Adds to the number that a record holds as decimal text; a missing record counts as 0. <see cref="WriteOutcome.Applied.Number"/> is the sum.
+    /// </summary>
     /// <param name="store">The store.</param>
     /// <param name="key">The key.</param>
-    /// <param name="by">What to add.</param>
+    /// <param name="by">The amount to add.</param>
     /// <param name="min">The lowest sum allowed.</param>
     /// <param name="max">The highest sum allowed.</param>
     /// <param name="options">Request id and deadline; null for a new id and the default deadline.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the write.</param>
-    /// <returns>As for <see cref="IStore.CommitAsync"/>; <see cref="WriteOutcome.PreconditionFailed"/> with <see cref="ErrorCode.OutOfRange"/> where the sum would leave the bounds.</returns>
+    /// <param name="cancellationToken">Stops waiting for the result. The write may still take effect.</param>
+    /// <returns>
+    /// As for <see cref="IStore.CommitAsync"/>. If the sum would be out of bounds, <see cref="WriteOutcome.PreconditionFailed"/> with
+    /// <see cref="ErrorCode.OutOfRange"/>.
+    /// </returns>
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
-    /// <exception cref="StoreException">As for <see cref="IStore.CommitAsync"/>; <see cref="ErrorCode.NotANumber"/> where the record holds something else.</exception>
+    /// <exception cref="StoreException">
+    /// As for <see cref="IStore.CommitAsync"/>; <see cref="ErrorCode.NotANumber"/> if the record does not hold a number.
+    /// </exception>
     public static ValueTask<WriteOutcome> IncrementAsync(
-        this IStore store, StoreKey key, long by = 1, long min = long.MinValue, long max = long.MaxValue, WriteOptions? options = null, CancellationToken cancellationToken = default)
+        this IStore store, StoreKey key, long by = 1, long min = long.MinValue, long max = long.MaxValue, WriteOptions? options = null,
+        CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(store);
         return store.CommitAsync(Transaction.Of(Operation.Increment(key, by, min, max)), options, cancellationToken);
@@ -57,7 +68,7 @@ public static class StoreExtensions
     public static ValueTask<WriteOutcome> IncrementAsync(this IStore store, StoreKey key, long by, CancellationToken cancellationToken) =>
         store.IncrementAsync(key, by, options: null, cancellationToken: cancellationToken);
 
-    /// <summary>Puts a text under the key of a text, both as UTF-8.</summary>
+    /// <summary>Puts a text value under a text key, both as UTF-8.</summary>
     /// <inheritdoc cref="IStore.PutAsync"/>
     public static ValueTask<WriteOutcome> PutTextAsync(
         this IStore store,
@@ -67,9 +78,9 @@ public static class StoreExtensions
         WriteOptions? options = null,
         CancellationToken cancellationToken = default) => store.PutAsync(key, value, condition, options, cancellationToken);
 
-    /// <summary>Reads the value under the key of a text, both as UTF-8.</summary>
+    /// <summary>Reads the text value of a text key, both as UTF-8.</summary>
     /// <inheritdoc cref="IStore.GetAsync"/>
-    /// <returns>The value; null where the key has no record.</returns>
+    /// <returns>The value; null if the key has no record.</returns>
     public static async ValueTask<string?> GetTextAsync(
         this IStore store, string key, ReadOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -90,14 +101,14 @@ public static class StoreExtensions
     /// <summary>Returns a view of the store whose values are JSON. Property names are read without regard to case.</summary>
     /// <typeparam name="T">The type of the values.</typeparam>
     /// <param name="store">The store.</param>
-    /// <param name="typeInfo">How they are written and read, from a source-generated context.</param>
+    /// <param name="typeInfo">The type information from a source-generated context.</param>
     public static IStore<T> As<T>(this IStore store, JsonTypeInfo<T> typeInfo) => store.As(new JsonValueSerializer<T>(typeInfo));
 
     /// <summary>Returns a view of the store whose values are JSON, by reflection. Property names are read without regard to case.</summary>
     /// <remarks>Trimmed and ahead-of-time compiled programs use the overload with a <see cref="JsonTypeInfo{T}"/>.</remarks>
     /// <typeparam name="T">The type of the values.</typeparam>
     /// <param name="store">The store.</param>
-    /// <param name="options">How they are written and read; do not change it afterwards. Null for the defaults.</param>
+    /// <param name="options">The serializer options; null for the defaults. Do not modify them afterwards.</param>
     [RequiresUnreferencedCode(JsonReflection.Warning)]
     [RequiresDynamicCode(JsonReflection.Warning)]
     public static IStore<T> AsJson<T>(this IStore store, JsonSerializerOptions? options = null) => store.As(JsonValueSerializer<T>.ByReflection(options));
@@ -105,7 +116,7 @@ public static class StoreExtensions
     /// <summary>Returns a view of the store whose values are of one type.</summary>
     /// <typeparam name="T">The type of the values.</typeparam>
     /// <param name="store">The store.</param>
-    /// <param name="serializer">How they are written and read.</param>
+    /// <param name="serializer">The serializer of the values.</param>
     public static IStore<T> As<T>(this IStore store, IValueSerializer<T> serializer)
     {
         ArgumentNullException.ThrowIfNull(store);

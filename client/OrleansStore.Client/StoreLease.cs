@@ -1,6 +1,9 @@
 namespace OrleansStore.Client;
 
-/// <summary>A lease that this process keeps alive until it is disposed of, or lost. Records that name it (<see cref="WriteOptions.Lease"/>) end with it, in whatever buckets they are.</summary>
+/// <summary>
+/// A lease that this process keeps alive until it is disposed of or lost. Records attached to it (<see cref="WriteOptions.Lease"/>) are deleted when it ends,
+/// in all buckets.
+/// </summary>
 /// <remarks>Safe for concurrent use.</remarks>
 public sealed class StoreLease : IAsyncDisposable
 {
@@ -10,32 +13,32 @@ public sealed class StoreLease : IAsyncDisposable
     private readonly KeepAliveLoop _keepAlive;
     private int _isEnded;
 
-    /// <param name="source">What the lease was made through.</param>
+    /// <param name="source">The store that granted the lease.</param>
     /// <param name="id">Its id.</param>
     /// <param name="timeToLive">Its time to live.</param>
-    /// <param name="sentAt">When the request was sent whose answer says that it lives.</param>
+    /// <param name="sentAt">The send time of the request that last confirmed the lock or lease.</param>
     internal StoreLease(ILeaseSource source, LeaseId id, TimeSpan timeToLive, long sentAt)
     {
         (_source, Id, TimeToLive) = (source, id, timeToLive);
 
-        // Lost is lost: a record that outlived that would speak for a process that has given up.
+        // A lease that is reported as lost is also revoked. Otherwise its records could represent a process that has given up.
         _keepAlive = new KeepAliveLoop(source.LeaseClock, timeToLive, sentAt, (timeout, end) => source.KeepLeaseWithOthersAsync(id, timeout, end), TryEndAsync);
         _keepAlive.Start(sentAt);
     }
 
-    /// <summary>What records name to belong to the lease.</summary>
+    /// <summary>The id that attaches records to the lease.</summary>
     public LeaseId Id { get; }
 
     /// <summary>How long the lease outlives this process.</summary>
     public TimeSpan TimeToLive { get; }
 
-    /// <summary>Cancelled once the lease may be over, with all its records, or was ended from here.</summary>
+    /// <summary>Cancelled as soon as the lease may have expired with all its records, or when this object ends it.</summary>
     public CancellationToken Lost => _keepAlive.Lost;
 
-    /// <summary>Ends the lease: its records go. Those in other buckets than its own may be read a moment longer.</summary>
-    /// <param name="cancellationToken">Ends the waiting; then the lease ends after its time to live.</param>
-    /// <returns>Whether it lived until now; false also from the second call on.</returns>
-    /// <exception cref="StoreException">The store could not be told: the lease ends after its time to live.</exception>
+    /// <summary>Revokes the lease and deletes its records. Records outside the lease's home bucket may remain readable for a moment.</summary>
+    /// <param name="cancellationToken">Cancels the call. The lease then expires after its time to live.</param>
+    /// <returns>Whether the lease was alive until now. Later calls return false.</returns>
+    /// <exception cref="StoreException">The store could not be reached. The lease expires after its time to live.</exception>
     public async ValueTask<bool> EndAsync(CancellationToken cancellationToken = default)
     {
         if (Interlocked.Exchange(ref _isEnded, 1) != 0)
@@ -55,7 +58,7 @@ public sealed class StoreLease : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the lease. Where the store cannot be told it ends after its time to live.</summary>
+    /// <summary>Revokes the lease. If the store cannot be reached, the lease expires after its time to live.</summary>
     public async ValueTask DisposeAsync()
     {
         try
@@ -64,7 +67,7 @@ public sealed class StoreLease : IAsyncDisposable
         }
         catch (StoreException)
         {
-            // As documented. Who has to know calls EndAsync.
+            // Disposing does not throw, as documented. Callers that need the result call EndAsync.
         }
 
         _keepAlive.Dispose();
@@ -78,7 +81,7 @@ public sealed class StoreLease : IAsyncDisposable
         }
         catch (StoreException)
         {
-            // It ends after its time to live, for nobody keeps it any more.
+            // The lease gets no more keep-alives, so it expires after its time to live.
         }
     }
 }

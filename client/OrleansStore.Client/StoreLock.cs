@@ -2,8 +2,10 @@ namespace OrleansStore.Client;
 
 /// <summary>A lock that this process holds until it is disposed of, or lost. Keep-alives are sent in the background.</summary>
 /// <remarks>
-/// <para>A process can stand still for minutes without noticing: because of its host, a debugger or the garbage collector. Meanwhile another one may get the lock. Writes through <see cref="Store"/> are safe all the same: the store checks the lock
-/// with each of them, and refuses those of a former holder with <see cref="ErrorCode.LockLost"/>. To protect something else (files, other services), send <see cref="FencingToken"/> along and compare it there.</para>
+/// <para>A process can be paused for minutes without noticing, by its host, a debugger or the garbage collector. Meanwhile another process may acquire the
+/// lock. Writes through <see cref="Store"/> are still safe: the store checks the lock with each write, and refuses those of a former holder with
+/// <see cref="ErrorCode.LockLost"/>. To protect another resource, such as a file or a service, send <see cref="FencingToken"/> with each request and compare it
+/// there.</para>
 /// <para>Safe for concurrent use.</para>
 /// </remarks>
 public sealed class StoreLock : IAsyncDisposable
@@ -15,15 +17,19 @@ public sealed class StoreLock : IAsyncDisposable
     private int _isReleased;
 
     /// <param name="store">The store that the caller used to take the lock.</param>
-    /// <param name="source">The same, as it serves locks.</param>
-    /// <param name="token">The place.</param>
+    /// <param name="source">The lock operations of that store.</param>
+    /// <param name="token">The token of the holder's queue entry.</param>
     /// <param name="timeToLive">The lock's time to live.</param>
-    /// <param name="sentAt">When the request was sent whose answer says that the lock is held.</param>
+    /// <param name="sentAt">The send time of the request that last confirmed the lock or lease.</param>
     internal StoreLock(IStore store, ILockSource source, LockToken token, TimeSpan timeToLive, long sentAt)
     {
         _source = source;
         Token = token;
-        _keepAlive = new KeepAliveLoop(source.LockClock, timeToLive, sentAt, async (timeout, end) => await source.KeepLockAsync(token, timeout, end).ConfigureAwait(false) == LockStanding.Held);
+        _keepAlive = new KeepAliveLoop(
+            source.LockClock,
+            timeToLive,
+            sentAt,
+            async (timeout, end) => await source.KeepLockAsync(token, timeout, end).ConfigureAwait(false) == LockStanding.Held);
         Store = new FencedStore(store, token, ConfirmLossAsync);
         _keepAlive.Start(sentAt);
     }
@@ -31,7 +37,7 @@ public sealed class StoreLock : IAsyncDisposable
     /// <summary>The lock's name.</summary>
     public StoreKey Name => Token.Name;
 
-    /// <summary>A number that rises with each holder. A service that has seen a higher one must refuse requests with a lower one.</summary>
+    /// <summary>A number that increases with each holder. A service that has seen a higher number must refuse requests with a lower one.</summary>
     public ulong FencingToken => Token.Fence.Value;
 
     /// <summary>The whole token, as text for <c>lock=</c> of the HTTP interface.</summary>
@@ -46,14 +52,17 @@ public sealed class StoreLock : IAsyncDisposable
     /// <summary>The time for which the lock is certain to last if no further keep-alive succeeds.</summary>
     internal TimeSpan TimeLeft => _keepAlive.TimeLeft;
 
-    /// <summary>The store, with every write protected by this lock. Cheapest are keys that share the bucket of the lock's name, as <c>{order-17}/total</c> does with <c>{order-17}</c>.
-    /// A write after the lock was lost changes nothing and throws <see cref="StoreException"/> with <see cref="ErrorCode.LockLost"/>.</summary>
+    /// <summary>
+    /// A view of the store that protects every write with this lock. After the lock is lost, a write changes nothing and throws <see cref="StoreException"/>
+    /// with <see cref="ErrorCode.LockLost"/>. Writes are cheapest in the bucket of the lock's name, for example to <c>{order-17}/total</c> under the lock
+    /// <c>{order-17}</c>.
+    /// </summary>
     /// <remarks>It also protects writes in other keyspaces. A lock that is acquired through it is nested: writes under that lock need both.</remarks>
     public IStore Store { get; }
 
     /// <summary>Releases the lock.</summary>
-    /// <param name="cancellationToken">Ends the waiting; then the lock ends after its time to live.</param>
-    /// <returns>Whether this process held the lock until now; false also from the second call on.</returns>
+    /// <param name="cancellationToken">Cancels the call. The lock then expires after its time to live.</param>
+    /// <returns>Whether this process held the lock until now. Later calls return false.</returns>
     /// <exception cref="StoreException">The store could not be reached: the lock ends after its time to live.</exception>
     public async ValueTask<bool> ReleaseAsync(CancellationToken cancellationToken = default)
     {

@@ -3,10 +3,10 @@ using System.Text;
 
 namespace OrleansStore.Client;
 
-/// <summary>A namespace by name: <c>~</c>, the name and <c>/</c> stand in front of its keys in the store's default key space.</summary>
+/// <summary>A named namespace. Its keys are stored with the prefix <c>~name/</c>.</summary>
 /// <remarks>
-/// No name holds a slash or a brace. So the first slash ends the name, which makes keys of different namespaces different, and the partition key of <c>{x}</c> in a key stays <c>x</c>.
-/// Keys that are written beside all namespaces and begin with <c>~</c> can meet them; leave that character to namespaces.
+/// A name contains no slash or brace. The first slash therefore ends the name, so keys of different namespaces never collide, and the partition key <c>{x}</c>
+/// of a key stays <c>x</c>. Keys outside any namespace can collide with them if they begin with <c>~</c>, so reserve that character for namespaces.
 /// </remarks>
 public sealed class StoreNamespace
 {
@@ -35,24 +35,24 @@ public sealed class StoreNamespace
     /// <summary>The name.</summary>
     public string Name { get; }
 
-    /// <summary>What stands in front of every key of the namespace.</summary>
+    /// <summary>The prefix of every key in the namespace.</summary>
     public ReadOnlyMemory<byte> Prefix => _prefix;
 
-    /// <summary>The key outside of the namespace.</summary>
-    /// <param name="key">A key in it.</param>
+    /// <summary>Adds the namespace prefix to a key.</summary>
+    /// <param name="key">A key relative to the namespace.</param>
     /// <exception cref="ArgumentException"><paramref name="key"/> is the default value, or too long with the prefix.</exception>
     public StoreKey Qualify(StoreKey key) => key.IsDefault
         ? throw new ArgumentException("This is no key.", nameof(key))
         : new StoreKey(key.Namespace, Join(key.Bytes.Span));
 
-    /// <summary>The key inside of the namespace.</summary>
-    /// <param name="key">What <see cref="Qualify"/> gave.</param>
+    /// <summary>Removes the namespace prefix from a key.</summary>
+    /// <param name="key">A result of <see cref="Qualify"/>.</param>
     /// <exception cref="ArgumentException"><paramref name="key"/> is not in this namespace.</exception>
     public StoreKey Strip(StoreKey key) => key.Bytes.Length > _prefix.Length && key.Bytes.Span.StartsWith(_prefix)
         ? new StoreKey(key.Namespace, key.Bytes[_prefix.Length..])
         : throw new ArgumentException("The key is not in this namespace.", nameof(key));
 
-    /// <summary>The bytes behind the prefix.</summary>
+    /// <summary>Returns the prefix followed by the bytes.</summary>
     internal byte[] Join(ReadOnlySpan<byte> bytes)
     {
         var joined = new byte[_prefix.Length + bytes.Length];

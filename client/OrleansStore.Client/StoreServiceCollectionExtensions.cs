@@ -8,11 +8,16 @@ namespace OrleansStore.Client;
 /// <summary>Adds the store to a service collection.</summary>
 public static class StoreServiceCollectionExtensions
 {
-    /// <summary>Adds <see cref="IStore"/> over HTTP as a singleton, which ends with the container.</summary>
+    /// <summary>Registers an HTTP <see cref="IStore"/> as a singleton, which is disposed of with the container.</summary>
     /// <param name="services">The services.</param>
     /// <param name="configure">Sets the options.</param>
-    /// <returns>The options, for further configuration. They are checked when a host starts, or else when the store is first asked for.</returns>
-    /// <remarks>Mistakes are thrown as <see cref="OptionsValidationException"/>, all in one. A <see cref="TimeProvider"/> and loggers are taken from the container if it has them.</remarks>
+    /// <returns>
+    /// The options builder, for further configuration. The options are validated when the host starts, or else when the store is first resolved.
+    /// </returns>
+    /// <remarks>
+    /// All errors are reported in one <see cref="OptionsValidationException"/>. A <see cref="TimeProvider"/> and loggers are taken from the container if it has
+    /// them.
+    /// </remarks>
     public static OptionsBuilder<StoreClientOptions> AddOrleansStore(this IServiceCollection services, Action<StoreClientOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(services);

@@ -5,20 +5,22 @@ using OrleansStore.Client.Namespaces;
 
 namespace OrleansStore.Client;
 
-/// <summary>A store as one caller sees it: reads are answered by the nearest replica, and show at least what was written and read through this object before.</summary>
+/// <summary>
+/// A view of a store with session consistency. The nearest replica serves reads, and they reflect all earlier writes and reads through this object.
+/// </summary>
 /// <remarks>
-/// <para>Reads whose options name a consistency of their own have that. What others write may be seen a little later than by a linearizable read; after a lock was taken here, everything that its former holders
-/// wrote is seen.</para>
-/// <para>Safe for concurrent use: calls that run at the same time need not see one another.</para>
+/// <para>A read whose options set a consistency level uses that level. Writes of other callers may become visible slightly later than with linearizable reads.
+/// After a lock is acquired through the session, all writes of its former holders are visible.</para>
+/// <para>Safe for concurrent use. Concurrent calls are not guaranteed to see one another.</para>
 /// </remarks>
 /// <param name="store">The store.</param>
-/// <param name="position">What the caller has seen so far.</param>
+/// <param name="position">The position that the caller has seen so far.</param>
 public sealed class StoreSession(IStore store, StorePosition position) : IStore, ILockSource, ILeaseSource
 {
-    // Places in lines for locks.
+    // The queue entries that are still waiting for their locks.
     private readonly ConcurrentDictionary<LockToken, bool> _waiting = new();
 
-    /// <summary>What the caller has seen. Its text goes on from here elsewhere: in another process, or as <c>after=</c> over HTTP.</summary>
+    /// <summary>The position that the caller has seen. Its text continues the session elsewhere: in another process, or as <c>after=</c> over HTTP.</summary>
     public StorePosition Position => position;
 
     /// <inheritdoc/>
@@ -27,10 +29,14 @@ public sealed class StoreSession(IStore store, StorePosition position) : IStore,
         options ??= ReadOptions.Default;
         if (MustAskLeaders)
         {
-            return store.GetAsync(key, options with { Seen = position, GivenConsistency = ReadConsistency.Linearizable, MaxStaleness = null }, cancellationToken);
+            return store.GetAsync(
+                key, options with { Seen = position, GivenConsistency = ReadConsistency.Linearizable, MaxStaleness = null }, cancellationToken);
         }
 
-        return store.GetAsync(key, options with { Seen = position, GivenConsistency = options.GivenConsistency ?? Nearby(options.Revision is null, options.MaxStaleness) }, cancellationToken);
+        return store.GetAsync(
+            key,
+            options with { Seen = position, GivenConsistency = options.GivenConsistency ?? Nearby(options.Revision is null, options.MaxStaleness) },
+            cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -48,7 +54,11 @@ public sealed class StoreSession(IStore store, StorePosition position) : IStore,
         store.PutAsync(key, value, condition, contentType, (options ?? new WriteOptions()) with { Seen = position }, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<WriteOutcome> DeleteAsync(StoreKey key, WriteCondition condition = default, WriteOptions? options = null, CancellationToken cancellationToken = default) =>
+    public ValueTask<WriteOutcome> DeleteAsync(
+        StoreKey key,
+        WriteCondition condition = default,
+        WriteOptions? options = null,
+        CancellationToken cancellationToken = default) =>
         store.DeleteAsync(key, condition, (options ?? new WriteOptions()) with { Seen = position }, cancellationToken);
 
     /// <inheritdoc/>
@@ -70,15 +80,22 @@ public sealed class StoreSession(IStore store, StorePosition position) : IStore,
             return store.ScanAsync(options with { Seen = position, GivenConsistency = ReadConsistency.Linearizable, MaxStaleness = null }, cancellationToken);
         }
 
-        return store.ScanAsync(options with { Seen = position, GivenConsistency = options.GivenConsistency ?? Nearby(options.Moment.IsNow, options.MaxStaleness) }, cancellationToken);
+        return store.ScanAsync(
+            options with { Seen = position, GivenConsistency = options.GivenConsistency ?? Nearby(options.Moment.IsNow, options.MaxStaleness) },
+            cancellationToken);
     }
 
     /// <inheritdoc/>
-    public ValueTask<DeletePrefixOutcome> DeletePrefixAsync(ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options = null, CancellationToken cancellationToken = default) =>
+    public ValueTask<DeletePrefixOutcome> DeletePrefixAsync(
+        ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options = null, CancellationToken cancellationToken = default) =>
         store.DeletePrefixAsync(prefix, (options ?? new DeletePrefixOptions()) with { Seen = position }, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<OutcomeResult> GetOutcomeAsync(StoreKey key, RequestId requestId, OutcomeOptions? options = null, CancellationToken cancellationToken = default) =>
+    public ValueTask<OutcomeResult> GetOutcomeAsync(
+        StoreKey key,
+        RequestId requestId,
+        OutcomeOptions? options = null,
+        CancellationToken cancellationToken = default) =>
         store.GetOutcomeAsync(key, requestId, (options ?? new OutcomeOptions()) with { Seen = position }, cancellationToken);
 
     /// <inheritdoc/>
@@ -88,7 +105,7 @@ public sealed class StoreSession(IStore store, StorePosition position) : IStore,
         {
             if (told.Changes is not null)
             {
-                // Who was told of a change must not read what was there before, also where another datacenter answers.
+                // After seeing a change, the caller must not read an older state, even from another datacenter.
                 position.Note(told.Bucket, LogIndex.None);
             }
 
@@ -110,7 +127,7 @@ public sealed class StoreSession(IStore store, StorePosition position) : IStore,
             _waiting.TryAdd(place.Token, true);
         }
 
-        // What former holders wrote, in whatever bucket, nobody has told this one.
+        // The position does not include the writes of former holders, which may be in any bucket.
         position.Forget();
         return place;
     }
@@ -135,7 +152,8 @@ public sealed class StoreSession(IStore store, StorePosition position) : IStore,
     }
 
     /// <inheritdoc/>
-    public ValueTask<LockInfo?> FindLockAsync(StoreKey name, TimeSpan? timeout, CancellationToken cancellationToken) => Locks.FindLockAsync(name, timeout, cancellationToken);
+    public ValueTask<LockInfo?> FindLockAsync(StoreKey name, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Locks.FindLockAsync(name, timeout, cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<ListedLock> ScanLocksAsync(ReadOnlyMemory<byte> prefix, CancellationToken cancellationToken) =>
@@ -150,27 +168,33 @@ public sealed class StoreSession(IStore store, StorePosition position) : IStore,
     private ILeaseSource Leases => LeaseExtensions.SourceOf(store);
 
     /// <inheritdoc/>
-    public ValueTask<LeaseId> MakeLeaseAsync(TimeSpan timeToLive, TimeSpan? timeout, CancellationToken cancellationToken) => Leases.MakeLeaseAsync(timeToLive, timeout, cancellationToken);
+    public ValueTask<LeaseId> MakeLeaseAsync(TimeSpan timeToLive, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Leases.MakeLeaseAsync(timeToLive, timeout, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<bool> KeepLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) => Leases.KeepLeaseAsync(lease, timeout, cancellationToken);
+    public ValueTask<bool> KeepLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Leases.KeepLeaseAsync(lease, timeout, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<ImmutableArray<bool?>> KeepLeasesAsync(ImmutableArray<LeaseId> leases, TimeSpan? timeout, CancellationToken cancellationToken) => Leases.KeepLeasesAsync(leases, timeout, cancellationToken);
+    public ValueTask<ImmutableArray<bool?>> KeepLeasesAsync(ImmutableArray<LeaseId> leases, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Leases.KeepLeasesAsync(leases, timeout, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<bool> KeepLeaseWithOthersAsync(LeaseId lease, TimeSpan timeout, CancellationToken cancellationToken) => Leases.KeepLeaseWithOthersAsync(lease, timeout, cancellationToken);
+    public ValueTask<bool> KeepLeaseWithOthersAsync(LeaseId lease, TimeSpan timeout, CancellationToken cancellationToken) =>
+        Leases.KeepLeaseWithOthersAsync(lease, timeout, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<bool> EndLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) => Leases.EndLeaseAsync(lease, timeout, cancellationToken);
+    public ValueTask<bool> EndLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Leases.EndLeaseAsync(lease, timeout, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<LeaseState?> FindLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) => Leases.FindLeaseAsync(lease, timeout, cancellationToken);
+    public ValueTask<LeaseState?> FindLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Leases.FindLeaseAsync(lease, timeout, cancellationToken);
 
-    // Before an answer has named the store no token can say that something was seen.
+    // Until a response has identified the store, the position has no token that could request linearizable reads.
     private bool MustAskLeaders => position.HasForgotten && position.ToString().Length == 0;
 
-    // Earlier moments are shown by the leaders.
+    // Only leaders serve reads of the past.
     private static ReadConsistency Nearby(bool isNow, TimeSpan? maxStaleness) =>
         !isNow ? ReadConsistency.Linearizable : maxStaleness is null ? ReadConsistency.Eventual : ReadConsistency.Bounded;
 }

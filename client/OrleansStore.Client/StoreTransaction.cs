@@ -6,10 +6,11 @@ namespace OrleansStore.Client;
 
 /// <summary>One round of <c>TransactAsync</c>: its writes are committed together if nothing that it has read has changed.</summary>
 /// <remarks>
-/// <para>Reads go to the store at once, writes when the round has ended. Reads show the round's own writes, with <see cref="Revision.None"/>. Others may change what it has read while it runs: then what it reads next may not
-/// fit, and the round is repeated. So it does nothing that cannot be repeated.</para>
-/// <para>A round writes at most <see cref="StoreLimits.MaxOperations"/> keys and reads at most <see cref="StoreLimits.MaxGuards"/>; a list counts as two. Safe for concurrent use, so reads can overlap. After the
-/// round, reads, writes and demands throw <see cref="InvalidOperationException"/>.</para>
+/// <para>Reads go to the store immediately, and writes are buffered until the round ends. Reads see the round's own writes, with <see cref="Revision.None"/>.
+/// If another caller changes a record that the round has read, later reads may be inconsistent and the round is repeated. A round must therefore be safe to
+/// repeat.</para>
+/// <para>A round writes at most <see cref="StoreLimits.MaxOperations"/> keys and reads at most <see cref="StoreLimits.MaxGuards"/>; a list counts as two reads.
+/// Safe for concurrent use, so reads can overlap. After the round, reads, writes and guards throw <see cref="InvalidOperationException"/>.</para>
 /// </remarks>
 public sealed class StoreTransaction
 {
@@ -19,7 +20,7 @@ public sealed class StoreTransaction
     internal StoreTransaction(TransactRound round, string? keyspace) => (_round, _keyspace) = (round, keyspace);
 
     /// <summary>The same round with the keys of another keyspace.</summary>
-    /// <param name="keyspace">Not the keyspace of the store itself: a key must have one name in a round.</param>
+    /// <param name="keyspace">The keyspace name. It must not be the store's own keyspace, because a key must have only one name in a round.</param>
     /// <exception cref="ArgumentException"><paramref name="keyspace"/> is empty.</exception>
     public StoreTransaction In(string keyspace)
     {
@@ -27,20 +28,24 @@ public sealed class StoreTransaction
         return new StoreTransaction(_round, keyspace);
     }
 
-    /// <summary>Reads a record. The store is asked once in a round.</summary>
+    /// <summary>Reads a record. Each key is fetched from the store at most once per round.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="ArgumentException"><paramref name="key"/> is no key, or the round reads too many.</exception>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="ArgumentException"><paramref name="key"/> is not a valid key, or the round reads too many keys.</exception>
     /// <exception cref="StoreException">The read was not served in time, or was refused.</exception>
-    public ValueTask<StoreItem?> GetAsync(StoreKey key, CancellationToken cancellationToken = default) => _round.GetAsync(new RoundKey(_keyspace, key), cancellationToken);
+    public ValueTask<StoreItem?> GetAsync(StoreKey key, CancellationToken cancellationToken = default) =>
+        _round.GetAsync(new RoundKey(_keyspace, key), cancellationToken);
 
-    /// <summary>Reads all records whose keys begin with a prefix, in key order. The round is repeated where others add, change or remove one.</summary>
-    /// <param name="prefix">Holds a whole <c>{partition key}</c>, unless the keyspace has one bucket.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <summary>Reads all records with a key prefix, in key order. The round is repeated if another caller adds, changes or removes such a record.</summary>
+    /// <param name="prefix">The key prefix. It must contain a whole <c>{partition key}</c>, unless the keyspace has one bucket.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ArgumentException"><paramref name="prefix"/> is empty, or the round reads too much.</exception>
-    /// <exception cref="StoreException">The read was not served in time, or was refused: with <see cref="ErrorCode.CrossBucket"/> where the keys may be in several buckets, with <see cref="ErrorCode.RangeTooLarge"/>
-    /// above <see cref="StoreLimits.MaxReadRecords"/> records or <see cref="StoreLimits.MaxReadBytes"/> bytes.</exception>
-    public ValueTask<ImmutableArray<StoreItem>> ListAsync(StoreKey prefix, CancellationToken cancellationToken = default) => _round.ListAsync(new RoundKey(_keyspace, prefix), cancellationToken);
+    /// <exception cref="StoreException">
+    /// The read timed out or was refused. The code is <see cref="ErrorCode.CrossBucket"/> if the keys may be in several buckets, and
+    /// <see cref="ErrorCode.RangeTooLarge"/> above <see cref="StoreLimits.MaxReadRecords"/> records or <see cref="StoreLimits.MaxReadBytes"/> bytes.
+    /// </exception>
+    public ValueTask<ImmutableArray<StoreItem>> ListAsync(StoreKey prefix, CancellationToken cancellationToken = default) =>
+        _round.ListAsync(new RoundKey(_keyspace, prefix), cancellationToken);
 
     /// <summary>Creates or replaces a record when the round has ended. The last change of a key counts.</summary>
     /// <remarks>Like every put, this drops the time to live, lease and flags of an existing record. <see cref="UpdateAsync"/> keeps them.</remarks>
@@ -61,7 +66,7 @@ public sealed class StoreTransaction
     /// <param name="key">The key.</param>
     /// <param name="value">The value; not copied.</param>
     /// <param name="contentType">Printable ASCII, or null to keep the content type of the record.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ArgumentException">A parameter is out of its range, or the round reads or writes too many keys.</exception>
     /// <exception cref="StoreException">The read was not served in time, or was refused.</exception>
     public ValueTask UpdateAsync(StoreKey key, ReadOnlyMemory<byte> value, string? contentType = null, CancellationToken cancellationToken = default) =>
@@ -78,13 +83,13 @@ public sealed class StoreTransaction
             : throw new ArgumentException($"A round takes puts and deletes, not {operation.Kind}. Read the record and compute its value.", nameof(operation)));
     }
 
-    /// <summary>Removes a record when the round has ended. A key without one is no failure.</summary>
+    /// <summary>Removes a record when the round has ended. A missing record is not a failure.</summary>
     /// <param name="key">The key.</param>
-    /// <exception cref="ArgumentException"><paramref name="key"/> is no key, or the round writes too many.</exception>
+    /// <exception cref="ArgumentException"><paramref name="key"/> is not a valid key, or the round writes too many keys.</exception>
     public void Delete(StoreKey key) => _round.Write(Operation.Delete(key).In(_keyspace));
 
-    /// <summary>Demands something else that must hold when the round has ended; where it does not, the round is repeated.</summary>
-    /// <param name="guard">What must hold. It counts as a read.</param>
+    /// <summary>Adds a condition that must hold when the round commits. If it does not hold, the round is repeated.</summary>
+    /// <param name="guard">The condition. It counts as a read.</param>
     /// <exception cref="ArgumentException">The round reads too much.</exception>
     public void When(Guard guard)
     {

@@ -3,8 +3,8 @@ using static OrleansStore.Client.Arguments;
 
 namespace OrleansStore.Client;
 
-/// <summary>Texts as keys and values, both as UTF-8: <c>await store.PutAsync("greeting", "hello")</c>.</summary>
-/// <remarks>Overloads, and no conversion of text to <see cref="StoreKey"/>: with one, <c>found ? key : null</c> would be a key made of null.</remarks>
+/// <summary>Overloads that take keys and values as text, encoded as UTF-8: <c>await store.PutAsync("greeting", "hello")</c>.</summary>
+/// <remarks>There is no implicit conversion from text to <see cref="StoreKey"/>, because <c>found ? key : null</c> would then convert null to a key.</remarks>
 public static partial class TextKeyExtensions
 {
     internal const string TextContentType = "text/plain; charset=utf-8";
@@ -16,7 +16,7 @@ public static partial class TextKeyExtensions
         return store.GetAsync(StoreKey.FromText(key), options, cancellationToken);
     }
 
-    /// <summary>Follows one key.</summary>
+    /// <summary>Watches one key.</summary>
     /// <inheritdoc cref="IStore.WatchAsync"/>
     public static IAsyncEnumerable<WatchEvent> WatchAsync(this IStore store, string key, CancellationToken cancellationToken = default)
     {
@@ -24,7 +24,7 @@ public static partial class TextKeyExtensions
         return store.WatchAsync(WatchRequest.ForKey(StoreKey.FromText(key)), cancellationToken);
     }
 
-    /// <summary>Follows all keys that begin with the UTF-8 bytes of a text.</summary>
+    /// <summary>Watches all keys that begin with the UTF-8 bytes of a text.</summary>
     /// <inheritdoc cref="IStore.WatchAsync"/>
     public static IAsyncEnumerable<WatchEvent> WatchPrefixAsync(this IStore store, string prefix, CancellationToken cancellationToken = default)
     {
@@ -35,7 +35,11 @@ public static partial class TextKeyExtensions
 
     /// <summary>Removes all records whose keys begin with the UTF-8 bytes of a text.</summary>
     /// <inheritdoc cref="IStore.DeletePrefixAsync"/>
-    public static ValueTask<DeletePrefixOutcome> DeletePrefixAsync(this IStore store, string prefix, DeletePrefixOptions? options = null, CancellationToken cancellationToken = default)
+    public static ValueTask<DeletePrefixOutcome> DeletePrefixAsync(
+        this IStore store,
+        string prefix,
+        DeletePrefixOptions? options = null,
+        CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(store);
         ArgumentNullException.ThrowIfNull(prefix);
@@ -44,12 +48,14 @@ public static partial class TextKeyExtensions
 
     /// <inheritdoc cref="IStore.PutAsync"/>
     public static ValueTask<WriteOutcome> PutAsync(
-        this IStore store, string key, string value, WriteCondition condition = default, WriteOptions? options = null, CancellationToken cancellationToken = default) =>
+        this IStore store, string key, string value, WriteCondition condition = default, WriteOptions? options = null,
+        CancellationToken cancellationToken = default) =>
         store.PutAsync(StoreKey.FromText(key), value, condition, options, cancellationToken);
 
     /// <inheritdoc cref="IStore.PutAsync"/>
     public static ValueTask<WriteOutcome> PutAsync(
-        this IStore store, StoreKey key, string value, WriteCondition condition = default, WriteOptions? options = null, CancellationToken cancellationToken = default)
+        this IStore store, StoreKey key, string value, WriteCondition condition = default, WriteOptions? options = null,
+        CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(store);
         ArgumentNullException.ThrowIfNull(value);
@@ -80,11 +86,16 @@ public static partial class TextKeyExtensions
 
     /// <inheritdoc cref="StoreExtensions.IncrementAsync(IStore, StoreKey, long, long, long, WriteOptions?, CancellationToken)"/>
     public static ValueTask<WriteOutcome> IncrementAsync(
-        this IStore store, string key, long by = 1, long min = long.MinValue, long max = long.MaxValue, WriteOptions? options = null, CancellationToken cancellationToken = default) =>
+        this IStore store, string key, long by = 1, long min = long.MinValue, long max = long.MaxValue, WriteOptions? options = null,
+        CancellationToken cancellationToken = default) =>
         store.IncrementAsync(StoreKey.FromText(key), by, min, max, options, cancellationToken);
 
     /// <inheritdoc cref="IStore{T}.GetAsync"/>
-    public static ValueTask<StoreItem<T>?> GetAsync<T>(this IStore<T> store, string key, ReadOptions? options = null, CancellationToken cancellationToken = default)
+    public static ValueTask<StoreItem<T>?> GetAsync<T>(
+        this IStore<T> store,
+        string key,
+        ReadOptions? options = null,
+        CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(store);
         return store.GetAsync(StoreKey.FromText(key), options, cancellationToken);
@@ -92,7 +103,8 @@ public static partial class TextKeyExtensions
 
     /// <inheritdoc cref="IStore{T}.PutAsync"/>
     public static ValueTask<WriteOutcome> PutAsync<T>(
-        this IStore<T> store, string key, T value, WriteCondition condition = default, WriteOptions? options = null, CancellationToken cancellationToken = default)
+        this IStore<T> store, string key, T value, WriteCondition condition = default, WriteOptions? options = null,
+        CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(store);
         return store.PutAsync(StoreKey.FromText(key), value, condition, options, cancellationToken);
@@ -138,12 +150,12 @@ public static partial class TextKeyExtensions
         this IStore<T> store, string prefix, ScanOptions? options = null, CancellationToken cancellationToken = default) =>
         NotNull(store).ScanAsync(WithPrefix(options, prefix), cancellationToken);
 
-    /// <summary>Follows one key.</summary>
+    /// <summary>Watches one key.</summary>
     /// <inheritdoc cref="IStore{T}.WatchAsync"/>
     public static IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(this IStore<T> store, string key, CancellationToken cancellationToken = default) =>
         NotNull(store).WatchAsync(WatchRequest.ForKey(key), cancellationToken);
 
-    /// <summary>Follows all keys that begin with a text.</summary>
+    /// <summary>Watches all keys that begin with a text.</summary>
     /// <inheritdoc cref="IStore{T}.WatchAsync"/>
     public static IAsyncEnumerable<WatchEvent<T>> WatchPrefixAsync<T>(this IStore<T> store, string prefix, CancellationToken cancellationToken = default) =>
         NotNull(store).WatchAsync(WatchRequest.ForPrefix(prefix), cancellationToken);

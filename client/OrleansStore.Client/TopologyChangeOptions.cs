@@ -1,20 +1,20 @@
 namespace OrleansStore.Client;
 
-/// <summary>The details of a change of a datacenter.</summary>
+/// <summary>Options for adding or changing a datacenter.</summary>
 public sealed record TopologyChangeOptions : CallOptions
 {
-    /// <summary>For one that is added: where the others reach its peer port, as <c>HOST:PORT</c>. Null where their settings say it.</summary>
+    /// <summary>When adding: the address at which the other datacenters reach its peer port, as <c>HOST:PORT</c>. Null if their settings provide it.</summary>
     public string? Address { get; init; }
 
-    /// <summary>For one that is added: whose place it takes, in policies of keyspaces too. That one may be lost; it is drained in the same step.</summary>
+    /// <summary>When adding: the datacenter to replace, in keyspace policies too. That datacenter may be lost, and it is drained in the same step.</summary>
     public string? InsteadOf { get; init; }
 
-    /// <summary>For one that is added or set: its part of the buckets, in proportion to the others' weights; 1 by default.</summary>
+    /// <summary>When adding or setting: the datacenter's share of the buckets, relative to the weights of the others; 1 by default.</summary>
     public int? Weight { get; init; }
 
-    /// <summary>For one that is added or set: its region, or an empty text for none. Copies of a bucket go to different regions first.</summary>
+    /// <summary>When adding or setting: the region, or an empty string for none. The replicas of a bucket are spread over different regions first.</summary>
     public string? Region { get; init; }
 
-    /// <summary>Whether only to tell what would move.</summary>
+    /// <summary>Whether to only report which buckets would move.</summary>
     public bool IsDryRun { get; init; }
 }

@@ -6,10 +6,12 @@ namespace OrleansStore.Client;
 /// <summary>Transactions that read, compute and write.</summary>
 public static class TransactExtensions
 {
-    /// <summary>How often a transaction begins again because others have changed what it had read.</summary>
+    /// <summary>The maximum number of rounds that a transaction runs if other callers keep changing the records that it read.</summary>
     public const int MaxRounds = 100;
 
-    /// <summary>Reads, computes and writes any keys as if nobody else did anything meanwhile: runs <paramref name="work"/>, and again where others have changed what it had read.</summary>
+    /// <summary>
+    /// Runs <paramref name="work"/> as a serializable transaction over any keys. The work runs again if another caller changed a record that it read.
+    /// </summary>
     /// <example><code>
     /// await store.TransactAsync(async tx =&gt;
     /// {
@@ -24,12 +26,18 @@ public static class TransactExtensions
     /// Runs once per round, on the caller's scheduler. If it throws, nothing is written and the transaction ends, unless the records that it read
     /// have changed meanwhile. In that case the next round begins.
     /// </param>
-    /// <param name="options">The deadline of the whole; null for the default one for each call.</param>
-    /// <param name="cancellationToken">Ends the waiting, not a write that is under way.</param>
-    /// <returns>What the round gave that was performed. All that it read was true at one instant, also where it wrote nothing.</returns>
-    /// <exception cref="StoreException">With <see cref="ErrorCode.Throttled"/> after <see cref="MaxRounds"/> rounds in which others were faster, and other transient codes: nothing was written. With
-    /// <see cref="ErrorCode.OutcomeUnknown"/>: the last round may or may not take effect.</exception>
-    public static ValueTask<T> TransactAsync<T>(this IStore store, Func<StoreTransaction, ValueTask<T>> work, CallOptions? options = null, CancellationToken cancellationToken = default)
+    /// <param name="options">The timeout of the whole transaction; null for the default timeout on each call.</param>
+    /// <param name="cancellationToken">Stops waiting for the result. A write in flight may still take effect.</param>
+    /// <returns>The result of the round that committed. All its reads were valid at one instant, even if it wrote nothing.</returns>
+    /// <exception cref="StoreException">
+    /// With <see cref="ErrorCode.Throttled"/> after <see cref="MaxRounds"/> conflicting rounds, and with other transient codes, nothing was written. With
+    /// <see cref="ErrorCode.OutcomeUnknown"/>, the last round may or may not take effect.
+    /// </exception>
+    public static ValueTask<T> TransactAsync<T>(
+        this IStore store,
+        Func<StoreTransaction, ValueTask<T>> work,
+        CallOptions? options = null,
+        CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(store);
         ArgumentNullException.ThrowIfNull(work);
@@ -37,7 +45,11 @@ public static class TransactExtensions
     }
 
     /// <inheritdoc cref="TransactAsync{T}(IStore, Func{StoreTransaction, ValueTask{T}}, CallOptions?, CancellationToken)"/>
-    public static async ValueTask TransactAsync(this IStore store, Func<StoreTransaction, ValueTask> work, CallOptions? options = null, CancellationToken cancellationToken = default)
+    public static async ValueTask TransactAsync(
+        this IStore store,
+        Func<StoreTransaction, ValueTask> work,
+        CallOptions? options = null,
+        CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(work);
         await store.TransactAsync(

@@ -3,8 +3,13 @@ using System.Text;
 
 namespace OrleansStore.Client;
 
-/// <summary>Builds a <see cref="Transaction"/>. Not safe for concurrent use. It keeps its contents after building or committing, and can be used again.</summary>
-/// <remarks>Keys that share a bucket, because they have a common <see cref="PartitionKey"/>, are changed fastest, and can have a second branch. Values are not copied.</remarks>
+/// <summary>
+/// Builds a <see cref="Transaction"/>. Not safe for concurrent use. It keeps its contents after building or committing, and can be used again.
+/// </summary>
+/// <remarks>
+/// A transaction is fastest if its keys share a bucket through a common <see cref="PartitionKey"/>. Only then can it have a second branch. Values are not
+/// copied.
+/// </remarks>
 public sealed class TransactionBuilder
 {
     private readonly IStore? _store;
@@ -27,10 +32,10 @@ public sealed class TransactionBuilder
         return this;
     }
 
-    /// <summary>Demands that a key still is as it was read: with the same revision, or still absent.</summary>
+    /// <summary>Requires that a key is unchanged since it was read: it has the same revision, or is still absent.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="item">What was read; null where there was no record.</param>
-    /// <exception cref="ArgumentException"><paramref name="key"/> is no key.</exception>
+    /// <param name="item">The record that was read; null if there was none.</param>
+    /// <exception cref="ArgumentException"><paramref name="key"/> is not a valid key.</exception>
     public TransactionBuilder WhenUnchanged(StoreKey key, StoreItem? item) =>
         When(item is null ? Guard.NotExists(key) : Guard.RevisionIn(key, item.Revision));
 
@@ -42,7 +47,10 @@ public sealed class TransactionBuilder
         return this;
     }
 
-    /// <summary>Adds operations that happen where a guard does not hold. Without them the transaction then fails; with none of them it does nothing.</summary>
+    /// <summary>
+    /// Adds operations that are applied if a guard fails. If this method is never called, a failed guard fails the transaction. If it is called without
+    /// operations, the transaction then succeeds and changes nothing.
+    /// </summary>
     public TransactionBuilder Else(params ReadOnlySpan<Operation> operations)
     {
         _otherwise ??= ImmutableArray.CreateBuilder<Operation>();
@@ -50,13 +58,14 @@ public sealed class TransactionBuilder
         return this;
     }
 
-    /// <summary>Adds a read of what is there before the transaction; <see cref="WriteOutcome.Applied.Results"/> has it.</summary>
-    /// <exception cref="ArgumentException"><paramref name="key"/> is no key.</exception>
+    /// <summary>Adds a read of the record as it is before the transaction. The result is in <see cref="WriteOutcome.Applied.Results"/>.</summary>
+    /// <exception cref="ArgumentException"><paramref name="key"/> is not a valid key.</exception>
     public TransactionBuilder Get(StoreKey key) => Then(Operation.Get(key));
 
     /// <summary>Adds an increment.</summary>
     /// <inheritdoc cref="Operation.Increment(StoreKey, long, long, long)"/>
-    public TransactionBuilder Increment(StoreKey key, long by = 1, long min = long.MinValue, long max = long.MaxValue) => Then(Operation.Increment(key, by, min, max));
+    public TransactionBuilder Increment(StoreKey key, long by = 1, long min = long.MinValue, long max = long.MaxValue) =>
+        Then(Operation.Increment(key, by, min, max));
 
     /// <summary>Adds a put.</summary>
     /// <param name="key">The key; no other operation may have it.</param>
@@ -65,7 +74,7 @@ public sealed class TransactionBuilder
     /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
     public TransactionBuilder Put(StoreKey key, ReadOnlyMemory<byte> value, string? contentType = null) => Then(Operation.Put(key, value, contentType));
 
-    /// <summary>Adds a put of a record that ends by itself.</summary>
+    /// <summary>Adds a put with a time to live.</summary>
     /// <param name="key">The key; no other operation may have it.</param>
     /// <param name="value">The value.</param>
     /// <param name="timeToLive">As <see cref="WriteOptions.TimeToLive"/>.</param>
@@ -79,13 +88,13 @@ public sealed class TransactionBuilder
     public TransactionBuilder Put(StoreKey key, string value, string? contentType = "text/plain; charset=utf-8") =>
         Put(key, Encoding.UTF8.GetBytes(value), contentType);
 
-    /// <summary>Adds a delete. A key without a record is no failure.</summary>
+    /// <summary>Adds a delete. A missing record is not a failure.</summary>
     /// <param name="key">The key; no other operation may have it.</param>
-    /// <exception cref="ArgumentException"><paramref name="key"/> is no key.</exception>
+    /// <exception cref="ArgumentException"><paramref name="key"/> is not a valid key.</exception>
     public TransactionBuilder Delete(StoreKey key) => Then(Operation.Delete(key));
 
     /// <summary>Returns the transaction.</summary>
-    /// <exception cref="ArgumentException">There is neither a guard nor an operation, there are too many, or a key stands twice among the operations.</exception>
+    /// <exception cref="ArgumentException">There are no guards and no operations, there are too many, or a key is changed twice.</exception>
     public Transaction Build() => new(_guards.ToImmutable(), _operations.ToImmutable(), _otherwise?.ToImmutable() ?? default, StoreLimits.MaxValueBytes);
 
     /// <summary>Commits the transaction to the store that this builder came from.</summary>

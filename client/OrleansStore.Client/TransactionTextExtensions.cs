@@ -16,7 +16,8 @@ public static class TransactionTextExtensions
     }
 
     /// <inheritdoc cref="StoreTransaction.ListAsync"/>
-    public static ValueTask<ImmutableArray<StoreItem>> ListAsync(this StoreTransaction transaction, string prefix, CancellationToken cancellationToken = default)
+    public static ValueTask<ImmutableArray<StoreItem>> ListAsync(
+        this StoreTransaction transaction, string prefix, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(transaction);
         return transaction.ListAsync(StoreKey.FromText(prefix), cancellationToken);

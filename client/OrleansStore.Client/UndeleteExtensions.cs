@@ -13,7 +13,7 @@ public static class UndeleteExtensions
     /// ended, or if another record has its key. A call that was interrupted can be repeated.
     /// </remarks>
     /// <param name="store">The store.</param>
-    /// <param name="prefix">What the keys begin with; empty for all.</param>
+    /// <param name="prefix">The key prefix; empty for all keys.</param>
     /// <param name="since">The time of the earliest deletion.</param>
     /// <param name="options">Whether the records are only counted, and the deadline of each request; null for the defaults.</param>
     /// <param name="cancellationToken">Stops the call. Records that were restored stay.</param>

@@ -1,7 +1,7 @@
 namespace OrleansStore.Client;
 
-/// <summary>What became of deleted records.</summary>
-/// <param name="Restored">How many are back or, with <see cref="UndeleteOptions.IsDryRun"/>, would be.</param>
+/// <summary>The result of restoring deleted records.</summary>
+/// <param name="Restored">The number of records that were restored, or that would be with <see cref="UndeleteOptions.IsDryRun"/>.</param>
 /// <param name="Replaced">How many were not restored because another record was put under their key meanwhile.</param>
 public readonly record struct UndeleteOutcome(long Restored, long Replaced)
 {

@@ -1,13 +1,15 @@
 namespace OrleansStore.Client;
 
-/// <summary>What became of an update: one of <see cref="Applied"/>, <see cref="Unchanged"/> and <see cref="Unknown"/>, and nothing else.</summary>
+/// <summary>The outcome of an update: exactly one of <see cref="Applied"/>, <see cref="Unchanged"/> and <see cref="Unknown"/>.</summary>
 /// <typeparam name="T">The type of the values.</typeparam>
 public abstract record UpdateOutcome<T>
 {
-    /// <summary>How often an update begins again because another caller changed the record.</summary>
+    /// <summary>The maximum number of rounds that an update runs if other callers keep changing the record.</summary>
     public const int MaxRounds = 100;
 
-    /// <summary>How often an update begins again because its write got no answer and turned out never to have happened: a store that is in trouble, not somebody who was faster.</summary>
+    /// <summary>
+    /// The limit on rounds whose write got no response and was then settled as never applied. These indicate a failing store, not contention.
+    /// </summary>
     public const int MaxLostWrites = 3;
 
     // Only the nested types derive from this one, so that a switch over them is complete.
@@ -15,7 +17,7 @@ public abstract record UpdateOutcome<T>
     {
     }
 
-    /// <summary>Returns the record after the update: null where there is none. An unknown outcome is thrown.</summary>
+    /// <summary>Returns the record after the update, or null if there is none. Throws if the outcome is unknown.</summary>
     /// <exception cref="StoreException">With <see cref="ErrorCode.OutcomeUnknown"/>.</exception>
     public StoreItem<T>? ThrowIfUnknown() => this switch
     {
@@ -32,10 +34,10 @@ public abstract record UpdateOutcome<T>
     public sealed record Applied(StoreItem<T>? Item, Revision Revision) : UpdateOutcome<T>;
 
     /// <summary>There was nothing to change.</summary>
-    /// <param name="Item">The record as it was read; null where there is none.</param>
+    /// <param name="Item">The record as it was read; null if there is none.</param>
     public sealed record Unchanged(StoreItem<T>? Item) : UpdateOutcome<T>;
 
     /// <summary>The change may or may not take effect, and could not be settled in time.</summary>
-    /// <param name="RequestId">Of the last write; for <see cref="IStore.GetOutcomeAsync"/>. No other one of this update took effect.</param>
+    /// <param name="RequestId">The id of the last write, for <see cref="IStore.GetOutcomeAsync"/>. No earlier write of this update took effect.</param>
     public sealed record Unknown(RequestId RequestId) : UpdateOutcome<T>;
 }

@@ -1,22 +1,22 @@
 namespace OrleansStore.Client;
 
-/// <summary>The rules by which a watch goes on through one datacenter after the other, however its events travel.</summary>
-/// <param name="request">What is watched.</param>
+/// <summary>The transport-independent rules for resuming a watch through another datacenter.</summary>
+/// <param name="request">The watch request.</param>
 internal sealed class WatchProgress(WatchRequest request)
 {
     private int _failures;
     private bool _isOutageReported;
 
-    /// <summary>Where the next datacenter goes on; null for the beginning.</summary>
+    /// <summary>The token from which the next datacenter resumes; null to start from the beginning.</summary>
     public string? Token { get; private set; } = request.From;
 
-    /// <summary>Whether the caller was told anything: until then the watch may fail.</summary>
+    /// <summary>Whether an event was delivered to the caller. Until then, the watch may fail instead of retrying.</summary>
     public bool HasBegun { get; private set; }
 
     /// <summary>The reason that the last datacenter gave for ending the watch; null if it gave none.</summary>
     public string? EndReason { get; private set; }
 
-    /// <summary>Takes in an event.</summary>
+    /// <summary>Processes an event.</summary>
     /// <param name="received">The event; null if the datacenter ended the watch without one.</param>
     /// <param name="deliver">The event for the caller; null if there is none.</param>
     /// <returns>False if another datacenter has to continue.</returns>
@@ -59,15 +59,15 @@ internal sealed class WatchProgress(WatchRequest request)
         return new WatchEvent(WatchEventKind.Unavailable) { Token = Token, Detail = $"No datacenter serves the watch now. {reason}".TrimEnd() };
     }
 
-    /// <summary>How long to wait before the next datacenter is asked: twice as long each time that nothing came.</summary>
+    /// <summary>Returns the delay before the next datacenter is tried. It doubles with each attempt that delivered no event.</summary>
     /// <param name="initial">The first pause.</param>
-    /// <param name="longest">The longest.</param>
-    /// <param name="fraction">A random number from 0 to 1: watches that broke together do not come back together.</param>
+    /// <param name="longest">The longest pause.</param>
+    /// <param name="fraction">A random number from 0 to 1, so that watches that failed together do not reconnect together.</param>
     public TimeSpan NextPause(TimeSpan initial, TimeSpan longest, double fraction)
     {
         var backoff = Math.Min(initial.Ticks * Math.Pow(2, _failures++), longest.Ticks);
 
-        // Delays are of whole milliseconds; a shorter one would be none.
+        // Timers have millisecond resolution, so a shorter delay would be no delay.
         return TimeSpan.FromTicks((long)(backoff * (0.5 + (fraction / 2)))) + TimeSpan.FromMilliseconds(1);
     }
 }

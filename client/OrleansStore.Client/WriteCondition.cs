@@ -4,7 +4,7 @@ using System.Text;
 
 namespace OrleansStore.Client;
 
-/// <summary>What must hold of a record for a write of its key to happen: the compare of compare-and-set. The default value is <see cref="None"/>.</summary>
+/// <summary>A precondition on the record that a write changes, as in compare-and-set. The default value is <see cref="None"/>.</summary>
 public readonly struct WriteCondition
 {
     private readonly GuardKind _kind;
@@ -18,10 +18,10 @@ public readonly struct WriteCondition
         _value = value;
     }
 
-    /// <summary>The write happens whatever there is.</summary>
+    /// <summary>The write is unconditional.</summary>
     public static WriteCondition None => default;
 
-    /// <summary>Whether anything must hold: false for <see cref="None"/>.</summary>
+    /// <summary>Whether there is a condition; false for <see cref="None"/>.</summary>
     public bool IsGiven => _kind != default;
 
     /// <summary>There is a record.</summary>
@@ -34,15 +34,15 @@ public readonly struct WriteCondition
     public static WriteCondition RevisionIs(Revision revision) => new(GuardKind.RevisionIn, revision);
 
     /// <summary>There is a record with exactly this value; its content type does not matter.</summary>
-    /// <param name="value">At most <see cref="StoreLimits.MaxValueBytes"/>. Not copied: nobody may change the bytes before the write has ended.</param>
+    /// <param name="value">At most <see cref="StoreLimits.MaxValueBytes"/>. The bytes are not copied, so do not modify them until the write completes.</param>
     public static WriteCondition ValueIs(ReadOnlyMemory<byte> value) => new(GuardKind.ValueEquals, value: value);
 
     /// <summary>There is a record whose value is exactly the UTF-8 bytes of this text.</summary>
     [OverloadResolutionPriority(-1)]
     public static WriteCondition ValueIs(string value) => ValueIs(Encoding.UTF8.GetBytes(value));
 
-    /// <summary>What an update of an item that was read demands: that it is still the same, or still absent.</summary>
-    /// <param name="item">What was read; null where there was no record.</param>
+    /// <summary>Requires that a record is unchanged since it was read: it has the same revision, or is still absent.</summary>
+    /// <param name="item">The record that was read; null if there was none.</param>
     public static WriteCondition Unchanged(StoreItem? item) => item is null ? NotExists : RevisionIs(item.Revision);
 
     /// <inheritdoc cref="Unchanged(StoreItem?)"/>

@@ -1,6 +1,6 @@
 namespace OrleansStore.Client;
 
-/// <summary>How a write is sent. Immutable.</summary>
+/// <summary>Options for a write. Immutable.</summary>
 public sealed record WriteOptions : CallOptions
 {
     /// <summary>
@@ -8,7 +8,10 @@ public sealed record WriteOptions : CallOptions
     /// Null means the default of the keyspace, or no expiry if it has none.
     /// <see cref="System.Threading.Timeout.InfiniteTimeSpan"/> means no expiry in any keyspace.
     /// </summary>
-    /// <remarks>Each put says anew how long its record stays. The operations of a transaction say so themselves (<see cref="Operation.Expiry"/>): <see cref="IStore.CommitAsync"/> refuses this option.</remarks>
+    /// <remarks>
+    /// Each put replaces the expiry of its record. <see cref="IStore.CommitAsync"/> rejects this option, because each operation of a transaction has its own
+    /// <see cref="Operation.Expiry"/>.
+    /// </remarks>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public TimeSpan? TimeToLive
     {
@@ -20,15 +23,20 @@ public sealed record WriteOptions : CallOptions
         }
     }
 
-    /// <summary>The lease that the record of <see cref="IStore.PutAsync"/> belongs to: it ends with it. Null for none.</summary>
-    /// <remarks>Each put says anew to which lease its record belongs. The operations of a transaction say so themselves (<see cref="Operation.Owner"/>): <see cref="IStore.CommitAsync"/> refuses this option.</remarks>
+    /// <summary>The lease that <see cref="IStore.PutAsync"/> attaches the record to; null for none. The record is deleted when the lease ends.</summary>
+    /// <remarks>
+    /// Each put replaces the lease of its record. <see cref="IStore.CommitAsync"/> rejects this option, because each operation of a transaction has its own
+    /// <see cref="Operation.Owner"/>.
+    /// </remarks>
     public LeaseId? Lease { get; init; }
 
-    /// <summary>The caller's own id of the write, 1 to <see cref="RequestId.MaxKeyLength"/> characters of printable ASCII; null to be given one.</summary>
+    /// <summary>The caller's id for the write, 1 to <see cref="RequestId.MaxKeyLength"/> characters of printable ASCII; null to generate an id.</summary>
     /// <remarks>
-    /// <para>Two calls with the same key and the same content are one write: the second gets the first answer, also from another process and after a restart, for as long as the bucket
-    /// remembers it (10 minutes unless the store is configured otherwise). The same key with other content fails with <see cref="ErrorCode.IdempotencyMismatch"/>.</para>
-    /// <para>A space at either end is refused, because transports may take it off; and what begins with <c>s:</c> or <c>k:</c>, because it could not be told from the text of a <see cref="RequestId"/>.</para>
+    /// <para>Two calls with the same key and content are one write, and the second returns the first result. This holds across processes and restarts for as
+    /// long as the bucket remembers the key, 10 minutes by default. The same key with different content fails with
+    /// <see cref="ErrorCode.IdempotencyMismatch"/>.</para>
+    /// <para>The key must not begin or end with a space, because transports may trim it. It must not begin with <c>s:</c> or <c>k:</c>, which are the prefixes
+    /// of the text form of a <see cref="RequestId"/>.</para>
     /// </remarks>
     /// <exception cref="ArgumentException">The value is out of range.</exception>
     public string? IdempotencyKey
@@ -59,14 +67,16 @@ public sealed record WriteOptions : CallOptions
         Operation.Put(key, value, contentType, options?.TimeToLive is { } time ? Expiry.After(time) : Expiry.Never, options?.Lease?.Owner);
 
     /// <summary>The options of the transaction that a put becomes.</summary>
-    internal static WriteOptions? ForCommit(WriteOptions? options) => options is null or { TimeToLive: null, Lease: null } ? options : options with { TimeToLive = null, Lease = null };
+    internal static WriteOptions? ForCommit(WriteOptions? options) =>
+        options is null or { TimeToLive: null, Lease: null } ? options : options with { TimeToLive = null, Lease = null };
 
     /// <exception cref="ArgumentException">The options are those of a put.</exception>
     internal static void CheckForCommit(WriteOptions? options)
     {
         if (options is { TimeToLive: not null } or { Lease: not null })
         {
-            throw new ArgumentException("The puts of a transaction say themselves how long their records stay, and to which lease they belong.", nameof(options));
+            throw new ArgumentException(
+                "The puts of a transaction say themselves how long their records stay, and to which lease they belong.", nameof(options));
         }
     }
 }

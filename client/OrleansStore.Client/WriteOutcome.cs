@@ -2,14 +2,17 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Client;
 
-/// <summary>What became of a write: one of <see cref="Applied"/>, <see cref="PreconditionFailed"/> and <see cref="Unknown"/>, and nothing else.</summary>
-/// <remarks>The three do not fold into a boolean on purpose. <see cref="Match{T}"/> handles each; <see cref="ThrowIfNotApplied"/> is for callers to whom only the first is any good.</remarks>
+/// <summary>The outcome of a write: exactly one of <see cref="Applied"/>, <see cref="PreconditionFailed"/> and <see cref="Unknown"/>.</summary>
+/// <remarks>
+/// The outcome is deliberately not a boolean. Use <see cref="Match{T}"/> to handle each case, or <see cref="ThrowIfNotApplied"/> if only an applied write is
+/// acceptable.
+/// </remarks>
 public abstract record WriteOutcome
 {
     // Only the nested types derive from this one, so that a switch over them is complete.
     private WriteOutcome(RequestId requestId) => RequestId = requestId;
 
-    /// <summary>What makes copies of the write one write; for <see cref="IStore.GetOutcomeAsync"/>.</summary>
+    /// <summary>The id that all attempts of the write share. Pass it to <see cref="IStore.GetOutcomeAsync"/>.</summary>
     public RequestId RequestId { get; }
 
     /// <summary>Calls the function for the outcome and returns its result.</summary>
@@ -36,7 +39,8 @@ public abstract record WriteOutcome
     {
         Applied applied => applied,
         PreconditionFailed => throw new StoreException(ErrorCode.PreconditionFailed, "A precondition of the write did not hold; nothing changed."),
-        _ => throw new StoreException(ErrorCode.OutcomeUnknown, $"The write {RequestId} may or may not take effect. Ask for its outcome.", innerException: (this as Unknown)?.Cause),
+        _ => throw new StoreException(
+            ErrorCode.OutcomeUnknown, $"The write {RequestId} may or may not take effect. Ask for its outcome.", innerException: (this as Unknown)?.Cause),
     };
 
     /// <summary>The write took effect, durably on a majority of the bucket's voters.</summary>
@@ -44,8 +48,8 @@ public abstract record WriteOutcome
     {
         /// <summary>Creates the outcome.</summary>
         /// <param name="requestId">The id of the write.</param>
-        /// <param name="revision">The revision of its changes; of the bucket's state where it changed nothing.</param>
-        /// <param name="durableCopies">How many full copies held it durably when it was answered; 0 where that is not known.</param>
+        /// <param name="revision">The revision of the changes, or the bucket's current revision if nothing changed.</param>
+        /// <param name="durableCopies">The number of full replicas that had stored the write durably when it was acknowledged; 0 if unknown.</param>
         /// <param name="operations">One outcome per operation, in their order.</param>
         public Applied(RequestId requestId, Revision revision, int durableCopies, ImmutableArray<OperationOutcome> operations)
             : base(requestId)
@@ -55,22 +59,25 @@ public abstract record WriteOutcome
             Operations = operations.IsDefault ? [] : operations;
         }
 
-        /// <summary>The revision of the changes; of the bucket's state where the write changed nothing; <see cref="Revision.None"/> where its keys, or its lock, are in several buckets.</summary>
+        /// <summary>
+        /// The revision of the changes, or the bucket's current revision if nothing changed. It is <see cref="Revision.None"/> if the keys and locks of the
+        /// write span several buckets.
+        /// </summary>
         public Revision Revision { get; }
 
-        /// <summary>How many full copies held the write durably when it was answered; 0 where that is not known.</summary>
+        /// <summary>The number of full replicas that had stored the write durably when it was acknowledged; 0 if unknown.</summary>
         public int DurableCopies { get; }
 
         /// <summary>One outcome per operation, in their order.</summary>
         public ImmutableArray<OperationOutcome> Operations { get; }
 
-        /// <summary>Whether the guards held; false where the other branch of the transaction was performed.</summary>
+        /// <summary>Whether the guards held; false if the other branch of the transaction was performed.</summary>
         public bool Succeeded { get; init; } = true;
 
-        /// <summary>What steps that read or compute gave, one element per operation; empty where there were none.</summary>
+        /// <summary>The results of reads and increments, one element per operation; empty if there were no such steps.</summary>
         public ImmutableArray<StepOutcome> Results { get; init; } = [];
 
-        /// <summary>What came of the first increment or count; null where there was none.</summary>
+        /// <summary>The result of the first increment or count; null if there was none.</summary>
         public long? Number
         {
             get
@@ -87,12 +94,13 @@ public abstract record WriteOutcome
             }
         }
 
-        /// <summary>Whether anything is different now: false where there were only guards and reads, or only deletes of keys without a record.</summary>
+        /// <summary>Whether the write changed anything; false if it had only guards, reads and deletes of missing records.</summary>
         public bool HasChanged => Operations.AsSpan().ContainsAnyExcept(OperationOutcome.Missing, OperationOutcome.Read);
 
         /// <summary>Compares all members, the outcomes one by one.</summary>
         public bool Equals(Applied? other) =>
-            base.Equals(other) && Revision == other.Revision && DurableCopies == other.DurableCopies && Operations.AsSpan().SequenceEqual(other.Operations.AsSpan())
+            base.Equals(other) && Revision == other.Revision && DurableCopies == other.DurableCopies
+            && Operations.AsSpan().SequenceEqual(other.Operations.AsSpan())
             && Succeeded == other.Succeeded && Results.AsSpan().SequenceEqual(other.Results.AsSpan());
 
         /// <inheritdoc/>
@@ -104,34 +112,41 @@ public abstract record WriteOutcome
     {
         /// <summary>Creates the outcome.</summary>
         /// <param name="requestId">The id of the write.</param>
-        /// <param name="failedGuard">The index of the first guard that failed; null where the store does not say.</param>
+        /// <param name="failedGuard">The index of the first guard that failed; null if the store does not say.</param>
         public PreconditionFailed(RequestId requestId, int? failedGuard)
             : base(requestId) => FailedGuard = failedGuard;
 
-        /// <summary>The index of the first guard that failed; null where the store does not say.</summary>
+        /// <summary>The index of the first guard that failed; null if the store does not say.</summary>
         public int? FailedGuard { get; }
 
-        /// <summary>What did not hold: <see cref="ErrorCode.PreconditionFailed"/>, or <see cref="ErrorCode.OutOfRange"/> where an increment would have left its bounds.</summary>
+        /// <summary>
+        /// The reason: <see cref="ErrorCode.PreconditionFailed"/>, or <see cref="ErrorCode.OutOfRange"/> if an increment would have exceeded its bounds.
+        /// </summary>
         public ErrorCode Reason { get; init; } = ErrorCode.PreconditionFailed;
     }
 
-    /// <summary>The write was sent, and before the deadline nobody could say what became of it. It may have taken effect, may yet do so, or may never do so.</summary>
+    /// <summary>
+    /// The write was sent, but its outcome could not be determined before the deadline. It may have taken effect, may still do so, or may never do so.
+    /// </summary>
     /// <remarks>
-    /// It is settled by <see cref="IStore.GetOutcomeAsync"/>; or, where the caller named it, sent again under the same id (<see cref="WriteOptions.IdempotencyKey"/> with <see cref="IdempotencyKey"/>).
-    /// Under a new id it would be another write.
+    /// Call <see cref="IStore.GetOutcomeAsync"/> to settle the outcome. If the write has a caller-supplied id, you can instead send it again with
+    /// <see cref="WriteOptions.IdempotencyKey"/> set to <see cref="IdempotencyKey"/>. With a new id it would be a second write.
     /// </remarks>
     public sealed record Unknown : WriteOutcome
     {
         /// <summary>Creates the outcome.</summary>
         /// <param name="requestId">The id of the write.</param>
-        /// <param name="cause">What the last copy ran into; null where it was not answered in time.</param>
+        /// <param name="cause">The failure of the last attempt; null if that attempt timed out.</param>
         public Unknown(RequestId requestId, Exception? cause = null)
             : base(requestId) => Cause = cause;
 
-        /// <summary>Why the last copy got no answer, for people; null where it was not answered in time. It says nothing about the write: also where the cause was transient, repeat the write only under its id.</summary>
+        /// <summary>
+        /// The failure of the last attempt, for diagnostics; null if that attempt timed out. It does not indicate whether the write was applied. Even after a
+        /// transient failure, repeat the write only with the same id.
+        /// </summary>
         public Exception? Cause { get; }
 
-        /// <summary>What to send the same write with; null where the caller gave it none.</summary>
+        /// <summary>The idempotency key with which the write can be repeated; null if the caller set none.</summary>
         public string? IdempotencyKey => RequestId.Key;
     }
 }

@@ -5,7 +5,7 @@ namespace OrleansStore;
 /// <summary>One page of a scan of one bucket.</summary>
 /// <param name="Status">The status of the scan; <see cref="ReadStatus.Found"/> even for an empty page.</param>
 /// <param name="Records">The records in key order; empty if the scan was not served.</param>
-/// <param name="Next">Where the next page starts, inclusive; null if the range is exhausted or the scan was not served.</param>
+/// <param name="Next">The inclusive start of the next page; null if the range is exhausted or the scan was not served.</param>
 /// <param name="Revision">
 /// The bucket revision that the page reflects, which is an earlier one for a read of the past; <see cref="Revision.None"/> if the scan was not served.
 /// </param>

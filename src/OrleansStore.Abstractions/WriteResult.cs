@@ -18,10 +18,10 @@ public sealed record WriteResult(WriteStatus Status, Revision Revision)
     /// </summary>
     public ImmutableArray<OperationOutcome> Operations { get; init; } = [];
 
-    /// <summary>Whether the guards held; false if they did not and the other branch of the transaction was performed.</summary>
+    /// <summary>Whether the guards held; false if the second branch of the transaction was applied instead.</summary>
     public bool Succeeded { get; init; } = true;
 
-    /// <summary>What steps that read or compute gave, one element per operation; empty if the transaction has none.</summary>
+    /// <summary>The results of reads and increments, one element per operation; empty if the transaction has no such steps.</summary>
     public ImmutableArray<StepResult> Steps { get; init; } = [];
 
     /// <summary>
@@ -30,7 +30,7 @@ public sealed record WriteResult(WriteStatus Status, Revision Revision)
     /// </summary>
     public int? FailedStep { get; init; }
 
-    /// <summary>How many full copies held the write durably when it was answered; 0 if that is not known.</summary>
+    /// <summary>The number of full replicas that had stored the write durably when it was acknowledged; 0 if unknown.</summary>
     public int DurableCopies { get; init; }
 
     /// <summary>The suggested delay before a retry, counted from the response; null if there is no suggestion.</summary>
@@ -40,7 +40,7 @@ public sealed record WriteResult(WriteStatus Status, Revision Revision)
     public MemoryUsage? Memory { get; init; }
 
     /// <summary>
-    /// When the record ends that a transaction of one put has written; null if it does not, where it is there no longer, and where the answer does not say.
+    /// The expiry time of the record that a single put wrote; null if the record has no expiry, no longer exists, or the response omits the time.
     /// </summary>
     public WallTime? ExpiresAt { get; init; }
 

@@ -49,7 +49,8 @@ public enum WriteStatus : byte
     MemoryFull = 12,
 
     /// <summary>
-    /// The write was not proposed because it needs what not all members of the bucket know yet: an older release runs, or may come back. Nothing changed.
+    /// The write was not proposed because it needs a feature that not all members of the bucket support: an older release is running or may return. Nothing
+    /// changed.
     /// </summary>
     NotUpgraded = 13,
 

@@ -2,10 +2,12 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
-/// <summary>The routers of a cluster, as grains. A silo that dies takes its answers with it, so each is waited for only a little longer than the router was given.</summary>
+/// <summary>
+/// Calls the router grains of a cluster. A failed silo never responds, so each call waits only slightly longer than the router's own timeout.
+/// </summary>
 internal sealed class ClusterRouter(IGrainFactory grains, TimeProvider time, string? keyspace = null) : IStoreRouter
 {
-    // The time that an answer takes from the router to here.
+    // The allowance for a response to travel from the router to this process.
     private static readonly TimeSpan AnswerGrace = TimeSpan.FromMilliseconds(100);
 
     private readonly IRouterGrain _router = grains.GetGrain<IRouterGrain>(0);
@@ -14,24 +16,31 @@ internal sealed class ClusterRouter(IGrainFactory grains, TimeProvider time, str
     public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, TimeSpan timeout) =>
         BoundAsync(_inKeyspace?.ReadAsync(key, consistency, timeout) ?? _router.ReadAsync(key, consistency, timeout), timeout);
 
-    public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadTerms terms, TimeSpan timeout) => BoundAsync(_inKeyspace?.ReadOnTermsAsync(key, terms, timeout) ?? _router.ReadOnTermsAsync(key, terms, timeout), timeout);
+    public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadTerms terms, TimeSpan timeout) =>
+        BoundAsync(_inKeyspace?.ReadOnTermsAsync(key, terms, timeout) ?? _router.ReadOnTermsAsync(key, terms, timeout), timeout);
 
-    public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout) => BoundAsync(_inKeyspace?.ScanOnTermsAsync(request, terms, timeout) ?? _router.ScanOnTermsAsync(request, terms, timeout), timeout);
+    public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout) =>
+        BoundAsync(_inKeyspace?.ScanOnTermsAsync(request, terms, timeout) ?? _router.ScanOnTermsAsync(request, terms, timeout), timeout);
 
     public ValueTask<RouterAnswer<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, TimeSpan timeout) =>
         BoundAsync(_inKeyspace?.WriteAsync(transaction, callersId, timeout) ?? _router.WriteAsync(transaction, callersId, timeout), timeout);
 
-    public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, TimeSpan timeout) => BoundAsync(_inKeyspace?.ScanAsync(request, timeout) ?? _router.ScanAsync(request, timeout), timeout);
+    public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, TimeSpan timeout) =>
+        BoundAsync(_inKeyspace?.ScanAsync(request, timeout) ?? _router.ScanAsync(request, timeout), timeout);
 
-    public ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) => BoundAsync(_inKeyspace?.DeletePrefixAsync(request, timeout) ?? _router.DeletePrefixAsync(request, timeout), timeout);
+    public ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) =>
+        BoundAsync(_inKeyspace?.DeletePrefixAsync(request, timeout) ?? _router.DeletePrefixAsync(request, timeout), timeout);
 
-    public ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync(UInt128[] leases, TimeSpan timeout) => BoundAsync(_inKeyspace?.KeepLeasesAsync(leases, timeout) ?? _router.KeepLeasesAsync(leases, timeout), timeout);
+    public ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync(UInt128[] leases, TimeSpan timeout) =>
+        BoundAsync(_inKeyspace?.KeepLeasesAsync(leases, timeout) ?? _router.KeepLeasesAsync(leases, timeout), timeout);
 
     public ValueTask<RouterAnswer<OutcomeResult>> GetOutcomeAsync(StoreKey key, RequestId requestId, WallTime? firstSent, TimeSpan timeout) =>
         BoundAsync(_inKeyspace?.GetOutcomeAsync(key, requestId, firstSent, timeout) ?? _router.GetOutcomeAsync(key, requestId, firstSent, timeout), timeout);
 
     public IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync(WatchRequest request, CancellationToken cancellationToken) =>
-        grains.GetGrain<IWatchGrain>(Guid.NewGuid()) is var watch && keyspace is null ? watch.WatchAsync(request, cancellationToken) : watch.WatchInAsync(keyspace!, request, cancellationToken);
+        grains.GetGrain<IWatchGrain>(Guid.NewGuid()) is var watch && keyspace is null
+            ? watch.WatchAsync(request, cancellationToken)
+            : watch.WatchInAsync(keyspace!, request, cancellationToken);
 
     public string KeyspaceName => keyspace ?? StoreKeyspace.DefaultName;
 

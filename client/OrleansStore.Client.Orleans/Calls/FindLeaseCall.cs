@@ -2,10 +2,11 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
-/// <summary>Asks what belongs to a lease.</summary>
+/// <summary>Reads the state and keys of a lease.</summary>
 internal sealed class FindLeaseCall(IStoreRouter router, LeaseId lease) : GrainCall<ReadResult, LeaseState?>
 {
-    protected override ValueTask<RouterAnswer<ReadResult>> SendAsync(TimeSpan timeout) => router.ReadAsync(lease.StateKey, ReadConsistency.Linearizable, timeout);
+    protected override ValueTask<RouterAnswer<ReadResult>> SendAsync(TimeSpan timeout) =>
+        router.ReadAsync(lease.StateKey, ReadConsistency.Linearizable, timeout);
 
     protected override Judgement<LeaseState?> Judge(ReadResult answer, RouterAnswer<ReadResult> whole) => answer switch
     {

@@ -3,10 +3,11 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
-/// <summary>Asks who holds a lock.</summary>
+/// <summary>Reads the holder of a lock.</summary>
 internal sealed class FindLockCall(IStoreRouter router, StoreKey name) : GrainCall<ReadResult, LockInfo?>
 {
-    protected override ValueTask<RouterAnswer<ReadResult>> SendAsync(TimeSpan timeout) => router.ReadAsync(LockToken.KeyOf(name), ReadConsistency.Linearizable, timeout);
+    protected override ValueTask<RouterAnswer<ReadResult>> SendAsync(TimeSpan timeout) =>
+        router.ReadAsync(LockToken.KeyOf(name), ReadConsistency.Linearizable, timeout);
 
     protected override Judgement<LockInfo?> Judge(ReadResult answer, RouterAnswer<ReadResult> whole) => answer switch
     {
@@ -17,5 +18,6 @@ internal sealed class FindLockCall(IStoreRouter router, StoreKey name) : GrainCa
     };
 
     private static LockInfo Describe(LockState state) => new(
-        state.First.Fence.Value, Encoding.UTF8.GetString(state.Value.Span), DateTimeOffset.FromUnixTimeMilliseconds(state.Since.UnixMilliseconds), state.Holders, state.Waiters);
+        state.First.Fence.Value, Encoding.UTF8.GetString(state.Value.Span), DateTimeOffset.FromUnixTimeMilliseconds(state.Since.UnixMilliseconds),
+        state.Holders, state.Waiters);
 }

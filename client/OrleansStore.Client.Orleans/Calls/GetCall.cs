@@ -15,7 +15,8 @@ internal sealed class GetCall(IStoreRouter router, StoreKey key, ReadOptions? op
     {
         { Status: ReadStatus.Found, Record: { } record } => Judgement<StoreItem?>.Decided(StoreItems.Of(record)),
         { Status: ReadStatus.NotFound } => Judgement<StoreItem?>.Decided(null),
-        { Status: ReadStatus.Throttled } => Judgement<StoreItem?>.NotServed(ErrorCode.Throttled, "A bound was reached, or a transaction keeps a key locked.", answer.RetryAfter),
+        { Status: ReadStatus.Throttled } =>
+            Judgement<StoreItem?>.NotServed(ErrorCode.Throttled, "A bound was reached, or a transaction keeps a key locked.", answer.RetryAfter),
         _ => Judgement<StoreItem?>.NotServed(ErrorCode.Unavailable, "The store cannot serve this now.", answer.RetryAfter),
     };
 }

@@ -2,31 +2,36 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
-/// <summary>One call: sends copies of its request, one after the other, until one is decided or the deadline leaves no time for another.</summary>
-/// <typeparam name="TAnswer">What the router answers.</typeparam>
-/// <typeparam name="TResult">What the caller gets.</typeparam>
+/// <summary>Runs one call. It sends attempts one after another, until one has a definite result or the deadline leaves no time for another.</summary>
+/// <typeparam name="TAnswer">The type of the router's response.</typeparam>
+/// <typeparam name="TResult">The type of the result.</typeparam>
 internal abstract class GrainCall<TAnswer, TResult>
     where TAnswer : class
 {
-    // The part of an attempt's time that the router has left for its answer, before this side stops waiting.
+    // The fraction of an attempt's time that the router gets, so that it can respond before the client stops waiting.
     private const double RouterShare = 0.9;
     private static readonly TimeSpan MaxMargin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ShortestAttempt = TimeSpan.FromMilliseconds(1);
 
     private string? _position;
 
-    /// <summary>Takes in what answers show of the store; null for nobody.</summary>
+    /// <summary>The position that responses advance; null if the caller tracks none.</summary>
     public StorePosition? Seen { get; init; }
 
     /// <summary>For a keep-alive, the timeout that its caller has set. The attempts are shortened to fit it.</summary>
     public TimeSpan? KeepAliveTimeout { get; init; }
 
-    /// <summary>The terms of a read; null where its level says everything.</summary>
+    /// <summary>Returns the position and staleness bound of a read; null if the consistency level alone is enough.</summary>
     protected ReadTerms? TermsOf(ReadConsistency consistency, TimeSpan? maxStaleness) => Seen is null && consistency != ReadConsistency.Bounded ? null
-        : new ReadTerms { Consistency = consistency, After = Seen?.ToString(), MaxStaleness = consistency == ReadConsistency.Bounded ? maxStaleness ?? ReadOptions.DefaultStaleness : TimeSpan.Zero };
+        : new ReadTerms
+        {
+            Consistency = consistency,
+            After = Seen?.ToString(),
+            MaxStaleness = consistency == ReadConsistency.Bounded ? maxStaleness ?? ReadOptions.DefaultStaleness : TimeSpan.Zero
+        };
 
     /// <exception cref="StoreException">The store refused the call, or could not serve it in time.</exception>
-    /// <exception cref="OperationCanceledException">The caller gave up.</exception>
+    /// <exception cref="OperationCanceledException">The caller cancelled the call.</exception>
     public async ValueTask<TResult> RunAsync(CallSettings settings, TimeSpan timeout, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -43,14 +48,14 @@ internal abstract class GrainCall<TAnswer, TResult>
             {
                 if (Seen is { } seen && !seen.TryAdd(_position))
                 {
-                    // A silo of an earlier release does not say what it has shown.
+                    // A silo of an earlier release returns no position.
                     seen.Forget();
                 }
 
                 return attempt.Result!;
             }
 
-            // What took all of its time may be too large or too far away for it: the next copy gets more, or none would ever arrive.
+            // An attempt that used all its time may be too large or too distant. Double the timeout, or no attempt would ever complete.
             attemptTimeout *= settings.Time.GetElapsedTime(sentAt) >= RouterTime(budget) ? 2 : 1;
             mayBeUnderWay |= attempt.IsLost;
             var pause = attempt.IsFinal ? TimeSpan.Zero : PauseAfter(settings, copies, attempt.RetryAfter);
@@ -67,10 +72,10 @@ internal abstract class GrainCall<TAnswer, TResult>
 
     protected abstract Judgement<TResult> Judge(TAnswer answer, RouterAnswer<TAnswer> whole);
 
-    /// <summary>What the call comes to when no more copies are sent. For what may be repeated at will: it failed.</summary>
-    /// <param name="mayBeUnderWay">Whether a copy was lost, and so may have taken effect or yet do so.</param>
-    /// <param name="fault">What the last copy ran into.</param>
-    /// <exception cref="StoreException">The call failed; what it asked for did not happen.</exception>
+    /// <summary>Produces the result of the call after the last attempt. By default it throws, which is correct for idempotent requests.</summary>
+    /// <param name="mayBeUnderWay">Whether an attempt has an unknown outcome, so that it may have taken effect or may still do so.</param>
+    /// <param name="fault">The failure of the last attempt.</param>
+    /// <exception cref="StoreException">The call failed and had no effect.</exception>
     protected virtual TResult GiveUp(bool mayBeUnderWay, StoreException fault) => throw (fault.Code == ErrorCode.OutcomeUnknown
         ? new StoreException(ErrorCode.Unavailable, fault.Message, isTransient: true, fault)
         : fault);
@@ -81,11 +86,11 @@ internal abstract class GrainCall<TAnswer, TResult>
         var pause = TimeSpan.FromTicks((long)(backoff * (0.5 + (settings.Random.NextFraction() / 2))));
         pause = pause > retryAfter ? pause : retryAfter;
 
-        // Delays are of whole milliseconds; a shorter one would be none.
+        // Timers have millisecond resolution, so a shorter delay would be no delay.
         return pause > ShortestAttempt ? pause : ShortestAttempt;
     }
 
-    /// <summary>How long a router is given of an attempt's time.</summary>
+    /// <summary>Returns the part of an attempt's time that the router gets.</summary>
     private static TimeSpan RouterTime(TimeSpan budget)
     {
         var margin = budget * (1 - RouterShare);
@@ -106,7 +111,7 @@ internal abstract class GrainCall<TAnswer, TResult>
         }
         catch (Exception reason) when (reason is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
-            // Whatever it is, also a bug on the way or in the silo: nobody can say what the copy did.
+            // After any exception, including one from a bug in the transport or the silo, the outcome of the attempt is unknown.
             return Judgement<TResult>.Lost(ErrorCode.Unavailable, $"The call did not come back: {reason.Message}", reason);
         }
     }

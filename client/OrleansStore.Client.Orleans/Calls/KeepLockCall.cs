@@ -3,7 +3,7 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
-/// <summary>A keep-alive of a lock's holder, or of a caller in the line: a linearizable read of its place.</summary>
+/// <summary>A keep-alive of a lock's holder or waiter, sent as a linearizable read of its queue entry.</summary>
 internal sealed class KeepLockCall(IStoreRouter router, LockToken place) : GrainCall<ReadResult, LockStandingAnswer>
 {
     protected override ValueTask<RouterAnswer<ReadResult>> SendAsync(TimeSpan timeout) => router.ReadAsync(place.Key, ReadConsistency.Linearizable, timeout);

@@ -2,7 +2,7 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
-/// <summary>Asks what became of a write. It settles that, and asking again gets the same answer.</summary>
+/// <summary>Queries and settles the outcome of a write. Repeating the query returns the same result.</summary>
 internal sealed class OutcomeCall(IStoreRouter router, StoreKey key, RequestId requestId, WallTime? firstSent) : GrainCall<OutcomeResult, OutcomeResult>
 {
     protected override ValueTask<RouterAnswer<OutcomeResult>> SendAsync(TimeSpan timeout) => router.GetOutcomeAsync(key, requestId, firstSent, timeout);

@@ -7,7 +7,14 @@ internal sealed class PageCall(IStoreRouter router, ScanRequest request, TimeSpa
 {
     /// <summary>The request for a page of a scan.</summary>
     public static ScanRequest Request(ScanOptions options, ReadOnlyMemory<byte> start) =>
-        new(NamespaceId.Default, options.Prefix, start, options.End, options.PageSize, includeValues: options.IncludeValues, consistency: options.Consistency) { Moment = options.Moment };
+        new(
+            NamespaceId.Default,
+            options.Prefix,
+            start,
+            options.End,
+            options.PageSize,
+            includeValues: options.IncludeValues,
+            consistency: options.Consistency) { Moment = options.Moment };
 
     protected override ValueTask<RouterAnswer<ScanAnswer>> SendAsync(TimeSpan timeout)
     {
@@ -20,9 +27,13 @@ internal sealed class PageCall(IStoreRouter router, ScanRequest request, TimeSpa
     {
         ReadStatus.Found => Judgement<ScanAnswer>.Decided(answer),
         ReadStatus.Compacted => Judgement<ScanAnswer>.Refused(
-            ErrorCode.Compacted, request.Moment.Time is null ? $"The history reaches back to revision {answer.OldestRevision} only." : $"The history reaches back to {answer.OldestTime} only."),
+            ErrorCode.Compacted,
+            request.Moment.Time is null
+                ? $"The history reaches back to revision {answer.OldestRevision} only."
+                : $"The history reaches back to {answer.OldestTime} only."),
         ReadStatus.NotReached => Judgement<ScanAnswer>.Refused(ErrorCode.BadRequest, "The revision is still to come."),
-        ReadStatus.Throttled => Judgement<ScanAnswer>.NotServed(ErrorCode.Throttled, "A bound was reached, or a transaction keeps a key locked.", answer.RetryAfter),
+        ReadStatus.Throttled =>
+            Judgement<ScanAnswer>.NotServed(ErrorCode.Throttled, "A bound was reached, or a transaction keeps a key locked.", answer.RetryAfter),
         _ => Judgement<ScanAnswer>.NotServed(ErrorCode.Unavailable, "The store cannot serve this now.", answer.RetryAfter),
     };
 }

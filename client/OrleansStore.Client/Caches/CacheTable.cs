@@ -1,10 +1,12 @@
 namespace OrleansStore.Client.Caches;
 
 /// <summary>The records of a near cache, the most recently read first. Safe for concurrent use.</summary>
-/// <remarks>An entry is made before its read is sent. So a change that overtakes the answer finds the entry and removes it, and the late answer is not kept.</remarks>
+/// <remarks>
+/// An entry is created before its read is sent. A change that arrives before the response therefore removes the entry, and the late response is not cached.
+/// </remarks>
 internal sealed class CacheTable(NearCacheOptions options)
 {
-    // An entry with its task, its record and its places in the list and the dictionary.
+    // The approximate size of an entry with its task, its record and its nodes in the list and the dictionary.
     private const int EntryOverheadBytes = 400;
 
     private readonly Lock _gate = new();
@@ -14,8 +16,8 @@ internal sealed class CacheTable(NearCacheOptions options)
 
     public long Bytes { get; private set; }
 
-    /// <summary>Forgets everything.</summary>
-    /// <param name="isOpen">Whether a watch tells of every change from now on. Without one nothing is kept.</param>
+    /// <summary>Removes all entries.</summary>
+    /// <param name="isOpen">Whether a watch reports every change from now on. Without a watch, nothing is cached.</param>
     public void Reset(bool isOpen)
     {
         lock (_gate)
@@ -26,7 +28,7 @@ internal sealed class CacheTable(NearCacheOptions options)
         }
     }
 
-    /// <summary>Finds the entry of a key whose read began at most so long ago, or makes one that the caller has to fill. Null while nothing is kept.</summary>
+    /// <summary>Returns the entry of a key if its read is recent enough, or creates one that the caller must fill. Returns null while caching is off.</summary>
     public Entry? Take(StoreKey key, TimeSpan maxAge, out bool isNew)
     {
         lock (_gate)

@@ -1,14 +1,15 @@
 namespace OrleansStore.Client.Deletions;
 
-/// <summary>Removes the records of a prefix with one request after the other, however requests travel.</summary>
+/// <summary>Removes the records of a prefix with a sequence of requests, over any transport.</summary>
 internal static class PrefixRun
 {
     /// <summary>Runs until nothing is left to do.</summary>
-    /// <param name="prefix">What the keys begin with.</param>
-    /// <param name="options">How they are removed.</param>
-    /// <param name="sendAsync">Sends a request, and copies of it where it gets no answer.</param>
+    /// <param name="prefix">The key prefix.</param>
+    /// <param name="options">The options of the deletion.</param>
+    /// <param name="sendAsync">Sends a request, with retries.</param>
     /// <exception cref="StoreException">A request was refused, or not served in time; the message says how many records had been removed.</exception>
-    public static async ValueTask<DeletePrefixOutcome> RunAsync(ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options, Func<PrefixDeletion, ValueTask<PrefixDeletionResult>> sendAsync)
+    public static async ValueTask<DeletePrefixOutcome> RunAsync(
+        ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options, Func<PrefixDeletion, ValueTask<PrefixDeletionResult>> sendAsync)
     {
         options ??= new DeletePrefixOptions();
         var request = new PrefixDeletion(NamespaceId.Default, prefix)

@@ -6,12 +6,12 @@ internal static class CallOutcomes
     /// <summary>The store decided the request, a failed precondition and a missing record included.</summary>
     public const string Answered = "answered";
 
-    /// <summary>Nobody could say what became of a write.</summary>
+    /// <summary>The outcome of a write is unknown.</summary>
     public const string Unknown = "unknown";
 
     /// <summary>The store refused the request, or could not serve it in time.</summary>
     public const string Failed = "failed";
 
-    /// <summary>The caller gave up.</summary>
+    /// <summary>The caller cancelled the call.</summary>
     public const string Cancelled = "cancelled";
 }

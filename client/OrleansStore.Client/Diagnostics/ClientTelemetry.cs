@@ -3,7 +3,7 @@ using System.Diagnostics.Metrics;
 
 namespace OrleansStore.Client.Diagnostics;
 
-/// <summary>What the client tells about itself: an activity source and a meter, both named <see cref="Name"/>. No tag holds a key or a value.</summary>
+/// <summary>The client's activity source and meter, both named <see cref="Name"/>. No tag contains a key or a value.</summary>
 internal sealed class ClientTelemetry : IDisposable
 {
     public const string Name = "OrleansStore.Client";
@@ -17,14 +17,15 @@ internal sealed class ClientTelemetry : IDisposable
 
     public ClientTelemetry()
     {
-        _duration = _meter.CreateHistogram<double>("orleansstore.client.request.duration", "s", "Time of a call with all its retries. Its count is that of the calls.");
+        _duration = _meter.CreateHistogram<double>(
+            "orleansstore.client.request.duration", "s", "Time of a call with all its retries. Its count is that of the calls.");
         _inFlight = _meter.CreateUpDownCounter<long>("orleansstore.client.requests.in_flight", "{request}", "Calls that have not ended.");
         _retries = _meter.CreateCounter<long>("orleansstore.client.retries", "{retry}", "Copies of requests after the first.");
         _failovers = _meter.CreateCounter<long>("orleansstore.client.failovers", "{failover}", "Retries that went to another endpoint than the copy before.");
     }
 
     /// <summary>Begins a call.</summary>
-    /// <returns>Null where nobody traces it.</returns>
+    /// <returns>Null if tracing is off.</returns>
     public Activity? Start(string operation)
     {
         if (_inFlight.Enabled)
@@ -32,8 +33,11 @@ internal sealed class ClientTelemetry : IDisposable
             _inFlight.Add(1, new KeyValuePair<string, object?>("operation", operation));
         }
 
-        // Build the name only if somebody listens.
-        return _source.HasListeners() ? _source.StartActivity($"orleansstore {operation}", ActivityKind.Client)?.SetTag("db.system.name", "orleansstore").SetTag("db.operation.name", operation) : null;
+        // Build the name only if there is a listener.
+        return _source.HasListeners()
+            ? _source.StartActivity($"orleansstore {operation}", ActivityKind.Client)?.SetTag("db.system.name", "orleansstore")
+                .SetTag("db.operation.name", operation)
+            : null;
     }
 
     public void CountRetry(string operation, bool isFailover)
@@ -46,10 +50,10 @@ internal sealed class ClientTelemetry : IDisposable
     }
 
     /// <summary>Ends a call.</summary>
-    /// <param name="activity">What <see cref="Start"/> gave.</param>
-    /// <param name="operation">What was asked for.</param>
-    /// <param name="outcome">One of a few words.</param>
-    /// <param name="copies">How many copies were sent.</param>
+    /// <param name="activity">The result of <see cref="Start"/>.</param>
+    /// <param name="operation">The name of the operation.</param>
+    /// <param name="outcome">One of the values of <c>CallOutcomes</c>.</param>
+    /// <param name="copies">The number of attempts.</param>
     /// <param name="elapsed">How long it took.</param>
     public void End(Activity? activity, string operation, string outcome, int copies, TimeSpan elapsed)
     {

@@ -2,13 +2,13 @@ using OrleansStore.Client.Http.Endpoints;
 
 namespace OrleansStore.Client.Http;
 
-/// <summary>How one copy of a request ended.</summary>
-/// <typeparam name="TResult">The type of the answer.</typeparam>
-/// <param name="Verdict">What it came to.</param>
-/// <param name="Blame">What it says of the endpoint.</param>
-/// <param name="Answer">The answer, where there is one; null can be an answer.</param>
-/// <param name="Fault">Why there is none; null where there is one.</param>
-/// <param name="RetryAfter">When the endpoint wants to see the next copy; zero for no wish.</param>
+/// <summary>The result of one attempt of a request.</summary>
+/// <typeparam name="TResult">The type of the result.</typeparam>
+/// <param name="Verdict">The classification of an attempt.</param>
+/// <param name="Blame">The effect on the endpoint's health.</param>
+/// <param name="Answer">The response, if there is one. Null is a valid response.</param>
+/// <param name="Fault">The reason why there is no result; null if there is one.</param>
+/// <param name="RetryAfter">The delay that the endpoint requests before the next attempt; zero for none.</param>
 internal readonly record struct Attempt<TResult>(AttemptVerdict Verdict, Blame Blame, TResult? Answer, StoreException? Fault, TimeSpan RetryAfter)
 {
     public static Attempt<TResult> Answered(TResult? answer) => new(AttemptVerdict.Answered, Blame.None, answer, null, TimeSpan.Zero);

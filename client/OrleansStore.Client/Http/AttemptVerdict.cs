@@ -1,17 +1,17 @@
 namespace OrleansStore.Client.Http;
 
-/// <summary>What one copy of a request came to.</summary>
+/// <summary>The classification of an attempt.</summary>
 internal enum AttemptVerdict
 {
-    /// <summary>The store decided it.</summary>
+    /// <summary>The store returned a definite result.</summary>
     Answered = 1,
 
-    /// <summary>The store refuses it, and would refuse the next copy as well.</summary>
+    /// <summary>The store refused the request, and would refuse a retry as well.</summary>
     Refused = 2,
 
-    /// <summary>This copy provably did nothing; another may be served.</summary>
+    /// <summary>This attempt provably had no effect. A retry may succeed.</summary>
     NotServed = 3,
 
-    /// <summary>Nobody can say what this copy did. Another may be sent, because it is the same request.</summary>
+    /// <summary>The outcome of this attempt is unknown. A retry is safe, because it is the same request.</summary>
     Lost = 4,
 }

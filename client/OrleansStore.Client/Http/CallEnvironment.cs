@@ -3,14 +3,15 @@ using OrleansStore.Client.Http.Endpoints;
 
 namespace OrleansStore.Client.Http;
 
-/// <summary>What all calls of one store object share.</summary>
+/// <summary>The state that all calls of one client share.</summary>
 internal sealed record CallEnvironment(
-    StoreClientOptions Options, HttpMessageInvoker Invoker, EndpointSet Endpoints, TimerPool Timers, LockedRandom Random, ClientTelemetry Telemetry, TimeProvider Time)
+    StoreClientOptions Options, HttpMessageInvoker Invoker, EndpointSet Endpoints, TimerPool Timers, LockedRandom Random, ClientTelemetry Telemetry,
+    TimeProvider Time)
 {
     /// <summary>The transport of watches, made when the first one begins.</summary>
     public required Lazy<HttpMessageInvoker> LazyWatches { get; init; }
 
-    /// <summary>The keyspace that requests are for; null for the default one, and for what is about the whole store.</summary>
+    /// <summary>The keyspace of the requests; null for the default keyspace and for store-wide requests.</summary>
     public string? Keyspace { get; init; }
 
     /// <summary>The transport of watches: they hold their connections, and must not take those of requests.</summary>

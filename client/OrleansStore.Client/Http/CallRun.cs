@@ -6,11 +6,11 @@ using OrleansStore.Client.Http.Requests;
 
 namespace OrleansStore.Client.Http;
 
-/// <summary>Runs one call: sends copies of its request, one after the other, until one is decided or the deadline leaves no time for another.</summary>
-/// <typeparam name="TResult">The type of the answer.</typeparam>
+/// <summary>Runs one call. It sends attempts one after another, until one has a definite result or the deadline leaves no time for another.</summary>
+/// <typeparam name="TResult">The type of the result.</typeparam>
 internal sealed class CallRun<TResult>(CallEnvironment environment, StoreCall<TResult> call, TimeSpan timeout, CancellationToken cancellationToken)
 {
-    // The part of an attempt's time that the server has left for its answer, before the client stops waiting.
+    // The fraction of an attempt's time that the server gets, so that it can respond before the client stops waiting.
     private const double ServerShare = 0.9;
     private static readonly TimeSpan MaxMargin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ShortestAttempt = TimeSpan.FromMilliseconds(1);
@@ -29,7 +29,7 @@ internal sealed class CallRun<TResult>(CallEnvironment environment, StoreCall<TR
     private TimeSpan Remaining => timeout - (Now - _started);
 
     /// <exception cref="StoreException">The store refused the call, or could not serve it in time.</exception>
-    /// <exception cref="OperationCanceledException">The caller gave up.</exception>
+    /// <exception cref="OperationCanceledException">The caller cancelled the call.</exception>
     public async ValueTask<TResult> RunAsync()
     {
         var activity = environment.Telemetry.Start(call.Operation);
@@ -83,7 +83,7 @@ internal sealed class CallRun<TResult>(CallEnvironment environment, StoreCall<TR
 
             if (Now - sentAt >= ServerTime(budget) && ++_slowCopies % _route.Count == 0)
             {
-                // It was too slow for every endpoint. What is large or far away needs more time, or it would never arrive.
+                // The request timed out at every endpoint. A large or distant request needs more time, or it would never complete.
                 _attemptTimeout *= 2;
             }
 
@@ -95,8 +95,8 @@ internal sealed class CallRun<TResult>(CallEnvironment environment, StoreCall<TR
         }
     }
 
-    /// <summary>Waits before the next copy.</summary>
-    /// <returns>False where the deadline leaves no time for one.</returns>
+    /// <summary>Waits before the next attempt.</summary>
+    /// <returns>False if the deadline leaves no time for one.</returns>
     private async ValueTask<bool> PauseAsync(Endpoint endpoint, TimeSpan retryAfter)
     {
         var now = Now;
@@ -106,7 +106,7 @@ internal sealed class CallRun<TResult>(CallEnvironment environment, StoreCall<TR
         var pause = TimeSpan.FromTicks((long)(backoff * (0.5 + (environment.Random.NextFraction() / 2))));
         for (var wait = pause; wait > TimeSpan.Zero; wait = _route.WaitFor(_route.Next(Now), Now))
         {
-            // Delays are of whole milliseconds; a shorter one would be none.
+            // Timers have millisecond resolution, so a shorter delay would be no delay.
             wait = wait > ShortestAttempt ? wait : ShortestAttempt;
             if (Remaining - wait < ShortestAttempt)
             {
@@ -119,7 +119,7 @@ internal sealed class CallRun<TResult>(CallEnvironment environment, StoreCall<TR
         return true;
     }
 
-    /// <summary>How long a server is given of an attempt's time.</summary>
+    /// <summary>Returns the part of an attempt's time that the server gets.</summary>
     private static TimeSpan ServerTime(TimeSpan budget)
     {
         var margin = budget * (1 - ServerShare);
@@ -149,7 +149,7 @@ internal sealed class CallRun<TResult>(CallEnvironment environment, StoreCall<TR
         }
         catch (ObjectDisposedException e) when (_copies > 1)
         {
-            // No more copies leave, but what became of those before is still to be told.
+            // No more attempts are sent, but the outcome of the earlier ones must still be reported.
             return Attempt<TResult>.Refused(new StoreException(ErrorCode.Closed, "The store object was disposed of during the call.", innerException: e));
         }
         catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException)
@@ -178,9 +178,10 @@ internal sealed class CallRun<TResult>(CallEnvironment environment, StoreCall<TR
 
         using var response = await environment.Invoker.SendAsync(copy, attemptToken).ConfigureAwait(false);
         var attempt = await call.ReadAsync(response, attemptToken).ConfigureAwait(false);
-        if (call.Seen is { } seen && attempt.Verdict == AttemptVerdict.Answered && !(response.Headers.NonValidated.TryGetValues(HeaderNames.Position, out var position) && seen.TryAdd(position.ToString())))
+        if (call.Seen is { } seen && attempt.Verdict == AttemptVerdict.Answered
+            && !(response.Headers.NonValidated.TryGetValues(HeaderNames.Position, out var position) && seen.TryAdd(position.ToString())))
         {
-            // A datacenter of an earlier release does not say what it has shown.
+            // A datacenter of an earlier release returns no position.
             seen.Forget();
         }
 

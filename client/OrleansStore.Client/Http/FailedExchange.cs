@@ -3,13 +3,13 @@ using OrleansStore.Client.Http.Requests;
 
 namespace OrleansStore.Client.Http;
 
-/// <summary>What it means that a copy got no answer.</summary>
+/// <summary>Classifies an attempt that got no response.</summary>
 internal static class FailedExchange<TResult>
 {
-    /// <summary>Judges an exception of the transport; not one that the caller asked for.</summary>
+    /// <summary>Classifies a transport exception. It must not be a cancellation by the caller.</summary>
     /// <param name="exception">The exception.</param>
-    /// <param name="body">The body of the copy; null where it has none.</param>
-    /// <param name="endpoint">Where the copy went.</param>
+    /// <param name="body">The body of the attempt; null if it has none.</param>
+    /// <param name="endpoint">The endpoint of the attempt.</param>
     public static Attempt<TResult> Judge(Exception exception, RequestBody? body, Endpoint endpoint)
     {
         if (IsUnconnected(exception))
@@ -27,10 +27,13 @@ internal static class FailedExchange<TResult>
             : Attempt<TResult>.Lost(Blame.Broken, Fault($"The connection to {endpoint.Origin} broke.", exception));
     }
 
-    // Without a connection the request provably did not get out.
+    // Without a connection, the request provably was not sent.
     private static bool IsUnconnected(Exception exception) => exception switch
     {
-        HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError } => true,
+        HttpRequestException
+        {
+            HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError
+        } => true,
 
         // The handler reports a connection that took longer than its ConnectTimeout like this; an attempt that took too long has no such cause.
         OperationCanceledException { InnerException: TimeoutException } => true,

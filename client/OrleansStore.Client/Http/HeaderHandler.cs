@@ -1,6 +1,6 @@
 namespace OrleansStore.Client.Http;
 
-/// <summary>Adds headers to every request: what a proxy in front of the store asks for.</summary>
+/// <summary>Adds headers to every request, for example those that a proxy in front of the store requires.</summary>
 internal sealed class HeaderHandler(IReadOnlyDictionary<string, string> headers, HttpMessageHandler next) : DelegatingHandler(next)
 {
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -13,7 +13,7 @@ internal static class HeaderNames
     public const string Position = "OrleansStore-Position";
     public const string Expires = "OrleansStore-Expires";
 
-    /// <summary>The lease that a record belongs to; only where it does.</summary>
+    /// <summary>The lease of a record. The header is absent if the record has none.</summary>
     public const string Lease = "OrleansStore-Lease";
     public const string Flags = "OrleansStore-Flags";
     public const string RetryAfter = "Retry-After";

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace OrleansStore.Client.Http;
 
-/// <summary>Bytes in an array of the shared pool. Owned by whoever created it, until it is disposed of; after that nobody may touch the bytes.</summary>
+/// <summary>A buffer from the shared array pool. Its creator owns it. The bytes must not be used after it is disposed of.</summary>
 internal sealed class PooledBuffer : IBufferWriter<byte>, IDisposable
 {
     private byte[] _array;

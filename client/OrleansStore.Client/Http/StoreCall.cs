@@ -6,9 +6,9 @@ using OrleansStore.Client.Http.Endpoints;
 
 namespace OrleansStore.Client.Http;
 
-/// <summary>One request of the interface: how its copies look, and what their answers mean.</summary>
-/// <typeparam name="TResult">The type of the answer.</typeparam>
-/// <param name="maxAnswerBytes">The most bytes of an answer that are taken.</param>
+/// <summary>One request of the HTTP API. It builds the attempts and interprets their responses.</summary>
+/// <typeparam name="TResult">The type of the result.</typeparam>
+/// <param name="maxAnswerBytes">The size limit of a response, in bytes.</param>
 internal abstract class StoreCall<TResult>(int maxAnswerBytes)
 {
     private const int MaxProblemBytes = 64 * 1024;
@@ -16,32 +16,32 @@ internal abstract class StoreCall<TResult>(int maxAnswerBytes)
     /// <summary>The name in metrics and traces.</summary>
     public abstract string Operation { get; }
 
-    /// <summary>Takes in what answers show of the store; null for nobody.</summary>
+    /// <summary>The position that responses advance; null if the caller tracks none.</summary>
     public StorePosition? Seen { get; set; }
 
     protected int MaxAnswerBytes => maxAnswerBytes;
 
-    /// <summary>Whether an answer of a store can be longer than what is taken. Writes are answered in a few words; what is longer is no answer to one.</summary>
+    /// <summary>Whether a valid response can exceed the size limit. Responses to writes are treated as short, so an oversized one counts as invalid.</summary>
     protected abstract bool HasLongAnswers { get; }
 
-    /// <summary>Makes a copy of the request. All copies are the same request to the store.</summary>
+    /// <summary>Creates the message of one attempt. The store treats all attempts as the same request.</summary>
     public abstract HttpRequestMessage CreateCopy(Endpoint endpoint);
 
-    /// <summary>What the call comes to when no more copies are sent.</summary>
-    /// <param name="mayBeUnderWay">Whether a copy was lost, and so may have taken effect or yet do so.</param>
-    /// <param name="fault">What the last copy ran into.</param>
-    /// <returns>The result, where the call does not fail.</returns>
-    /// <exception cref="StoreException">The call failed; what it asked for did not happen.</exception>
+    /// <summary>Produces the result of the call after the last attempt.</summary>
+    /// <param name="mayBeUnderWay">Whether an attempt has an unknown outcome, so that it may have taken effect or may still do so.</param>
+    /// <param name="fault">The failure of the last attempt.</param>
+    /// <returns>The result, unless the call fails.</returns>
+    /// <exception cref="StoreException">The call failed and had no effect.</exception>
     public abstract TResult GiveUp(bool mayBeUnderWay, StoreException fault);
 
-    /// <summary>Ends the use of what the copies were made of.</summary>
-    /// <param name="mayBeInUse">Whether an abandoned copy may still be reading it.</param>
+    /// <summary>Releases the buffers of the request.</summary>
+    /// <param name="mayBeInUse">Whether an abandoned attempt may still be reading them.</param>
     public virtual void End(bool mayBeInUse)
     {
     }
 
-    /// <summary>Reads the answer to a copy.</summary>
-    /// <exception cref="IOException">The connection broke; so for <see cref="HttpRequestException"/>.</exception>
+    /// <summary>Reads the response to an attempt.</summary>
+    /// <exception cref="IOException">The connection broke. This can also throw <see cref="HttpRequestException"/>.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<Attempt<TResult>> ReadAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
@@ -53,23 +53,26 @@ internal abstract class StoreCall<TResult>(int maxAnswerBytes)
         }
         catch (AnswerTooLongException e) when (HasLongAnswers && IsAnswer(response.StatusCode))
         {
-            // The next copy would be answered as this one.
+            // A retry would get the same oversized response.
             return Attempt<TResult>.Refused(
-                new StoreException(ErrorCode.ValueTooLarge, $"{e.Message} {nameof(StoreClientOptions)}.{nameof(StoreClientOptions.MaxAnswerBytes)} is the limit.", innerException: e));
+                new StoreException(
+                    ErrorCode.ValueTooLarge,
+                    $"{e.Message} {nameof(StoreClientOptions)}.{nameof(StoreClientOptions.MaxAnswerBytes)} is the limit.",
+                    innerException: e));
         }
         catch (Exception e) when (e is FormatException or JsonException or InvalidOperationException)
         {
-            // The last is thrown at a text with half a surrogate pair, which the JSON reader lets pass.
+            // InvalidOperationException is thrown for a string with an unpaired surrogate, which the JSON reader does not reject itself.
             return NotUnderstood(response, e);
         }
     }
 
     protected abstract bool IsAnswer(HttpStatusCode status);
 
-    /// <exception cref="FormatException">The answer is not what such answers look like; so for <see cref="JsonException"/>.</exception>
+    /// <exception cref="FormatException">The response has the wrong format. Invalid JSON throws <see cref="JsonException"/>.</exception>
     protected abstract ValueTask<TResult?> ReadAnswerAsync(HttpResponseMessage response, CancellationToken cancellationToken);
 
-    /// <summary>The answer that a problem is; false where it is none.</summary>
+    /// <summary>Converts a problem into a regular result. Returns false if the problem is a failure for this call.</summary>
     protected virtual bool TryAnswer(Problem problem, out TResult? answer)
     {
         answer = default;
@@ -108,11 +111,14 @@ internal abstract class StoreCall<TResult>(int maxAnswerBytes)
         }
     }
 
-    /// <summary>Nothing that a store of this version says. It settles nothing: behind a proxy, the store may have got the request all the same.</summary>
+    /// <summary>
+    /// Classifies a response that a store of this version would not send. The outcome is unknown, because a proxy may have forwarded the request anyway.
+    /// </summary>
     private static Attempt<TResult> NotUnderstood(HttpResponseMessage response, Exception? cause) => Attempt<TResult>.Lost(
         Blame.Broken,
         new StoreException(
-            ErrorCode.Unavailable, $"{response.RequestMessage?.RequestUri?.Authority} answered {(int)response.StatusCode} in a way that is not a store's.", isTransient: true, cause));
+            ErrorCode.Unavailable, $"{response.RequestMessage?.RequestUri?.Authority} answered {(int)response.StatusCode} in a way that is not a store's.",
+            isTransient: true, cause));
 
     private static StoreException Transient(Problem problem) => new(problem.Code, problem.Detail, isTransient: true);
 

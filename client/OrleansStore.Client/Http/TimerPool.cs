@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace OrleansStore.Client.Http;
 
-/// <summary>Deadlines of attempts. What did not fire is used again: a request in good order allocates no timer.</summary>
+/// <summary>A pool of timers for attempts. Timers that did not fire are reused, so a normal request allocates none.</summary>
 internal sealed class TimerPool(TimeProvider time)
 {
     private const int MaxIdle = 1024;
@@ -43,7 +43,7 @@ internal sealed class TimerPool(TimeProvider time)
 
         public void Dispose()
         {
-            // Waits for a callback under way, so that none cancels the source for its next user.
+            // Waits for a running callback, so that it cannot cancel the source for its next user.
             registration.Dispose();
             pool.Return(source);
         }

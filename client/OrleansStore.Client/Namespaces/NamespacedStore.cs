@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace OrleansStore.Client.Namespaces;
 
-/// <summary>A view of the keys of one namespace. Puts the prefix in front of what goes out, and takes it off what comes back.</summary>
+/// <summary>A view of the keys of one namespace. It adds the prefix to keys in requests and removes it from keys in results.</summary>
 internal sealed partial class NamespacedStore(IStore store, StoreNamespace space) : IStore, ILockSource, ILeaseSource
 {
     public TimeProvider LockClock => Locks.LockClock;
@@ -13,11 +13,14 @@ internal sealed partial class NamespacedStore(IStore store, StoreNamespace space
     public ValueTask<LockPlace?> TakeLockAsync(StoreKey name, LockOptions options, bool waits, TimeSpan? timeout, CancellationToken cancellationToken) =>
         Locks.TakeLockAsync(space.Qualify(name), options, waits, timeout, cancellationToken);
 
-    public ValueTask<LockStanding> KeepLockAsync(LockToken place, TimeSpan? timeout, CancellationToken cancellationToken) => Locks.KeepLockAsync(place, timeout, cancellationToken);
+    public ValueTask<LockStanding> KeepLockAsync(LockToken place, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Locks.KeepLockAsync(place, timeout, cancellationToken);
 
-    public ValueTask<bool> ReleaseLockAsync(LockToken place, TimeSpan? timeout, CancellationToken cancellationToken) => Locks.ReleaseLockAsync(place, timeout, cancellationToken);
+    public ValueTask<bool> ReleaseLockAsync(LockToken place, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Locks.ReleaseLockAsync(place, timeout, cancellationToken);
 
-    public ValueTask<LockInfo?> FindLockAsync(StoreKey name, TimeSpan? timeout, CancellationToken cancellationToken) => Locks.FindLockAsync(space.Qualify(name), timeout, cancellationToken);
+    public ValueTask<LockInfo?> FindLockAsync(StoreKey name, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Locks.FindLockAsync(space.Qualify(name), timeout, cancellationToken);
 
     public IStore InKeyspace(string name) => new NamespacedStore(store.InKeyspace(name), space);
 
@@ -55,7 +58,7 @@ internal sealed partial class NamespacedStore(IStore store, StoreNamespace space
         };
         await foreach (var item in store.ScanAsync(qualified, cancellationToken).ConfigureAwait(options.HasCallback))
         {
-            // The prefix alone is a key outside of the namespace, whose keys have at least one byte of their own.
+            // A key equal to the prefix is outside the namespace, whose keys have at least one more byte.
             if (item.Key.Bytes.Length > space.Prefix.Length)
             {
                 yield return item with { Key = space.Strip(item.Key) };
@@ -63,7 +66,8 @@ internal sealed partial class NamespacedStore(IStore store, StoreNamespace space
         }
     }
 
-    public ValueTask<DeletePrefixOutcome> DeletePrefixAsync(ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options = null, CancellationToken cancellationToken = default) =>
+    public ValueTask<DeletePrefixOutcome> DeletePrefixAsync(
+        ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options = null, CancellationToken cancellationToken = default) =>
         store.DeletePrefixAsync(Bound(prefix, StoreLimits.MaxKeyBytes), options, cancellationToken);
 
     public async IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, [EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -73,7 +77,8 @@ internal sealed partial class NamespacedStore(IStore store, StoreNamespace space
         var qualified = range.IsOneKey
             ? WatchRequest.ForKey(space.Qualify(new StoreKey(range.Namespace, range.Start)))
             : WatchRequest.ForRange(
-                range.Namespace, Bound(request.Prefix, StoreLimits.MaxKeyBytes), Bound(range.Start, StoreLimits.MaxKeyBytes + 1), range.End.IsEmpty ? default : Bound(range.End, StoreLimits.MaxKeyBytes + 1));
+                range.Namespace, Bound(request.Prefix, StoreLimits.MaxKeyBytes), Bound(range.Start, StoreLimits.MaxKeyBytes + 1),
+                range.End.IsEmpty ? default : Bound(range.End, StoreLimits.MaxKeyBytes + 1));
         qualified = qualified with
         {
             From = request.From,
@@ -98,7 +103,12 @@ internal sealed partial class NamespacedStore(IStore store, StoreNamespace space
     private RecordChange Strip(RecordChange change)
     {
         var key = space.Strip(change.Key);
-        return change with { Key = key, Record = change.Record is { } record ? record with { Key = key } : null, Previous = change.Previous is { } previous ? previous with { Key = key } : null };
+        return change with
+        {
+            Key = key,
+            Record = change.Record is { } record ? record with { Key = key } : null,
+            Previous = change.Previous is { } previous ? previous with { Key = key } : null
+        };
     }
 
     public ValueTask<OutcomeResult> GetOutcomeAsync(
@@ -112,7 +122,7 @@ internal sealed partial class NamespacedStore(IStore store, StoreNamespace space
     {
         if (guard.Kind == GuardKind.HoldsLock)
         {
-            // The token names the lock as the store knows it.
+            // The token already contains the full name of the lock.
             return guard;
         }
 

@@ -1,11 +1,14 @@
 namespace OrleansStore.Client.Transactions;
 
 /// <summary>Runs the rounds of a transaction that reads, computes and writes.</summary>
-/// <remarks>At most one round takes effect, because none begins before the one before is decided: a guard that failed binds its id, and what got no answer is settled first.</remarks>
+/// <remarks>
+/// At most one round takes effect, because no round starts before the previous one is decided. A failed guard is final for its id, and an unknown outcome is
+/// settled first.
+/// </remarks>
 /// <typeparam name="T">The type of the result.</typeparam>
 internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, ValueTask<T>> work, CallOptions? options)
 {
-    // The first pause after a round that came too late; it grows with the rounds and is drawn at random, so that those who are in each other's way spread.
+    // The first backoff after a conflict. It grows with each round and is randomized, so that conflicting callers spread out.
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
     private const int MaxPauses = 50;
 
@@ -29,7 +32,8 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         }
 
         throw new StoreException(
-            ErrorCode.Throttled, $"Others changed what the transaction had read in each of {TransactExtensions.MaxRounds} rounds; nothing was written.", isTransient: true);
+            ErrorCode.Throttled, $"Others changed what the transaction had read in each of {TransactExtensions.MaxRounds} rounds; nothing was written.",
+            isTransient: true);
     }
 
     private async ValueTask<(bool IsPerformed, T? Result)> TryRoundAsync(TransactRound round, CancellationToken cancellationToken)
@@ -41,8 +45,9 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         }
         catch (Exception failure)
         {
-            // The function may have failed on a state that never was: half of it from before a transaction of others, half from after.
-            if (round.End(isAbandoned: true) is { } reads && failure is not (StoreException or OperationCanceledException) && !await AreUnchangedAsync(reads, failure, cancellationToken).ConfigureAwait(false))
+            // The function may have failed on inconsistent reads, some from before another transaction and some from after it.
+            if (round.End(isAbandoned: true) is { } reads && failure is not (StoreException or OperationCanceledException)
+                && !await AreUnchangedAsync(reads, failure, cancellationToken).ConfigureAwait(false))
             {
                 return (false, default);
             }
@@ -78,7 +83,7 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         }
     }
 
-    /// <returns>False where the round has changed nothing and never will.</returns>
+    /// <returns>False if the round has changed nothing and never will.</returns>
     private async ValueTask<bool> TryCommitAsync(Transaction transaction, CancellationToken cancellationToken)
     {
         var outcome = await store.CommitAsync(transaction, new WriteOptions { Timeout = _deadline.Remaining() }, cancellationToken).ConfigureAwait(false);
@@ -92,11 +97,14 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
 
     private async ValueTask<bool> SettleAsync(Transaction transaction, WriteOutcome unknown, CancellationToken cancellationToken)
     {
-        // The question has a deadline of its own: that of the transaction is used up, as a rule.
-        var (key, keyspace) = transaction.Operations is [var first, ..] ? (first.Key, first.Keyspace) : (transaction.Guards[0].Key, transaction.Guards[0].Keyspace);
+        // The outcome query gets its own timeout, because the transaction's is usually used up.
+        var (key, keyspace) = transaction.Operations is [var first, ..]
+            ? (first.Key, first.Keyspace)
+            : (transaction.Guards[0].Key, transaction.Guards[0].Keyspace);
         try
         {
-            var settled = await store.GetOutcomeAsync(key, unknown.RequestId, new OutcomeOptions { Timeout = options?.Timeout, Keyspace = keyspace }, cancellationToken).ConfigureAwait(false);
+            var settled = await store.GetOutcomeAsync(
+                key, unknown.RequestId, new OutcomeOptions { Timeout = options?.Timeout, Keyspace = keyspace }, cancellationToken).ConfigureAwait(false);
             return settled.Status switch
             {
                 OutcomeStatus.Applied => true,
@@ -106,7 +114,8 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         }
         catch (StoreException failed) when (failed.Code != ErrorCode.OutcomeUnknown)
         {
-            throw new StoreException(ErrorCode.OutcomeUnknown, $"The transaction {unknown.RequestId} may or may not take effect. Ask for its outcome.", innerException: failed);
+            throw new StoreException(
+                ErrorCode.OutcomeUnknown, $"The transaction {unknown.RequestId} may or may not take effect. Ask for its outcome.", innerException: failed);
         }
     }
 }

@@ -2,13 +2,14 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Client.Transactions;
 
-/// <summary>What one round has read and wants to write. Safe for concurrent use.</summary>
+/// <summary>The reads and buffered writes of one round. Safe for concurrent use.</summary>
 internal sealed class TransactRound(RoundReader reader)
 {
-    // How many records there are, and that none is newer than the newest that was read. The second alone would miss deletions.
+    // One guard checks the number of records, and one that none is newer than the newest that was read. The second alone would miss deletions.
     private const int GuardsPerList = 2;
 
-    private static readonly Comparer<StoreItem> ByKey = Comparer<StoreItem>.Create(static (left, right) => left.Key.Bytes.Span.SequenceCompareTo(right.Key.Bytes.Span));
+    private static readonly Comparer<StoreItem> ByKey = Comparer<StoreItem>.Create(
+        static (left, right) => left.Key.Bytes.Span.SequenceCompareTo(right.Key.Bytes.Span));
 
     private readonly Lock _gate = new();
     private readonly Dictionary<RoundKey, Task<StoreItem?>> _gets = [];
@@ -98,8 +99,8 @@ internal sealed class TransactRound(RoundReader reader)
     }
 
     /// <summary>Ends the round.</summary>
-    /// <param name="isAbandoned">Whether it is only to be found out if its reads belong together.</param>
-    /// <returns>What is to be committed; null where there is nothing to write, and one read at most, which needs no proof.</returns>
+    /// <param name="isAbandoned">Whether to drop the writes and only validate that the reads were consistent.</param>
+    /// <returns>The transaction to commit; null if there are no writes, no added guards and at most one read, which needs no validation.</returns>
     public Transaction? End(bool isAbandoned)
     {
         lock (_gate)
@@ -114,16 +115,22 @@ internal sealed class TransactRound(RoundReader reader)
             return writes.IsEmpty && demands.IsEmpty && gets.Count + lists.Count <= 1
                 ? null
                 : new Transaction(
-                    [.. gets.Select(static each => GuardOf(each.Key, each.Value.Result)), .. lists.SelectMany(static each => GuardsOf(each.Key, each.Value.Result)), .. demands], writes, StoreLimits.MaxValueBytes);
+                    [
+                        .. gets.Select(static each => GuardOf(each.Key, each.Value.Result)),
+                        .. lists.SelectMany(static each => GuardsOf(each.Key, each.Value.Result)),
+                        .. demands
+                    ], writes, StoreLimits.MaxValueBytes);
         }
     }
 
-    private static Guard GuardOf(RoundKey key, StoreItem? item) => (item is null ? Guard.NotExists(key.Key) : Guard.RevisionIn(key.Key, item.Revision)).In(key.Keyspace);
+    private static Guard GuardOf(RoundKey key, StoreItem? item) =>
+        (item is null ? Guard.NotExists(key.Key) : Guard.RevisionIn(key.Key, item.Revision)).In(key.Keyspace);
 
     private static Guard[] GuardsOf(RoundKey prefix, ImmutableArray<StoreItem> items) =>
     [
         Guard.CompareRange(prefix.Key, CompareField.Count, CompareOperator.Equal, (ulong)items.Length).In(prefix.Keyspace),
-        Guard.CompareRange(prefix.Key, CompareField.Revision, CompareOperator.Less, items.Select(static item => item.Revision.Value).DefaultIfEmpty().Max() + 1).In(prefix.Keyspace),
+        Guard.CompareRange(prefix.Key, CompareField.Revision, CompareOperator.Less, items.Select(static item => item.Revision.Value).DefaultIfEmpty().Max() + 1)
+            .In(prefix.Keyspace),
     ];
 
     private static StoreItem? ItemOf(Operation write)
@@ -159,7 +166,8 @@ internal sealed class TransactRound(RoundReader reader)
     {
         if (_gets.Count + (GuardsPerList * _lists.Count) + _demands.Count + guards > StoreLimits.MaxGuards)
         {
-            throw new ArgumentException($"A transaction reads and compares at most {StoreLimits.MaxGuards} keys; a list counts as {GuardsPerList}, however many records it has.");
+            throw new ArgumentException(
+                $"A transaction reads and compares at most {StoreLimits.MaxGuards} keys; a list counts as {GuardsPerList}, however many records it has.");
         }
     }
 

@@ -4,8 +4,10 @@ namespace OrleansStore.Client.Typed;
 
 /// <summary>Reads, changes and writes one record, again if another caller has changed it meanwhile.</summary>
 /// <remarks>
-/// At most one write takes effect, because no round begins before the one before is decided: (1) a failed precondition changed nothing, and its id cannot any more; (2) an unknown write is
-/// settled, which either finds that it took effect, and then the update is done, or makes sure that it never does; (3) where that cannot be told, the update ends as unknown.
+/// At most one write takes effect, because no round starts before the previous one is decided:
+/// (1) A failed precondition changed nothing, and its id can no longer be applied.
+/// (2) An unknown write is settled. Either it took effect and the update is done, or it never will.
+/// (3) If the write cannot be settled, the update returns an unknown outcome.
 /// </remarks>
 /// <typeparam name="T">The type of the values.</typeparam>
 internal sealed class UpdateLoop<T>(IStore<T> store, IValueSerializer<T> serializer, StoreKey key, CallOptions? options)
@@ -34,7 +36,8 @@ internal sealed class UpdateLoop<T>(IStore<T> store, IValueSerializer<T> seriali
 
             if (_lostWrites == UpdateOutcome<T>.MaxLostWrites)
             {
-                throw new StoreException(ErrorCode.Unavailable, $"{_lostWrites} writes of the update got no answer; none of them took effect.", isTransient: true);
+                throw new StoreException(
+                    ErrorCode.Unavailable, $"{_lostWrites} writes of the update got no answer; none of them took effect.", isTransient: true);
             }
         }
 
@@ -74,8 +77,9 @@ internal sealed class UpdateLoop<T>(IStore<T> store, IValueSerializer<T> seriali
     {
         try
         {
-            // The deadline of the update is used up, as a rule, by the write that got no answer. The question has one of its own.
-            var settled = await store.Store.GetOutcomeAsync(key, id, new OutcomeOptions { Timeout = options?.Timeout }, cancellationToken).ConfigureAwait(false);
+            // The outcome query gets its own timeout, because the unanswered write has usually used up the update's.
+            var settled = await store.Store.GetOutcomeAsync(key, id, new OutcomeOptions { Timeout = options?.Timeout }, cancellationToken)
+                .ConfigureAwait(false);
             _lostWrites++;
             return settled.Status switch
             {

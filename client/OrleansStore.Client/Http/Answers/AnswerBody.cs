@@ -1,13 +1,13 @@
 namespace OrleansStore.Client.Http.Answers;
 
-/// <summary>Reads the bodies of answers, up to a bound.</summary>
+/// <summary>Reads response bodies, up to a size limit.</summary>
 internal static class AnswerBody
 {
     private const int FirstChunkBytes = 4096;
 
     /// <summary>Reads a body into an array of its own.</summary>
     /// <param name="content">The body.</param>
-    /// <param name="maxBytes">The most bytes taken.</param>
+    /// <param name="maxBytes">The size limit in bytes.</param>
     /// <param name="cancellationToken">Ends the reading.</param>
     /// <exception cref="AnswerTooLongException">The body is longer than allowed.</exception>
     /// <exception cref="IOException">The connection broke, or the body ended before its announced length.</exception>

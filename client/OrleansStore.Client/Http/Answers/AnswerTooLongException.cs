@@ -1,4 +1,5 @@
 namespace OrleansStore.Client.Http.Answers;
 
-/// <summary>An answer has more bytes than are taken.</summary>
-internal sealed class AnswerTooLongException(long length, int maxBytes) : FormatException($"The answer has {length} bytes or more; at most {maxBytes} are taken.");
+/// <summary>A response exceeds the size limit.</summary>
+internal sealed class AnswerTooLongException(long length, int maxBytes)
+    : FormatException($"The answer has {length} bytes or more; at most {maxBytes} are taken.");

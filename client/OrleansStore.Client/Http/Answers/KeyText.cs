@@ -9,7 +9,7 @@ internal static class KeyText
 
     /// <summary>Decodes a key.</summary>
     /// <param name="text">ASCII.</param>
-    /// <exception cref="FormatException">An escape is broken, or the key has a length that no key has.</exception>
+    /// <exception cref="FormatException">An escape is invalid, or the key is empty or too long.</exception>
     public static StoreKey Decode(ReadOnlySpan<byte> text)
     {
         Span<byte> bytes = stackalloc byte[StoreLimits.MaxKeyBytes];
@@ -26,7 +26,8 @@ internal static class KeyText
             {
                 bytes[length] = text[0];
             }
-            else if (text.Length < EscapeLength || !byte.TryParse(text[1..EscapeLength], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out bytes[length]))
+            else if (text.Length < EscapeLength
+                || !byte.TryParse(text[1..EscapeLength], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out bytes[length]))
             {
                 throw new FormatException("A key in the answer has a broken escape.");
             }

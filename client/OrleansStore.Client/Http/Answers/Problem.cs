@@ -4,16 +4,16 @@ namespace OrleansStore.Client.Http.Answers;
 
 /// <summary>An error of the store (RFC 9457).</summary>
 /// <param name="Code">The stable code.</param>
-/// <param name="Detail">What is wrong with this request; holds no keys and no values.</param>
-/// <param name="FailedGuard">The index of the guard that failed; null where the answer names none.</param>
+/// <param name="Detail">A description of the error. It contains no keys and no values.</param>
+/// <param name="FailedGuard">The index of the guard that failed; null if the answer names none.</param>
 internal sealed record Problem(ErrorCode Code, string Detail, int? FailedGuard)
 {
-    /// <summary>How many records there are; null where the answer does not say.</summary>
+    /// <summary>How many records there are; null if the answer does not say.</summary>
     public long? Count { get; init; }
 
     /// <summary>Reads problem details.</summary>
     /// <param name="body">The body of an answer.</param>
-    /// <returns>Null where the body is something else, or has a code that this release does not know: then the answer did not come from a store that it can talk to.</returns>
+    /// <returns>Null if the body is not problem details or has an unknown code. The response then did not come from a compatible store.</returns>
     public static Problem? TryRead(ReadOnlySpan<byte> body)
     {
         string? code = null;
@@ -50,7 +50,7 @@ internal sealed record Problem(ErrorCode Code, string Detail, int? FailedGuard)
         }
         catch (Exception e) when (e is JsonException or FormatException or InvalidOperationException)
         {
-            // The last is thrown at a text with half a surrogate pair, which the reader lets pass.
+            // InvalidOperationException is thrown for a string with an unpaired surrogate, which the JSON reader does not reject itself.
             return null;
         }
 

@@ -4,8 +4,8 @@ namespace OrleansStore.Client.Http.Answers;
 
 /// <summary>One page of a scan.</summary>
 /// <param name="Items">The records in the order of their keys.</param>
-/// <param name="Next">What asks for the next page; null where this is the last.</param>
-/// <param name="LostBuckets">How many buckets it lacks, because no datacenter that has them can be reached.</param>
+/// <param name="Next">The cursor of the next page; null on the last page.</param>
+/// <param name="LostBuckets">The number of buckets that the page lacks because none of their datacenters is reachable.</param>
 internal sealed record ScanAnswer(IReadOnlyList<StoreItem> Items, string? Next, int LostBuckets = 0)
 {
     /// <summary>The history that a scan of deleted records could not read; null if it read all of it.</summary>
@@ -14,7 +14,7 @@ internal sealed record ScanAnswer(IReadOnlyList<StoreItem> Items, string? Next, 
     /// <summary>Reads the body of an answer.</summary>
     /// <param name="body">The body; nothing of it is kept.</param>
     /// <param name="includesValues">Whether every item must have its value.</param>
-    /// <exception cref="FormatException">It is not what such answers look like.</exception>
+    /// <exception cref="FormatException">The response has the wrong format.</exception>
     /// <exception cref="JsonException">It is not JSON.</exception>
     public static ScanAnswer Read(ReadOnlySpan<byte> body, bool includesValues)
     {

@@ -3,12 +3,12 @@ using System.Text.Json;
 
 namespace OrleansStore.Client.Http.Answers;
 
-/// <summary>What an answer to a transaction says of its steps.</summary>
+/// <summary>Parses the step results in the response to a transaction.</summary>
 internal static class StepAnswers
 {
     /// <summary>Reads an array of results.</summary>
-    /// <returns>The outcome of each step; and what each gave, or nothing where none read or computed.</returns>
-    /// <exception cref="FormatException">It is not what such answers look like.</exception>
+    /// <returns>The outcome and the result of each step. The results are empty if no step read or computed anything.</returns>
+    /// <exception cref="FormatException">The response has the wrong format.</exception>
     public static (ImmutableArray<OperationOutcome> Outcomes, ImmutableArray<StepOutcome> Results) Read(ref Utf8JsonReader reader)
     {
         var outcomes = ImmutableArray.CreateBuilder<OperationOutcome>();

@@ -3,10 +3,10 @@ using System.Text.Json;
 
 namespace OrleansStore.Client.Http.Answers;
 
-/// <summary>Reads what a datacenter says of the releases that run the store.</summary>
+/// <summary>Parses a datacenter's report of the releases that run the store.</summary>
 internal static class VersionAnswer
 {
-    /// <exception cref="FormatException">The text is no such answer; so for <see cref="JsonException"/>.</exception>
+    /// <exception cref="FormatException">The response has the wrong format. Invalid JSON throws <see cref="JsonException"/>.</exception>
     public static StoreVersion Read(ReadOnlySpan<byte> json)
     {
         var reader = new Utf8JsonReader(json);

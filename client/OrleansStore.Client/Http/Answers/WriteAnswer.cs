@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace OrleansStore.Client.Http.Answers;
 
-/// <summary>What answers to puts, transactions and outcome queries say of a write.</summary>
+/// <summary>The fields that describe a write in responses to puts, transactions and outcome queries.</summary>
 internal struct WriteAnswer
 {
     private ulong? _revision;
@@ -13,26 +13,26 @@ internal struct WriteAnswer
     /// <exception cref="FormatException">The answer names none.</exception>
     public readonly Revision Revision => new(_revision ?? throw new FormatException("The answer names no revision."));
 
-    /// <summary>How many full copies held the write durably; 0 where the answer does not say.</summary>
+    /// <summary>The number of full replicas that had stored the write durably; 0 if the response omits it.</summary>
     public int DurableCopies { get; private set; }
 
-    /// <summary>One outcome per operation; default where the answer names none.</summary>
+    /// <summary>One outcome per operation; the default value if the response has none.</summary>
     public ImmutableArray<OperationOutcome> Operations { get; private set; }
 
     /// <summary>Whether the compares did not hold, so that the other branch was performed.</summary>
     public bool HasFailed { get; private set; }
 
-    /// <summary>What steps that read or compute gave, one per operation; empty where there were none.</summary>
+    /// <summary>The results of reads and increments, one per operation; empty if there were no such steps.</summary>
     public readonly ImmutableArray<StepOutcome> Results => _results.IsDefault ? [] : _results;
 
-    /// <summary>What the outcome query found; null in other answers.</summary>
+    /// <summary>The result of an outcome query; null in other responses.</summary>
     public string? Outcome { get; private set; }
 
-    /// <summary>Why a write was rejected; null where the answer does not say.</summary>
+    /// <summary>Why a write was rejected; null if the answer does not say.</summary>
     public string? Code { get; private set; }
 
     /// <summary>Reads the body of an answer.</summary>
-    /// <exception cref="FormatException">It is not what such answers look like.</exception>
+    /// <exception cref="FormatException">The response has the wrong format.</exception>
     /// <exception cref="JsonException">It is not JSON.</exception>
     public static WriteAnswer Read(ReadOnlySpan<byte> body)
     {

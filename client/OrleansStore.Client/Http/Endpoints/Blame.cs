@@ -1,17 +1,17 @@
 namespace OrleansStore.Client.Http.Endpoints;
 
-/// <summary>What the end of a request says of the endpoint it went to.</summary>
+/// <summary>Classifies an endpoint's health from the result of one request.</summary>
 internal enum Blame
 {
-    /// <summary>It serves.</summary>
+    /// <summary>The endpoint is healthy.</summary>
     None = 1,
 
-    /// <summary>Nothing: its caller gave up, or the store as a whole is short of something.</summary>
+    /// <summary>Inconclusive: the caller cancelled, or the whole store is short of a resource.</summary>
     Undecided = 2,
 
-    /// <summary>It could not serve this one in time. Several in a row are reason to leave it alone.</summary>
+    /// <summary>The endpoint did not serve the request in time. After several such results in a row it is skipped.</summary>
     Slow = 3,
 
-    /// <summary>It cannot be reached, breaks connections, or is no store. Reason to leave it alone at once.</summary>
+    /// <summary>The endpoint is unreachable, breaks connections, or is not a store. It is skipped at once.</summary>
     Broken = 4,
 }

@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansStore.Client.Http.Endpoints;
 
-/// <summary>Where the copies of one request go, one after the other. Not safe for concurrent use.</summary>
-/// <remarks>The endpoint that can be used soonest; of several the one that was tried least; of those the one that is preferred.</remarks>
+/// <summary>Chooses the endpoint for each attempt of one request. Not safe for concurrent use.</summary>
+/// <remarks>It chooses the endpoint that is available soonest. Ties go to the endpoint with the fewest attempts, and then to the preferred one.</remarks>
 internal sealed class CallRoute
 {
     private readonly EndpointList _list;
@@ -21,7 +21,7 @@ internal sealed class CallRoute
     /// <summary>How many endpoints there are.</summary>
     public int Count => _list.All.Length;
 
-    /// <summary>The endpoint for the next copy.</summary>
+    /// <summary>Returns the endpoint for the next attempt.</summary>
     public Endpoint Next(TimeSpan now)
     {
         var best = _list.All[_order[0]];
@@ -39,12 +39,13 @@ internal sealed class CallRoute
         return best;
     }
 
-    /// <summary>How long to wait before a copy goes to an endpoint, because it asked for that. A rest is no reason to wait: it only makes others preferred.</summary>
-    public TimeSpan WaitFor(Endpoint endpoint, TimeSpan now) => _retryAt is { } times && times[endpoint.Index] > now ? times[endpoint.Index] - now : TimeSpan.Zero;
+    /// <summary>Returns the remaining delay that an endpoint has requested. A cool-down causes no wait; it only makes other endpoints preferred.</summary>
+    public TimeSpan WaitFor(Endpoint endpoint, TimeSpan now) =>
+        _retryAt is { } times && times[endpoint.Index] > now ? times[endpoint.Index] - now : TimeSpan.Zero;
 
-    /// <summary>Takes note of a failed copy.</summary>
-    /// <param name="endpoint">Where it went.</param>
-    /// <param name="retryAt">When the endpoint wants to see it again; not after now for no wish.</param>
+    /// <summary>Records a failed attempt.</summary>
+    /// <param name="endpoint">The endpoint of the attempt.</param>
+    /// <param name="retryAt">The time at which the endpoint accepts a retry; now or earlier if it requested no delay.</param>
     public void Failed(Endpoint endpoint, TimeSpan retryAt)
     {
         Prepare();
@@ -60,7 +61,7 @@ internal sealed class CallRoute
 
     private int TriesOf(Endpoint endpoint) => _tries is null ? 0 : _tries[endpoint.Index];
 
-    // Most requests are served by the first copy and need none of this.
+    // Allocated lazily, because most requests succeed at the first attempt.
     [MemberNotNull(nameof(_tries), nameof(_retryAt))]
     private void Prepare()
     {

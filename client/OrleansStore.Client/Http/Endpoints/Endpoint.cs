@@ -1,21 +1,21 @@
 namespace OrleansStore.Client.Http.Endpoints;
 
 /// <summary>One datacenter's address.</summary>
-/// <param name="index">Its place in its <see cref="EndpointList"/>, from 0.</param>
+/// <param name="index">Its index in its <see cref="EndpointList"/>, from 0.</param>
 /// <param name="address">Scheme and authority.</param>
-/// <param name="health">Whether it is worth a request.</param>
+/// <param name="health">Its health state.</param>
 internal sealed class Endpoint(int index, Uri address, EndpointHealth health)
 {
-    // Targets are sent as they are composed: a key is in them byte by byte, and no normalisation may change it.
+    // Targets are sent exactly as composed. They contain keys byte by byte, which normalization must not change.
     private const string Version = "/v1";
     private static readonly UriCreationOptions Verbatim = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
-    // What stands before every target but its version.
+    // The keyspace path that replaces the version at the start of every target; empty for the default keyspace.
     private string _prefix = string.Empty;
 
     public int Index { get; } = index;
 
-    /// <summary>Scheme and authority without a slash at the end: what every request address begins with.</summary>
+    /// <summary>The scheme and authority without a trailing slash. Every request address starts with it.</summary>
     public string Origin { get; } = address.GetLeftPart(UriPartial.Authority);
 
     public EndpointHealth Health { get; } = health;
@@ -25,7 +25,8 @@ internal sealed class Endpoint(int index, Uri address, EndpointHealth health)
 
     /// <summary>The address of a target.</summary>
     /// <param name="target">Path and query, beginning with a slash, as they are to be sent.</param>
-    public Uri Address(string target) => new(_prefix.Length == 0 ? string.Concat(Origin, target) : string.Concat(Origin, _prefix, target.AsSpan(Version.Length)), Verbatim);
+    public Uri Address(string target) =>
+        new(_prefix.Length == 0 ? string.Concat(Origin, target) : string.Concat(Origin, _prefix, target.AsSpan(Version.Length)), Verbatim);
 
     /// <summary>The same endpoint for requests in a keyspace.</summary>
     /// <param name="keyspace">Its name; null for the default one.</param>

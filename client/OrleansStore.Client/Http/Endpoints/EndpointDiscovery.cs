@@ -2,21 +2,26 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Client.Http.Endpoints;
 
-/// <summary>Finds the datacenters that the client was not told of: asks the store where they are, while there are requests.</summary>
+/// <summary>Discovers datacenters that are not configured, by fetching their addresses from the store while there are requests.</summary>
 /// <remarks>
-/// An address counts only once the datacenter that it belongs to has answered there, and for the same store: behind a proxy, or in a container, it may be nobody's, or somebody else's. From an encrypted endpoint no other ones are
-/// learnt, and those of the machine itself only where the client was given one. So requests, and the headers that go with them, go to nobody who could not have had them before.
+/// An address is used only after the expected datacenter of the same store has responded there. Behind a proxy or in a container, it may lead nowhere or to
+/// another server. If a configured endpoint uses HTTPS, only HTTPS addresses are accepted. Loopback addresses are accepted only if one is configured. These
+/// rules keep requests and their headers from reaching an unintended server.
 /// </remarks>
 /// <param name="given">The addresses that the client was given.</param>
 /// <param name="time">The clock.</param>
-/// <param name="ask">Asks a datacenter for the addresses; null where there is no such answer.</param>
-/// <param name="learn">Takes the addresses that were found.</param>
-internal sealed class EndpointDiscovery(ImmutableArray<Uri> given, TimeProvider time, Func<Uri, CancellationToken, ValueTask<KnownEndpoints?>> ask, Action<ImmutableArray<Uri>> learn)
+/// <param name="ask">Fetches the addresses from a datacenter; returns null if there is no valid response.</param>
+/// <param name="learn">Receives the discovered addresses.</param>
+internal sealed class EndpointDiscovery(
+    ImmutableArray<Uri> given,
+    TimeProvider time,
+    Func<Uri, CancellationToken, ValueTask<KnownEndpoints?>> ask,
+    Action<ImmutableArray<Uri>> learn)
 {
-    /// <summary>How long what was found is believed.</summary>
+    /// <summary>How long a discovery result is used before it is refreshed.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    /// <summary>The most addresses that are learnt.</summary>
+    /// <summary>The maximum number of discovered addresses.</summary>
     public const int MaxLearnt = 32;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
@@ -28,7 +33,7 @@ internal sealed class EndpointDiscovery(ImmutableArray<Uri> given, TimeProvider 
     /// <summary>The search that runs, or ran last.</summary>
     public Task Searching { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Begins a search where the last one is old.</summary>
+    /// <summary>Starts a search if the last one is too old.</summary>
     public void BeginIfDue()
     {
         var now = time.GetElapsedTime(_origin).Ticks;
@@ -41,7 +46,7 @@ internal sealed class EndpointDiscovery(ImmutableArray<Uri> given, TimeProvider 
 
     private async Task SearchAsync()
     {
-        // Behind a given address a datacenter is reached already, under whatever name.
+        // The datacenters that a configured address already reaches, under any host name.
         var reached = new HashSet<string>(StringComparer.Ordinal);
         KnownEndpoints? known = null;
         foreach (var address in given.Concat(_learnt))
@@ -62,7 +67,8 @@ internal sealed class EndpointDiscovery(ImmutableArray<Uri> given, TimeProvider 
         foreach (var (datacenter, text) in known.Endpoints.Take(MaxLearnt))
         {
             if (!reached.Contains(datacenter) && Uri.TryCreate(text, UriKind.Absolute, out var address) && IsAcceptable(address) && !given.Contains(address)
-                && (_learnt.Contains(address) || (await AskAsync(address).ConfigureAwait(false) is { } answer && answer.Store == known.Store && answer.Datacenter == datacenter)))
+                && (_learnt.Contains(address)
+                    || (await AskAsync(address).ConfigureAwait(false) is { } answer && answer.Store == known.Store && answer.Datacenter == datacenter)))
             {
                 found.Add(address);
             }

@@ -1,22 +1,25 @@
 namespace OrleansStore.Client.Http.Endpoints;
 
-/// <summary>Whether an endpoint is worth a request. After enough failures in a row it rests; then one request probes it, and either ends the rest or doubles it.</summary>
+/// <summary>
+/// A circuit breaker for one endpoint. After enough consecutive failures the endpoint is skipped for a cool-down (a "rest"). Then one request probes it, and
+/// either ends the cool-down or doubles it.
+/// </summary>
 /// <remarks>Times are readings of one monotonic clock since any origin, passed in. Safe for concurrent use.</remarks>
-/// <param name="failuresBeforeRest">How many failures in a row end its use.</param>
-/// <param name="firstRest">The first rest.</param>
-/// <param name="maxRest">The longest one.</param>
+/// <param name="failuresBeforeRest">The number of consecutive failures that start a cool-down.</param>
+/// <param name="firstRest">The first cool-down.</param>
+/// <param name="maxRest">The longest cool-down.</param>
 internal sealed class EndpointHealth(int failuresBeforeRest, TimeSpan firstRest, TimeSpan maxRest)
 {
     private readonly Lock _lock = new();
 
-    // Written under the lock, and read without it where the only question is whether anything is wrong at all.
+    // Written under the lock. The fast path reads it without the lock, to check whether any failure is recorded.
     private volatile bool _isClean = true;
     private int _failures;
     private bool _isProbed;
     private TimeSpan _rest;
     private TimeSpan _restUntil;
 
-    /// <summary>When the endpoint can be used: <paramref name="now"/>, or later while it rests or is being probed.</summary>
+    /// <summary>Returns when the endpoint can be used: <paramref name="now"/>, or later during a cool-down or a probe.</summary>
     public TimeSpan ReadyAt(TimeSpan now)
     {
         if (_isClean)
@@ -30,8 +33,8 @@ internal sealed class EndpointHealth(int failuresBeforeRest, TimeSpan firstRest,
         }
     }
 
-    /// <summary>Takes note that a request goes to the endpoint.</summary>
-    /// <returns>Whether it is the probe that ends or prolongs the rest. Such a request must be reported, or <see cref="Abandon"/>ed.</returns>
+    /// <summary>Records that a request is sent to the endpoint.</summary>
+    /// <returns>Whether the request is the probe that ends or extends the cool-down. A probe must be reported, or passed to <see cref="Abandon"/>.</returns>
     public bool Enter(TimeSpan now)
     {
         if (_isClean)
@@ -51,8 +54,8 @@ internal sealed class EndpointHealth(int failuresBeforeRest, TimeSpan firstRest,
         }
     }
 
-    /// <summary>A request was served. Whether it was a probe or not, this ends the rest.</summary>
-    /// <returns>Whether there was one.</returns>
+    /// <summary>Records a successful request. This ends the cool-down, even if the request was not a probe.</summary>
+    /// <returns>Whether the endpoint was in a cool-down.</returns>
     public bool Succeed()
     {
         if (_isClean)
@@ -73,10 +76,10 @@ internal sealed class EndpointHealth(int failuresBeforeRest, TimeSpan firstRest,
 
     /// <summary>A request failed.</summary>
     /// <param name="now">The time.</param>
-    /// <param name="isProbe">What <see cref="Enter"/> said of it.</param>
-    /// <param name="isConclusive">Whether this failure alone is reason enough to rest.</param>
-    /// <param name="jitter">In [0, 1): spreads the probes of many clients over the second half of the rest.</param>
-    /// <returns>How long the endpoint rests from now on; null where this changed nothing.</returns>
+    /// <param name="isProbe">The result of <see cref="Enter"/> for this request.</param>
+    /// <param name="isConclusive">Whether this failure alone starts a cool-down.</param>
+    /// <param name="jitter">A number in [0, 1) that spreads the probes of many clients over the second half of the cool-down.</param>
+    /// <returns>The length of the new cool-down; null if none was started.</returns>
     public TimeSpan? Fail(TimeSpan now, bool isProbe, bool isConclusive, double jitter)
     {
         lock (_lock)
@@ -102,7 +105,7 @@ internal sealed class EndpointHealth(int failuresBeforeRest, TimeSpan firstRest,
         }
     }
 
-    /// <summary>A probe ended without a verdict, because its caller gave up: the next request may be one.</summary>
+    /// <summary>Records that a probe was inconclusive, so that the next request can be the probe.</summary>
     public void Abandon(bool isProbe)
     {
         if (isProbe)

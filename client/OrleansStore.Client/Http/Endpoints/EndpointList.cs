@@ -3,7 +3,7 @@ using OrleansStore.Client.Http.Endpoints.Orders;
 
 namespace OrleansStore.Client.Http.Endpoints;
 
-/// <summary>The endpoints of a time, and which of them requests prefer. A request keeps to the list that it began with.</summary>
-/// <param name="All">The endpoints; each has its place here as its index.</param>
+/// <summary>A snapshot of the endpoints and their order of preference. A request keeps the list that it started with.</summary>
+/// <param name="All">The endpoints. The index of each endpoint is its position in this array.</param>
 /// <param name="Order">Which of them requests prefer.</param>
 internal sealed record EndpointList(ImmutableArray<Endpoint> All, EndpointOrder Order);

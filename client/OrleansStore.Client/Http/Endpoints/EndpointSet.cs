@@ -4,7 +4,7 @@ using OrleansStore.Client.Http.Endpoints.Orders;
 
 namespace OrleansStore.Client.Http.Endpoints;
 
-/// <summary>The endpoints, and what is known of each.</summary>
+/// <summary>The endpoints of a client, with their health.</summary>
 internal sealed partial class EndpointSet
 {
     private readonly StoreClientOptions _options;
@@ -15,18 +15,23 @@ internal sealed partial class EndpointSet
     private readonly long _origin;
     private volatile EndpointList _current;
 
-    /// <param name="options">Where they are, and how they are chosen.</param>
+    /// <param name="options">The addresses and the selection strategy.</param>
     /// <param name="time">The clock.</param>
     /// <param name="random">Spreads probes.</param>
-    /// <param name="logger">Is told when one fails and serves again.</param>
-    /// <param name="ask">Asks one something that costs it nothing, and says whether there was an answer.</param>
-    public EndpointSet(StoreClientOptions options, TimeProvider time, LockedRandom random, ILogger logger, Func<Endpoint, CancellationToken, ValueTask<bool>> ask)
+    /// <param name="logger">Logs when an endpoint fails and recovers.</param>
+    /// <param name="ask">Sends a cheap probe to an endpoint and returns whether it responded.</param>
+    public EndpointSet(
+        StoreClientOptions options,
+        TimeProvider time,
+        LockedRandom random,
+        ILogger logger,
+        Func<Endpoint, CancellationToken, ValueTask<bool>> ask)
     {
         (_options, _time, _random, _logger, _ask, _origin) = (options, time, random, logger, ask, time.GetTimestamp());
         _current = ListOf([.. options.Endpoints], []);
     }
 
-    /// <summary>Finds more of them; null where the client keeps to those that it was given. Set before the first request.</summary>
+    /// <summary>Discovers further endpoints; null if the client uses only the configured ones. Set it before the first request.</summary>
     public EndpointDiscovery? Discovery { get; set; }
 
     /// <summary>The endpoints as they are known now.</summary>
@@ -35,12 +40,12 @@ internal sealed partial class EndpointSet
     /// <summary>The endpoints for a request that begins.</summary>
     public EndpointList Begin()
     {
-        // Beside the request, which goes by what is known.
+        // This runs in the background. The current request does not wait for it.
         Discovery?.BeginIfDue();
         return _current;
     }
 
-    /// <summary>Takes in the addresses that were learnt; they stand behind those that were given. Not to be called again before it has returned.</summary>
+    /// <summary>Adds the discovered addresses after the configured ones. Calls must not overlap.</summary>
     public void Learn(ImmutableArray<Uri> addresses)
     {
         var before = _current.All;
@@ -54,7 +59,10 @@ internal sealed partial class EndpointSet
 
     private EndpointList ListOf(ImmutableArray<Uri> addresses, ImmutableArray<Endpoint> before)
     {
-        ImmutableArray<Endpoint> all = [.. addresses.Select((address, index) => new Endpoint(index, address, before.FirstOrDefault(each => each.Location == address)?.Health ?? CreateHealth()))];
+        ImmutableArray<Endpoint> all =
+        [
+            .. addresses.Select((address, index) => new Endpoint(index, address, before.FirstOrDefault(each => each.Location == address)?.Health ?? CreateHealth()))
+        ];
         return new EndpointList(all, EndpointOrder.Create(_options.Selection, all.Length, _time, _random, (place, end) => _ask(all[place], end)));
     }
 
@@ -63,17 +71,17 @@ internal sealed partial class EndpointSet
     /// <summary>The time since this object was made, on a monotonic clock.</summary>
     public TimeSpan Now => _time.GetElapsedTime(_origin);
 
-    /// <summary>Takes the verdict on a request.</summary>
-    /// <param name="endpoint">Where it went.</param>
-    /// <param name="isProbe">What <see cref="EndpointHealth.Enter"/> said of it.</param>
-    /// <param name="blame">What it says of the endpoint.</param>
-    /// <param name="elapsed">How long it took to be answered; null where that tells nothing of the endpoint.</param>
+    /// <summary>Records the result of a request.</summary>
+    /// <param name="endpoint">The endpoint of the attempt.</param>
+    /// <param name="isProbe">The result of <see cref="EndpointHealth.Enter"/> for this request.</param>
+    /// <param name="blame">The effect on the endpoint's health.</param>
+    /// <param name="elapsed">The response time; null if it is not a measure of the endpoint.</param>
     public void Report(Endpoint endpoint, bool isProbe, Blame blame, TimeSpan? elapsed = null)
     {
         switch (blame)
         {
             case Blame.None:
-                // Another list has other places.
+                // The index is valid only in the list that the endpoint belongs to.
                 if (elapsed is { } took && _current is var list && endpoint.Index < list.All.Length && ReferenceEquals(list.All[endpoint.Index], endpoint))
                 {
                     list.Order.Answered(endpoint.Index, took);

@@ -3,14 +3,14 @@ using System.Text.Json;
 
 namespace OrleansStore.Client.Http.Endpoints;
 
-/// <summary>What a datacenter says of where clients reach the store.</summary>
+/// <summary>The client addresses of a store, as one datacenter reports them.</summary>
 /// <param name="Store">The id of the store.</param>
 /// <param name="Datacenter">The datacenter that has answered.</param>
 /// <param name="Endpoints">The addresses by the names of their datacenters.</param>
 internal sealed record KnownEndpoints(string Store, string Datacenter, ImmutableArray<(string Datacenter, string Address)> Endpoints)
 {
     /// <summary>Reads an answer.</summary>
-    /// <returns>Null for what is none.</returns>
+    /// <returns>Null if the response is invalid.</returns>
     public static KnownEndpoints? TryRead(ReadOnlyMemory<byte> json)
     {
         try

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace OrleansStore.Client.Http.Identity;
 
-/// <summary>The id of one write, which all of its copies carry. Given back exactly once, by <see cref="End"/>.</summary>
+/// <summary>The id of one write, which all its attempts carry. Release it exactly once, with <see cref="End"/>.</summary>
 internal sealed class WriteTicket
 {
     private readonly WriteTickets? _tickets;
@@ -19,13 +19,15 @@ internal sealed class WriteTicket
 
     public RequestId Id { get; }
 
-    /// <summary>Whether the id is a place in a session, which buckets forget as soon as the write is answered; else a key, which they remember for a time.</summary>
+    /// <summary>
+    /// Whether the id is a session sequence number, which buckets discard once it is acknowledged. Otherwise it is a key, which they keep for a fixed time.
+    /// </summary>
     public bool IsOfSession => _session is not null;
 
-    /// <summary>What the next copy is to carry: what is answered by now goes with it.</summary>
+    /// <summary>The identity for the next attempt, with the session's current acknowledged number.</summary>
     public RequestIdentity Identity => new(Id, _session is null ? 0 : _tickets!.AnsweredUpTo(_session));
 
-    /// <summary>Names a copy of the write.</summary>
+    /// <summary>Adds the id to an attempt of the write.</summary>
     public void Name(HttpRequestMessage copy)
     {
         if (_session is null)
@@ -34,25 +36,28 @@ internal sealed class WriteTicket
         }
         else
         {
-            copy.Headers.TryAddWithoutValidation(HeaderNames.Session, string.Create(CultureInfo.InvariantCulture, $"{Id.Session}:{Id.Sequence}:{Identity.AnsweredUpTo}"));
+            copy.Headers.TryAddWithoutValidation(
+                HeaderNames.Session, string.Create(CultureInfo.InvariantCulture, $"{Id.Session}:{Id.Sequence}:{Identity.AnsweredUpTo}"));
         }
     }
 
-    /// <summary>What the write comes to when no more copies of it are sent.</summary>
+    /// <summary>Produces the result of the write after the last attempt.</summary>
     /// <remarks>
-    /// A refusal binds the copy that got it. Where an earlier one was lost, that may have been taken all the same (by a datacenter with other settings, say), so the write is unknown. Not so for an id that
-    /// belongs to another request: it belonged to that one before any copy of this could be taken. Nor for what is decided in the bucket's log, where it binds all copies.
+    /// A refusal applies only to the attempt that received it. An earlier attempt without a response may still have been accepted, for example by a datacenter
+    /// with other settings, so the outcome is unknown. There are two exceptions. An id that belongs to another request did so before any attempt of this one
+    /// could be accepted. A refusal that is decided in the bucket's log applies to all attempts.
     /// </remarks>
-    /// <param name="mayBeUnderWay">Whether a copy was lost.</param>
-    /// <param name="fault">What the last copy ran into.</param>
+    /// <param name="mayBeUnderWay">Whether an attempt has an unknown outcome.</param>
+    /// <param name="fault">The failure of the last attempt.</param>
     public WriteOutcome GiveUp(bool mayBeUnderWay, StoreException fault)
     {
-        var isForAll = fault.Code is ErrorCode.IdempotencyMismatch or ErrorCode.LockLost or ErrorCode.LockHeld or ErrorCode.NotANumber or ErrorCode.LeaseEnded or ErrorCode.LeaseLimit;
+        var isForAll = fault.Code is ErrorCode.IdempotencyMismatch or ErrorCode.LockLost or ErrorCode.LockHeld or ErrorCode.NotANumber
+            or ErrorCode.LeaseEnded or ErrorCode.LeaseLimit;
         return (mayBeUnderWay && !isForAll) || fault.Code == ErrorCode.OutcomeUnknown ? new WriteOutcome.Unknown(Id, fault) : throw fault;
     }
 
-    /// <summary>Ends the use of the id: no copy is sent any more.</summary>
-    /// <param name="isUnknown">Whether the caller was told that nobody knows what became of the write; it may ask.</param>
+    /// <summary>Releases the id. No further attempt is sent.</summary>
+    /// <param name="isUnknown">Whether the caller received an unknown outcome, and may therefore query it.</param>
     public void End(bool isUnknown)
     {
         if (_session is not null)

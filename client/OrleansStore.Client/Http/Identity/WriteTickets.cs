@@ -1,15 +1,16 @@
 namespace OrleansStore.Client.Http.Identity;
 
-/// <summary>Gives out the ids of writes. Safe for concurrent use.</summary>
+/// <summary>Issues the ids of writes. Safe for concurrent use.</summary>
 /// <remarks>
-/// <para>Normally they are places in a session (Raft thesis, section 6.3): each write tells its bucket up to which all earlier ones are answered, so that the bucket remembers only what is not. A session is
-/// used for minutes, because a bucket takes in only young ones. Another is made when its window is full or a write in it ended with unknown outcome.</para>
-/// <para>Sessions are bounded in rate, for buckets remember each of them for a while. Where none may be made, and where the store refuses them because the clock here is off, an id is a key made up
-/// for the one write, which buckets remember for minutes and up to a number.</para>
+/// <para>An id is normally a sequence number in a session (Raft thesis, section 6.3). Each write acknowledges the earlier results, so that the bucket keeps
+/// only the unacknowledged ones. A session is used only for minutes, because buckets register only recent sessions. A new one is created when the window is
+/// full or a write ends with an unknown outcome.</para>
+/// <para>The creation of sessions is rate-limited, because buckets keep each one for a while. At that limit, or if the store refuses sessions because the local
+/// clock is wrong, each write gets a random idempotency key. Buckets keep a limited number of such keys, for minutes.</para>
 /// </remarks>
 internal sealed class WriteTickets(TimeProvider time, IRandomSource random)
 {
-    // Numbers that may be open at once; what buckets allow for (BucketLimits).
+    // The number of unacknowledged writes that buckets allow per session (BucketLimits).
     private const int Window = 1024;
     private const int MaxSessions = 16;
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(4);
@@ -22,16 +23,16 @@ internal sealed class WriteTickets(TimeProvider time, IRandomSource random)
     // Invariant: at most MaxSessions, oldest first. Tickets hold on to sessions that were dropped from here.
     private readonly List<WriteSession> _sessions = [];
 
-    // The time up to which the allowance for new sessions is used up, and the one before which none are used.
+    // The time up to which the rate limit for new sessions is used up, and the time until which sessions are not used at all.
     private TimeSpan _allowanceUsedUntil;
     private TimeSpan _distrustedUntil;
 
     private TimeSpan Now => time.GetElapsedTime(_started);
 
-    /// <summary>Runs a write under an id, and under another one where the session of the first is refused.</summary>
-    /// <param name="key">The caller's own id; null to take one.</param>
+    /// <summary>Runs a write with an id, and again with another id if the store refuses the session.</summary>
+    /// <param name="key">The caller's idempotency key; null to issue an id.</param>
     /// <param name="timeout">How long it may take in all.</param>
-    /// <param name="commit">Runs the write under an id within a time. Not again unless nothing of the first run was taken.</param>
+    /// <param name="commit">Runs the write with an id and a timeout. It is called again only if no attempt of the first run was accepted.</param>
     public async ValueTask<WriteOutcome> CommitAsync(string? key, TimeSpan timeout, Func<WriteTicket, TimeSpan, ValueTask<WriteOutcome>> commit)
     {
         var started = time.GetTimestamp();
@@ -42,7 +43,7 @@ internal sealed class WriteTickets(TimeProvider time, IRandomSource random)
         }
         catch (StoreException e) when (e.Code == ErrorCode.RequestExpired && ticket.IsOfSession && time.GetElapsedTime(started) < timeout)
         {
-            // No copy was taken: the bucket finds the session too old, or from the future. The clock here is not the store's.
+            // No attempt was accepted: the bucket considers the session too old or from the future, so the local clock differs from the store's.
             return await CommitAsync(TakeKey(), timeout - time.GetElapsedTime(started), commit).ConfigureAwait(false);
         }
     }
@@ -73,7 +74,7 @@ internal sealed class WriteTickets(TimeProvider time, IRandomSource random)
         }
     }
 
-    /// <summary>An id that is a key, for a write whose session was refused. For a while there will be no other ones.</summary>
+    /// <summary>Returns a random key for a write whose session was refused, and suspends the use of sessions for a while.</summary>
     private WriteTicket TakeKey()
     {
         lock (_lock)
@@ -102,7 +103,8 @@ internal sealed class WriteTickets(TimeProvider time, IRandomSource random)
             }
             else
             {
-                // Also where the caller gave up: nobody was told the id, so nobody will ask. A copy that is still under way takes effect or is refused.
+                // This includes cancelled writes: the caller never received the id, so it cannot query the outcome. An attempt in flight is either applied or
+                // refused.
                 session.Window.Answer(sequence);
             }
         }
@@ -110,7 +112,7 @@ internal sealed class WriteTickets(TimeProvider time, IRandomSource random)
 
     private WriteSession? TryCreate(TimeSpan now)
     {
-        // An allowance of MaxSessions, which fills up by one per interval.
+        // A token bucket of size MaxSessions that refills by one per interval.
         var from = _allowanceUsedUntil > now ? _allowanceUsedUntil : now;
         var wall = new WallTime(time.GetUtcNow().ToUnixTimeMilliseconds());
         if (from - now > Interval * (MaxSessions - 1) || wall <= WallTime.Zero || wall > WallTime.Max)

@@ -8,7 +8,7 @@ namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Advances the revisions of one page of buckets. The request can be repeated.</summary>
 /// <param name="cursor">The first bucket of the page.</param>
-/// <param name="maxAnswerBytes">The most bytes of an answer that are taken.</param>
+/// <param name="maxAnswerBytes">The size limit of a response, in bytes.</param>
 internal sealed class AdvanceRevisionsCall(int cursor, int maxAnswerBytes) : ReadCall<(Revision Lowest, int? Next)>(maxAnswerBytes)
 {
     public override string Operation => "advance-revisions";

@@ -1,9 +1,9 @@
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Refuses what the interface over HTTP has no words for, instead of leaving it out without a word.</summary>
+/// <summary>Rejects requests that the HTTP API cannot express, instead of silently dropping parts of them.</summary>
 internal static class CarriedOverHttp
 {
-    /// <exception cref="ArgumentException">The key is none, or not in the default namespace.</exception>
+    /// <exception cref="ArgumentException">The key is the default value, or is not in the default namespace.</exception>
     public static void Check(StoreKey key)
     {
         if (key.IsDefault)
@@ -13,11 +13,15 @@ internal static class CarriedOverHttp
 
         if (key.Namespace != NamespaceId.Default)
         {
-            throw new ArgumentException($"Over HTTP only keys of the default namespace id can be named, not of {key.Namespace}. Use IStore.Namespace for namespaces by name.", nameof(key));
+            throw new ArgumentException(
+                $"Over HTTP only keys of the default namespace id can be named, not of {key.Namespace}. Use IStore.Namespace for namespaces by name.",
+                nameof(key));
         }
     }
 
-    /// <exception cref="ArgumentException">A key is not in the default namespace, or a put has an owner that is no lease.</exception>
+    /// <exception cref="ArgumentException">
+    /// A key is not in the default namespace, an operation deletes a range, or a put has an owner other than a lease.
+    /// </exception>
     public static void Check(Transaction transaction)
     {
         foreach (var guard in transaction.Guards)

@@ -4,7 +4,7 @@ using OrleansStore.Client.Http.Identity;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Ends a lease.</summary>
+/// <summary>Revokes a lease.</summary>
 internal sealed class EndLeaseCall(LeaseId lease, WriteTicket ticket, int maxAnswerBytes) : WriteCall(ticket, guards: 0, maxAnswerBytes)
 {
     private readonly string _target = LeaseTarget.Of(lease);

@@ -7,7 +7,7 @@ using OrleansStore.Client.Http.Endpoints;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Asks what belongs to a lease.</summary>
+/// <summary>Reads the state and keys of a lease.</summary>
 internal sealed class FindLeaseCall(LeaseId lease, int maxAnswerBytes) : ReadCall<LeaseState?>(maxAnswerBytes)
 {
     private readonly string _target = LeaseTarget.Of(lease);
@@ -67,6 +67,8 @@ internal sealed class FindLeaseCall(LeaseId lease, int maxAnswerBytes) : ReadCal
             }
         }
 
-        return timeToLive is { } time ? new LeaseState(time, count, keys.ToImmutable()) { Remaining = remaining } : throw new FormatException("The answer names no time to live.");
+        return timeToLive is { } time
+            ? new LeaseState(time, count, keys.ToImmutable()) { Remaining = remaining }
+            : throw new FormatException("The answer names no time to live.");
     }
 }

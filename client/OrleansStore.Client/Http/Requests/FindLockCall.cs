@@ -6,7 +6,7 @@ using OrleansStore.Client.Http.Endpoints;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Asks who holds a lock.</summary>
+/// <summary>Reads the holder of a lock.</summary>
 internal sealed class FindLockCall(StoreKey name, int maxAnswerBytes) : ReadCall<LockInfo?>(maxAnswerBytes)
 {
     private readonly string _target = LockTarget.Of(name);
@@ -66,6 +66,8 @@ internal sealed class FindLockCall(StoreKey name, int maxAnswerBytes) : ReadCall
             }
         }
 
-        return holder is { } fence && since is { } time ? new LockInfo(fence, value, time, holders, waiters) : throw new FormatException("The answer names no holder.");
+        return holder is { } fence && since is { } time
+            ? new LockInfo(fence, value, time, holders, waiters)
+            : throw new FormatException("The answer names no holder.");
     }
 }

@@ -7,19 +7,20 @@ using OrleansStore.Client.Http.Identity;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Makes a lease.</summary>
+/// <summary>Grants a lease.</summary>
 internal sealed class GrantLeaseCall(TimeSpan timeToLive, WriteTicket ticket, int maxAnswerBytes) : WriteCall(ticket, guards: 0, maxAnswerBytes)
 {
     private readonly PooledBuffer _body = WriteBody(timeToLive);
 
     public override string Operation => "lease";
 
-    /// <summary>The lease that was made; null until the call is answered so.</summary>
+    /// <summary>The granted lease; null until a successful response arrives.</summary>
     public LeaseId? Lease { get; private set; }
 
     public override void End(bool mayBeInUse) => JsonContent.Release(_body, mayBeInUse);
 
-    protected override HttpRequestMessage CreateUnnamedCopy(Endpoint endpoint) => new(HttpMethod.Post, endpoint.Address(LeaseTarget.All)) { Content = JsonContent.Of(_body) };
+    protected override HttpRequestMessage CreateUnnamedCopy(Endpoint endpoint) =>
+        new(HttpMethod.Post, endpoint.Address(LeaseTarget.All)) { Content = JsonContent.Of(_body) };
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.Created;
 

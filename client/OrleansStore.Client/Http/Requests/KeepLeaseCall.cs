@@ -5,7 +5,7 @@ using OrleansStore.Client.Http.Endpoints;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>A keep-alive of who made a lease.</summary>
+/// <summary>A keep-alive of one lease.</summary>
 internal sealed class KeepLeaseCall(LeaseId lease, int maxAnswerBytes) : ReadCall<LeaseLife>(maxAnswerBytes)
 {
     private readonly string _target = LeaseTarget.Of(lease, "/keep-alive");
@@ -30,7 +30,8 @@ internal sealed class KeepLeaseCall(LeaseId lease, int maxAnswerBytes) : ReadCal
         {
             if (reader.ValueTextEquals("remaining"u8))
             {
-                return new LeaseLife(reader.Read() && reader.TryGetDouble(out var seconds) ? seconds > 0 : throw new FormatException("The time that is left is no number."));
+                return new LeaseLife(
+                    reader.Read() && reader.TryGetDouble(out var seconds) ? seconds > 0 : throw new FormatException("The time that is left is no number."));
             }
 
             JsonFields.Skip(ref reader);
@@ -40,5 +41,5 @@ internal sealed class KeepLeaseCall(LeaseId lease, int maxAnswerBytes) : ReadCal
     }
 }
 
-/// <summary>An answer, which has to be an object.</summary>
+/// <summary>Wraps the result in a reference type.</summary>
 internal sealed record LeaseLife(bool IsAlive);

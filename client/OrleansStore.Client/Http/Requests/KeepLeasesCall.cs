@@ -15,7 +15,8 @@ internal sealed class KeepLeasesCall(ImmutableArray<LeaseId> leases, int maxAnsw
 
     public override void End(bool mayBeInUse) => JsonContent.Release(_body, mayBeInUse);
 
-    public override HttpRequestMessage CreateCopy(Endpoint endpoint) => new(HttpMethod.Post, endpoint.Address(LeaseTarget.KeepAlives)) { Content = JsonContent.Of(_body) };
+    public override HttpRequestMessage CreateCopy(Endpoint endpoint) =>
+        new(HttpMethod.Post, endpoint.Address(LeaseTarget.KeepAlives)) { Content = JsonContent.Of(_body) };
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;
 
@@ -23,7 +24,9 @@ internal sealed class KeepLeasesCall(ImmutableArray<LeaseId> leases, int maxAnsw
     {
         using var body = await AnswerBody.ReadPooledAsync(response.Content, MaxAnswerBytes, cancellationToken).ConfigureAwait(false);
         var kept = Read(body.Span);
-        return kept.Length == leases.Length ? new KeptLeases(kept) : throw new FormatException($"The answer tells of {kept.Length} leases; {leases.Length} were named.");
+        return kept.Length == leases.Length
+            ? new KeptLeases(kept)
+            : throw new FormatException($"The answer tells of {kept.Length} leases; {leases.Length} were named.");
     }
 
     private static ImmutableArray<bool?> Read(ReadOnlySpan<byte> body)
@@ -80,5 +83,5 @@ internal sealed class KeepLeasesCall(ImmutableArray<LeaseId> leases, int maxAnsw
     }
 }
 
-/// <summary>An answer, which has to be an object: for each lease whether it lives; null where that could not be found out.</summary>
+/// <summary>For each lease, whether it is alive; null if that could not be determined.</summary>
 internal sealed record KeptLeases(ImmutableArray<bool?> Lives);

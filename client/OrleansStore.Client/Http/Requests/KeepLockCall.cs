@@ -4,7 +4,7 @@ using OrleansStore.Client.Http.Endpoints;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>A keep-alive of a lock's holder, or of a caller in the line.</summary>
+/// <summary>A keep-alive of a lock's holder or waiter.</summary>
 internal sealed class KeepLockCall(LockToken place, int maxAnswerBytes) : ReadCall<LockStandingAnswer>(maxAnswerBytes)
 {
     private readonly string _target = LockTarget.Of(place, "/keep-alive");
@@ -25,5 +25,5 @@ internal sealed class KeepLockCall(LockToken place, int maxAnswerBytes) : ReadCa
     }
 }
 
-/// <summary>An answer, which has to be an object.</summary>
+/// <summary>Wraps the result in a reference type.</summary>
 internal sealed record LockStandingAnswer(LockStanding Standing);

@@ -12,7 +12,7 @@ internal static class KeyTarget
 
     private static readonly SearchValues<byte> Unreserved = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~/"u8);
 
-    /// <summary>The target of a key, with a query behind it.</summary>
+    /// <summary>Returns the target of a key, followed by a query.</summary>
     /// <param name="key">The key.</param>
     /// <param name="parameter">One parameter, as <c>name=value</c>; empty for none.</param>
     public static string Of(ReadOnlyMemory<byte> key, string parameter = "")
@@ -36,21 +36,23 @@ internal static class KeyTarget
         });
     }
 
-    /// <summary>The parameters for what a read may miss; empty for nothing.</summary>
+    /// <summary>Returns the query parameters for a consistency level; empty for a linearizable read.</summary>
     /// <param name="consistency">The level.</param>
-    /// <param name="seen">What the caller has seen; null where it does not matter.</param>
+    /// <param name="seen">The caller's position; null if it tracks none.</param>
     /// <param name="maxStaleness">How old a bounded read may be; null for the default.</param>
     public static string QueryOf(ReadConsistency consistency, StorePosition? seen, TimeSpan? maxStaleness) => consistency switch
     {
         ReadConsistency.Eventual when seen?.ToString() is { Length: > 0 } token => $"consistency=eventual&after={token}",
         ReadConsistency.Bounded when seen?.ToString() is { Length: > 0 } token => $"{QueryOf(consistency, seen: null, maxStaleness)}&after={token}",
-        ReadConsistency.Bounded => string.Create(CultureInfo.InvariantCulture, $"consistency=bounded&max-stale={(long)(maxStaleness ?? ReadOptions.DefaultStaleness).TotalMilliseconds}ms"),
+        ReadConsistency.Bounded =>
+            string.Create(
+                CultureInfo.InvariantCulture, $"consistency=bounded&max-stale={(long)(maxStaleness ?? ReadOptions.DefaultStaleness).TotalMilliseconds}ms"),
         ReadConsistency.Eventual => "consistency=eventual",
         ReadConsistency.Uncommitted => "consistency=uncommitted",
         _ => "",
     };
 
-    /// <summary>The parameters for the moment that a read shows, each behind an ampersand; empty for now.</summary>
+    /// <summary>Returns the query parameters for a read of the past, each preceded by an ampersand; empty for the present.</summary>
     public static string QueryOf(ReadMoment moment) =>
         moment.IsNow ? ""
         : moment.Time is { } time ? $"&at={time}{(moment.AllowsGaps ? "&deleted=known" : moment.ShowsDeleted ? "&deleted=true" : "")}"
@@ -60,7 +62,7 @@ internal static class KeyTarget
     public static string Encode(ReadOnlyMemory<byte> bytes) =>
         string.Create(EncodedLength(bytes.Span), bytes, static (text, bytes) => Encode(bytes.Span, text));
 
-    // Byte 0 is refused by servers before they look, and dot segments are collapsed by what lies between.
+    // Servers reject a zero byte in a path, and intermediaries collapse dot segments.
     private static bool FitsPath(ReadOnlySpan<byte> key)
     {
         if (key.Contains((byte)0))

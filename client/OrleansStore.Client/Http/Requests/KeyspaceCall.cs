@@ -7,7 +7,7 @@ using OrleansStore.Client.Http.Endpoints;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Lists, makes or deletes keyspaces, each of which may be repeated at will.</summary>
+/// <summary>Lists, creates, measures or deletes keyspaces. Each of these requests is idempotent.</summary>
 internal sealed class KeyspaceCall : ReadCall<ImmutableArray<StoreKeyspace>>
 {
     private const string All = "/v1/keyspaces";
@@ -24,15 +24,21 @@ internal sealed class KeyspaceCall : ReadCall<ImmutableArray<StoreKeyspace>>
 
     public static KeyspaceCall List(int maxAnswerBytes) => new("list-keyspaces", HttpMethod.Get, All, default, maxAnswerBytes);
 
-    public static KeyspaceCall Put(string name, KeyspaceOptions? options, int maxAnswerBytes) => new("put-keyspace", HttpMethod.Put, $"{All}/{name}", Write(options ?? new KeyspaceOptions()), maxAnswerBytes, options?.MustExist == true);
+    public static KeyspaceCall Put(string name, KeyspaceOptions? options, int maxAnswerBytes) =>
+        new("put-keyspace", HttpMethod.Put, $"{All}/{name}", Write(options ?? new KeyspaceOptions()), maxAnswerBytes, options?.MustExist == true);
 
-    public static KeyspaceCall Delete(string name, bool isForced, int maxAnswerBytes) => new("delete-keyspace", HttpMethod.Delete, $"{All}/{name}{(isForced ? "?force=true" : "")}", default, maxAnswerBytes);
+    public static KeyspaceCall Delete(string name, bool isForced, int maxAnswerBytes) =>
+        new("delete-keyspace", HttpMethod.Delete, $"{All}/{name}{(isForced ? "?force=true" : "")}", default, maxAnswerBytes);
 
-    public static KeyspaceCall Measure(string name, int maxAnswerBytes) => new("measure-keyspace", HttpMethod.Get, $"{All}/{name}?usage=true", default, maxAnswerBytes);
+    public static KeyspaceCall Measure(string name, int maxAnswerBytes) =>
+        new("measure-keyspace", HttpMethod.Get, $"{All}/{name}?usage=true", default, maxAnswerBytes);
 
     public override HttpRequestMessage CreateCopy(Endpoint endpoint)
     {
-        var copy = new HttpRequestMessage(_method, endpoint.Address(_target)) { Content = _method == HttpMethod.Put ? new RequestBody(_body, "application/json") : null };
+        var copy = new HttpRequestMessage(_method, endpoint.Address(_target))
+        {
+            Content = _method == HttpMethod.Put ? new RequestBody(_body, "application/json") : null
+        };
         if (_mustExist)
         {
             copy.Headers.TryAddWithoutValidation("If-Match", "*");

@@ -5,7 +5,7 @@ using OrleansStore.Client.Http.Endpoints;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Asks what became of a write. It settles that, and asking again gets the same answer.</summary>
+/// <summary>Queries and settles the outcome of a write. Repeating the query returns the same result.</summary>
 internal sealed class OutcomeCall(StoreKey key, RequestId requestId, WallTime? firstSent, int maxAnswerBytes) : ReadCall<OutcomeResult>(maxAnswerBytes)
 {
     private const string Target = "/v1/outcomes";

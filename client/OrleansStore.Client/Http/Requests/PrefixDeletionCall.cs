@@ -7,7 +7,7 @@ using OrleansStore.Client.Http.Endpoints;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Removes records of a prefix. It may be repeated at will: its id has each record removed, and counted, once.</summary>
+/// <summary>Removes records with a prefix. The request is idempotent: its id ensures that each record is removed and counted once.</summary>
 internal sealed class PrefixDeletionCall(PrefixDeletion request, int maxAnswerBytes) : ReadCall<PrefixDeletionResult>(maxAnswerBytes)
 {
     private readonly string _target = Target(request);
@@ -57,7 +57,9 @@ internal sealed class PrefixDeletionCall(PrefixDeletion request, int maxAnswerBy
             }
         }
 
-        return deleted is { } count ? new PrefixDeletionResult(WriteStatus.Applied, (long)count) { Next = next } : throw new FormatException("The answer does not say how many records were deleted.");
+        return deleted is { } count
+            ? new PrefixDeletionResult(WriteStatus.Applied, (long)count) { Next = next }
+            : throw new FormatException("The answer does not say how many records were deleted.");
     }
 
     private static string Target(PrefixDeletion request)

@@ -6,7 +6,7 @@ using OrleansStore.Client.Http.Identity;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>A put of one record, perhaps under one condition that a header can say. Its value is sent as it is, from the caller's memory.</summary>
+/// <summary>A put of one record, with at most one condition that a header can express. The value is sent directly from the caller's memory.</summary>
 internal sealed class PutCall : WriteCall
 {
     private readonly Operation _put;
@@ -37,7 +37,7 @@ internal sealed class PutCall : WriteCall
 
     public override string Operation => "put";
 
-    /// <summary>The call of a transaction; null where it takes more than a put with a header.</summary>
+    /// <summary>Creates the call for a transaction; null if a plain put with a header cannot express it.</summary>
     public static PutCall? TryCreate(Transaction transaction, WriteTicket ticket, bool isDefaultKeyspace, int maxAnswerBytes)
     {
         if (transaction.IsExtended || transaction.NamesKeyspaces || transaction.Operations is not [{ Kind: OperationKind.Put, Flags: 0 } put])
@@ -51,11 +51,13 @@ internal sealed class PutCall : WriteCall
             return null;
         }
 
-        // A lock stands behind the conditions.
+        // A lock guard comes after the conditions.
         var held = transaction.Guards is [.., { Kind: GuardKind.HoldsLock } last] ? last : null;
         var conditions = transaction.Guards.Length - (held is null ? 0 : 1);
         var guard = conditions == 1 ? transaction.Guards[0] : null;
-        return conditions == 0 || (guard is { Kind: not (GuardKind.ValueEquals or GuardKind.HoldsLock) } && guard.Key == put.Key) ? new PutCall(ticket, put, guard, held, maxAnswerBytes) : null;
+        return conditions == 0 || (guard is { Kind: not (GuardKind.ValueEquals or GuardKind.HoldsLock) } && guard.Key == put.Key)
+            ? new PutCall(ticket, put, guard, held, maxAnswerBytes)
+            : null;
     }
 
     protected override HttpRequestMessage CreateUnnamedCopy(Endpoint endpoint)

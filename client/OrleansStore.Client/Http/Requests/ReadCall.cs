@@ -1,7 +1,7 @@
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>A request that changes nothing its caller could miss: it may be repeated at will, and fails where it got no answer.</summary>
-/// <typeparam name="TResult">The type of the answer.</typeparam>
+/// <summary>An idempotent request. It can be retried freely, and fails if no attempt gets a response.</summary>
+/// <typeparam name="TResult">The type of the result.</typeparam>
 internal abstract class ReadCall<TResult>(int maxAnswerBytes) : StoreCall<TResult>(maxAnswerBytes)
 {
     protected sealed override bool HasLongAnswers => true;

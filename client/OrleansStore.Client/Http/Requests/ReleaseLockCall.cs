@@ -4,7 +4,7 @@ using OrleansStore.Client.Http.Identity;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Gives a lock back.</summary>
+/// <summary>Releases a lock.</summary>
 internal sealed class ReleaseLockCall(LockToken place, WriteTicket ticket, int maxAnswerBytes) : WriteCall(ticket, guards: 0, maxAnswerBytes)
 {
     private readonly string _target = LockTarget.Of(place);

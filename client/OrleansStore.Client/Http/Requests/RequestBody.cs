@@ -2,10 +2,10 @@ using System.Net;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>The body of one copy of a request, sent from memory that somebody else owns. Tells whether the copy can have left at all.</summary>
+/// <summary>The body of one attempt, sent from memory that the caller owns. It records whether the attempt may have been sent.</summary>
 /// <remarks>
-/// The handler asks for the body once it has a connection and has put the head into that connection's buffer, which it sends together with the body or its beginning. So a copy whose body was
-/// never asked for has reached nobody as a whole request.
+/// The handler requests the body after it has a connection and has buffered the headers, which it sends together with the start of the body. So if the body was
+/// never requested, no server has received a complete request.
 /// </remarks>
 internal sealed class RequestBody : HttpContent
 {
@@ -13,7 +13,7 @@ internal sealed class RequestBody : HttpContent
     private volatile bool _hasLeft;
 
     /// <summary>Creates a body.</summary>
-    /// <param name="bytes">Not copied, and not given back.</param>
+    /// <param name="bytes">The bytes. They are not copied, and this object does not release them.</param>
     /// <param name="contentType">Printable ASCII; empty for none.</param>
     public RequestBody(ReadOnlyMemory<byte> bytes, string contentType)
     {
@@ -24,7 +24,7 @@ internal sealed class RequestBody : HttpContent
         }
     }
 
-    /// <summary>Whether the copy may have got out.</summary>
+    /// <summary>Whether the attempt may have been sent.</summary>
     public bool HasLeft => _hasLeft;
 
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) => SerializeToStreamAsync(stream, context, CancellationToken.None);

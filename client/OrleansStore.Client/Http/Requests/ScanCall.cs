@@ -8,8 +8,8 @@ namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Reads one page of a scan.</summary>
 /// <param name="options">The range.</param>
-/// <param name="cursor">What the page before said; null for the first.</param>
-/// <param name="maxAnswerBytes">The most bytes of an answer that are taken.</param>
+/// <param name="cursor">The cursor from the previous page; null for the first page.</param>
+/// <param name="maxAnswerBytes">The size limit of a response, in bytes.</param>
 internal sealed class ScanCall(ScanOptions options, string? cursor, int maxAnswerBytes) : ReadCall<ScanAnswer>(maxAnswerBytes)
 {
     private readonly string _target = Target(options, cursor);
@@ -33,7 +33,8 @@ internal sealed class ScanCall(ScanOptions options, string? cursor, int maxAnswe
         Append(target, "start", options.Start);
         Append(target, "end", options.End);
         target.Append(options.IncludeValues ? "&values=true" : "");
-        target.Append(options.Consistency == ReadConsistency.Linearizable ? "" : "&" + KeyTarget.QueryOf(options.Consistency, options.Seen, options.MaxStaleness));
+        target.Append(
+            options.Consistency == ReadConsistency.Linearizable ? "" : "&" + KeyTarget.QueryOf(options.Consistency, options.Seen, options.MaxStaleness));
         target.Append(KeyTarget.QueryOf(options.Moment));
         return (cursor is null ? target : target.Append("&cursor=").Append(Uri.EscapeDataString(cursor))).ToString();
     }

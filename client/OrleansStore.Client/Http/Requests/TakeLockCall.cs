@@ -7,20 +7,22 @@ using OrleansStore.Client.Http.Identity;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Takes a lock, or a place in the line for it.</summary>
-internal sealed class TakeLockCall(StoreKey name, LockOptions options, bool waits, WriteTicket ticket, int maxAnswerBytes) : WriteCall(ticket, guards: 0, maxAnswerBytes)
+/// <summary>Acquires a lock or joins its wait queue.</summary>
+internal sealed class TakeLockCall(StoreKey name, LockOptions options, bool waits, WriteTicket ticket, int maxAnswerBytes)
+    : WriteCall(ticket, guards: 0, maxAnswerBytes)
 {
     private readonly string _target = LockTarget.Of(name);
     private readonly PooledBuffer _body = WriteBody(options, waits);
 
     public override string Operation => "lock";
 
-    /// <summary>The place that was taken; null until the call is answered so.</summary>
+    /// <summary>The queue entry; null until a successful response arrives.</summary>
     public LockPlace? Place { get; private set; }
 
     public override void End(bool mayBeInUse) => JsonContent.Release(_body, mayBeInUse);
 
-    protected override HttpRequestMessage CreateUnnamedCopy(Endpoint endpoint) => new(HttpMethod.Post, endpoint.Address(_target)) { Content = JsonContent.Of(_body) };
+    protected override HttpRequestMessage CreateUnnamedCopy(Endpoint endpoint) =>
+        new(HttpMethod.Post, endpoint.Address(_target)) { Content = JsonContent.Of(_body) };
 
     protected override bool IsAnswer(HttpStatusCode status) => status is HttpStatusCode.Created or HttpStatusCode.Accepted;
 
@@ -40,7 +42,9 @@ internal sealed class TakeLockCall(StoreKey name, LockOptions options, bool wait
         {
             if (reader.ValueTextEquals("lock"u8))
             {
-                return LockToken.TryParse(JsonFields.Text(ref reader), out var token) ? token : throw new FormatException("The answer has a token that is none.");
+                return LockToken.TryParse(JsonFields.Text(ref reader), out var token)
+                    ? token
+                    : throw new FormatException("The answer has a token that is none.");
             }
 
             JsonFields.Skip(ref reader);

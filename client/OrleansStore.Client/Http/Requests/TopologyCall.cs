@@ -6,7 +6,7 @@ using OrleansStore.Client.Http.Endpoints;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Asks for the topology, or for a change of it, which may be repeated at will.</summary>
+/// <summary>Reads or changes the topology. These requests are idempotent.</summary>
 internal sealed class TopologyCall(HttpMethod method, string target, int maxAnswerBytes) : ReadCall<StoreTopology>(maxAnswerBytes)
 {
     // After a datacenter has refused to remove itself, the other endpoints are preferred for this long.
@@ -28,10 +28,12 @@ internal sealed class TopologyCall(HttpMethod method, string target, int maxAnsw
         ArgumentException.ThrowIfNullOrEmpty(name);
         (string Name, string? Value)[] parameters =
         [
-            ("dry-run", options?.IsDryRun == true ? "true" : null), ("address", options?.Address), ("weight", options?.Weight?.ToString(CultureInfo.InvariantCulture)),
+            ("dry-run", options?.IsDryRun == true ? "true" : null), ("address", options?.Address),
+            ("weight", options?.Weight?.ToString(CultureInfo.InvariantCulture)),
             ("instead-of", options?.InsteadOf), ("region", options?.Region),
         ];
-        var query = string.Join('&', parameters.Where(static each => each.Value is not null).Select(static each => $"{each.Name}={Uri.EscapeDataString(each.Value!)}"));
+        var query = string.Join(
+            '&', parameters.Where(static each => each.Value is not null).Select(static each => $"{each.Name}={Uri.EscapeDataString(each.Value!)}"));
         return new(HttpMethod.Post, $"/v1/datacenters/{Uri.EscapeDataString(name)}/{action}?{query}".TrimEnd('?'), maxAnswerBytes);
     }
 
@@ -42,9 +44,11 @@ internal sealed class TopologyCall(HttpMethod method, string target, int maxAnsw
     }
 
     public override StoreTopology GiveUp(bool mayBeUnderWay, StoreException fault) => throw (
-        fault.Code == ErrorCode.NotFound ? new StoreException(ErrorCode.BadRequest, "The store runs an older release, which cannot do this.", innerException: fault)
+        fault.Code == ErrorCode.NotFound
+            ? new StoreException(ErrorCode.BadRequest, "The store runs an older release, which cannot do this.", innerException: fault)
         : mayBeUnderWay && method == HttpMethod.Post && fault.Code == ErrorCode.Unavailable
-            ? new StoreException(ErrorCode.OutcomeUnknown, "No datacenter has answered in time. The change may take effect all the same: ask again.", isTransient: true, fault)
+            ? new StoreException(
+                ErrorCode.OutcomeUnknown, "No datacenter has answered in time. The change may take effect all the same: ask again.", isTransient: true, fault)
         : fault);
 
     protected override Attempt<StoreTopology>? JudgeSpecially(Problem problem)

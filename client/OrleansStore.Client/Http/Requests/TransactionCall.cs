@@ -6,7 +6,8 @@ using OrleansStore.Client.Http.Identity;
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>A transaction as JSON.</summary>
-internal sealed class TransactionCall(Transaction transaction, WriteTicket ticket, int maxAnswerBytes) : WriteCall(ticket, transaction.Guards.Length, maxAnswerBytes)
+internal sealed class TransactionCall(Transaction transaction, WriteTicket ticket, int maxAnswerBytes)
+    : WriteCall(ticket, transaction.Guards.Length, maxAnswerBytes)
 {
     private const string Target = "/v1/txn";
 
@@ -18,7 +19,8 @@ internal sealed class TransactionCall(Transaction transaction, WriteTicket ticke
 
     public override void End(bool mayBeInUse) => JsonContent.Release(_body, mayBeInUse);
 
-    protected override HttpRequestMessage CreateUnnamedCopy(Endpoint endpoint) => new(HttpMethod.Post, endpoint.Address(Target)) { Content = JsonContent.Of(_body) };
+    protected override HttpRequestMessage CreateUnnamedCopy(Endpoint endpoint) =>
+        new(HttpMethod.Post, endpoint.Address(Target)) { Content = JsonContent.Of(_body) };
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;
 

@@ -4,14 +4,14 @@ using System.Text.Json;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Writes transactions as the interface takes them: one element per guard, so that its index names the guard that failed.</summary>
+/// <summary>Writes transactions in the JSON format of the HTTP API. Each guard is one element, so that an index identifies the guard that failed.</summary>
 internal static partial class TransactionJson
 {
     private const int BytesPerPart = 64;
 
     /// <summary>Writes a transaction.</summary>
     /// <returns>A buffer that the caller owns.</returns>
-    /// <exception cref="ArgumentException">A guard lists several revisions, or revisions that must not be.</exception>
+    /// <exception cref="ArgumentException">A guard cannot be expressed, for example because it lists several revisions.</exception>
     public static PooledBuffer Write(Transaction transaction)
     {
         foreach (var guard in transaction.Guards)
@@ -23,7 +23,7 @@ internal static partial class TransactionJson
         using var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { SkipValidation = true });
         json.WriteStartObject();
 
-        // The older form wherever it says enough: every release of the store takes it.
+        // Use the older form if it is sufficient, because every release of the store accepts it.
         json.WriteStartArray(transaction.IsExtended ? "if"u8 : "guards"u8);
         foreach (var guard in transaction.Guards)
         {
@@ -88,9 +88,11 @@ internal static partial class TransactionJson
             throw new ArgumentException("Over HTTP a lock is in the keyspace of the store that gets the transaction.", nameof(guard));
         }
 
-        if ((guard.Kind == GuardKind.RevisionNotIn && !(isExtended && guard.Revisions.Length == 1)) || (guard.Kind == GuardKind.RevisionIn && guard.Revisions.Length != 1))
+        if ((guard.Kind == GuardKind.RevisionNotIn && !(isExtended && guard.Revisions.Length == 1))
+            || (guard.Kind == GuardKind.RevisionIn && guard.Revisions.Length != 1))
         {
-            throw new ArgumentException("Over HTTP a guard of a transaction names one revision, unless the transaction is a single put that is guarded by its own key.", nameof(guard));
+            throw new ArgumentException(
+                "Over HTTP a guard of a transaction names one revision, unless the transaction is a single put that is guarded by its own key.", nameof(guard));
         }
     }
 

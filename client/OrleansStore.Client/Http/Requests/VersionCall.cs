@@ -4,7 +4,7 @@ using OrleansStore.Client.Http.Endpoints;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Asks which releases run the store, or ends an upgrade, which may be repeated at will.</summary>
+/// <summary>Reads the releases that run the store, or finalizes an upgrade. Both requests are idempotent.</summary>
 internal sealed class VersionCall(bool isFinal, int maxAnswerBytes) : ReadCall<StoreVersion>(maxAnswerBytes)
 {
     public override string Operation => isFinal ? "finalize" : "version";

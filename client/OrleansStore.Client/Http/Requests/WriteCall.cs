@@ -4,10 +4,10 @@ using OrleansStore.Client.Http.Identity;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>A write under one request id, which all of its copies carry.</summary>
+/// <summary>A write whose attempts all carry the same request id.</summary>
 /// <param name="ticket">The id.</param>
 /// <param name="guards">How many guards it has.</param>
-/// <param name="maxAnswerBytes">The most bytes of an answer that are taken.</param>
+/// <param name="maxAnswerBytes">The size limit of a response, in bytes.</param>
 internal abstract class WriteCall(WriteTicket ticket, int guards, int maxAnswerBytes) : StoreCall<WriteOutcome>(maxAnswerBytes)
 {
     protected RequestId Id => ticket.Id;
@@ -25,7 +25,7 @@ internal abstract class WriteCall(WriteTicket ticket, int guards, int maxAnswerB
 
     protected abstract HttpRequestMessage CreateUnnamedCopy(Endpoint endpoint);
 
-    // The rejection of a write with an id of its sender is always decided in the bucket's log, where it binds all copies of it.
+    // A rejection of a write with a client-supplied id is always decided in the bucket's log, so it applies to all attempts.
     protected sealed override bool TryAnswer(Problem problem, out WriteOutcome? answer)
     {
         answer = problem.Code == ErrorCode.PreconditionFailed

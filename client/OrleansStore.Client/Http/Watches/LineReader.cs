@@ -2,7 +2,7 @@ namespace OrleansStore.Client.Http.Watches;
 
 /// <summary>Reads lines of bytes from a stream.</summary>
 /// <param name="stream">Not owned.</param>
-/// <param name="maxBytes">The longest line that is taken.</param>
+/// <param name="maxBytes">The maximum length of a line.</param>
 /// <param name="timers">Limits each read from the stream.</param>
 /// <param name="maxSilence">How long the stream may deliver no byte. A long line on a slow connection may take longer.</param>
 internal sealed class LineReader(Stream stream, int maxBytes, TimerPool timers, TimeSpan maxSilence)
@@ -11,13 +11,13 @@ internal sealed class LineReader(Stream stream, int maxBytes, TimerPool timers, 
     private int _start;
     private int _end;
 
-    // Bytes from the start on that hold no line feed.
+    // The number of bytes after the start that are known to contain no line feed.
     private int _searched;
 
     /// <summary>Reads the next line.</summary>
     /// <returns>The line without its line feed, valid until the next call; null at the end of the stream.</returns>
     /// <exception cref="StoreException">The line is too long.</exception>
-    /// <exception cref="IOException">The stream broke; so for <see cref="OperationCanceledException"/> if it was silent for too long.</exception>
+    /// <exception cref="IOException">The stream broke. If it was silent for too long, <see cref="OperationCanceledException"/> is thrown instead.</exception>
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(CancellationToken cancellationToken)
     {
         while (true)

@@ -12,7 +12,7 @@ internal sealed class WatchConnection : IDisposable
     private const string HeartbeatHeader = "OrleansStore-Heartbeat";
     private const string HeartbeatMilliseconds = "3000";
 
-    // A datacenter that misses two heartbeats is taken for frozen.
+    // A datacenter that misses two heartbeats is considered frozen.
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(6);
 
     // An older release ignores the header, and is silent for up to 30 s.
@@ -30,7 +30,7 @@ internal sealed class WatchConnection : IDisposable
     /// <summary>Begins to watch.</summary>
     /// <returns>The connection, or why this endpoint does not serve the watch. That fault is transient unless a proxy has refused the request.</returns>
     /// <exception cref="StoreException">The store refuses the watch, and every datacenter would.</exception>
-    /// <exception cref="HttpRequestException">The datacenter cannot be reached; so for <see cref="IOException"/> and a timeout.</exception>
+    /// <exception cref="HttpRequestException">The datacenter cannot be reached. This can also throw <see cref="IOException"/> or a timeout.</exception>
     public static async ValueTask<(WatchConnection? Connection, StoreException? Fault)> OpenAsync(
         CallEnvironment environment, Endpoint endpoint, WatchRequest request, string? token, CancellationToken cancellationToken)
     {
@@ -38,7 +38,7 @@ internal sealed class WatchConnection : IDisposable
         message.Headers.TryAddWithoutValidation("Accept", MediaType);
         message.Headers.TryAddWithoutValidation(HeartbeatHeader, HeartbeatMilliseconds);
 
-        // A datacenter that proves first that nothing is missed takes a moment longer than one that reads.
+        // Opening a watch takes longer than a read, because the datacenter first proves that no change is missed.
         using var timer = environment.Timers.Start(environment.Options.AttemptTimeout + environment.Options.Timeout, cancellationToken);
         var response = await environment.Watches.SendAsync(message, timer.Token).ConfigureAwait(false);
         WatchConnection? connection = null;
@@ -71,7 +71,9 @@ internal sealed class WatchConnection : IDisposable
     /// <summary>Reads the next event.</summary>
     /// <returns>Null at the end of the stream.</returns>
     /// <exception cref="StoreException">The watch has failed for good, or an event cannot be read. Resuming would lead to the same event.</exception>
-    /// <exception cref="IOException">The connection broke; so for <see cref="OperationCanceledException"/> if it was silent for too long.</exception>
+    /// <exception cref="IOException">
+    /// The connection broke. If it was silent for too long, <see cref="OperationCanceledException"/> is thrown instead.
+    /// </exception>
     public async ValueTask<WatchEvent?> ReadAsync(CancellationToken cancellationToken)
     {
         while (await _lines.ReadAsync(cancellationToken).ConfigureAwait(false) is { } line)

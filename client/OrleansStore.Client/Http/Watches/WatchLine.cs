@@ -7,12 +7,19 @@ namespace OrleansStore.Client.Http.Watches;
 /// <summary>Reads the events of a watch, each an object on a line.</summary>
 internal static class WatchLine
 {
-    // What a record is made of, member by member.
-    private static readonly StoreRecord Nothing = new() { Key = default, ValueBytes = 0, CreateRevision = Revision.None, ModifyRevision = Revision.None, Version = 0 };
+    // The empty record that parsing fills in, member by member.
+    private static readonly StoreRecord Nothing = new()
+    {
+        Key = default,
+        ValueBytes = 0,
+        CreateRevision = Revision.None,
+        ModifyRevision = Revision.None,
+        Version = 0
+    };
 
     /// <summary>Reads one line.</summary>
     /// <returns>Null for an event that this release does not know.</returns>
-    /// <exception cref="FormatException">The line is no event.</exception>
+    /// <exception cref="FormatException">The line is not an event.</exception>
     /// <exception cref="JsonException">The line is not JSON.</exception>
     /// <exception cref="StoreException">The line says that the watch has failed for good.</exception>
     public static WatchEvent? Read(ReadOnlySpan<byte> line)
@@ -144,7 +151,10 @@ internal static class WatchLine
             _ => throw new FormatException("The answer has a change of a type that this release does not know."),
         };
         key = key.IsDefault ? throw new FormatException("A change in the answer has no key.") : key;
-        return new RecordChange(kind, key, record.ModifyRevision, kind == RecordChangeKind.Put ? record with { Key = key } : null) { Previous = previous is null ? null : previous with { Key = key } };
+        return new RecordChange(kind, key, record.ModifyRevision, kind == RecordChangeKind.Put ? record with { Key = key } : null)
+        {
+            Previous = previous is null ? null : previous with { Key = key }
+        };
     }
 
     private static StoreRecord ReadPrevious(ref Utf8JsonReader reader)
@@ -159,7 +169,7 @@ internal static class WatchLine
         return record;
     }
 
-    /// <summary>Reads what is said of a record, after or before a change.</summary>
+    /// <summary>Reads one member of the record after or before a change.</summary>
     private static StoreRecord ReadMember(ref Utf8JsonReader reader, StoreRecord record)
     {
         if (reader.ValueTextEquals("revision"u8))

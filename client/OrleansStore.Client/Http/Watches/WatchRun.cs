@@ -23,7 +23,7 @@ internal sealed class WatchRun(CallEnvironment environment, WatchRequest request
         {
             if (_endpoints != environment.Endpoints.Current)
             {
-                // A watch goes on for days, and datacenters come and go.
+                // A watch can run for days, and datacenters are added and removed meanwhile.
                 (_route, _endpoints) = (new CallRoute(environment.Endpoints), environment.Endpoints.Current);
             }
 
@@ -57,7 +57,7 @@ internal sealed class WatchRun(CallEnvironment environment, WatchRequest request
     private static bool IsBroken(Exception exception, CancellationToken cancellationToken) =>
         TransportFailure.Is(exception) || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 
-    /// <summary>Decides what follows from a failed attempt to open the watch.</summary>
+    /// <summary>Handles a failed attempt to open the watch.</summary>
     /// <returns>The event that reports an outage, if one is due.</returns>
     /// <exception cref="StoreException">The watch has not begun in time, or a refusal has lasted.</exception>
     private WatchEvent? Judge(Endpoint endpoint, StoreException fault)

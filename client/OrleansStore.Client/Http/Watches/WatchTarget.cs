@@ -7,8 +7,8 @@ namespace OrleansStore.Client.Http.Watches;
 internal static class WatchTarget
 {
     /// <summary>The target of a watch.</summary>
-    /// <param name="request">What is watched.</param>
-    /// <param name="token">Where to go on; null for the beginning.</param>
+    /// <param name="request">The watch request.</param>
+    /// <param name="token">The token to resume from; null to start from the beginning.</param>
     public static string Of(WatchRequest request, string? token)
     {
         var target = new StringBuilder("/v1/watch?values=").Append(request.IncludeValues ? "true" : "false");
@@ -22,7 +22,7 @@ internal static class WatchTarget
             Append(target, "start", request.Range.Start);
             Append(target, "end", request.Range.End);
 
-            // Bounds alone say which keys; what all begin with tells the store that they share a bucket.
+            // The bounds already select the keys. The prefix shows the store whether they share a bucket.
             Append(target, "prefix", request.Prefix);
         }
 

@@ -2,21 +2,27 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Client.Http.Endpoints.Orders;
 
-/// <summary>Says in which order requests prefer endpoints. Safe for concurrent use.</summary>
+/// <summary>Determines the order in which requests try the endpoints. Safe for concurrent use.</summary>
 internal abstract class EndpointOrder
 {
-    /// <summary>The order for the next request: places in <see cref="EndpointList.All"/>.</summary>
+    /// <summary>Returns the order for the next request, as indexes into <see cref="EndpointList.All"/>.</summary>
     public abstract ImmutableArray<int> Next();
 
     /// <summary>A request was answered.</summary>
-    /// <param name="endpoint">The place of who answered.</param>
+    /// <param name="endpoint">The index of the endpoint that responded.</param>
     /// <param name="elapsed">How long it took.</param>
     public virtual void Answered(int endpoint, TimeSpan elapsed)
     {
     }
 
-    /// <summary>The order for some options.</summary>
-    public static EndpointOrder Create(EndpointSelection selection, int count, TimeProvider time, IRandomSource random, Func<int, CancellationToken, ValueTask<bool>> ask) => selection switch
+    /// <summary>Creates the order for a selection strategy.</summary>
+    public static EndpointOrder Create(
+        EndpointSelection selection,
+        int count,
+        TimeProvider time,
+        IRandomSource random,
+        Func<int, CancellationToken, ValueTask<bool>> ask) =>
+        selection switch
     {
         // With one endpoint there is nothing to choose, and nothing to measure.
         _ when count == 1 => new RotatingOrder(1, static () => 0),
@@ -27,11 +33,11 @@ internal abstract class EndpointOrder
         _ => new RotatingOrder(count, static () => 0),
     };
 
-    /// <summary>The places in order of a number for each; equal ones stay as they were given.</summary>
+    /// <summary>Returns the indexes sorted by their numbers. The sort is stable.</summary>
     protected static ImmutableArray<int> Sort<T>(IEnumerable<T> numbers) =>
         [.. numbers.Select(static (number, place) => (number, place)).OrderBy(static each => each.number).Select(static each => each.place)];
 
-    /// <summary>Counts up; each client begins at another place, or all would begin with the same datacenter.</summary>
+    /// <summary>A round-robin counter. Each client starts at a random index, or all would start with the same datacenter.</summary>
     private sealed class Turn(int first)
     {
         private int _last = first - 1;

@@ -2,18 +2,20 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Client.Http.Endpoints.Orders;
 
-/// <summary>Prefers who answered fastest of late, by a moving average of all requests.</summary>
-/// <remarks>A probe of its own would measure another thing than the requests that count. So some of these go elsewhere, to keep the numbers of all endpoints fresh.</remarks>
+/// <summary>Prefers the endpoint with the lowest moving average of response times.</summary>
+/// <remarks>
+/// A separate probe would not be representative of real requests. So some real requests go to the other endpoints, to keep all averages current.
+/// </remarks>
 internal sealed class FastestOrder(int count) : EndpointOrder
 {
     private const int RequestsPerTrial = 16;
 
-    // Of the newest answer in the average: it follows a change within some twenty answers, and no single slow one moves all requests.
+    // The weight of the newest sample. The average follows a change within about twenty responses, and one slow response does not move all requests.
     private const double Weight = 0.1;
 
     private readonly Lock _lock = new();
 
-    // 0 where there was no answer yet: then it is tried first.
+    // 0 until the first response, so that an unmeasured endpoint is tried first.
     private readonly double[] _milliseconds = new double[count];
     private int _requests;
     private int _lastTrial;

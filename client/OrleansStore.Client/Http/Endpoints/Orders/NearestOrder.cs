@@ -2,19 +2,22 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Client.Http.Endpoints.Orders;
 
-/// <summary>Prefers who has the shortest way, measured with small questions while there are requests: the best of a few, for what counts is the distance, not the load.</summary>
+/// <summary>
+/// Prefers the endpoint with the lowest network latency, measured with small probes while there are requests. The best of several probes counts, so that the
+/// result reflects distance and not load.
+/// </summary>
 /// <param name="count">How many endpoints there are.</param>
 /// <param name="time">The clock.</param>
-/// <param name="ask">Asks the endpoint at a place something that costs it nothing, and says whether there was an answer.</param>
+/// <param name="ask">Sends a cheap probe to the endpoint at an index and returns whether it responded.</param>
 internal sealed class NearestOrder(int count, TimeProvider time, Func<int, CancellationToken, ValueTask<bool>> ask) : EndpointOrder
 {
-    /// <summary>How long a measurement is believed.</summary>
+    /// <summary>How long a measurement is used before it is repeated.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     private const int Questions = 5;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    // Ways within half as much again of each other are alike: otherwise requests would move to and fro between neighbours.
+    // Group latencies into classes that are a factor of 1.5 wide. Otherwise requests would alternate between similar endpoints.
     private static readonly double Step = Math.Log(1.5);
 
     private readonly long _origin = time.GetTimestamp();
@@ -30,7 +33,7 @@ internal sealed class NearestOrder(int count, TimeProvider time, Func<int, Cance
         var next = Interlocked.Read(ref _nextTicks);
         if (now >= next && Interlocked.CompareExchange(ref _nextTicks, now + Interval.Ticks, next) == next)
         {
-            // Beside the request, which goes by what is known.
+            // This runs in the background. The current request does not wait for it.
             Measuring = MeasureAsync();
         }
 
@@ -39,7 +42,7 @@ internal sealed class NearestOrder(int count, TimeProvider time, Func<int, Cance
 
     private async Task MeasureAsync()
     {
-        // One after the other: beside each other they would measure each other.
+        // Measure one endpoint at a time, because concurrent probes would delay each other.
         var classes = new int[count];
         for (var place = 0; place < count; place++)
         {
@@ -64,7 +67,7 @@ internal sealed class NearestOrder(int count, TimeProvider time, Func<int, Cance
             best = time.GetElapsedTime(asked) is var took && took < best ? took : best;
         }
 
-        // A part of a millisecond is no distance.
+        // Adding 1 keeps small fractions of a millisecond from affecting the class.
         return best == TimeSpan.MaxValue ? int.MaxValue : (int)Math.Round(Math.Log(1 + best.TotalMilliseconds) / Step);
     }
 }

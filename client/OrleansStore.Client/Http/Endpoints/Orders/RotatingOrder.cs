@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Client.Http.Endpoints.Orders;
 
-/// <summary>The given order, begun somewhere.</summary>
+/// <summary>The configured order, rotated to start at a chosen endpoint.</summary>
 /// <param name="count">How many endpoints there are.</param>
-/// <param name="drawFirst">Where to begin: any number that is not negative.</param>
+/// <param name="drawFirst">Returns the starting index, which may be any non-negative number.</param>
 internal sealed class RotatingOrder(int count, Func<int> drawFirst) : EndpointOrder
 {
     private readonly ImmutableArray<ImmutableArray<int>> _rotations =
