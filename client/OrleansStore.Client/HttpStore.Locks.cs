@@ -12,7 +12,8 @@ public sealed partial class HttpStore : ILockSource
     TimeProvider ILockSource.LockClock => _environment.Time;
 
     /// <inheritdoc/>
-    async ValueTask<LockPlace?> ILockSource.TakeLockAsync(StoreKey name, LockOptions options, bool waits, TimeSpan? timeout, CancellationToken cancellationToken)
+    async ValueTask<LockPlace?> ILockSource.TakeLockAsync(
+        StoreKey name, LockOptions options, bool waits, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         CarriedOverHttp.Check(name);
         TakeLockCall? call = null;
@@ -36,7 +37,7 @@ public sealed partial class HttpStore : ILockSource
         {
             var repeated = new TakeLockCall(name, options, waits, used!, _options.MaxAnswerBytes);
 
-            // The place says what the outcome would: it is set only if the request was applied.
+            // The queue entry is set only if the request was applied, so the outcome is not needed here.
             _ = await new CallRun<WriteOutcome>(_environment, repeated, _options.Timeout, CancellationToken.None).RunAsync().ConfigureAwait(false);
             return repeated.Place;
         }

@@ -17,7 +17,7 @@ public sealed class TransactionBuilder
     private readonly ImmutableArray<Operation>.Builder _operations = ImmutableArray.CreateBuilder<Operation>();
     private ImmutableArray<Operation>.Builder? _otherwise;
 
-    /// <summary>Creates a builder without a store: pass what it builds to <see cref="IStore.CommitAsync"/>.</summary>
+    /// <summary>Creates a builder without a store. Pass the built transaction to <see cref="IStore.CommitAsync"/>.</summary>
     public TransactionBuilder()
     {
     }

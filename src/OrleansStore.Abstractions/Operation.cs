@@ -23,7 +23,7 @@ public sealed partial class Operation
     /// <summary>The value of a put; empty for a delete.</summary>
     public ReadOnlyMemory<byte> Value { get; private init; }
 
-    /// <summary>The content type of a put; the empty text where none was given.</summary>
+    /// <summary>The content type of a put; empty if none was given.</summary>
     public string ContentType { get; private init; } = string.Empty;
 
     /// <summary>The expiry of a put.</summary>

@@ -89,7 +89,7 @@ public sealed class Transaction
     /// <summary>The operations to apply if a guard fails; empty if there are none.</summary>
     public ImmutableArray<Operation> Otherwise { get; }
 
-    /// <summary>Whether the transaction has a second branch, so that a guard that does not hold is no failure.</summary>
+    /// <summary>Whether the transaction has a second branch, so that a failed guard does not fail the transaction.</summary>
     public bool HasOtherwise { get; }
 
     /// <summary>The operations of both branches.</summary>

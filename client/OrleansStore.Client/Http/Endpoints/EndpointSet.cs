@@ -61,7 +61,8 @@ internal sealed partial class EndpointSet
     {
         ImmutableArray<Endpoint> all =
         [
-            .. addresses.Select((address, index) => new Endpoint(index, address, before.FirstOrDefault(each => each.Location == address)?.Health ?? CreateHealth()))
+            .. addresses.Select(
+                (address, index) => new Endpoint(index, address, before.FirstOrDefault(each => each.Location == address)?.Health ?? CreateHealth()))
         ];
         return new EndpointList(all, EndpointOrder.Create(_options.Selection, all.Length, _time, _random, (place, end) => _ask(all[place], end)));
     }
