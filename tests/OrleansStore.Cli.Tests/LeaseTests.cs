@@ -30,6 +30,8 @@ public sealed class LeaseTests(RealStore real)
     [Theory]
     [InlineData("lease")]
     [InlineData("lease", "show")]
+    [InlineData("lease", "list", "--ttl", "5s")]
+    [InlineData("lease", "grant", "--once")]
     [InlineData("lease", "list", "5f1c0d2e9b7a4c3d8e6f1a2b3c4d5e6f")]
     [InlineData("lease", "show", "x")]
     [InlineData("lease", "grant", "--ttl", "10ms")]

@@ -44,6 +44,8 @@ internal sealed class LeaseCommand : CliCommand
     {
         var action = arguments.GetValue(_action);
         var text = arguments.GetValue(_lease);
+        arguments.Refuse("except with grant", action == LeaseAction.Grant ? [] : [_timeToLive]);
+        arguments.Refuse("except with keep-alive", action == LeaseAction.KeepAlive ? [] : [_once]);
         if (action == LeaseAction.Grant)
         {
             return text is null ? GrantAsync(session, _timeToLive.Read(arguments), cancellationToken) : throw new UsageException("grant makes a new lease; it takes no id.");
