@@ -5,33 +5,38 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service;
 
-/// <summary>The store as its facades see it: any datacenter answers for any key. Every call passes the one authorization point.</summary>
+/// <summary>The store interface that the facades use. Any datacenter serves any key.</summary>
 /// <remarks>
-/// Expected outcomes are values in the result. Thrown are <see cref="StoreException"/> with <see cref="ErrorCode.CrossBucket"/> for what only one bucket alone can do with keys that do not share one,
-/// with <see cref="ErrorCode.Forbidden"/> where the principal may not do it, and <see cref="OperationCanceledException"/> where the caller gave up waiting, which leaves a write that is
-/// under way to its fate. Safe for concurrent use.
+/// Expected outcomes are returned in the result. A method throws <see cref="StoreException"/> with <see cref="ErrorCode.CrossBucket"/> if a single-bucket
+/// operation has keys of several buckets, and with <see cref="ErrorCode.Forbidden"/> if the principal is not authorized. It throws
+/// <see cref="OperationCanceledException"/> if the caller stops waiting; a write in flight may still be applied. Administrative calls do not pass the
+/// authorizer. Safe for concurrent use.
 /// </remarks>
 public interface IStoreService
 {
     /// <summary>The name of the datacenter that answers.</summary>
     string Datacenter { get; }
 
-    /// <summary>Why the store cannot serve yet; null once it can. Asking wakes nothing.</summary>
+    /// <summary>The reason why the store cannot serve requests; null if it can. Wakes no bucket.</summary>
     string? NotReadyReason { get; }
 
-    /// <summary>Whether this datacenter should get requests, and all that speaks for and against it. Asking wakes nothing.</summary>
+    /// <summary>Whether this datacenter should receive requests, with all reasons and warnings. Wakes no bucket.</summary>
     Readiness Readiness => Readiness.Of(NotReadyReason);
 
-    /// <summary>What this datacenter lacks for writes, such as room on its disk, in words; null while it lacks nothing. It serves all the same. Asking wakes nothing.</summary>
+    /// <summary>
+    /// Describes the resource that this datacenter lacks for writes, such as disk space; null if there is none. The datacenter still serves requests. Wakes no
+    /// bucket.
+    /// </summary>
     string? Shortage => null;
 
     /// <summary>Performs a transaction. If it is applied, it is durable on a majority of the voters of each bucket.</summary>
     /// <remarks>The answer has no revision if the transaction changes several buckets, because each bucket counts its own.</remarks>
-    /// <param name="transaction">What to do.</param>
-    /// <param name="callersId">The caller's own id for the request, the same for all copies of it that the caller sends; the default to be given one.</param>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="callersId">The caller's id for the request, which must be the same for all attempts. Pass the default value to have an id assigned.</param>
     /// <param name="context">Deadline and principal.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the write.</param>
-    ValueTask<StoreReply<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken);
+    /// <param name="cancellationToken">Cancels the wait, but not the write.</param>
+    ValueTask<StoreReply<WriteResult>> WriteAsync(
+        Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken);
 
     /// <summary>Reads one record.</summary>
     /// <param name="key">The key.</param>
@@ -40,24 +45,30 @@ public interface IStoreService
     /// <param name="cancellationToken">Ends the waiting.</param>
     ValueTask<StoreReply<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken);
 
-    /// <summary>Reads a page of records in key order over all buckets. Each bucket's part is linearizable when it is read; there is no instant common to all.</summary>
+    /// <summary>
+    /// Reads a page of records in key order over all buckets. Each bucket is read linearizably, but the page is not a snapshot of all buckets.
+    /// </summary>
     /// <param name="request">The range and the bounds of the page.</param>
     /// <param name="context">Deadline and principal.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     ValueTask<ScanReply> ScanAsync(ScanRequest request, RequestContext context, CancellationToken cancellationToken);
 
-    /// <summary>Removes all records whose keys begin alike, or counts them: as many as half of the caller's time allows. The answer says how many, and with what to go on.</summary>
-    /// <param name="request">What is removed, and on which conditions.</param>
+    /// <summary>
+    /// Deletes or counts the records with a key prefix, for at most half of the caller's timeout. The result has the count and the position to continue from.
+    /// </summary>
+    /// <param name="request">The prefix and the conditions.</param>
     /// <param name="context">Deadline and principal.</param>
     /// <param name="cancellationToken">Ends the waiting, and the commands that have not been sent yet.</param>
     ValueTask<PrefixDeletionResult> DeletePrefixAsync(PrefixDeletion request, RequestContext context, CancellationToken cancellationToken) =>
         throw new StoreException(ErrorCode.Unavailable, "This store removes no records by prefix.");
 
-    /// <summary>Gives keep-alives of many leases, with one question for each of their homes.</summary>
+    /// <summary>Keeps many leases alive, with one request to each bucket that owns any of them.</summary>
     /// <param name="leases">At most <see cref="StoreLimits.MaxKeptLeases"/> leases.</param>
     /// <param name="context">Deadline and principal.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>For each the time to live that it has again, counted from before the call: zero where it has ended, null where its home has not answered.</returns>
+    /// <returns>
+    /// The renewed time to live of each lease, counted from before the call. It is zero if the lease has ended, and null if its bucket did not respond.
+    /// </returns>
     async ValueTask<ImmutableArray<TimeSpan?>> KeepLeasesAsync(ImmutableArray<LeaseId> leases, RequestContext context, CancellationToken cancellationToken)
     {
         var times = ImmutableArray.CreateBuilder<TimeSpan?>(leases.Length);
@@ -70,99 +81,130 @@ public interface IStoreService
         return times.MoveToImmutable();
     }
 
-    /// <summary>Settles what became of a write: after the answer it can no longer change (invariant "unknown is not failed").</summary>
+    /// <summary>Determines the outcome of a write. Once returned, the outcome cannot change (invariant "unknown is not failed").</summary>
     /// <param name="key">A key of the write.</param>
     /// <param name="requestId">The id that its answer, or the error, named.</param>
-    /// <param name="firstSent">When the first copy of a write under a caller's own id was sent; null if that is not known. Without it the answer is <see cref="OutcomeStatus.Expired"/> for an id
-    /// that the bucket does not remember once it has forgotten any. Ids of sessions need none.</param>
+    /// <param name="firstSent">
+    /// The time of the first attempt of a write with a caller-supplied id; null if it is unknown. Without it, an id that the bucket does not remember yields
+    /// <see cref="OutcomeStatus.Expired"/> once the bucket has forgotten any id. Session ids do not need it.
+    /// </param>
     /// <param name="context">Deadline and principal.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     ValueTask<StoreReply<OutcomeResult>> GetOutcomeAsync(
         StoreKey key, RequestId requestId, WallTime? firstSent, RequestContext context, CancellationToken cancellationToken);
 
-    /// <summary>Follows a key, or a range over all buckets, from the history of the replicas nearby: the leaders notice nothing.</summary>
+    /// <summary>
+    /// Watches a key, or a range over all buckets. Changes are read from the history of nearby replicas, so watches add no load to the leaders.
+    /// </summary>
     /// <remarks>
-    /// <para>The first event is <see cref="WatchEventKind.Open"/>: whatever is acknowledged after it, through any datacenter, is told. Changes of a bucket come in order, each once, and all that a revision
-    /// changed in one event. Nothing is missed silently: the watch ends with <see cref="WatchEventKind.Compacted"/> or <see cref="WatchEventKind.Unavailable"/>. It goes on from any token, through any
-    /// datacenter.</para>
+    /// <para>The first event is <see cref="WatchEventKind.Open"/>. Every change that is acknowledged after it, through any datacenter, is delivered. The
+    /// changes of a bucket arrive in order and exactly once, with one event for each revision. A watch never misses changes silently: it ends with
+    /// <see cref="WatchEventKind.Compacted"/> or <see cref="WatchEventKind.Unavailable"/> instead. It can resume from any token through any datacenter.</para>
     /// <para>A token from before a restore, or from a deleted keyspace, gets <see cref="WatchEventKind.Compacted"/>. If the keyspace is deleted during the
     /// watch, the enumeration throws <see cref="StoreException"/> with <see cref="ErrorCode.KeyspaceNotFound"/>.</para>
-    /// <para>Thrown before the first event: <see cref="StoreException"/> with <see cref="ErrorCode.BadRequest"/> for a token that is none or belongs to another store or watch, with
-    /// <see cref="ErrorCode.Throttled"/> for too many watches, with <see cref="ErrorCode.Unavailable"/> where nothing can be proved here now.</para>
+    /// <para>Before the first event, the enumeration can throw <see cref="StoreException"/> with <see cref="ErrorCode.BadRequest"/> if the token is invalid or
+    /// belongs to another store or watch, with <see cref="ErrorCode.Throttled"/> if there are too many watches, and with <see cref="ErrorCode.Unavailable"/> if
+    /// this datacenter cannot prove now that it is up to date.</para>
     /// </remarks>
-    /// <param name="request">What is watched.</param>
-    /// <param name="principal">Who asks.</param>
+    /// <param name="request">The keys to watch, and the options.</param>
+    /// <param name="principal">The caller.</param>
     /// <param name="cancellationToken">Ends the watch.</param>
     IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, ClaimsPrincipal principal, CancellationToken cancellationToken) =>
         throw new StoreException(ErrorCode.Unavailable, "This store cannot be watched.");
 
-    /// <summary>What this datacenter knows of the store. Wakes no bucket, and waits for no process of the datacenter for long.</summary>
+    /// <summary>
+    /// Returns the status of the store as this datacenter sees it. Wakes no bucket, and waits only briefly for the other processes of the datacenter.
+    /// </summary>
     ValueTask<StoreStatus> GetStatusAsync();
 
-    /// <summary>Which releases run the store, how far its data have followed them, and whether the release before can come back. Wakes no bucket.</summary>
+    /// <summary>Returns the running releases, the feature level of the data, and whether a rollback is possible. Wakes no bucket.</summary>
     ValueTask<StoreVersion> GetVersionAsync() => throw new StoreException(ErrorCode.Unavailable, "This store does not tell.");
 
-    /// <summary>Ends an upgrade: the data rise to the newest feature level now, and the release before cannot open them any more. Without effect where they have.</summary>
-    /// <param name="cancellationToken">Ends the waiting; the data may rise all the same.</param>
-    /// <returns>What has become of it.</returns>
+    /// <summary>
+    /// Upgrades the data to the newest feature level now. The previous release can no longer open it afterwards. Does nothing if the data is already upgraded.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait. The upgrade may still take effect.</param>
+    /// <returns>The resulting version status.</returns>
     /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/>: a datacenter runs an older release, or is not there; nothing changed.</exception>
     ValueTask<StoreVersion> FinalizeUpgradeAsync(CancellationToken cancellationToken) => GetVersionAsync();
 
-    /// <summary>Where clients reach the datacenters, as far as these have said so: from the replica at hand.</summary>
+    /// <summary>Returns the client addresses that the datacenters have announced, read from the nearest replica.</summary>
     /// <param name="context">Deadline and principal.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <exception cref="StoreException"><see cref="ErrorCode.Unavailable"/>: no replica that knows could be reached in time.</exception>
-    ValueTask<StoreEndpoints> GetEndpointsAsync(RequestContext context, CancellationToken cancellationToken) => new(new StoreEndpoints(StoreId.None, Datacenter, []));
+    ValueTask<StoreEndpoints> GetEndpointsAsync(RequestContext context, CancellationToken cancellationToken) =>
+        new(new StoreEndpoints(StoreId.None, Datacenter, []));
 
-    /// <summary>Says where clients reach this datacenter. Changes nothing where the store knows it.</summary>
+    /// <summary>Publishes the client address of this datacenter. Does nothing if the store already has it.</summary>
     /// <param name="address">Scheme, host and port.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>False where the store could not take it now.</returns>
+    /// <returns>False if the address could not be stored now.</returns>
     ValueTask<bool> AnnounceAsync(Uri address, CancellationToken cancellationToken) => new(true);
 
-    /// <summary>The datacenters that the store is to have, and how far its buckets have followed. Wakes no bucket.</summary>
+    /// <summary>Returns the target datacenters of the store and the progress of bucket moves. Wakes no bucket.</summary>
     ValueTask<TopologyStatus> GetTopologyAsync() => throw new StoreException(ErrorCode.Unavailable, "This store does not tell.");
 
-    /// <summary>Adds, drains or removes a datacenter. The buckets follow by themselves: ask for the topology to see how far they are. A change that was made before changes nothing.</summary>
-    /// <param name="change">What is to become of which datacenter.</param>
+    /// <summary>
+    /// Adds, drains or removes a datacenter. The buckets move in the background; query the topology for their progress. Repeating a change has no effect.
+    /// </summary>
+    /// <param name="change">The datacenter and the change to make.</param>
     /// <param name="cancellationToken">Ends the waiting; the change may take effect all the same.</param>
-    /// <returns>The new topology, on the disks of a majority; or the one that there would be.</returns>
-    /// <exception cref="StoreException"><see cref="ErrorCode.BadRequest"/>: it makes no sense; <see cref="ErrorCode.Unsafe"/>: copies would be lost that are needed; <see cref="ErrorCode.NotUpgraded"/>: an older
-    /// release takes part. Nothing changed. <see cref="ErrorCode.OutcomeUnknown"/>: too few datacenters have answered.</exception>
+    /// <returns>The new topology, which is durable on a majority. For a dry run, the topology that would result.</returns>
+    /// <exception cref="StoreException">
+    /// Nothing was changed with <see cref="ErrorCode.BadRequest"/> (the change is invalid), <see cref="ErrorCode.Unsafe"/> (required replicas would be lost) or
+    /// <see cref="ErrorCode.NotUpgraded"/> (a datacenter runs an older release). <see cref="ErrorCode.OutcomeUnknown"/> means that too few datacenters
+    /// responded.
+    /// </exception>
     ValueTask<TopologyStatus> ChangeDatacenterAsync(DatacenterChange change, CancellationToken cancellationToken) => GetTopologyAsync();
 
-    /// <summary>Opens a keyspace: its requests go to it instead of the default one, and what is about the whole store is the same in all.</summary>
-    /// <param name="name">Its name; <c>default</c> is this one.</param>
+    /// <summary>Opens a keyspace. Requests through the returned service go to that keyspace. Store-wide operations behave the same in every keyspace.</summary>
+    /// <param name="name">The name of the keyspace; <c>default</c> names the default keyspace.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>The keyspace; cheap, and good until the keyspace is deleted. Not to be disposed of.</returns>
-    /// <exception cref="StoreException"><see cref="ErrorCode.KeyspaceNotFound"/>: no datacenter knows it; <see cref="ErrorCode.KeyspaceDeleting"/>; or <see cref="ErrorCode.Unavailable"/>: too few have answered to know.</exception>
-    ValueTask<IStoreService> OpenKeyspaceAsync(string name, CancellationToken cancellationToken) => throw new StoreException(ErrorCode.KeyspaceNotFound, "This store has one keyspace only.");
+    /// <returns>A lightweight service that is valid until the keyspace is deleted. Do not dispose of it.</returns>
+    /// <exception cref="StoreException">
+    /// <see cref="ErrorCode.KeyspaceNotFound"/>: no datacenter knows it; <see cref="ErrorCode.KeyspaceDeleting"/>; or <see cref="ErrorCode.Unavailable"/>: too
+    /// few have answered to know.
+    /// </exception>
+    ValueTask<IStoreService> OpenKeyspaceAsync(string name, CancellationToken cancellationToken) =>
+        throw new StoreException(ErrorCode.KeyspaceNotFound, "This store has one keyspace only.");
 
-    /// <summary>All keyspaces, the default one first, then by their age.</summary>
+    /// <summary>Lists all keyspaces: the default one first, then the others from oldest to newest.</summary>
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <exception cref="StoreException"><see cref="ErrorCode.Unavailable"/>: too few datacenters have answered to know all.</exception>
     ValueTask<ImmutableArray<KeyspaceStatus>> ListKeyspacesAsync(CancellationToken cancellationToken) => new([]);
 
-    /// <summary>Creates a keyspace, or changes one that there is. Where all is as wished nothing changes.</summary>
-    /// <param name="wish">The keyspace.</param>
+    /// <summary>Creates or changes a keyspace. Does nothing if it already matches the specification.</summary>
+    /// <param name="wish">The specification of the keyspace.</param>
     /// <param name="cancellationToken">Ends the waiting; the change may take effect all the same.</param>
     /// <returns>The keyspace; every datacenter finds it from now on.</returns>
-    /// <exception cref="StoreException"><see cref="ErrorCode.BadRequest"/>; <see cref="ErrorCode.KeyspaceDiffers"/>: it has another number of buckets; <see cref="ErrorCode.KeyspaceDeleting"/>;
-    /// <see cref="ErrorCode.PreconditionFailed"/>; <see cref="ErrorCode.NotUpgraded"/>. Nothing changed. <see cref="ErrorCode.OutcomeUnknown"/>: too few datacenters have answered.</exception>
-    ValueTask<KeyspaceStatus> PutKeyspaceAsync(KeyspaceWish wish, CancellationToken cancellationToken) => throw new StoreException(ErrorCode.Unavailable, "This store has one keyspace only.");
+    /// <exception cref="StoreException">
+    /// <see cref="ErrorCode.BadRequest"/>; <see cref="ErrorCode.KeyspaceDiffers"/>: it has another number of buckets; <see cref="ErrorCode.KeyspaceDeleting"/>;
+    /// <see cref="ErrorCode.PreconditionFailed"/>; <see cref="ErrorCode.NotUpgraded"/>. Nothing changed. <see cref="ErrorCode.OutcomeUnknown"/>: too few
+    /// datacenters have answered.
+    /// </exception>
+    ValueTask<KeyspaceStatus> PutKeyspaceAsync(KeyspaceWish wish, CancellationToken cancellationToken) =>
+        throw new StoreException(ErrorCode.Unavailable, "This store has one keyspace only.");
 
-    /// <summary>Deletes a keyspace with everything in it, for good. When it returns no datacenter serves it any more, and its name is free.</summary>
+    /// <summary>
+    /// Permanently deletes a keyspace and all its data. When the call returns, no datacenter serves the keyspace, and its name can be reused.
+    /// </summary>
     /// <param name="name">Its name.</param>
     /// <param name="cancellationToken">Ends the waiting; it may be deleted all the same.</param>
-    /// <exception cref="StoreException"><see cref="ErrorCode.KeyspaceNotFound"/>; <see cref="ErrorCode.BadRequest"/>: the default one stays. <see cref="ErrorCode.OutcomeUnknown"/>: it is closed, or about to be, and too few
-    /// datacenters have answered: ask again.</exception>
-    ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken) => throw new StoreException(ErrorCode.KeyspaceNotFound, "This store has one keyspace only.");
+    /// <exception cref="StoreException">
+    /// <see cref="ErrorCode.KeyspaceNotFound"/>; <see cref="ErrorCode.BadRequest"/>: the default keyspace cannot be deleted;
+    /// <see cref="ErrorCode.OutcomeUnknown"/>: the keyspace is closed or closing, but too few datacenters responded, so repeat the call.
+    /// </exception>
+    ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken) =>
+        throw new StoreException(ErrorCode.KeyspaceNotFound, "This store has one keyspace only.");
 
-    /// <summary>Deletes a keyspace without asking its buckets, which may be lost. A transaction that is under way between it and others may then be performed in part.</summary>
+    /// <summary>
+    /// Deletes a keyspace without contacting its buckets, which may be lost. A transaction in flight between it and other keyspaces may be applied only in
+    /// part.
+    /// </summary>
     /// <inheritdoc cref="DeleteKeyspaceAsync"/>
     ValueTask AbandonKeyspaceAsync(string name, CancellationToken cancellationToken) => DeleteKeyspaceAsync(name, cancellationToken);
 
-    /// <summary>Tells what this keyspace holds. It wakes all its buckets.</summary>
+    /// <summary>Returns the usage statistics of this keyspace. Wakes all its buckets.</summary>
     /// <exception cref="StoreException">A bucket did not answer in time; transient.</exception>
     ValueTask<KeyspaceUsage> GetUsageAsync(CancellationToken cancellationToken) => throw new StoreException(ErrorCode.Unavailable, "This store does not tell.");
 
@@ -175,12 +217,16 @@ public interface IStoreService
     ValueTask<(Revision Lowest, int? Next)> AdvanceRevisionsAsync(int firstBucket, RequestContext context, CancellationToken cancellationToken) =>
         throw new StoreException(ErrorCode.NotUpgraded, "This store cannot advance its revisions.");
 
-    /// <summary>Whether this datacenter may be stopped, or replaced by an empty one, now. Wakes no bucket; waits for the other datacenters for a few seconds at most.</summary>
+    /// <summary>
+    /// Whether this datacenter may be stopped, or replaced by an empty one, now. Wakes no bucket; waits for the other datacenters for a few seconds at most.
+    /// </summary>
     ValueTask<StopAdvice> AdviseStopAsync() => new(StopAdvice.Unknown("This store does not tell."));
 
-    /// <summary>Notes that this datacenter is about to stop: from now on no other one is told that it may be stopped, too. It serves until it does.</summary>
+    /// <summary>
+    /// Marks this datacenter as about to stop, so that no other datacenter is advised that it may stop too. It keeps serving requests until it stops.
+    /// </summary>
     void PrepareToStop()
     {
-        // A store that does not tell has nobody who would count on it.
+        // A store that gives no stop advice has nothing to prepare.
     }
 }

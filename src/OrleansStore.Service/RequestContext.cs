@@ -2,14 +2,19 @@ using System.Security.Claims;
 
 namespace OrleansStore.Service;
 
-/// <summary>What comes with every request besides its content.</summary>
+/// <summary>The timeout, caller and read options that accompany every request.</summary>
 /// <param name="Timeout">How long the caller waits, counted from the call; above zero. A request whose time is up is dropped before it is proposed.</param>
-/// <param name="Principal">Who asks.</param>
+/// <param name="Principal">The caller.</param>
 public readonly record struct RequestContext(TimeSpan Timeout, ClaimsPrincipal Principal)
 {
-    /// <summary>What the caller has seen of the store: an eventual read shows at least that, and every answer adds to it. Null where nobody wants to know.</summary>
+    /// <summary>
+    /// The position that the caller has seen. An eventual read is at least that recent, and every response advances it. Null if the caller does not track it.
+    /// </summary>
     public StorePosition? Seen { get; init; }
 
-    /// <summary>How old a <see cref="ReadConsistency.Bounded"/> read may be: it sees every write that was answered so long before it began. At most <see cref="StoreLimits.MaxStaleness"/>; by default it is linearizable.</summary>
+    /// <summary>
+    /// The staleness limit of a <see cref="ReadConsistency.Bounded"/> read, which sees every write acknowledged at least this long before the read began. At
+    /// most <see cref="StoreLimits.MaxStaleness"/>. The default, zero, makes the read linearizable.
+    /// </summary>
     public TimeSpan MaxStaleness { get; init; }
 }

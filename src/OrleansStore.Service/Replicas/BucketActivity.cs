@@ -1,6 +1,6 @@
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>What the buckets of one silo are doing.</summary>
+/// <summary>Counts the loaded and awake replicas of one silo.</summary>
 /// <param name="InMemory">How many replicas are in memory.</param>
-/// <param name="Awake">How many of them are at work; the others sleep.</param>
+/// <param name="Awake">How many of them are awake; the others hibernate.</param>
 public readonly record struct BucketActivity(int InMemory, int Awake);

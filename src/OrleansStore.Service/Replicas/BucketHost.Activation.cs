@@ -8,13 +8,13 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>Into memory and out of it.</content>
+/// <content>Loads and unloads the replica.</content>
 internal sealed partial class BucketHost
 {
-    // The loading that is under way; its result is taken in a turn, so that nothing but turns touches the host's fields.
+    // The load in progress. Its result is consumed in a turn, so that only turns touch the host's fields.
     private volatile Task<(OpenedReplica Opened, BucketState State)?>? _loading;
 
-    // The engine's leave to have the replica in memory. Invariant: set exactly while it is being loaded, is in memory, or has failed to be.
+    // The engine's permission to hold the replica. Invariant: set exactly while the replica is loading, is in memory, or has failed to load.
     private IBucketActivation? _activation;
 
     private void BeginActivation()
@@ -23,8 +23,8 @@ internal sealed partial class BucketHost
         _silo.Activate(this);
     }
 
-    /// <summary>Loads the replica; called by the silo when it is this bucket's turn.</summary>
-    /// <returns>Ends when the loading has ended, well or badly; never fails.</returns>
+    /// <summary>Loads the replica. The silo calls this when the bucket reaches the head of the activation queue.</summary>
+    /// <returns>A task that completes when the load has succeeded or failed. It never faults.</returns>
     public async Task ActivateAsync()
     {
         var loading = LoadAsync();
@@ -49,7 +49,7 @@ internal sealed partial class BucketHost
                 ? await LoadAsync(_silo.Storage.Snapshots, snapshot)
                 : BucketState.Create(_silo.Options.Limits);
 
-            // Invariant "one writer per replica": as long as an earlier activation may speak, this one is not even there.
+            // Invariant "one writer per replica": do not start while an earlier activation may still hold the claim.
             await opened.Claim.WaitAsync(_silo.Stopping);
             return (opened, state);
         }
@@ -97,8 +97,10 @@ internal sealed partial class BucketHost
         return true;
     }
 
-    /// <summary>Goes back to sleep: storage could not be reached, or the engine does not let the bucket in. What waits so far is refused or dropped, and whatever comes next tries again; so
-    /// does what is due, for nobody else would ask for it again.</summary>
+    /// <summary>
+    /// Returns to the inactive state, because storage is unreachable or the engine refused the bucket. Queued inputs are refused or dropped, and the next input
+    /// tries again. Due work is rescheduled, because nothing else would retry it.
+    /// </summary>
     private void GiveUpActivation()
     {
         State = HostState.Inactive;
@@ -131,8 +133,10 @@ internal sealed partial class BucketHost
         return decoder.Complete();
     }
 
-    /// <remarks>What another process promised for this replica runs out one lease after it spoke last, which was before the claim was this process's alone; what this process promised
-    /// itself it remembers (invariant "lease safety").</remarks>
+    /// <remarks>
+    /// A lease promise by another process expires one lease duration after its last message, which it sent before this process gained the claim. This process
+    /// remembers its own promises (invariant "lease safety").
+    /// </remarks>
     private void Start(OpenedReplica opened, BucketState state)
     {
         var stored = opened.State;
@@ -150,7 +154,8 @@ internal sealed partial class BucketHost
         };
         var snapshot = stored.Snapshot is { } descriptor ? new RaftSnapshot(descriptor.Metadata, descriptor.Metadata.Index.Value) : null;
         _replica = new BucketReplica(
-            _silo.Options.ForReplica(Id, Priority()), WithKnownCommit(start), state, snapshot, StoredTimes.ToWallTime(stored.DueTime), _silo.ForkRandom(), _silo.ReadTime()) { LeftUpTo = _leftUpTo };
+            _silo.Options.ForReplica(Id, Priority()), WithKnownCommit(start), state, snapshot, StoredTimes.ToWallTime(stored.DueTime), _silo.ForkRandom(),
+            _silo.ReadTime()) { LeftUpTo = _leftUpTo };
         _promisedUntil = null;
         State = HostState.Active;
         (_seen, _seenPlacement, _filledAt) = (null, null, LogIndex.None);
@@ -161,7 +166,7 @@ internal sealed partial class BucketHost
 
     private static MonotonicTime Later(MonotonicTime one, MonotonicTime other) => one > other ? one : other;
 
-    /// <summary>What a snapshot covers is committed, also where the stored commit index is older.</summary>
+    /// <summary>Raises the commit index to the snapshot's index, because a snapshot covers only committed entries.</summary>
     private static RaftStartState WithKnownCommit(RaftStartState start) =>
         start.HardState.Commit >= start.Applied
             ? start
@@ -175,12 +180,13 @@ internal sealed partial class BucketHost
                 PromisedUntil = start.PromisedUntil,
             };
 
-    // Every replica of a bucket begins with the same configuration, whatever has happened to datacenters and to the ring since the store was formed: two that began with different ones could each lead a group
-    // of their own. Whoever is none of the founders is no member by this, so it neither campaigns nor votes until a leader has brought it up.
+    // Every replica of a bucket starts from the same configuration, regardless of later changes to datacenters or the ring. Otherwise two replicas could each
+    // lead their own group. A replica that is not a founder is not a member of this configuration, so it neither campaigns nor votes until a leader has brought
+    // it up to date.
     private GroupConfig FoundingConfig() =>
         GroupConfig.Create(_silo.Placement.FoundersOf(Bucket).ToArray().Select(datacenter => _silo.FounderOf(Bucket, datacenter)));
 
-    /// <summary>The place in the order of campaigning; the last one where the bucket is about to leave this datacenter.</summary>
+    /// <summary>The rank in the campaign order; the last rank if the bucket is about to leave this datacenter.</summary>
     private int Priority()
     {
         var ring = _silo.Placement.DatacentersOf(Bucket);
@@ -188,8 +194,10 @@ internal sealed partial class BucketHost
         return place >= 0 ? place : ring.Length;
     }
 
-    /// <summary>Takes the bucket out of memory although it is awake. Writes under way become durable, and whoever opens the replica next reads them; what became of the requests under way
-    /// nobody here will learn.</summary>
+    /// <summary>
+    /// Unloads the bucket even if it is awake. Pending writes still become durable, and the next activation reads them. Pending requests end with an unknown
+    /// outcome.
+    /// </summary>
     private void Leave()
     {
         if (_replica is { } replica)
@@ -198,13 +206,15 @@ internal sealed partial class BucketHost
             LoseReplies();
             Deactivate(replica);
 
-            // It may have been woken for something that it has not done.
+            // The bucket may not have finished the due work for which it was woken.
             _silo.OnWakeAtChanged(this);
         }
     }
 
-    /// <summary>Ends this activation for a reason that storage gave. Where another process of the datacenter has taken the bucket it is out of memory here, and may come back; everything else is
-    /// for good.</summary>
+    /// <summary>
+    /// Ends this activation after a storage error. If another process of the datacenter has taken the bucket, it is unloaded and may come back. Any other error
+    /// fails the replica permanently.
+    /// </summary>
     private void GiveWay(StoreException reason)
     {
         if (IsTaken(reason))
@@ -218,7 +228,8 @@ internal sealed partial class BucketHost
         }
     }
 
-    // One process alone cannot lose a bucket to another one: there it is a fault of the surroundings, and coming back would be a quarrel without end.
+    // A single-process datacenter cannot lose a bucket legitimately. Fencing then means an operational error, and reopening would make two processes fence each
+    // other forever.
     private bool IsTaken(StoreException reason) => reason.Code == ErrorCode.WriterFenced && _silo.Gate.IsShared;
 
     private void Deactivate(BucketReplica replica)

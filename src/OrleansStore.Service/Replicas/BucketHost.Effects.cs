@@ -7,7 +7,7 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>The end of a turn: the replica's effects are performed.</content>
+/// <content>Performs the replica's effects at the end of a turn.</content>
 internal sealed partial class BucketHost
 {
     // An entry that was appended here as a leader and is not committed yet.
@@ -25,7 +25,7 @@ internal sealed partial class BucketHost
 
         if (_batch is not null && !replica.HasWork && !replica.CanDeactivate)
         {
-            // A tick or a heartbeat that changed nothing: with thousands of idle buckets nearly all are like that.
+            // Fast path for a tick or heartbeat that changed nothing, which is the common case with thousands of idle buckets.
             CountTicks(replica);
             return;
         }
@@ -89,7 +89,9 @@ internal sealed partial class BucketHost
         }
     }
 
-    /// <summary>Keeps a replica that sleeps in memory for a while: reading its state anew would take longer than any request should. It costs a look at a counter with every tick.</summary>
+    /// <summary>
+    /// Keeps a hibernating replica in memory for a while, because reloading its state would delay the next request. It costs one counter check per tick.
+    /// </summary>
     private void SleepOn(BucketReplica replica)
     {
         var now = _silo.Now;
@@ -97,11 +99,11 @@ internal sealed partial class BucketHost
         {
             _asleepSince = now;
 
-            // What is due may have woken it and not have been done: by the clock of the leader of then it was too early.
+            // Due work may have woken the bucket and remain undone, because it was not yet due by the leader's clock.
             _silo.OnWakeAtChanged(this);
         }
 
-        // A leader that must not lead would take a request in before it is told.
+        // Unload at once if this datacenter must not lead, or a hibernating leader would accept a request before it learns that.
         var left = _seen is { MayLead: true, IsMemoryShort: false } ? _asleepSince.Value + _silo.UnloadAfter - now : TimeSpan.Zero;
         if (left <= TimeSpan.Zero)
         {
@@ -128,7 +130,7 @@ internal sealed partial class BucketHost
 
         if (_replicating is var (term, index, since) && (now.Commit >= index || now.Term != term))
         {
-            // One at a time: each is a sample of how long its neighbours took.
+            // Only one entry is timed at a time, as a sample for its neighbours.
             _replicating = null;
             if (now.Term == term)
             {
@@ -175,8 +177,10 @@ internal sealed partial class BucketHost
     // Read this after the messages are complete. A pause before they are sent is harmless: they were true while no other activation could hold the claim.
     private bool HoldsClaim => _claim is { } claim && claim.IsHeldAt(_silo.Now);
 
-    /// <summary>Sends messages and answers, if this activation still holds the claim (invariant "one writer per replica"). Without it messages are lost as on the way, and answers that could be
-    /// contradicted are withheld.</summary>
+    /// <summary>
+    /// Sends messages and replies if this activation still holds the claim (invariant "one writer per replica"). Otherwise it drops the messages and withholds
+    /// the replies that a newer activation could contradict.
+    /// </summary>
     private void SendMessages(BucketReplica replica)
     {
         var effects = replica.Effects;
@@ -207,14 +211,14 @@ internal sealed partial class BucketHost
         }
     }
 
-    /// <summary>Adds the numbers to a refusal for want of memory; none where it is other datacenters that lack it.</summary>
+    /// <summary>Adds the memory usage to an out-of-memory refusal. The usage is empty if other datacenters caused the refusal.</summary>
     private BucketReply WithMemory(in BucketReply reply) => reply.Write is { Status: WriteStatus.MemoryFull } refused
         ? reply with { Write = refused with { Memory = _silo.Memory.State >= MemoryState.Full ? _silo.Memory.Usage : default(MemoryUsage) } }
         : reply;
 
     private void Withhold(BucketReplica replica, in RaftMessage message)
     {
-        // As for messages that found no room.
+        // Report it like a message that a full link has dropped.
         if (message.Type == RaftMessageType.InstallSnapshot)
         {
             Post(new HostInput.Sent(message.To, message.Term, IsDelivered: false));
@@ -235,8 +239,8 @@ internal sealed partial class BucketHost
 
     private void RetryBlockedWrites()
     {
-        // None is left where storage has failed meanwhile, and the bucket with it.
-        // Entries that a snapshot, or a shorter log, has overtaken stand before what gives their room back.
+        // The queue is empty if storage has failed meanwhile, and the bucket with it. Entries that a snapshot or a compaction has made obsolete are queued
+        // ahead of the write that frees their space.
         var makesRoom = _blockedWrites.Any(static write => write.InstalledSnapshot is not null || write.CompactedTo is not null);
         while (_blockedWrites.TryPeek(out var write) && TryAppend(write, makesRoom))
         {
@@ -244,7 +248,7 @@ internal sealed partial class BucketHost
         }
     }
 
-    /// <returns>False if the write must wait for room.</returns>
+    /// <returns>False if the write must wait for queue capacity or disk space.</returns>
     private bool TryAppend(ReplicaWrite write, bool makesRoom = false)
     {
         if (State == HostState.Failed)
@@ -270,11 +274,12 @@ internal sealed partial class BucketHost
             case AppendStatus.Throttled or AppendStatus.DiskFull:
                 return false;
             case AppendStatus.Fenced when _silo.Gate.IsShared:
-                // The claim has ended with the writer, so the rest of the turn is silent.
+                // The claim ended with the writer, so the rest of the turn sends nothing.
                 Post(new HostInput.Fenced(_log.Writer));
                 return true;
             default:
-                // A newer activation has the storage, or storage failed: this one must not speak any more (invariants "one writer per replica" and "a failed fsync is final").
+                // A newer activation owns the storage, or storage has failed. This activation must stop (invariants "one writer per replica" and "a failed
+                // fsync is final").
                 Fail(_silo.StorageFailure ?? new StoreException(ErrorCode.WriterFenced, $"Storage of bucket {Bucket} answered {status}."));
                 return true;
         }
@@ -285,7 +290,7 @@ internal sealed partial class BucketHost
         var datacenter = new DatacenterId(message.To.Datacenter);
         if (_silo.ClusterView.Current(datacenter) != message.To)
         {
-            // An incarnation that is gone: nobody would take the message.
+            // The recipient is a former incarnation, so no replica would accept the message.
             return;
         }
 
@@ -295,7 +300,7 @@ internal sealed partial class BucketHost
         }
         else if (_batch?.TryAdd(Bucket, message) != true && !_silo.Messenger.TrySend(Bucket, message) && message.Type == RaftMessageType.Append)
         {
-            // Lost before it left: probe, instead of filling the window with more of the same.
+            // The message was dropped locally. Switch to probing instead of filling the window with more appends.
             replica.ReportUnreachable(_silo.ReadTime(), message.To);
         }
     }

@@ -3,27 +3,27 @@ using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>Those who wait for changes. They hold no place among the requests, and neither wake the bucket nor keep it awake.</content>
+/// <content>History requests that wait for changes. They do not count as pending requests, and neither wake the bucket nor keep it awake.</content>
 internal sealed partial class BucketHost
 {
     // Invariant "everything is bounded".
     private const int MaxFollowers = 1024;
 
-    // Who was told of a change asks for the next one soon.
+    // A reader that has just received a change is expected to poll again within this time.
     private static readonly TimeSpan FollowerReturn = TimeSpan.FromSeconds(1);
 
     private readonly List<HostInput.Request> _followers = [];
 
-    // The revision at which the replica left memory last; null where it was never there, or others may have written since.
+    // The revision at which the replica was last unloaded; null if it was never loaded, or another process may have written since.
     private Revision? _leftAt;
     private MonotonicTime? _followedAt;
     private MonotonicTime? _historyReadAt;
     private long _followersDueAt = long.MaxValue;
 
-    /// <summary>When the time of the first who waits is up.</summary>
+    /// <summary>The earliest deadline of the waiting history requests.</summary>
     public MonotonicTime FollowersDueAt => new(Volatile.Read(ref _followersDueAt));
 
-    /// <summary>Whether an input only waits for what comes next, and need not bring the replica into memory: whatever happens to the bucket does.</summary>
+    /// <summary>Whether an input only waits for future changes. It need not load the replica, because any change loads it.</summary>
     private bool CanWaitAsleep(HostInput input) => input is HostInput.Request { Content: HistoryRequest { Waits: true } request } && request.From > _leftAt;
 
     private void Follow(HostInput.Request input, HistoryRequest request)
@@ -44,7 +44,7 @@ internal sealed partial class BucketHost
 
         _historyReadAt = _silo.Now;
 
-        // Where silos share the datacenter, the next one to have the bucket would not know who waits here.
+        // With several silos, keep the bucket loaded: the next silo to host it would not know the requests that wait here.
         _asleepSince = _silo.Gate.IsShared && _asleepSince is not null ? _silo.Now : _asleepSince;
         if (!HoldsClaim || replica.State.IsHollow)
         {
@@ -86,7 +86,7 @@ internal sealed partial class BucketHost
         _silo.OnFollowed(this);
     }
 
-    /// <summary>Answers those whose revision has come.</summary>
+    /// <summary>Answers the waiting requests whose revision has been applied.</summary>
     private void TellFollowers(BucketReplica replica)
     {
         if (replica.State.IsHollow)
@@ -106,7 +106,7 @@ internal sealed partial class BucketHost
         }
     }
 
-    /// <summary>Tells those whose time is up how far the bucket is.</summary>
+    /// <summary>Answers the expired requests with the current revision of the bucket.</summary>
     private void ExpireFollowers()
     {
         var now = _silo.Now;
@@ -116,19 +116,22 @@ internal sealed partial class BucketHost
             {
                 var follower = _followers[i];
                 _followers.RemoveAt(i);
-                follower.Reply(_replica is { State.IsHollow: true } ? Refusals.Unavailable(request) : _replica is { } replica ? new BucketReply(0) { History = replica.ReadHistory(request) } : AnswerAsleep(request));
+                follower.Reply(
+                    _replica is { State.IsHollow: true } ? Refusals.Unavailable(request)
+                        : _replica is { } replica ? new BucketReply(0) { History = replica.ReadHistory(request) }
+                        : AnswerAsleep(request));
             }
         }
 
         SetFollowersDue();
     }
 
-    /// <summary>What is known of a replica that nothing has brought back into memory.</summary>
+    /// <summary>Answers from the last known state of a replica that has stayed unloaded.</summary>
     private BucketReply AnswerAsleep(HistoryRequest request) => _leftAt is { } revision && LastStatus is { } status
         ? new BucketReply(0) { History = new HistoryAnswer(HistoryAnswerStatus.Read, [], revision, revision.Next, status.Applied) }
         : Refusals.Unavailable(request);
 
-    /// <summary>The replica leaves memory. Waiting callers go on waiting, unless another process may get the bucket next.</summary>
+    /// <summary>Called when the replica is unloaded. Requests keep waiting, unless another process may get the bucket next.</summary>
     private void LeaveFollowers(BucketReplica replica)
     {
         _leftAt = _silo.Gate.IsShared || replica.State.IsHollow ? null : replica.State.Revision;

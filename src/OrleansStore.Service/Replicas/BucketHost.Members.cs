@@ -7,7 +7,7 @@ namespace OrleansStore.Service.Replicas;
 /// <content>The bucket follows the topology: its members, its witness, its leader and its policy.</content>
 internal sealed partial class BucketHost
 {
-    // Since when this leader waits for a copy slot or for the datacenter that is to get a copy; null while it does not.
+    // Since when this leader has waited for a copy slot or for the target datacenter; null if it is not waiting.
     private MonotonicTime? _waitingToMoveSince;
 
     private void MoveMembers(BucketReplica replica, ReplicaTime time)
@@ -31,8 +31,8 @@ internal sealed partial class BucketHost
         var (witness, hasItsMembers) = (_seen!.Current(placement.LayoutOf(Bucket).Witness), MembershipStep.IsSettled(config, wanted, _seen, learners));
         replica.FollowWitness(time, witness, hasItsMembers);
 
-        // One at a time. Proposed again while the last one is under way, it would only lengthen the log: and then nobody could take over from a leader whose disk is full.
-        // A leader that may lack its records leaves it to its successor: it could end up as the only voter.
+        // Propose one change at a time. Repeated proposals would only lengthen the log, and then no replica could take over from a leader whose disk is full. A
+        // leader that may lack its records leaves the change to its successor, because it could end up as the only voter.
         var change = !replica.CanChangeMembers || replica.State.Stateless.Contains(Id)
             ? null
             : MembershipStep.Next(config, wanted, _seen!, learner => replica.IsCaughtUp(learner), Id, learners);
@@ -40,9 +40,10 @@ internal sealed partial class BucketHost
         {
             replica.ProposeConfigChange(time, change);
         }
-        else if (_isMoving && replica.CanChangeMembers && !config.Learners.Any(learner => _seen.IsReachable(new DatacenterId(learner.Datacenter)) && !replica.IsCaughtUp(learner)))
+        else if (_isMoving && replica.CanChangeMembers
+            && !config.Learners.Any(learner => _seen.IsReachable(new DatacenterId(learner.Datacenter)) && !replica.IsCaughtUp(learner)))
         {
-            // Nothing is being copied. Others need not wait for a datacenter that has gone.
+            // Nothing is being copied. Release the slot, so that other buckets do not wait for an unreachable datacenter.
             EndMove();
         }
 
@@ -58,7 +59,10 @@ internal sealed partial class BucketHost
         }
     }
 
-    /// <summary>The replica in the primary datacenter; where the bucket is about to leave this datacenter, the first that it is to stay in, so that this one need not lead any more.</summary>
+    /// <summary>
+    /// Returns the replica in the primary datacenter. If the bucket is about to leave this datacenter, returns the first eligible replica that stays, so that
+    /// the local one can give up leadership.
+    /// </summary>
     private ReplicaId FindPreferredLeader(ClusterView cluster, GroupConfig config)
     {
         var ring = _silo.LeadersOf(Bucket);
@@ -76,7 +80,7 @@ internal sealed partial class BucketHost
         return cluster.Current(ring[0]);
     }
 
-    /// <summary>Called before each request, not with the next tick: a caller who has changed the policy writes at once.</summary>
+    /// <summary>Called before each request rather than on the next tick, because a caller may write immediately after changing the policy.</summary>
     private void ApplyPolicy(BucketReplica replica)
     {
         var placement = _silo.Placement;

@@ -3,12 +3,12 @@ using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>What an operator is told of transactions over several buckets that are not concluded.</content>
+/// <content>Reports unresolved cross-bucket transactions to the operator.</content>
 internal sealed partial class BucketHost
 {
     private volatile SeenPart? _oldestPart;
 
-    /// <summary>The part that has locked its keys for longest, as of the end of the last turn; null for none.</summary>
+    /// <summary>The prepared transaction that has held its locks longest, as of the last turn; null if there is none.</summary>
     public SeenPart? OldestPart => State == HostState.Active ? _oldestPart : null;
 
     private void ObserveParts(BucketReplica replica)
@@ -20,7 +20,7 @@ internal sealed partial class BucketHost
         }
     }
 
-    /// <param name="Part">The part.</param>
-    /// <param name="Since">When it became the oldest, by the clock of this process: those of routers and buckets may be wrong.</param>
+    /// <param name="Part">The prepared transaction.</param>
+    /// <param name="Since">When it became the oldest. This uses the local clock, because the clocks of routers and buckets may be wrong.</param>
     public sealed record SeenPart(TransactionPart Part, MonotonicTime Since);
 }

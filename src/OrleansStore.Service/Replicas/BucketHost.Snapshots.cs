@@ -4,10 +4,10 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>Snapshots of this bucket, on their way to disk and to other datacenters.</content>
+/// <content>Handles the snapshots that this bucket saves, sends and receives.</content>
 internal sealed partial class BucketHost
 {
-    // The newest durable snapshot, which can be sent; null where there is none. Invariant: never a hollow one.
+    // The newest durable snapshot that can be sent; null if there is none. Invariant: it is never a snapshot without records.
     private SnapshotDescriptor? _sendable;
 
     // The newest snapshot that a leader has sent to this activation.
@@ -20,7 +20,7 @@ internal sealed partial class BucketHost
         switch (input)
         {
             case HostInput.Snapshotted snapshotted when snapshotted.Writer != _log!.Writer:
-                // An earlier activation has ordered it; this one may not have applied as much yet, and has ordered none. It can be sent all the same.
+                // An earlier activation ordered this snapshot, and the current one may not have applied that far. It can still be sent.
                 if (snapshotted is { Snapshot: { } earlier, IsHollow: false } && earlier.Metadata.Index == snapshotted.Metadata.Index)
                 {
                     KeepNewest(earlier);
@@ -36,7 +36,7 @@ internal sealed partial class BucketHost
                 replica.CompleteSnapshot(time, new RaftSnapshot(saved.Metadata, saved.Metadata.Index.Value));
                 break;
             case HostInput.Snapshotted:
-                // It was not taken, or a snapshot received from the leader overtook it on the disk: that one comes by its own way.
+                // The snapshot failed, or a newer one from the leader replaced it on disk. That one arrives as a separate input.
                 replica.AbandonSnapshot(time);
                 break;
             case HostInput.Unneeded unneeded when HoldsClaim:
@@ -60,7 +60,9 @@ internal sealed partial class BucketHost
         }
     }
 
-    /// <summary>Loads a hollow replica again once storage has its records. The core installs no snapshot whose entries its log already holds.</summary>
+    /// <summary>
+    /// Reloads a log-only replica once storage has its records. The Raft core does not install a snapshot whose entries are already in its log.
+    /// </summary>
     private bool TryReloadFilled(BucketReplica replica)
     {
         if (!replica.State.IsHollow || replica.IsWitness || _filledAt <= (replica.Latest?.Metadata.Index ?? LogIndex.None))
@@ -73,7 +75,7 @@ internal sealed partial class BucketHost
         return true;
     }
 
-    /// <summary>Storage keeps the newest snapshot alone, and what tells of an older one may come after what told of that.</summary>
+    /// <summary>Storage keeps only the newest snapshot, and notifications can arrive out of order.</summary>
     private void KeepNewest(SnapshotDescriptor snapshot)
     {
         if (_sendable is null || snapshot.Metadata.Index >= _sendable.Metadata.Index)

@@ -10,8 +10,8 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>One bucket in this process: its mailbox, and its replica while that is in memory. It performs the effects that the replica asks for.</summary>
-/// <remarks>Inputs may come from any thread; they are processed one turn at a time on the silo's scheduler, as many per turn as have come.</remarks>
+/// <summary>Hosts one bucket in this process: its mailbox, and its replica while that is in memory. The host performs the replica's effects.</summary>
+/// <remarks>Inputs may come from any thread. They are processed in batches on the silo's scheduler, one turn at a time.</remarks>
 internal sealed partial class BucketHost : IThreadPoolWorkItem
 {
     // More inputs than this wait for the next turn, so that one busy bucket does not hold a thread for long.
@@ -21,44 +21,44 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
     private readonly Mailbox _mailbox = new();
     private readonly Dictionary<ulong, Action<BucketReply>> _replies = [];
 
-    // Writes that storage had no room for, in order. Invariant: while there is one, later ones queue up behind it.
+    // Writes that storage could not accept yet, in order. Invariant: while this is not empty, later writes queue behind them.
     private readonly Queue<ReplicaWrite> _blockedWrites = new();
 
     // 1 while a turn runs or is scheduled. The thread that sets it owns everything here but the mailbox.
     private int _isTurn;
     private int _isTickQueued;
 
-    // Ticks that passed since the replica last heard of any, and how many may: the silo's pass over its buckets looks only here.
+    // The ticks not yet delivered to the replica, and how many may be skipped. The silo's tick loop reads only these counters.
     private int _ticksPassed;
     private int _ticksUntilDue = 1;
     private int _requestsQueued;
 
-    // Where heartbeats of the present turn are collected; null where they leave on their own.
+    // Collects the heartbeats of the current turn; null if they are sent individually.
     private HeartbeatBatch? _batch;
 
-    // The heartbeat that the present turn takes in.
+    // The heartbeat that the current turn processes.
     private RaftMessage _heartbeat;
 
-    // What the replica was told of the outside last, and for which members. Invariant: equal references mean that there is nothing to tell.
+    // The view and membership that were last applied to the replica. Invariant: equal references mean that nothing has changed.
     private ClusterView? _seen;
     private GroupConfig? _seenConfig;
     private StatelessMembers? _seenStateless;
     private PlacementMap? _seenPlacement;
 
-    // The members that were found to be as they should be, given what was seen then.
+    // The configuration that was found to match the topology under the last view.
     private GroupConfig? _settledConfig;
     private ulong _lastToken;
 
-    // Whether a replica of the bucket is being copied to a datacenter that had none: one of the few at a time.
+    // Whether this bucket holds one of the copy slots, because it is being copied to a new datacenter.
     private bool _isMoving;
     private BucketReplica? _replica;
 
-    // Since when the replica sleeps with nothing left to do; null while it does not, and where there is none.
+    // Since when the replica has been hibernating with no work left; null if it is awake or not loaded.
     private MonotonicTime? _asleepSince;
     private volatile StatusSnapshot? _lastStatus;
     private IReplicaLog? _log;
 
-    // Whether this activation may speak. Invariant: not null while a replica is in memory.
+    // The ownership lease that allows this activation to send and serve. Invariant: not null while a replica is in memory.
     private IReplicaClaim? _claim;
     private MonotonicTime? _promisedUntil;
     private LogIndex? _leftUpTo;
@@ -76,7 +76,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
 
     public HostState State { get; private set; } = HostState.Inactive;
 
-    /// <summary>What the replica knew of itself at the end of its last turn; null before its first activation.</summary>
+    /// <summary>The status of the replica at the end of its last turn; null before its first activation.</summary>
     public ReplicaStatus? LastStatus => _lastStatus?.Value;
 
     /// <summary>Whether the replica is in memory and its group does not sleep, as of the end of its last turn.</summary>
@@ -91,10 +91,14 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
     /// <summary>When the bucket wants to be woken; null for never. As of the end of its last turn.</summary>
     public WallTime? WakeAt { get; private set; }
 
-    /// <summary>The state as it is; null while the replica is not in memory, or has no records. Only between turns: on the one thread of a simulation.</summary>
+    /// <summary>
+    /// A view of the current state; null if the replica is not loaded or has no records. Call it only between turns, on the single thread of a simulation.
+    /// </summary>
     public BucketView? TakeView() => State == HostState.Active && _replica is { State.IsHollow: false } ? _replica.State.TakeView() : null;
 
-    /// <summary>When the lease of the replica ends; null where it holds none, or may not speak. Only between turns, like <see cref="TakeView"/>.</summary>
+    /// <summary>
+    /// The end of the replica's leader lease; null if it holds no lease or no claim. Call it only between turns, like <see cref="TakeView"/>.
+    /// </summary>
     public MonotonicTime? LeaseEnd() => HoldsClaim ? _replica?.LeaseEndAt(_silo.Now) : null;
 
     /// <summary>Puts an input into the mailbox.</summary>
@@ -104,7 +108,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         Schedule();
     }
 
-    /// <summary>Puts an input into the mailbox and leaves it to a group to start the turn that it calls for.</summary>
+    /// <summary>Puts an input into the mailbox, and lets a group start the turn.</summary>
     public void Post(HostInput input, TurnGroup group)
     {
         _mailbox.Add(input);
@@ -114,11 +118,11 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         }
     }
 
-    /// <summary>Takes the turn that has begun.</summary>
+    /// <summary>Runs the scheduled turn.</summary>
     void IThreadPoolWorkItem.Execute() => TakeTurn(static host => host.ProcessInputs());
 
-    /// <summary>Takes a tick in, here and now unless a turn is under way: one thread that goes through thousands of idle buckets costs less than a turn for each.</summary>
-    /// <param name="batch">Takes the heartbeats that are due.</param>
+    /// <summary>Processes a tick inline unless a turn is running. One loop over thousands of idle buckets is cheaper than scheduling a turn for each.</summary>
+    /// <param name="batch">Collects the heartbeats that are due.</param>
     public void Tick(HeartbeatBatch batch)
     {
         if (Interlocked.Increment(ref _ticksPassed) < Volatile.Read(ref _ticksUntilDue) && ReferenceEquals(_seen, _silo.ClusterView))
@@ -126,7 +130,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
             return;
         }
 
-        // This one is delivered.
+        // This tick is delivered, so it does not count as skipped.
         Interlocked.Decrement(ref _ticksPassed);
         if (!TryBeginTurn(batch))
         {
@@ -142,9 +146,9 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         TakeTurn(static host => host.ProcessTick());
     }
 
-    /// <summary>Takes a heartbeat, or the answer to one, in: here and now unless a turn is under way or the replica is not in memory.</summary>
+    /// <summary>Processes a heartbeat or heartbeat response inline, unless a turn is running or the replica is not loaded.</summary>
     /// <param name="message">The heartbeat.</param>
-    /// <param name="batch">Takes the answer.</param>
+    /// <param name="batch">Collects the response.</param>
     public void Receive(in RaftMessage message, HeartbeatBatch batch)
     {
         if (State != HostState.Active || !TryBeginTurn(batch))
@@ -157,7 +161,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         TakeTurn(static host => host.ProcessHeartbeat());
     }
 
-    /// <summary>Puts a request into the mailbox, if there is room.</summary>
+    /// <summary>Puts a request into the mailbox, unless the mailbox is full.</summary>
     public bool TryPost(HostInput.Request request)
     {
         // Invariant "everything is bounded": the mailbox of a bucket that is slow, or being loaded, is bounded like the replica's own queue.
@@ -200,11 +204,12 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         }
         catch (Exception reason)
         {
-            // The edge of the driver loop: whatever went wrong, this replica must not go on (style: our bugs stop the replica). The first reason is the one that is told.
+            // Any exception in a turn stops the replica, because its state can no longer be trusted. Only the first failure is reported.
             Fail(reason);
         }
 
-        // 1. The turn is given up. 2. The mailbox is checked. A producer adds its input first and then tries to take the turn, so one of the two sees the other.
+        // 1. The turn is given up. 2. The mailbox is checked. A producer adds its input first and then tries to take the turn, so one of the two sees the
+        // other.
         Interlocked.Exchange(ref _isTurn, 0);
         if (State == HostState.Activating ? _loading is { IsCompleted: true } : !_mailbox.IsEmpty)
         {
@@ -244,12 +249,12 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         ApplyClusterView(replica);
         RetryBlockedWrites();
 
-        // First: a tick may put the group to sleep.
+        // Do this before the tick, which may put the group to sleep.
         MoveMembers(replica, time);
         replica.Tick(time);
     }
 
-    /// <summary>Tells the replica of the ticks that passed it over. After a pause, or a long turn, they are no more than it had time for.</summary>
+    /// <summary>Reports the skipped ticks to the replica. The count is capped, so a pause or a long turn does not make its timers jump.</summary>
     private void PassTicks()
     {
         var passed = Interlocked.Exchange(ref _ticksPassed, 0);
@@ -282,7 +287,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         }
         else if (input is HostInput.Vacate vacate)
         {
-            // Kept for the next activation, too: this one may have been refused, or end before it is done.
+            // Keep it for the next activation too, because this one may have been refused or may end before it is done.
             _leftUpTo = vacate.Commit;
             _replica?.LeftUpTo = _leftUpTo;
         }
@@ -292,7 +297,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         }
         else if (input is HostInput.Tick)
         {
-            // Also where the replica is gone by now: else no later activation would be given a tick while it is busy.
+            // Reset the flag even if the replica is unloaded, or a later activation would get no ticks while it is busy.
             Volatile.Write(ref _isTickQueued, 0);
         }
 
@@ -335,7 +340,8 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
                 (_asleepSince, _waitingToMoveSince) = (null, null);
                 replica.Wake(time);
                 break;
-            case HostInput.Resign when replica.Status is { Role: RaftRole.Leader, Hibernation: not HibernationPhase.Asleep } && _silo.SuccessorFor(Bucket) is { } successor:
+            case HostInput.Resign when replica.Status is { Role: RaftRole.Leader, Hibernation: not HibernationPhase.Asleep }
+                && _silo.SuccessorFor(Bucket) is { } successor:
                 replica.MayLead = false;
                 replica.TransferLeadership(time, successor);
                 break;
@@ -352,10 +358,14 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         }
     }
 
-    /// <summary>Whether a message is dropped, as on the way, because there is no memory left for what it brings. What makes no larger gets through, and when records were deleted so does the rest, or a smaller
-    /// snapshot.</summary>
-    /// <remarks>Only where the others can do without this replica: they have room, or hold the entries already. Else these would never commit, nor would a delete behind them. Where most have no room
-    /// leaders refuse what would make the bucket larger, so little of it comes.</remarks>
+    /// <summary>
+    /// Whether to drop a message because there is no memory for its entries. Entries that do not grow the bucket are accepted. After records are deleted, the
+    /// other entries or a smaller snapshot are accepted too.
+    /// </summary>
+    /// <remarks>
+    /// A message is dropped only if the other replicas have free memory or already hold the entries. Otherwise the entries would never commit, nor would a
+    /// delete behind them. If most replicas lack memory, leaders refuse writes that grow the bucket, so few such entries arrive.
+    /// </remarks>
     private bool IsTooMuch(BucketReplica replica, in RaftMessage message) =>
         _silo.Memory.State == MemoryState.Critical && message.Type == RaftMessageType.Append
         && (HasMajorityMemory(_silo.ClusterView, replica.Config) || message.Commit >= message.Index + (ulong)message.Entries.Length)
@@ -377,7 +387,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
 
         _silo.Metrics.RecordWait(_silo.Now - request.QueuedAt);
 
-        // Reads of the local replica wake nobody, and keep it in memory.
+        // Local reads do not wake the group, but they keep the replica in memory.
         _asleepSince = _asleepSince is null ? null : _silo.Now;
         ApplyPolicy(replica);
         var token = ++_lastToken;
@@ -447,7 +457,9 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         replica.Unreachable = unreachable;
     }
 
-    /// <summary>Whether a majority of the voters takes what makes the bucket larger: without it such a write would wait for its commit until its time is up.</summary>
+    /// <summary>
+    /// Whether a majority of the voters has memory for writes that grow the bucket. Without one, such a write would time out waiting for its commit.
+    /// </summary>
     private static bool HasMajorityMemory(ClusterView cluster, GroupConfig config)
     {
         var (voters, full) = (0, 0);
@@ -472,7 +484,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
 
         EndMove();
 
-        // Invariant "a failed fsync is final" and style: a replica that failed neither votes nor serves until the process is restarted.
+        // Invariant "a failed fsync is final": a failed replica neither votes nor serves until the process is restarted.
         State = HostState.Failed;
         Failure = reason;
         if (_replica is { } replica)
@@ -495,13 +507,13 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
     {
         foreach (var (token, reply) in _replies)
         {
-            // What was proposed may be committed by the others.
+            // The other replicas may still commit the proposal, so the outcome is unknown.
             reply(new BucketReply(token));
         }
 
         _replies.Clear();
     }
 
-    // A reference can be read while it is replaced; a status is several words.
+    // The status is boxed, because a multi-word struct cannot be read atomically while it is replaced.
     private sealed record StatusSnapshot(ReplicaStatus Value);
 }

@@ -9,16 +9,17 @@ namespace OrleansStore.Service.Replicas;
 /// <content>Calls to replicas: of this process through their mailboxes, of others through the links.</content>
 public sealed partial class BucketSilo
 {
-    // A replica answers at the deadline that it gives up; its word takes a moment to arrive.
+    // A replica sends its refusal at the deadline. This allows time for the refusal to arrive.
     private static readonly TimeSpan AnswerGrace = TimeSpan.FromMilliseconds(250);
 
-    // The feature level from which on a datacenter takes reads of the whole log.
+    // The first feature level that supports uncommitted reads.
     private const uint UncommittedReadsLevel = 2;
 
-    // The one from which on it takes parts of transactions over several buckets, locks, leases, writes that they protect, transactions with two branches, reads and increments, and what callers have seen.
+    // The first feature level that supports cross-bucket transactions, locks, leases, lock-protected writes, transactions with two branches, reads or
+    // increments, and callers' positions.
     private const uint CoordinationLevel = 3;
 
-    // The one from which on it tells what has changed.
+    // The first feature level that supports history reads.
     private const uint HistoryLevel = 3;
 
     // Calls that wait for an answer, by correlation id.
@@ -33,7 +34,7 @@ public sealed partial class BucketSilo
         ArgumentNullException.ThrowIfNull(request);
         if (NeedsCoordination(request) && datacenter != Local && IsReachable(datacenter) && _environment.Links.FeatureLevelOf(datacenter) < CoordinationLevel)
         {
-            // No member of the bucket knows them before all do.
+            // No member of the bucket supports these requests until all members do.
             var refusal = new WriteResult(WriteStatus.NotUpgraded, Revision.None);
             return new(new CallResult(CallStatus.Answered, request switch
             {
@@ -45,7 +46,7 @@ public sealed partial class BucketSilo
 
         if (request.After != LogIndex.None && !CanRead(datacenter, request))
         {
-            // The leader serves the read without knowing what its caller has seen.
+            // Redirect to the leader, which can serve the read without the caller's position.
             return new(new CallResult(CallStatus.Answered, Refusals.NotLeader(request)));
         }
 
@@ -75,7 +76,7 @@ public sealed partial class BucketSilo
         var call = new PendingCall(via, request.Deadline + AnswerGrace);
         _calls[id] = call;
 
-        // Not Task.WaitAsync: it would continue on the thread pool, and so out of the order that a simulation must keep.
+        // Task.WaitAsync would continue on the thread pool, which breaks the deterministic order of a simulation.
         await using var registration = cancellationToken.UnsafeRegister(
             static (completion, token) => ((TaskCompletionSource<CallResult>)completion!).TrySetCanceled(token), call.Completion);
         try
@@ -91,9 +92,10 @@ public sealed partial class BucketSilo
     private bool TrySend(DatacenterId to, DatacenterId destination, BucketId bucket, ulong id, BucketRequest request, RequestContext context) =>
         IsReachable(to) && CanRead(to, request) && Messenger.TrySendRequest(to, id, bucket, request, context, destination, Now);
 
-    private static bool NeedsCoordination(BucketRequest request) => request is WriteRequest { Transaction.NeedsCoordination: true } or PartRequest or QueryRequest;
+    private static bool NeedsCoordination(BucketRequest request) =>
+        request is WriteRequest { Transaction.NeedsCoordination: true } or PartRequest or QueryRequest;
 
-    // Older releases take a payload with a kind or consistency that they do not know for a broken one.
+    // Older releases treat a payload with an unknown kind or consistency as corrupt.
     private bool CanRead(DatacenterId to, BucketRequest request) => to == Local || _environment.Links.FeatureLevelOf(to) >= request switch
     {
         WriteRequest or PartRequest or QueryRequest when NeedsCoordination(request) => CoordinationLevel,

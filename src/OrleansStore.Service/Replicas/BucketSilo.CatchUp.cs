@@ -3,12 +3,12 @@ using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>What this datacenter missed while it was away is found out when others can be reached, and fetched without waiting for a request.</content>
+/// <content>Finds the writes that this datacenter missed while it was away, and fetches them without waiting for a request.</content>
 public sealed partial class BucketSilo
 {
     private static readonly TimeSpan MinComparisonInterval = TimeSpan.FromMilliseconds(100);
 
-    // A bucket that was woken and does not catch up, because its group has no leader yet, is woken again. By then it sleeps at the earliest.
+    // Wake a bucket again if it has not caught up, for example because its group had no leader. It cannot have hibernated much earlier.
     private static readonly TimeSpan WakeAgainAfter = TimeSpan.FromSeconds(15);
 
     private volatile MissedWrites _missed;
@@ -51,7 +51,7 @@ public sealed partial class BucketSilo
     {
         try
         {
-            // Taken off first: a datacenter that comes back meanwhile is compared with once more.
+            // Clear the flag first, so that a datacenter that returns meanwhile triggers another comparison.
             var missed = _missed;
             var isNew = _mustCompare || !missed.IsKnown;
             _mustCompare = false;
@@ -67,7 +67,9 @@ public sealed partial class BucketSilo
             }
 
             // With only a witness to catch up from, a bucket may have to wait for another datacenter. The other keyspaces must not.
-            var isDone = missed.IsKnown && missed.Buckets.All(bucket => Placement.LayoutOf(bucket) is var layout && layout.Witness != DatacenterId.None && !layout.Synchronous.All(IsReachable));
+            var isDone = missed.IsKnown
+                && missed.Buckets.All(
+                    bucket => Placement.LayoutOf(bucket) is var layout && layout.Witness != DatacenterId.None && !layout.Synchronous.All(IsReachable));
             _catchUp = new CatchUpState(_catchUp.IsDone || isDone, missed.Buckets.Count);
             WakeMissing(missed.Buckets);
         }

@@ -4,7 +4,7 @@ using OrleansStore.Service.Engine;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>What buckets that lead here have others do.</content>
+/// <content>Delivers outbox messages and resolves transactions for the buckets that this process leads.</content>
 public sealed partial class BucketSilo
 {
     private volatile IErrandCarrier? _carrier;
@@ -12,7 +12,9 @@ public sealed partial class BucketSilo
     /// <inheritdoc/>
     public void UseCarrier(IErrandCarrier carrier) => _carrier = carrier;
 
-    /// <summary>Begins a delivery. However it ends, the bucket is told; one that has left memory begins anew when it is back.</summary>
+    /// <summary>
+    /// Starts an outbox delivery and reports any result to the bucket. A bucket that was unloaded meanwhile delivers again when it is reloaded.
+    /// </summary>
     internal void Deliver(BucketHost host, ErrandDelivery delivery) => RunInTurns(async () =>
     {
         ErrandMark? performed = null;
@@ -25,7 +27,7 @@ public sealed partial class BucketSilo
         }
         catch (OperationCanceledException) when (Stopping.IsCancellationRequested)
         {
-            // Whoever leads next delivers it.
+            // The next leader delivers it.
         }
         finally
         {
@@ -33,7 +35,7 @@ public sealed partial class BucketSilo
         }
     });
 
-    /// <summary>Begins to conclude a transaction over several buckets. The bucket hears of it like the others, or asks again.</summary>
+    /// <summary>Starts to resolve a cross-bucket transaction. The bucket receives the decision like the other participants, or asks again.</summary>
     internal void Settle(BucketHost host, PartSettlement settlement) => RunInTurns(async () =>
     {
         try
@@ -45,7 +47,7 @@ public sealed partial class BucketSilo
         }
         catch (OperationCanceledException) when (Stopping.IsCancellationRequested)
         {
-            // Whoever leads next does it.
+            // The next leader resolves it.
         }
     });
 }

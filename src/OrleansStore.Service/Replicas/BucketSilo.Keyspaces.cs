@@ -4,8 +4,10 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>What becomes of the buckets of a keyspace that is deleted. From the moment that this datacenter goes over to the topology without it none of them takes a message or a request here any more: so once enough
-/// datacenters have gone over, no bucket of it can commit anything, whoever leads it.</content>
+/// <content>
+/// Removes the buckets of deleted keyspaces. A datacenter that adopts a topology without the keyspace refuses all messages and requests for its buckets. Once
+/// enough datacenters have adopted it, those buckets cannot commit anything.
+/// </content>
 public sealed partial class BucketSilo
 {
     private static readonly TimeSpan EraseAgainAfter = TimeSpan.FromSeconds(1);
@@ -13,15 +15,16 @@ public sealed partial class BucketSilo
     // Buckets whose data are being removed.
     private readonly ConcurrentDictionary<BucketId, Erasure> _erasures = new();
 
-    /// <summary>The topology that the buckets of this process go by.</summary>
+    /// <summary>The topology epoch that the buckets of this process use.</summary>
     public Epoch Epoch => Messenger.Epoch;
 
-    /// <summary>Asks all datacenters that can be reached which topology their buckets go by.</summary>
-    /// <returns>The answers, this datacenter's among them. Whoever did not answer is missing.</returns>
+    /// <summary>Queries the topology epoch of every reachable datacenter.</summary>
+    /// <returns>The epochs, including the local one. Datacenters that did not respond are omitted.</returns>
     public async ValueTask<IReadOnlyDictionary<DatacenterId, Epoch>> AskEpochsAsync()
     {
         var answers = await AskPositionsAsync(Now);
-        return answers.Where(static answer => answer.Value.Report is not null).Select(static answer => (answer.Key, answer.Value.Report!.Epoch)).Append((Local, Messenger.Epoch)).ToDictionary();
+        return answers.Where(static answer => answer.Value.Report is not null).Select(static answer => (answer.Key, answer.Value.Report!.Epoch))
+            .Append((Local, Messenger.Epoch)).ToDictionary();
     }
 
     /// <summary>Starts to delete what shared storage still holds of deleted keyspaces. Only one of the silos that share it should call this.</summary>
@@ -42,22 +45,24 @@ public sealed partial class BucketSilo
         }
     }
 
-    /// <summary>The replica of a datacenter that takes part in founding a bucket, if the datacenter does.</summary>
-    internal ReplicaId FounderOf(BucketId bucket, DatacenterId datacenter) => Placement.KeyspaceOf(bucket) is { } keyspace ? keyspace.FounderOf(datacenter) : Members.Founding(datacenter);
+    /// <summary>The founding replica of a bucket in a datacenter, if that datacenter is a founder.</summary>
+    internal ReplicaId FounderOf(BucketId bucket, DatacenterId datacenter) =>
+        Placement.KeyspaceOf(bucket) is { } keyspace ? keyspace.FounderOf(datacenter) : Members.Founding(datacenter);
 
-    /// <summary>Whether a datacenter has another folder than some bucket may have been founded with.</summary>
+    /// <summary>Whether a datacenter's incarnation differs from one that may have founded a bucket.</summary>
     private bool WasReplaced(DatacenterId datacenter) =>
-        Members.Current(datacenter) is var current && (current != Members.Founding(datacenter) || Placement.Topology.Keyspaces.Any(keyspace => keyspace.FounderOf(datacenter) != current));
+        Members.Current(datacenter) is var current
+            && (current != Members.Founding(datacenter) || Placement.Topology.Keyspaces.Any(keyspace => keyspace.FounderOf(datacenter) != current));
 
     private bool HasLostFounder(Keyspace keyspace) => keyspace.Founders.Any(founder => Members.Current(new DatacenterId(founder.Datacenter)) != founder);
 
     /// <summary>The buckets of which storage holds anything.</summary>
     internal IEnumerable<BucketId> ListStoredBuckets() => (_storage?.ListBuckets() ?? []).Select(static summary => summary.Bucket);
 
-    // Of a keyspace that was there: one that is not known here yet may just have been created.
+    // Only a formerly known keyspace counts as deleted. An unknown one may just have been created.
     private bool IsGone(BucketId bucket) => bucket.Keyspace.Value <= Placement.Topology.LastKeyspace.Value && !Placement.Contains(bucket);
 
-    /// <summary>Takes the buckets that the topology has no more from whoever would send them something.</summary>
+    /// <summary>Removes the hosts of the buckets that are no longer in the topology, so that they receive no more input.</summary>
     private void CloseGone(PlacementMap next)
     {
         foreach (var (bucket, host) in _hosts)
@@ -68,7 +73,7 @@ public sealed partial class BucketSilo
             }
         }
 
-        // Nobody waits for them any more.
+        // No move is pending for deleted buckets.
         foreach (var bucket in _voters.Keys.Where(bucket => !next.Contains(bucket)))
         {
             _voters.TryRemove(bucket, out _);
@@ -104,7 +109,7 @@ public sealed partial class BucketSilo
         }
     }
 
-    /// <summary>Removes all that is stored of a bucket. What a crash cuts short the next start ends.</summary>
+    /// <summary>Removes all stored data of a bucket. After a crash, the next start finishes the removal.</summary>
     private async Task EraseAsync(BucketId bucket, BucketHost? host)
     {
         try
@@ -168,10 +173,10 @@ public sealed partial class BucketSilo
     }
 
     /// <summary>A removal that waits for its append.</summary>
-    /// <param name="Writer">Who appends: what others have queued before may still be reported.</param>
+    /// <param name="Writer">The writer of the append. Completions of earlier writers may still arrive.</param>
     private sealed record Erasure(WriterEpoch Writer)
     {
-        /// <summary>Completes with what went wrong, or with null.</summary>
+        /// <summary>Completes with the error, or with null on success.</summary>
         public TaskCompletionSource<StoreException?> Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

@@ -1,6 +1,6 @@
 namespace OrleansStore.Service.Replicas;
 
-/// <content>Asynchronous datacenters that missed writes of a group which has gone to sleep since. A learner cannot wake its group, so the voters look.</content>
+/// <content>Wakes hibernating groups whose asynchronous replicas missed writes. A learner cannot wake its group, so the voters check.</content>
 public sealed partial class BucketSilo
 {
     private static readonly TimeSpan LearnerCheckInterval = TimeSpan.FromSeconds(2);

@@ -10,7 +10,7 @@ public sealed partial class BucketSilo
     private static readonly TimeSpan StopPollInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Stops taking requests, hands leadership over to datacenters that can be reached, and waits for what is in flight.</summary>
-    /// <param name="patience">How long to wait; what is not finished then is cut off, and its callers see an unknown outcome.</param>
+    /// <param name="patience">How long to wait. Requests that are still in flight then end with an unknown outcome.</param>
     /// <returns>Whether everything finished.</returns>
     public async Task<bool> StopAsync(TimeSpan patience)
     {
@@ -31,7 +31,7 @@ public sealed partial class BucketSilo
         return _calls.IsEmpty;
     }
 
-    /// <summary>Takes a bucket out of the memory of this process, whatever it does: for an engine whose actor for it goes elsewhere. Requests under way end with an unknown outcome.</summary>
+    /// <summary>Unloads a bucket in any state, for an engine that moves the bucket's actor elsewhere. Requests in flight end with an unknown outcome.</summary>
     /// <param name="bucket">The bucket; one that is not in memory stays as it is.</param>
     /// <returns>Completes when its log is closed, or at once where the silo was not started.</returns>
     public Task CloseAsync(BucketId bucket)
@@ -46,7 +46,7 @@ public sealed partial class BucketSilo
         return done.Task;
     }
 
-    /// <summary>Tells that a datacenter has a new incarnation: buckets that sleep are woken, a few at a time, so that their groups take it in.</summary>
+    /// <summary>Reports that a datacenter has a new incarnation. Hibernating buckets are woken, a few at a time, so that their groups add it.</summary>
     public void OnMembersChanged()
     {
         RefreshClusterView();
@@ -57,14 +57,14 @@ public sealed partial class BucketSilo
     {
         if (_storage is not { } storage)
         {
-            // The start does it.
+            // Start wakes them.
             return;
         }
 
         var stored = storage.ListBuckets().Select(summary => summary.Bucket).ToHashSet();
         foreach (var bucket in Placement.AllBuckets)
         {
-            // A replica that came after the founders, and that no leader has talked to, has no say in its group: others must wake it.
+            // A replica that is not a founder and has never heard from a leader cannot wake its group. Another replica must do that.
             if (Members.Current(Local) == FounderOf(bucket, Local) || stored.Contains(bucket))
             {
                 _moveWaker.OnMembersChanged(bucket, hasLog: stored.Contains(bucket));
@@ -72,10 +72,13 @@ public sealed partial class BucketSilo
         }
     }
 
-    /// <summary>Wakes a bucket of this process because something is due: it campaigns if it leads nowhere.</summary>
+    /// <summary>Wakes a bucket of this process that has due work. It campaigns if it has no leader.</summary>
     public void Wake(BucketId bucket) => HostOf(bucket)?.Post(new HostInput.Due());
 
-    /// <summary>Reads anew which buckets want to be woken, and when: other processes that share the storage may have written that and be gone. Of buckets in memory the due time stays as it is.</summary>
+    /// <summary>
+    /// Reloads the due times of the buckets from storage, because another process that shares it may have written them and stopped. Loaded buckets keep their
+    /// due times.
+    /// </summary>
     /// <exception cref="StoreException">The storage cannot be reached.</exception>
     public async Task RefreshDueTimesAsync()
     {
@@ -94,11 +97,13 @@ public sealed partial class BucketSilo
         }
     }
 
-    /// <summary>Whether the local replica of every bucket that has one here votes in its group, and no member before it does any more: a datacenter that joins has then joined, and
-    /// another one may be lost. That includes buckets that move away from here, as long as their groups count on this datacenter. Ask again until it is true.</summary>
+    /// <summary>
+    /// Whether every local replica votes in its group, and its predecessor no longer does. A joining datacenter has then joined, and the store can lose another
+    /// one. Buckets that are moving away count as long as their groups depend on this datacenter. Poll until it returns true.
+    /// </summary>
     public bool VotesEverywhere() => CountSettled().IsComplete;
 
-    /// <summary>Counts the buckets with a replica here, and those that are as <see cref="VotesEverywhere"/> wants all to be.</summary>
+    /// <summary>Counts the buckets with a local replica, and those that meet the condition of <see cref="VotesEverywhere"/>.</summary>
     public JoinProgress CountSettled()
     {
         var stored = ListStoredCommits();
@@ -109,7 +114,7 @@ public sealed partial class BucketSilo
             settled += HasComeOver(bucket, stored) ? 1 : 0;
         }
 
-        // After the topology has changed, who counts on the replicas that were here is known only after a look around.
+        // After a topology change, the groups that still depend on this datacenter are known only after the first move check.
         return new JoinProgress(settled, Placement.HasChanged && Moves is null ? Math.Max(total, settled + 1) : total);
     }
 
@@ -134,7 +139,7 @@ public sealed partial class BucketSilo
             reception.Cancel();
         }
 
-        // No tick ends them any more, and work in the background waits for them.
+        // Ticks no longer expire these queries, and background work waits for them.
         foreach (var question in _questions.Values)
         {
             question.End();
@@ -153,14 +158,15 @@ public sealed partial class BucketSilo
     private IEnumerable<BucketId> ListOwnBuckets() =>
         Placement.AllBuckets.Where(bucket => Placement.DatacentersOf(bucket).Contains(Local));
 
-    private Dictionary<BucketId, LogIndex> ListStoredCommits() => (_storage?.ListBuckets() ?? []).ToDictionary(summary => summary.Bucket, summary => summary.HardState.Commit);
+    private Dictionary<BucketId, LogIndex> ListStoredCommits() =>
+        (_storage?.ListBuckets() ?? []).ToDictionary(summary => summary.Bucket, summary => summary.HardState.Commit);
 
-    /// <summary>Whether this datacenter does for a bucket's group what that counts on: it votes, or is not needed.</summary>
+    /// <summary>Whether this datacenter votes in a bucket's group, or is not needed by it.</summary>
     private bool HasComeOver(BucketId bucket, Dictionary<BucketId, LogIndex> stored) => Placement.DatacentersOf(bucket).Contains(Local)
         ? IsSettled(bucket, stored)
         : Moves is not null && (!_countedOn.Contains(bucket) || FindFinalConfig(bucket, stored) is not null);
 
-    // What was seen under an earlier topology says nothing, and the bucket may be gone.
+    // The result for an earlier topology is obsolete, and its buckets may be deleted.
     private HashSet<BucketId> ListCountedOn() => Moves is null ? [] : _countedOn;
 
     private bool IsSettled(BucketId bucket, Dictionary<BucketId, LogIndex> stored) =>
@@ -168,7 +174,7 @@ public sealed partial class BucketSilo
         && (!Placement.HasChanged || (StatusOf(bucket) is not { HasNewerConfig: true } && KnownVoters.Pack(config.Voters) != 0
             && IsWhereItShouldBe(bucket, config)));
 
-    /// <summary>Who votes in a bucket's group, as <see cref="ReplicaPosition.Voters"/>.</summary>
+    /// <summary>The voters of a bucket's group, packed as in <see cref="ReplicaPosition.Voters"/>.</summary>
     private ulong VotersOf(BucketId bucket, Dictionary<BucketId, LogIndex> stored) =>
         FindVotingConfig(bucket, stored) is { } config && StatusOf(bucket) is not { HasNewerConfig: true } ? KnownVoters.Pack(config.Voters) : 0;
 
@@ -176,10 +182,10 @@ public sealed partial class BucketSilo
     private GroupConfig? FindVotingConfig(BucketId bucket, Dictionary<BucketId, LogIndex> stored) =>
         FindFinalConfig(bucket, stored) ?? (Placement.HasChanged ? _moveWaker.FindUnusedConfig(bucket, hasLog: stored.ContainsKey(bucket)) : null);
 
-    /// <summary>The members of a bucket's group, if the replica here votes in it and no crash undoes what it has applied; else null.</summary>
+    /// <summary>The configuration of a bucket's group, if the local replica votes in it and it is durably committed; otherwise null.</summary>
     private GroupConfig? FindFinalConfig(BucketId bucket, Dictionary<BucketId, LogIndex> stored)
     {
-        // While the configuration is joint the majority of the old members is needed, too, and the folder that was lost is one of them (Raft thesis, section 4.3).
+        // A joint configuration also needs a majority of the old members, which include the lost replica (Raft thesis, section 4.3).
         if (StatusOf(bucket) is not { Config: { IsJoint: false } config } status || !config.IsVoter(Members.Current(Local)))
         {
             return null;
@@ -206,11 +212,13 @@ public sealed partial class BucketSilo
             && StatusOf(bucket)?.Stateless.IsSettled(config, config.Voters.FirstOrDefault(voter => voter.Datacenter == witness.Value)) != false;
     }
 
-    // Whether a bucket is led here that a datacenter in reach could lead.
+    // Whether this datacenter leads a bucket that a reachable datacenter could lead instead.
     private bool LeadsForAnother() =>
         _active.Values.Any(host => host is { IsAwake: true, LastStatus.Role: RaftRole.Leader } && SuccessorFor(host.Bucket) is not null);
 
-    /// <summary>The first datacenter in ring order, other than this one, that can be reached and votes in the bucket's group; one that has room for writes before others. Null if there is none.</summary>
+    /// <summary>
+    /// The first other datacenter in ring order that is reachable and votes in the bucket's group, preferring one with free capacity. Null if there is none.
+    /// </summary>
     internal ReplicaId? SuccessorFor(BucketId bucket)
     {
         ReplicaId? found = null;

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>What an operator is told. Never per request, and never what keys hold.</content>
+/// <content>Log messages for the operator. They are never written per request, and never contain stored data.</content>
 public sealed partial class BucketSilo
 {
     private readonly ILogger _logger;
@@ -34,7 +34,8 @@ public sealed partial class BucketSilo
     [LoggerMessage(6, LogLevel.Warning, "A payload of datacenter {Datacenter} was dropped")]
     private partial void LogBadPayload(DatacenterId datacenter, Exception reason);
 
-    [LoggerMessage(7, LogLevel.Warning, "The transfer of a snapshot of bucket {Bucket} with datacenter {Datacenter} ended early; it is resumed when it is next wanted")]
+    [LoggerMessage(
+        7, LogLevel.Warning, "The transfer of a snapshot of bucket {Bucket} with datacenter {Datacenter} ended early; it is resumed when it is next wanted")]
     private partial void LogTransferEnded(BucketId bucket, DatacenterId datacenter, Exception reason);
 
     [LoggerMessage(8, LogLevel.Error, "A background task failed")]
@@ -43,10 +44,16 @@ public sealed partial class BucketSilo
     [LoggerMessage(9, LogLevel.Warning, "Bucket {Bucket} could not be loaded; the next request for it tries again: {Reason}")]
     private partial void LogBucketNotLoaded(BucketId bucket, string reason);
 
-    [LoggerMessage(14, LogLevel.Error, "Datacenter {Datacenter}, incarnation {Incarnation}, lacks entries of bucket {Bucket} that it had acknowledged: its data were put back to an earlier time, and it has to join anew")]
+    [LoggerMessage(
+        14,
+        LogLevel.Error,
+        "Datacenter {Datacenter}, incarnation {Incarnation}, lacks entries of bucket {Bucket} that it had acknowledged: its data were put back to an earlier time, and it has to join anew")]
     private partial void LogMemberForgot(BucketId bucket, DatacenterId datacenter, ulong incarnation);
 
-    [LoggerMessage(15, LogLevel.Warning, "Memory is used up: {Used} of {Limit} MiB. Writes that make the store larger are refused until records are deleted or there is more memory; reads and deletes go on")]
+    [LoggerMessage(
+        15,
+        LogLevel.Warning,
+        "Memory is used up: {Used} of {Limit} MiB. Writes that make the store larger are refused until records are deleted or there is more memory; reads and deletes go on")]
     private partial void LogMemoryFull(long used, long limit);
 
     [LoggerMessage(16, LogLevel.Information, "There is memory again: {Used} of {Limit} MiB are in use. All writes are taken")]
@@ -58,6 +65,9 @@ public sealed partial class BucketSilo
     [LoggerMessage(18, LogLevel.Information, "The topology is that of epoch {Epoch} now, with {Datacenters}")]
     private partial void LogTopologyChanged(Epoch epoch, string datacenters);
 
-    [LoggerMessage(17, LogLevel.Error, "{Lost} of {Total} buckets have lost the majority of their replicas for good: datacenters were replaced before others had joined. Only an export brings their records back")]
+    [LoggerMessage(
+        17,
+        LogLevel.Error,
+        "{Lost} of {Total} buckets have lost the majority of their replicas for good: datacenters were replaced before others had joined. Only an export brings their records back")]
     private partial void LogBucketsLost(int lost, int total);
 }

@@ -3,15 +3,15 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>What is done where memory runs out.</content>
+/// <content>Handles memory pressure.</content>
 public sealed partial class BucketSilo
 {
-    // Buckets that are read from disk at a time may take this part of the memory: each of them its snapshot, and up to as much log.
+    // Concurrent loads may read snapshots up to this fraction of the memory limit. Each can read as much log again.
     private const int LoadingDivisor = 16;
 
     private MemoryReading _memory = MemoryReading.Unlimited;
 
-    /// <summary>The memory of this process, as of the last look.</summary>
+    /// <summary>The last memory reading of this process.</summary>
     internal MemoryReading Memory => Volatile.Read(ref _memory);
 
     private void MeasureMemory()
@@ -32,12 +32,12 @@ public sealed partial class BucketSilo
         }
     }
 
-    /// <summary>Whether one more bucket may be read from disk now. Where none is, always.</summary>
+    /// <summary>Whether another bucket may be loaded now. Always true if none is being loaded.</summary>
     /// <param name="bytes">The size of its snapshot.</param>
     private bool HasRoomToActivate(long bytes) =>
         _activating == 0 || (_activating < Options.MaxConcurrentActivations && _activatingBytes + bytes <= Memory.Usage.LimitBytes / LoadingDivisor);
 
-    /// <summary>Whether a snapshot may be received: where memory is used up only one that is no larger than what it replaces.</summary>
+    /// <summary>Whether a snapshot may be received. If memory is critical, it must be no larger than the one that it replaces.</summary>
     private bool HasMemoryFor(SnapshotDescriptor snapshot) =>
         Memory.State < MemoryState.Critical || snapshot.SizeBytes <= (Storage.Snapshots.Newest(snapshot.Bucket)?.SizeBytes ?? 0);
 }

@@ -4,19 +4,21 @@ using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>Buckets follow the topology. Each leader changes its own group, one step at a time (<see cref="MembershipStep"/>); this wakes the groups that nobody uses, lets go of what has moved away, and tells how
-/// far all of it is.</content>
+/// <content>
+/// Moves buckets after a topology change. Each leader changes its own group one step at a time (<see cref="MembershipStep"/>). This part wakes idle groups,
+/// releases replicas that have moved away, and reports the progress.
+/// </content>
 public sealed partial class BucketSilo
 {
     private static readonly TimeSpan MoveCheckInterval = TimeSpan.FromSeconds(1);
 
-    // Buckets whose group does without this datacenter for certain, in the present topology.
+    // Buckets whose group is known to no longer include this datacenter in the current topology.
     private readonly ConcurrentDictionary<BucketId, bool> _left = new();
 
-    // Who votes in the groups of buckets that are not where they should be, as far as is known.
+    // The last known voters of the buckets that are still moving.
     private readonly ConcurrentDictionary<BucketId, DatacenterId[]> _voters = new();
 
-    // Buckets that are not where they should be, and whose group has a voter of this datacenter, or may have one. As of the last look around, and never changed.
+    // Moving buckets whose group has, or may have, a voter in this datacenter, as of the last move check. The set is replaced, never modified.
     private volatile HashSet<BucketId> _countedOn = [];
     private volatile MoveProgress? _moves;
     private readonly MoveEstimate _estimate = new();
@@ -25,13 +27,13 @@ public sealed partial class BucketSilo
     private MonotonicTime _nextMoveCheck;
     private int _moving;
 
-    /// <summary>How far the buckets have followed the topology; null where it is the one that the store was founded with, or nothing was found out yet.</summary>
+    /// <summary>The progress of bucket moves; null if the topology has never changed or the first check has not finished.</summary>
     public MoveProgress? Moves => _moves is { } moves && moves.Epoch == Placement.Topology.Epoch ? moves : null;
 
     // A check exchanges the positions of all buckets, so a long move is checked less often than a short one.
     private bool IsMoveCheckDeferred => Moves is { } moves && Now < _nextMoveCheck + MoveEstimate.ExtraDelayAfter(moves);
 
-    /// <summary>Goes over to another topology. The links know its datacenters already.</summary>
+    /// <summary>Adopts a new topology. The links must already know its datacenters.</summary>
     /// <param name="next">The topology; one of an epoch that is not higher is ignored (invariant "epochs only rise").</param>
     public void ChangeTopology(PlacementMap next)
     {
@@ -47,7 +49,7 @@ public sealed partial class BucketSilo
             before = Placement;
             foreach (var bucket in next.AllBuckets.Where(before.Contains))
             {
-                // Until more is known they are where they were.
+                // Assume the old voters until a move check finds the current ones.
                 if (!before.DatacentersOf(bucket).SequenceEqual(next.DatacentersOf(bucket)))
                 {
                     _voters.TryAdd(bucket, before.DatacentersOf(bucket).ToArray());
@@ -56,18 +58,18 @@ public sealed partial class BucketSilo
 
             _environment = _environment with { Placement = next };
 
-            // Before the others hear that this datacenter has gone over.
+            // Do this before other datacenters can see the new epoch.
             CloseGone(next);
             Messenger.Epoch = next.Topology.Epoch;
             _missed = new MissedWrites(next, Local);
             _left.Clear();
         }
 
-        // The next tick looks around, and every group that is awake sees that it may have to change.
+        // The next tick refreshes the cluster view, so that every awake group checks its membership.
         _mustCompare = _mayLearnersLag = true;
         if (next.Topology.Keyspaces.Any(keyspace => keyspace.Id.Value > before.Topology.LastKeyspace.Value && HasLostFounder(keyspace)))
         {
-            // The waking for that datacenter's new folder is over, and has missed these buckets.
+            // The buckets were woken for that datacenter's new incarnation before these existed.
             WakeForMembers();
         }
 
@@ -87,7 +89,9 @@ public sealed partial class BucketSilo
 
     internal void EndMove() => Interlocked.Decrement(ref _moving);
 
-    /// <summary>Whether a bucket has a replica here, or is to have one: it is in the ring, was in that of the founders, or has left something in storage.</summary>
+    /// <summary>
+    /// Whether a bucket has or should have a local replica: the ring assigns it here, this datacenter founded it, or storage holds data of it.
+    /// </summary>
     private bool MayHold(BucketId bucket)
     {
         if (!IsBucket(bucket))
@@ -121,7 +125,7 @@ public sealed partial class BucketSilo
         }
     }
 
-    /// <summary>Closes replicas that have left, and that a late message of a former leader has woken: no leader would let them sleep.</summary>
+    /// <summary>Closes removed replicas that a late message from a former leader has woken. No leader would let them hibernate again.</summary>
     private async Task CloseLeftAsync()
     {
         try
@@ -158,12 +162,12 @@ public sealed partial class BucketSilo
                     settled++;
                     if (HasLeft(placement, bucket) && own[bucket].Last > LogIndex.None)
                     {
-                        // Its term, vote and last entry stay: it must not come back as one that never voted.
+                        // Keep its term, vote and last entry, so that it cannot come back as a replica that never voted.
                         HostOfMember(bucket)?.Post(new HostInput.Vacate(FindLeastCommit(placement, bucket, others)));
                     }
                     else if (_left.ContainsKey(bucket) && IsAwake(bucket))
                     {
-                        // Had it not heard that it was removed, it would campaign for ever.
+                        // A replica that has not learned of its removal would campaign forever.
                         await CloseAsync(bucket);
                     }
 
@@ -202,16 +206,19 @@ public sealed partial class BucketSilo
         }
     }
 
-    /// <summary>Whether all that are to hold a bucket have applied a configuration that has them and nobody else, and hold no later one.</summary>
+    /// <summary>Whether all target replicas of a bucket have applied the target configuration and hold no later one.</summary>
     private bool IsSettledEverywhere(PlacementMap placement, BucketId bucket, PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others) =>
         CountHolders(placement, bucket, own, others, isSettled: true) == placement.DatacentersOf(bucket).Length;
 
-    /// <summary>Whether the group has something to do. A holder that is down, or has not heard of the topology yet, is no reason to wake it: that would change nothing.</summary>
+    /// <summary>
+    /// Whether the group has work to do. A replica that is down or does not know the topology yet does not count, because waking would not help.
+    /// </summary>
     private bool IsAnyUnsettled(PlacementMap placement, BucketId bucket, PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others) =>
         CountHolders(placement, bucket, own, others, isSettled: false) > 0;
 
-    /// <summary>Counts those that are to hold a bucket and have said, in this topology, that it is settled, or that it is not.</summary>
-    private int CountHolders(PlacementMap placement, BucketId bucket, PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others, bool isSettled)
+    /// <summary>Counts the target replicas of a bucket that have reported the given settled state in this topology.</summary>
+    private int CountHolders(
+        PlacementMap placement, BucketId bucket, PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others, bool isSettled)
     {
         var count = 0;
         foreach (var holder in placement.DatacentersOf(bucket))
@@ -226,17 +233,17 @@ public sealed partial class BucketSilo
     private static LogIndex FindLeastCommit(PlacementMap placement, BucketId bucket, IReadOnlyDictionary<DatacenterId, PositionAnswer> others) =>
         placement.DatacentersOf(bucket).ToArray().Min(holder => others[holder].Report![bucket].Commit);
 
-    // A replica that came after the founders, and that no leader has talked to, can do nothing for its group.
+    // A replica that is not a founder and has never heard from a leader cannot act for its group.
     private bool HasSay(PlacementMap placement, BucketId bucket, PositionReport own) =>
         own[bucket].Last > LogIndex.None || (placement.FoundersOf(bucket).Contains(Local) && Members.Current(Local) == FounderOf(bucket, Local));
 
-    /// <summary>Notes that a bucket is where a topology wants it.</summary>
-    /// <returns>Whether it was found out just now that its group does without this datacenter.</returns>
+    /// <summary>Records that a bucket has reached its target placement.</summary>
+    /// <returns>Whether this call is the first to find that the group no longer includes this datacenter.</returns>
     private bool HasLeft(PlacementMap placement, BucketId bucket)
     {
         lock (_gate)
         {
-            // The topology may have changed since the others were asked, and the bucket be on its way back.
+            // The topology may have changed since the query, and the bucket may be moving back.
             if (Placement != placement)
             {
                 return false;

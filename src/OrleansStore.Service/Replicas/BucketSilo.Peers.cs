@@ -6,10 +6,10 @@ using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>What other datacenters send.</content>
+/// <content>Handles the payloads from other datacenters.</content>
 public sealed partial class BucketSilo
 {
-    // Requests of others that wait here for the answer of a third datacenter (invariant "everything is bounded").
+    // The maximum number of relayed requests in flight (invariant "everything is bounded").
     private const int MaxPassingOn = 4096;
     private int _passingOn;
 
@@ -25,7 +25,7 @@ public sealed partial class BucketSilo
             }
             else if (header.Kind == WireKind.Request)
             {
-                // The links are up before the log is open. Nobody else is waited for here.
+                // The links come up before the log is open. Answer only the payloads whose senders wait for a reply.
                 Messenger.TrySendReply(from, ForwardedRequestCodec.Decode(payload, Now).CorrelationId, header.Bucket, new CallResult(CallStatus.NotSent));
             }
             else if (header.Kind == WireKind.PositionsQuestion)
@@ -35,7 +35,7 @@ public sealed partial class BucketSilo
         }
         catch (Exception reason) when (reason is CorruptionException or UnknownPayloadException)
         {
-            // Invariant "checked before use": bytes that are not what they should be are not used. The frame was whole, so a peer of another version, or a bug, wrote them.
+            // Invariant "checked before use": drop invalid payloads. The frame was intact, so the cause is a bug or a peer of another version.
             LogBadPayload(from, reason);
         }
     }
@@ -52,7 +52,7 @@ public sealed partial class BucketSilo
             // Either side may have gone on without the other.
             _mustCompare = true;
 
-            // Before a replica here could be elected by this peer: a wrong time in the log cannot be taken back.
+            // Check the clock before this peer can elect a local replica, because a wrong timestamp in the log cannot be undone.
             var couldLead = MayLead;
             CheckClock();
             if (MayLead != couldLead)
@@ -108,7 +108,7 @@ public sealed partial class BucketSilo
 
     private void OnRaftMessage(DatacenterId from, BucketId bucket, in RaftMessage message)
     {
-        // Invariant "checked before use": the connection has proved who is at its other end, and an incarnation that is gone must not be listened to.
+        // Invariant "checked before use": the connection has authenticated the peer. Ignore messages from a former incarnation.
         if (message.Type != RaftMessageType.InstallSnapshot && IsFrom(from, message) && HostFor(message.Type, bucket) is { } host && message.To == host.Id)
         {
             host.Post(new HostInput.Message(message), _received);
@@ -136,11 +136,12 @@ public sealed partial class BucketSilo
         Messenger.Return(heartbeats);
     }
 
-    // Only a leader knows of members that this datacenter does not know of. Where the bucket has left, others who have not heard of that either would keep its replica awake.
+    // Only a leader can know of a membership that this datacenter does not know yet. After a bucket has moved away, messages from other replicas that are
+    // unaware of the move would keep the local one awake.
     private BucketHost? HostFor(RaftMessageType type, BucketId bucket) =>
         type is RaftMessageType.Append or RaftMessageType.Heartbeat ? HostOfMember(bucket) : _left.ContainsKey(bucket) ? null : HostOf(bucket);
 
-    // What members hand to their leader keeps the name of its first sender.
+    // A message that a member forwards to its leader keeps its original sender.
     private bool IsFrom(DatacenterId from, in RaftMessage message) =>
         message.From == Members.Current(from)
         || message.Type is RaftMessageType.Propose or RaftMessageType.ReadIndex or RaftMessageType.TransferLeadership;
@@ -154,7 +155,7 @@ public sealed partial class BucketSilo
             return;
         }
 
-        // Of whatever epoch: the number of buckets never changes, so a bucket is the same in all of them, and whoever leads it answers (invariant "epochs only rise").
+        // Accept any epoch. The number of buckets never changes, so a bucket is the same in all epochs, and its leader answers (invariant "epochs only rise").
         if (_isStopping || _left.ContainsKey(bucket) || HostOf(bucket) is not { State: not HostState.Failed } host)
         {
             Messenger.TrySendReply(from, id, bucket, new CallResult(CallStatus.NotSent));

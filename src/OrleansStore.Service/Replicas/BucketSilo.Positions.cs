@@ -6,16 +6,16 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>What the datacenters tell each other of their replicas: asked for when somebody needs it, and answered from memory and from what storage knows of its logs. Nothing wakes.</content>
+/// <content>Exchanges log positions between datacenters on demand. Queries are answered from memory and storage metadata, and wake no bucket.</content>
 public sealed partial class BucketSilo
 {
-    /// <summary>The first feature level whose releases tell positions.</summary>
+    /// <summary>The first feature level that supports position queries.</summary>
     private const uint PositionsLevel = 2;
 
-    // A datacenter that does not answer within this time is not waited for; the question is asked again when needed.
+    // The timeout of a position query. The query is repeated when it is next needed.
     private static readonly TimeSpan PositionPatience = TimeSpan.FromSeconds(2);
 
-    // A look at 65,536 buckets takes some ten milliseconds: several who ask at once share one.
+    // Listing 65,536 buckets takes tens of milliseconds, so concurrent callers share one result.
     private static readonly TimeSpan OwnPositionsAge = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _positionGate = new();
@@ -23,8 +23,8 @@ public sealed partial class BucketSilo
     private readonly ConcurrentDictionary<DatacenterId, PositionQuestion> _lastQuestions = new();
     private (MonotonicTime At, Epoch Epoch, Task<PositionReport> Report)? _ownPositions;
 
-    /// <summary>Asks all datacenters that can be reached what their replicas hold.</summary>
-    /// <param name="notBefore">An answer to a question that was asked then or later will do.</param>
+    /// <summary>Queries the log positions of all reachable datacenters.</summary>
+    /// <param name="notBefore">The response to a query sent at or after this time may be reused.</param>
     private async Task<IReadOnlyDictionary<DatacenterId, PositionAnswer>> AskPositionsAsync(MonotonicTime notBefore)
     {
         var asked = new List<(DatacenterId Peer, Task<PositionReport?>? Answer)>();
@@ -93,15 +93,20 @@ public sealed partial class BucketSilo
         var positions = report.Positions.Chunk(PositionsCodec.MaxPositions).ToArray();
         for (var part = 0; part < Math.Max(1, positions.Length); part++)
         {
-            // One that is lost is missed by the other side, which asks again.
-            Messenger.TrySendPositions(from, new PositionsPart(id, Math.Max(1, positions.Length), part, report.IsJoining, part < positions.Length ? [.. positions[part]] : []) { Epoch = report.Epoch });
+            // If a part is lost, the requester times out and asks again.
+            Messenger.TrySendPositions(
+                from,
+                new PositionsPart(id, Math.Max(1, positions.Length), part, report.IsJoining, part < positions.Length ? [.. positions[part]] : [])
+                {
+                    Epoch = report.Epoch
+                });
         }
     });
 
-    // Storage cannot be reached, which readiness tells, or is being closed.
+    // Storage is unreachable, which readiness reports, or is closing.
     private static bool IsPassing(Exception reason) => reason is StoreException or IOException or OperationCanceledException;
 
-    /// <summary>What the replicas of this datacenter hold, in whatever process they are.</summary>
+    /// <summary>Lists the log positions of this datacenter's replicas in all its processes.</summary>
     private Task<PositionReport> ListPositionsAsync()
     {
         lock (_positionGate)
@@ -121,7 +126,7 @@ public sealed partial class BucketSilo
         var storage = Storage;
         if (Gate.IsShared)
         {
-            // Others write to it, too.
+            // Other silos write to the same storage.
             await storage.RefreshAsync(Stopping);
         }
 
@@ -130,7 +135,7 @@ public sealed partial class BucketSilo
             PlacementMap placement;
             lock (_gate)
             {
-                // Whoever hears of its epoch relies on all that going over to it does.
+                // The lock ensures that the topology change is complete. A peer that sees the epoch relies on that.
                 placement = Placement;
             }
 
@@ -149,32 +154,39 @@ public sealed partial class BucketSilo
     }
 
     /// <summary>The positions while every bucket is where it was founded. A replica that is not listed votes, unless the datacenter joins.</summary>
-    private IEnumerable<ReplicaPosition> ListRingPositions(PlacementMap placement, Dictionary<BucketId, SeenReplica> seen, Dictionary<BucketId, BucketSummary> logs, bool isJoining)
+    private IEnumerable<ReplicaPosition> ListRingPositions(
+        PlacementMap placement, Dictionary<BucketId, SeenReplica> seen, Dictionary<BucketId, BucketSummary> logs, bool isJoining)
     {
-        // A keyspace that was asked for while the folder before this one was lost may come out only after this one has joined.
+        // A keyspace that was requested while the previous data directory was being lost may appear only after the new one has joined.
         var own = Members.Current(Local);
         var inherited = placement.Topology.Keyspaces.Where(keyspace => keyspace.FounderOf(Local) != own).Select(static keyspace => keyspace.Id).ToHashSet();
         var listed = inherited.Count == 0 ? logs.Keys : logs.Keys.Union(seen.Keys.Where(bucket => inherited.Contains(bucket.Keyspace)));
         return listed.Select(bucket => PositionOf(SummaryOf(bucket, logs), seen.GetValueOrDefault(bucket), isJoining || inherited.Contains(bucket.Keyspace)));
     }
 
-    /// <summary>Who votes in a bucket cannot be told from the ring while it moves: each replica says what it knows, and whoever is to hold one says, too, that it has nothing yet.</summary>
-    private IEnumerable<ReplicaPosition> ListMovingPositions(PlacementMap placement, Dictionary<BucketId, SeenReplica> seen, Dictionary<BucketId, BucketSummary> logs) =>
+    /// <summary>
+    /// The ring does not give the voters of a moving bucket. So each replica reports the voters that it knows, and a target replica is listed even if it is
+    /// still empty.
+    /// </summary>
+    private IEnumerable<ReplicaPosition> ListMovingPositions(
+        PlacementMap placement, Dictionary<BucketId, SeenReplica> seen, Dictionary<BucketId, BucketSummary> logs) =>
         ListOwnBuckets().Union(logs.Keys).Select(bucket =>
         {
             var replica = seen.GetValueOrDefault(bucket);
             var position = PositionOf(SummaryOf(bucket, logs), replica, isJoining: false);
 
-            // Another silo of this datacenter may still go by the topology before.
-            var isSettled = position.Votes && replica.IsSettled && !(placement.Contains(bucket) && KnownVoters.HasOthers(replica.Voters, placement.DatacentersOf(bucket)));
+            // Another silo of this datacenter may still use the previous topology.
+            var isSettled = position.Votes && replica.IsSettled
+                && !(placement.Contains(bucket) && KnownVoters.HasOthers(replica.Voters, placement.DatacentersOf(bucket)));
             return position with { Votes = position.Votes && replica.Voters != 0, Voters = position.Votes ? replica.Voters : 0, IsSettled = isSettled };
         });
 
-    private static BucketSummary SummaryOf(BucketId bucket, Dictionary<BucketId, BucketSummary> logs) => logs.TryGetValue(bucket, out var stored) ? stored : new BucketSummary { Bucket = bucket };
+    private static BucketSummary SummaryOf(BucketId bucket, Dictionary<BucketId, BucketSummary> logs) =>
+        logs.TryGetValue(bucket, out var stored) ? stored : new BucketSummary { Bucket = bucket };
 
     private static ReplicaPosition PositionOf(in BucketSummary stored, in SeenReplica seen, bool isJoining)
     {
-        // What is committed is known in memory before it is stored, and may be before the entry is durable here.
+        // The commit index in memory can be ahead of the stored one, and even of the durable log.
         var commit = seen.Status.Commit > stored.HardState.Commit ? seen.Status.Commit : stored.HardState.Commit;
         var votes = seen.Status.State != "failed" && (!isJoining || seen.IsSettled);
         return new ReplicaPosition(stored.Bucket, votes, stored.LastIndex, commit < stored.LastIndex ? commit : stored.LastIndex);

@@ -4,13 +4,13 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>Whether the buckets can work. Counted with the ticks when something has changed, so that asking costs nothing.</content>
+/// <content>Tracks the availability of the buckets. Ticks update the counts after a change, so that readiness queries are cheap.</content>
 public sealed partial class BucketSilo
 {
-    // While members change, what is counted changes without anything else to see.
+    // During a membership change the counts can change while the cluster view stays the same, so recount periodically.
     private static readonly TimeSpan CountInterval = TimeSpan.FromMilliseconds(500);
 
-    // Longer than an election and the conclusion after it take: what lasts so long needs an operator.
+    // Longer than an election plus the resolution of a transaction. Older locks need an operator's attention.
     private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(5);
 
     private volatile BucketReach? _reach;
@@ -27,7 +27,7 @@ public sealed partial class BucketSilo
     /// <inheritdoc/>
     public Readiness Readiness => ReadinessDecider.Decide(GatherFacts());
 
-    /// <summary>What the buckets of this process know of what readiness is decided by. Asking wakes nothing.</summary>
+    /// <summary>Collects the readiness facts of this process's buckets without waking any.</summary>
     public ReadinessFacts GatherFacts()
     {
         var storage = _storage;
@@ -42,11 +42,16 @@ public sealed partial class BucketSilo
             CatchUp = _catchUp,
             OlderReleases =
             [
-                .. Placement.Topology.Datacenters.Where(datacenter => datacenter.Id != Local && IsReachable(datacenter.Id) && _environment.Links.FeatureLevelOf(datacenter.Id) < PositionsLevel)
+                .. Placement.Topology.Datacenters.Where(
+                    datacenter => datacenter.Id != Local && IsReachable(datacenter.Id) && _environment.Links.FeatureLevelOf(datacenter.Id) < PositionsLevel)
                     .Select(static datacenter => datacenter.Name),
             ],
             FailedReplicas = Volatile.Read(ref _failedReplicas),
-            Unreachable = [.. _environment.Links.Status().Where(static link => link.State != LinkState.Up).Select(link => new UnreachableDatacenter(NameOf(link.Peer), link.Reason))],
+            Unreachable =
+            [
+                .. _environment.Links.Status().Where(static link => link.State != LinkState.Up)
+                    .Select(link => new UnreachableDatacenter(NameOf(link.Peer), link.Reason))
+            ],
             IsDiskFull = storage is { Space: not DiskSpaceState.Ample },
             IsMemoryShort = _clusterView.IsMemoryShort,
             ClockComplaint = _clockComplaint,
@@ -82,9 +87,10 @@ public sealed partial class BucketSilo
     {
         var others = stuck.Values.SelectMany(static seen => seen.Part.Others).Select(static other => other.Bucket).Distinct().Order().ToList();
 
-        // Where all seem to have a majority from here, any of them may be the one that does not answer.
+        // If all participants seem to have a majority, any of them may be the one that does not respond.
         var silent = others.FindAll(bucket => IsBucket(bucket) && !ReachOf(bucket, _clusterView).HasMajority);
-        return new LockedKeys([.. stuck.Keys.Select(NameOf)], [.. (silent.Count > 0 ? silent : others).Select(NameOf)], stuck.Values.Max(seen => Now - seen.Since));
+        return new LockedKeys(
+            [.. stuck.Keys.Select(NameOf)], [.. (silent.Count > 0 ? silent : others).Select(NameOf)], stuck.Values.Max(seen => Now - seen.Since));
     }
 
     private void CountReach()

@@ -3,7 +3,7 @@ using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>Snapshots on their way from other datacenters: staged chunk by chunk, verified, switched to, loaded, and then handed to the replica.</content>
+/// <content>Receives snapshots from other datacenters: stages the chunks, verifies and commits the file, loads it, and passes it to the replica.</content>
 public sealed partial class BucketSilo
 {
     private readonly ConcurrentDictionary<BucketId, SnapshotReception> _receptions = new();
@@ -11,17 +11,18 @@ public sealed partial class BucketSilo
     private void OnOffer(DatacenterId from, SnapshotOffer offer)
     {
         var (bucket, transfer, snapshot) = (offer.Snapshot.Bucket, offer.TransferId, offer.Snapshot);
-        if (HostOfMember(bucket) is not { State: not HostState.Failed } host || _isStopping || !Storage.Snapshots.HasRoomFor(snapshot.SizeBytes) || !HasMemoryFor(snapshot)
+        if (HostOfMember(bucket) is not { State: not HostState.Failed } host || _isStopping || !Storage.Snapshots.HasRoomFor(snapshot.SizeBytes)
+            || !HasMemoryFor(snapshot)
             || offer.To != host.Id || offer.From != Members.Current(from))
         {
-            // Nobody here wants it, or there is no room: what is left of that is the log's (invariant "a failed fsync is final").
+            // The snapshot is unwanted, or there is no space for it. The remaining space is reserved for the log (invariant "a failed fsync is final").
             Messenger.TrySendProgress(from, bucket, transfer, 0, SnapshotTransferStatus.Refused);
             return;
         }
 
         if (host.LastStatus is { } status && status.Commit >= snapshot.Metadata.Index && !status.Stateless.Unfilled.Contains(host.Id))
         {
-            // It has more than that already, and the leader must hear how much: its own log may not reach back to where it would find out.
+            // The replica already has this state. It must report its position, because the leader's log may be too short to find it by probing.
             host.Post(new HostInput.Unneeded(offer.ToMessage(snapshot.Metadata, snapshot.Metadata.Index.Value)));
             Messenger.TrySendProgress(from, bucket, transfer, 0, SnapshotTransferStatus.Refused);
             return;
@@ -32,12 +33,12 @@ public sealed partial class BucketSilo
         {
             if (previous.From == from && previous.Transfer == transfer)
             {
-                // A copy of the offer: the answer to the first one may have been lost.
+                // A repeated offer: the response to the first one may have been lost.
                 Messenger.TrySendProgress(from, bucket, transfer, previous.NextOffset, SnapshotTransferStatus.Accepted);
                 return;
             }
 
-            // A leader that offers anew has given up the old transfer. What arrived stays on disk, and the new one resumes there.
+            // A new offer means that the leader has abandoned the old transfer. The received bytes stay on disk, and the new transfer resumes after them.
             previous.Cancel();
         }
 
@@ -93,13 +94,13 @@ public sealed partial class BucketSilo
                 return false;
             }
 
-            // What does not fit is a copy, or shows a gap: the answer tells the sender where to go on.
+            // A chunk at another offset is a duplicate or follows a gap. The progress message tells the sender where to continue.
             await receiver.TryWriteAsync(chunk.Offset, chunk.Data, CancellationToken.None);
             reception.NextOffset = receiver.NextOffset;
             Messenger.TrySendProgress(reception.From, host.Bucket, reception.Transfer, receiver.NextOffset, SnapshotTransferStatus.Accepted);
         }
 
-        // Not always the announced one: a newer snapshot may have become durable meanwhile. Index and state must be those of the same one.
+        // This may be newer than the announced snapshot. Take the index and the state from the same one.
         var snapshot = await receiver.CommitAsync();
         var state = await BucketHost.LoadAsync(Storage.Snapshots, snapshot);
         host.Post(new HostInput.Received(reception.Offer.ToMessage(snapshot.Metadata, snapshot.Metadata.Index.Value), snapshot, state));

@@ -5,16 +5,16 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>Snapshots on their way to other datacenters: offered, sent in chunks within a window, resumed where the receiver says.</content>
+/// <content>Sends snapshots to other datacenters: offers each one, sends its chunks within a window, and resumes at the receiver's offset.</content>
 public sealed partial class BucketSilo
 {
-    // Bytes of one snapshot that may be under way: enough for a long, fat link, and little beside what the bulk connection queues anyway.
+    // The bytes of one snapshot that may be in flight. This fills a link with a high bandwidth-delay product, and is small next to the bulk queue.
     private const long SendWindowBytes = 16 * ISnapshotReceiver.MaxChunkBytes;
 
-    // Snapshots on their way to one datacenter; others wait in line. Each has a file open, and is read as a whole before its first byte leaves.
+    // The limit of concurrent transfers to one datacenter. Each holds a file open and reads all of it before sending the first byte.
     private const int MaxSendingsPerPeer = 8;
 
-    // A receiver that says nothing for this long is given up; what it has it keeps, so that the next transfer resumes.
+    // A transfer is abandoned if the receiver is silent for this long. The receiver keeps its bytes, so the next transfer resumes.
     private static readonly TimeSpan TransferSilence = TimeSpan.FromSeconds(10);
 
     // What was not acknowledged for this long is sent again.
@@ -24,7 +24,7 @@ public sealed partial class BucketSilo
     private readonly ConcurrentDictionary<DatacenterId, SemaphoreSlim> _sendingLines = new();
     private ulong _lastTransfer;
 
-    // When the chunks sent so far are within the rate. Guarded by _gate.
+    // The time at which the chunks sent so far are within the rate limit. Guarded by _gate.
     private MonotonicTime _copiesPaidAt;
 
     /// <summary>Starts to send a leader's snapshot. One transfer per bucket and receiver runs at a time.</summary>
@@ -35,7 +35,7 @@ public sealed partial class BucketSilo
         var path = new SnapshotPath(host.Bucket, peer);
         if (host.Sendable is null || !_sendings.TryAdd(path, sending))
         {
-            // The core learns that nothing was sent, and asks again when the member is next heard of.
+            // Report the failure to the Raft core, which retries when it next hears from the member.
             host.Post(new HostInput.Sent(message.To, message.Term, IsDelivered: false));
             return;
         }
@@ -46,7 +46,7 @@ public sealed partial class BucketSilo
             var line = _sendingLines.GetOrAdd(peer, static _ => new SemaphoreSlim(MaxSendingsPerPeer));
             await line.WaitAsync();
 
-            // The newest one by now: storage has deleted those before it.
+            // Read this after the wait, because storage deletes older snapshots.
             var snapshot = host.Sendable;
             try
             {
@@ -73,7 +73,7 @@ public sealed partial class BucketSilo
             return sending.Read().IsDelivered;
         }
 
-        // Not earlier: reading all of it is slow, and peers that do not want it should cost nothing.
+        // Open it only after the offer is accepted, because opening reads the whole snapshot.
         await using var reader = await Storage.Snapshots.OpenAsync(snapshot, CancellationToken.None);
         sending.Expect(Now);
         var chunk = new byte[ISnapshotReceiver.MaxChunkBytes];
@@ -89,7 +89,7 @@ public sealed partial class BucketSilo
             var isOverdue = acknowledged == confirmed && Now - advancedAt > RepeatAfter;
             if (next < 0 || acknowledged < confirmed || acknowledged > next || isOverdue)
             {
-                // The receiver's answer to the offer, or one that does not fit what was sent, or none for too long: go on where it stands.
+                // Continue from the receiver's offset after its response to the offer, after an unexpected offset, and after a timeout.
                 next = acknowledged;
                 advancedAt = Now;
             }
@@ -105,7 +105,7 @@ public sealed partial class BucketSilo
             var length = await reader.ReadStoredAsync(next, chunk, CancellationToken.None);
             if (ReserveRate(length) is { Ticks: > 0 } pause)
             {
-                // The pause is not the receiver's silence.
+                // The pause does not count towards the receiver's timeout.
                 var silence = sending.SilenceAt(Now);
                 sending.ExpectNothing();
                 await Task.WhenAny(Task.Delay(pause, _environment.Time, Stopping));
@@ -125,7 +125,9 @@ public sealed partial class BucketSilo
         }
     }
 
-    /// <summary>How long a chunk has to wait for its turn. It waits here and not in the link, where large requests of callers would wait behind it.</summary>
+    /// <summary>
+    /// Returns how long a chunk must wait for the rate limit. It waits here, because in the link's queue it would delay large client requests.
+    /// </summary>
     private TimeSpan ReserveRate(int bytes)
     {
         if (Options.CopyBytesPerSecond is not { } rate)
@@ -165,7 +167,7 @@ public sealed partial class BucketSilo
         }
     }
 
-    /// <summary>Called with each tick: gives up transfers that nobody answers, and lets the others look whether the link has room.</summary>
+    /// <summary>Called with each tick. Abandons the transfers that have timed out, and lets the others retry a full link.</summary>
     private void ExpireTransfers()
     {
         foreach (var (path, sending) in _sendings)
@@ -202,6 +204,6 @@ public sealed partial class BucketSilo
         }
     }
 
-    /// <summary>What one transfer is known by.</summary>
+    /// <summary>The key of a transfer.</summary>
     private readonly record struct SnapshotPath(BucketId Bucket, DatacenterId Peer);
 }

@@ -4,7 +4,7 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>Snapshots of the buckets of this process, on their way to its disk.</content>
+/// <content>Saves the snapshots of this process's buckets.</content>
 public sealed partial class BucketSilo
 {
     private readonly Queue<(BucketHost Host, WriterEpoch Writer, SnapshotOrder Order)> _snapshotOrders = new();
@@ -28,7 +28,8 @@ public sealed partial class BucketSilo
         {
             for ((BucketHost Host, WriterEpoch Writer, SnapshotOrder Order)? next = (host, writer, order); next is { } each; next = NextSnapshotOrder())
             {
-                each.Host.Post(new HostInput.Snapshotted(each.Writer, each.Order.Metadata, await TrySaveAsync(each.Host.Bucket, each.Order), each.Order.View.IsHollow));
+                each.Host.Post(
+                    new HostInput.Snapshotted(each.Writer, each.Order.Metadata, await TrySaveAsync(each.Host.Bucket, each.Order), each.Order.View.IsHollow));
             }
         });
     }
@@ -52,7 +53,8 @@ public sealed partial class BucketSilo
     {
         try
         {
-            await using var writer = await Storage.Snapshots.CreateAsync(bucket, order.View.Revision, order.Metadata, order.ExpectedBytes, CancellationToken.None);
+            await using var writer = await Storage.Snapshots.CreateAsync(
+                bucket, order.View.Revision, order.Metadata, order.ExpectedBytes, CancellationToken.None);
             var encoder = new StateEncoder(order.View);
             var buffer = new byte[StorageOptions.SnapshotBlockBytes];
             while (!encoder.IsCompleted)
@@ -65,7 +67,7 @@ public sealed partial class BucketSilo
         }
         catch (StoreException reason) when (reason.Code == ErrorCode.DiskFull)
         {
-            // The shortage itself was told. The bucket orders another one soon.
+            // The lack of space is already logged. The bucket orders another snapshot soon.
             LogNoRoomForSnapshot(bucket, reason.Message);
             return null;
         }

@@ -2,13 +2,13 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>Room on the disk: whether there is some is looked at, said, and made.</content>
+/// <content>Monitors, reports and reclaims disk space.</content>
 public sealed partial class BucketSilo
 {
     private static readonly TimeSpan SpaceCheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReclaimInterval = TimeSpan.FromSeconds(5);
 
-    // Buckets that sleep on disk and are brought into memory at a time, because a snapshot of theirs may give room back.
+    // The number of unloaded buckets that are woken in one round, because a new snapshot of theirs may free disk space.
     private const int MaxReclaimed = 4;
 
     private readonly Queue<BucketId> _toReclaim = new();
@@ -16,7 +16,10 @@ public sealed partial class BucketSilo
     private MonotonicTime _nextReclaim;
     private bool _isSpaceShort;
 
-    /// <summary>What this process lacks for writes, in words; null while it lacks nothing. It serves all the same: other datacenters take the writes where they can.</summary>
+    /// <summary>
+    /// Describes the resource that this process lacks for writes; null if there is none. It still serves requests, and other datacenters take the writes if
+    /// they can.
+    /// </summary>
     public string? Shortage => _storage?.Shortage;
 
     /// <summary>Called with each tick.</summary>
@@ -27,7 +30,7 @@ public sealed partial class BucketSilo
             return;
         }
 
-        // The log measures while it writes. Somebody else may fill the disk, or clear it, while nothing is written.
+        // The log measures free space only when it writes, but other programs can fill or free the disk at any time.
         _nextSpaceCheck = Now + SpaceCheckInterval;
         RunInBackground(async () => await storage.CheckSpaceAsync());
         var shortage = storage.Shortage;
@@ -65,7 +68,7 @@ public sealed partial class BucketSilo
         }
     }
 
-    /// <summary>Has buckets look whether a snapshot would give room back: those in memory, and a few of those that are not.</summary>
+    /// <summary>Lets all loaded buckets, and a few unloaded ones, check whether a snapshot would free disk space.</summary>
     private void Reclaim()
     {
         PostToActive(new HostInput.Capacity());

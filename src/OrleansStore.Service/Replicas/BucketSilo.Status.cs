@@ -7,10 +7,10 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>What is known here, answered from memory: asking wakes nothing.</content>
+/// <content>Answers status queries from memory, without waking any bucket.</content>
 public sealed partial class BucketSilo : IStoreStatusSource
 {
-    // What storage held when it was opened, for buckets that have slept ever since.
+    // The stored state at startup, for buckets that have not been loaded since.
     private readonly Dictionary<BucketId, BucketSummary> _stored = [];
 
     /// <inheritdoc/>
@@ -22,16 +22,22 @@ public sealed partial class BucketSilo : IStoreStatusSource
     /// <inheritdoc/>
     public ValueTask<Func<BucketId, LocalReplicaStatus?>> FindReplicasAsync() => new(FindReplica);
 
-    /// <summary>What this process knows of the datacenter's replicas, in the order of their buckets: for others that share its storage. Of those that are elsewhere it knows what it saw last.</summary>
+    /// <summary>
+    /// Lists this process's view of the datacenter's replicas in bucket order, for the other silos that share its storage. A replica in another process is
+    /// listed as it was last seen here.
+    /// </summary>
     public IEnumerable<SeenReplica> ListReplicas()
     {
         var stored = ListStoredCommits();
         var placement = Placement;
         return (placement.HasChanged ? ListOwnBuckets().Union(stored.Keys).Union(ListCountedOn()).Order() : ListOwnBuckets()).Select(
-            bucket => new SeenReplica(bucket, Gate.IsHere(bucket), HasComeOver(bucket, stored), Recall(bucket)) { Voters = placement.HasChanged ? VotersOf(bucket, stored) : 0 });
+            bucket => new SeenReplica(bucket, Gate.IsHere(bucket), HasComeOver(bucket, stored), Recall(bucket))
+            {
+                Voters = placement.HasChanged ? VotersOf(bucket, stored) : 0
+            });
     }
 
-    /// <summary>What is known of the replica of a bucket in this process; null where there is none, or another process may have it in memory.</summary>
+    /// <summary>The status of a bucket's replica in this process; null if there is no replica, or another process may host it.</summary>
     private LocalReplicaStatus? FindReplica(BucketId bucket) => Placement.IsHeldBy(bucket, Local) && Gate.IsHere(bucket) ? Recall(bucket) : null;
 
     private LocalReplicaStatus Recall(BucketId bucket)
@@ -52,10 +58,17 @@ public sealed partial class BucketSilo : IStoreStatusSource
             host.State == HostState.Failed ? "failed" : isAwake ? Describe(status) : "hibernated");
     }
 
-    /// <summary>Counts the local replicas by state, those of buckets that were never used among the sleeping ones.</summary>
+    /// <summary>Counts the local replicas by state. Buckets that were never used count as hibernated.</summary>
     private Dictionary<string, int> CountReplicas()
     {
-        var counts = new Dictionary<string, int>(StringComparer.Ordinal) { ["leader"] = 0, ["follower"] = 0, ["candidate"] = 0, ["hibernated"] = 0, ["failed"] = 0 };
+        var counts = new Dictionary<string, int>(StringComparer.Ordinal)
+        {
+            ["leader"] = 0,
+            ["follower"] = 0,
+            ["candidate"] = 0,
+            ["hibernated"] = 0,
+            ["failed"] = 0
+        };
         foreach (var bucket in Placement.AllBuckets)
         {
             if (FindReplica(bucket) is { } replica)

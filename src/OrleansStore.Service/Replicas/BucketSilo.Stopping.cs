@@ -2,10 +2,10 @@ using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>Whether the others can do without this datacenter.</content>
+/// <content>Decides whether this datacenter can be stopped safely.</content>
 public sealed partial class BucketSilo
 {
-    // Followers learn what is committed with the next heartbeat: until then they seem to lack it.
+    // Followers learn the commit index with the next heartbeat, and seem to be behind until then.
     private static readonly TimeSpan LagPatience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LagInterval = TimeSpan.FromMilliseconds(100);
 
@@ -13,7 +13,7 @@ public sealed partial class BucketSilo
     private volatile bool _isLeaving;
 
     /// <inheritdoc cref="IStoreService.PrepareToStop"/>
-    /// <remarks>Not where other silos stay: then the datacenter does.</remarks>
+    /// <remarks>Has no effect in a datacenter of several silos, which keeps running without this one.</remarks>
     public void PrepareToStop() => _isLeaving = !Gate.IsShared;
 
     /// <inheritdoc/>
@@ -26,7 +26,7 @@ public sealed partial class BucketSilo
 
         lock (_positionGate)
         {
-            // All who ask at the same time wait for one look.
+            // Concurrent callers share one check.
             return new(_advice is { IsCompleted: false } advice ? advice : _advice = FindAdviceAsync());
         }
     }
@@ -48,7 +48,8 @@ public sealed partial class BucketSilo
         var placement = Placement;
         var decider = new StopDecider(placement, Local);
 
-        // Callers in a tight loop are refused by what was found a moment ago. A yes is found out now: another datacenter may have begun to stop since.
+        // A refusal may use recent positions, which limits the cost of tight polling. An approval needs fresh ones, because another datacenter may have begun
+        // to stop.
         var isNew = false;
         var others = await AskPositionsAsync(new MonotonicTime(Now.Ticks - ComparisonInterval.Ticks));
         var own = await ListPositionsAsync();
@@ -67,7 +68,8 @@ public sealed partial class BucketSilo
                 continue;
             }
 
-            if (advice.IsSafe || Now >= end || !advice.Obstacles.Any(static obstacle => obstacle.Code is StopObstacle.Behind or StopObstacle.Unknown or StopObstacle.OtherTopology))
+            if (advice.IsSafe || Now >= end
+                || !advice.Obstacles.Any(static obstacle => obstacle.Code is StopObstacle.Behind or StopObstacle.Unknown or StopObstacle.OtherTopology))
             {
                 return advice;
             }
@@ -77,7 +79,7 @@ public sealed partial class BucketSilo
             (others, isNew) = (await AskPositionsAsync(Now), true);
             if (others.Any(other => other.Value.Report is not null && !answered.Contains(other.Key)))
             {
-                // Only now is it known what this one has seen committed.
+                // A datacenter has responded for the first time, so include its commit indexes.
                 committed = StopDecider.FindCommitted(own, others);
             }
         }

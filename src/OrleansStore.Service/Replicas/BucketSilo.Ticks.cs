@@ -1,17 +1,19 @@
 namespace OrleansStore.Service.Replicas;
 
-/// <content>The passage of time: one timer for all buckets.</content>
+/// <content>Drives all buckets from one timer.</content>
 public sealed partial class BucketSilo
 {
     private readonly Queue<BucketHost> _waitingForActivation = new();
     private int _activating;
 
-    // The snapshots of the buckets that are being brought into memory. Guarded by _gate.
+    // The total snapshot size of the buckets that are being loaded. Guarded by _gate.
     private long _activatingBytes;
     private int _isTicking;
     private string? _clockComplaint;
 
-    /// <summary>Brings a bucket into memory when its turn comes: a storm of wake-ups must not load everything at once (invariant "everything is bounded").</summary>
+    /// <summary>
+    /// Brings a bucket into memory when its turn comes: a storm of wake-ups must not load everything at once (invariant "everything is bounded").
+    /// </summary>
     internal void Activate(BucketHost host)
     {
         lock (_gate)
@@ -22,7 +24,7 @@ public sealed partial class BucketSilo
         ActivateWaiting();
     }
 
-    /// <summary>Begins to bring in those that wait, in order, as long as there is room for the next one.</summary>
+    /// <summary>Starts to load the waiting buckets in order, as long as the limits allow.</summary>
     private void ActivateWaiting()
     {
         while (TakeNextToActivate() is { } next)
@@ -99,7 +101,7 @@ public sealed partial class BucketSilo
             }
             catch (Exception reason)
             {
-                // The edge of a driver task. The next tick goes on: without ticks no bucket would notice anything any more.
+                // Log the error and keep ticking, because all timeouts of the buckets depend on ticks.
                 LogBackgroundFailed(reason);
             }
             finally
@@ -113,7 +115,7 @@ public sealed partial class BucketSilo
     {
         if (_isTickedStale)
         {
-            // 1. The mark is taken off. 2. The hosts are read. A host that is added or removed in between sets it again.
+            // Clear the flag before reading the hosts. A host that is added or removed in between sets it again.
             _isTickedStale = false;
             _ticked = [.. _active.Values];
         }
@@ -129,7 +131,7 @@ public sealed partial class BucketSilo
 
     private void CheckClock()
     {
-        // Ticks call this, and links that come up: the later look must win.
+        // Both ticks and link changes call this. The lock ensures that the later measurement wins.
         lock (_gate)
         {
             var complaint = _environment.Links.OwnClock;

@@ -1,10 +1,10 @@
 namespace OrleansStore.Service.Replicas;
 
-/// <content>Buckets that are woken because of something that is due, was missed, or has changed: no caller waits for them.</content>
+/// <content>Wakes buckets in the background for due work, missed writes and topology changes.</content>
 public sealed partial class BucketSilo
 {
-    // Thousands of elections at a time end no sooner than one after the other. They only keep the processors from the links meanwhile, which break, and all votes under way are lost. So new ones
-    // begin as others end; buckets whose leader is up to another datacenter cost less, and are woken meanwhile.
+    // Thousands of concurrent elections finish no sooner than sequential ones. They starve the links of processor time, so the links break and the votes in
+    // flight are lost. New elections therefore start as others end. Buckets that another datacenter should lead are cheaper, and are woken meanwhile.
     private const int MaxWakesPerTick = 128;
     private const int MaxCampaigns = 64;
     private static readonly TimeSpan CampaignPatience = TimeSpan.FromSeconds(1);
@@ -13,16 +13,16 @@ public sealed partial class BucketSilo
     private readonly SortedSet<(WallTime At, BucketId Bucket)> _due = [];
     private readonly Dictionary<BucketId, WallTime> _dueAt = [];
 
-    // Buckets that could not be woken, and when to try again: by the clock that nobody sets back. Guarded by _gate.
+    // Buckets that could not be woken, with their retry times on the monotonic clock. Guarded by _gate.
     private readonly Dictionary<BucketId, MonotonicTime> _repeatAt = [];
 
-    // Buckets to be woken for which no caller waits, in order; those that were woken to campaign and have no leader yet; and how many more may be woken before the next tick. Guarded by _gate.
+    // The queue of background wake-ups, the woken buckets that still campaign, and the wake-ups left for this tick. Guarded by _gate.
     private readonly Queue<BucketId> _toWake = [];
     private readonly HashSet<BucketId> _isToWake = [];
     private readonly List<(BucketId Bucket, MonotonicTime Since)> _campaigning = [];
     private int _wakesLeft = MaxWakesPerTick;
 
-    /// <summary>Wakes a bucket once more, soon: storage could not be reached when its time had come.</summary>
+    /// <summary>Schedules another wake-up soon, because storage was unreachable when the bucket was due.</summary>
     internal void WakeLater(BucketHost host)
     {
         lock (_gate)
@@ -50,7 +50,7 @@ public sealed partial class BucketSilo
         }
     }
 
-    /// <summary>Called with each tick: wakes those whose time has come, and as many of those that wait as a tick may.</summary>
+    /// <summary>Called with each tick. Wakes due and queued buckets, up to the limit for one tick.</summary>
     private void WakeWaiting()
     {
         lock (_gate)
@@ -67,7 +67,7 @@ public sealed partial class BucketSilo
         BeginToWakeWaiting();
     }
 
-    /// <summary>Wakes a bucket for which no caller waits: at once, unless so many were woken since the last tick that others wait, too.</summary>
+    /// <summary>Wakes a bucket in the background: immediately, or later if the limit for this tick is reached.</summary>
     private void WakeInTurn(BucketId bucket)
     {
         lock (_gate)

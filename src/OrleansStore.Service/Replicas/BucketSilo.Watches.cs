@@ -7,13 +7,13 @@ using OrleansStore.Service.Watches;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>What watches read: the history of the replicas here, or of the nearest where this datacenter has none.</content>
+/// <content>Gives watches the history of the local replicas, or of a remote replica if this datacenter has none.</content>
 public sealed partial class BucketSilo : IWatchedBuckets
 {
     private static readonly TimeSpan FollowerCheckInterval = TimeSpan.FromSeconds(1);
     private static readonly ClaimsPrincipal Nobody = new();
 
-    // Buckets of which somebody waits for changes.
+    // Buckets with history requests that wait for changes.
     private readonly ConcurrentDictionary<BucketId, BucketHost> _followed = new();
     private readonly WatchHub _watches;
     private MonotonicTime _nextFollowerCheck;
@@ -58,7 +58,7 @@ public sealed partial class BucketSilo : IWatchedBuckets
             throw new StoreException(ErrorCode.Unavailable, "The storage of this datacenter is not open yet.", isTransient: true);
         }
 
-        // What a datacenter answers may have been found out a moment ago.
+        // A datacenter may respond with slightly older, cached positions.
         var asked = new MonotonicTime(Now.Ticks - OwnPositionsAge.Ticks);
         var others = await AskPositionsAsync(Now);
         return new LogEnds(asked, Placement, Local, await ListPositionsAsync(), others);
@@ -84,7 +84,7 @@ public sealed partial class BucketSilo : IWatchedBuckets
         }
     }
 
-    /// <summary>The datacenter whose replica is read; null where none can be.</summary>
+    /// <summary>The datacenter whose replica is read; null if none is available.</summary>
     private DatacenterId? SourceOf(BucketId bucket)
     {
         var holders = _voters.TryGetValue(bucket, out var voters) ? voters : Placement.DatacentersOf(bucket);

@@ -11,27 +11,27 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>All buckets of one process: it brings them into memory when they are wanted, ticks those that are awake, and connects them with storage, links and callers.</summary>
-/// <remarks>Knows no engine: everything outside comes through <see cref="SiloEnvironment"/>. Safe for concurrent use.</remarks>
+/// <summary>Runs all buckets of one process. It loads them on demand, ticks the loaded ones, and connects them to storage, links and callers.</summary>
+/// <remarks>The silo is independent of the engine: all its dependencies come through <see cref="SiloEnvironment"/>. Safe for concurrent use.</remarks>
 public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, IAsyncDisposable
 {
     private static readonly TimeSpan MaxRestWhereShared = TimeSpan.FromMinutes(1);
 
 
-    // Its placement is replaced when the topology changes, and nothing else of it.
+    // Replaced when the topology changes. Only its placement differs.
     private volatile SiloEnvironment _environment;
     private readonly ConcurrentDictionary<BucketId, BucketHost> _hosts = new();
 
     // Hosts whose replica is in memory: they get ticks.
     private readonly ConcurrentDictionary<BucketId, BucketHost> _active = new();
 
-    // The same, for the pass of every tick: a dictionary that once was large stays slow to walk.
+    // A copy of _active for the tick loop. A dictionary that was once large stays slow to enumerate.
     private BucketHost[] _ticked = [];
     private volatile bool _isTickedStale;
     private readonly ConcurrentDictionary<Task, bool> _background = new();
     private readonly Lock _gate = new();
 
-    // Buckets that payloads of the links, and completions of the log, have called to a turn.
+    // The buckets that need a turn for received payloads, and for log completions.
     private readonly TurnGroup _received;
     private readonly TurnGroup _completed;
     private IReplicaStorage? _storage;
@@ -43,8 +43,8 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
 
     /// <summary>Creates a silo that does not serve yet.</summary>
     /// <param name="environment">The ports.</param>
-    /// <param name="options">How buckets behave.</param>
-    /// <exception cref="ArgumentException">The options contradict themselves; the message holds all mistakes.</exception>
+    /// <param name="options">The bucket options.</param>
+    /// <exception cref="ArgumentException">The options are invalid. The message lists all errors.</exception>
     public BucketSilo(SiloEnvironment environment, SiloOptions options)
     {
         ArgumentNullException.ThrowIfNull(environment);
@@ -59,7 +59,7 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
         _logger = environment.Logger;
         Options = options;
 
-        // Not from 1: a peer may still hold transfers and calls of a process that ran here before, and answer them to this one.
+        // Start at a random id, because a peer may still respond to transfers and calls of a previous process.
         var start = environment.Random.NextUInt64();
         _lastTransfer = start >> 1;
         var firstCall = new SplitMix64(start).NextUInt64();
@@ -81,8 +81,10 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
         _clusterView = ClusterView.Refresh(null, environment, MayLead, refusesWritesWith: null, DatacenterCondition.None, MemoryState.Ample);
     }
 
-    /// <summary>Raised when a replica lacks entries that it had acknowledged to its leader: the data of its datacenter, this one or another, were put back to an earlier time. From any thread; handlers
-    /// neither block nor throw.</summary>
+    /// <summary>
+    /// Raised when a replica lacks entries that it had acknowledged, which means that the data of its datacenter (this one or another) was restored to an
+    /// earlier time. Raised on any thread; handlers must not block or throw.
+    /// </summary>
     public event Action<ReplicaId>? MemberForgot;
 
     /// <inheritdoc/>
@@ -94,18 +96,20 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
     /// <inheritdoc/>
     public WallTime Wall => new(_environment.Time.GetUtcNow().ToUnixTimeMilliseconds());
 
-    /// <summary>How buckets behave.</summary>
+    /// <summary>The bucket options.</summary>
     public SiloOptions Options { get; }
 
     /// <summary>Whether this datacenter may lead: its clock agrees with the others' and it is not being stopped.</summary>
     public bool MayLead { get; private set; } = true;
 
-    /// <summary>Ends what waits for storage when the silo does.</summary>
+    /// <summary>Cancels storage operations when the silo is disposed of.</summary>
     internal CancellationToken Stopping => _stopping.Token;
 
     internal ushort SupportedLevel => _environment.SupportedLevel;
 
-    /// <summary>Where buckets are to be, as far as is known here. Where they are, the logs of their groups say. Replaced by <see cref="ChangeTopology"/>: who looks twice may see two.</summary>
+    /// <summary>
+    /// The target placement of the buckets; their logs define the actual members. <see cref="ChangeTopology"/> replaces it, so two reads may differ.
+    /// </summary>
     internal PlacementMap Placement => _environment.Placement;
 
     internal IMemberDirectory Members => _environment.Members;
@@ -123,7 +127,7 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
     /// <summary>The state of the datacenters as of the last refresh.</summary>
     internal ClusterView ClusterView => _clusterView;
 
-    /// <summary>What this process lacks.</summary>
+    /// <summary>The resources that this process lacks.</summary>
     private DatacenterCondition Condition =>
         (_storage is { Space: not DiskSpaceState.Ample } ? DatacenterCondition.DiskFull : DatacenterCondition.None)
         | (Memory.State >= MemoryState.Full ? DatacenterCondition.MemoryFull : DatacenterCondition.None);
@@ -151,7 +155,7 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
 
         if (Placement.Topology.Datacenters.Any(datacenter => WasReplaced(datacenter.Id)))
         {
-            // The process that woke the buckets for it may have ended before they added it.
+            // The previous process may have stopped before all groups had added the new incarnation.
             OnMembersChanged();
         }
 
@@ -165,7 +169,7 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
     /// <inheritdoc/>
     public bool HasRoom(DatacenterId datacenter) => _clusterView.ConditionOf(datacenter) == DatacenterCondition.None;
 
-    /// <summary>What the local replica of a bucket knows; null where none was in memory since the start.</summary>
+    /// <summary>The status of a bucket's local replica; null if it has not been loaded since the start.</summary>
     public ReplicaStatus? StatusOf(BucketId bucket) => _hosts.TryGetValue(bucket, out var host) ? host.LastStatus : null;
 
     /// <summary>Why the local replica of a bucket has stopped; null while it works.</summary>
@@ -174,16 +178,19 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
     /// <summary>Whether the local replica of a bucket is in memory.</summary>
     public bool IsActive(BucketId bucket) => _active.ContainsKey(bucket);
 
-    /// <summary>Whether the local replica of a bucket is at work. One that sleeps may still be in memory.</summary>
+    /// <summary>Whether the local replica of a bucket is awake. A hibernating replica may still be in memory.</summary>
     public bool IsAwake(BucketId bucket) => _active.TryGetValue(bucket, out var host) && host.IsAwake;
 
-    /// <summary>Completes when storage has failed for good, with the reason: no bucket of this process works any more, and only a new process can.</summary>
+    /// <summary>Completes with the reason when storage has failed permanently. All buckets of this process then stop until it is restarted.</summary>
     public Task<StoreException> Failed => _failed.Task;
 
-    /// <summary>What the local replicas are doing.</summary>
+    /// <summary>The numbers of loaded and awake local replicas.</summary>
     public BucketActivity Activity => new(_active.Count, _active.Count(static each => each.Value.IsAwake));
 
-    /// <summary>How long a bucket that sleeps stays in memory. Where several silos share the datacenter not for long: it moves, as to a silo that was added, only while it is not.</summary>
+    /// <summary>
+    /// How long a hibernating bucket stays in memory. The time is short with several silos, because a bucket can move to another silo only while it is
+    /// unloaded.
+    /// </summary>
     internal TimeSpan UnloadAfter => Gate.IsShared && Options.UnloadAfter > MaxRestWhereShared ? MaxRestWhereShared : Options.UnloadAfter;
 
     /// <inheritdoc/>
@@ -240,14 +247,15 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
         lock (_gate)
         {
             var last = _clusterView;
-            _clusterView = ClusterView.Refresh(last, _environment, MayLead, RefusesWritesWith, condition, Memory.State, _storage?.Space ?? DiskSpaceState.Ample);
+            _clusterView = ClusterView.Refresh(
+                last, _environment, MayLead, RefusesWritesWith, condition, Memory.State, _storage?.Space ?? DiskSpaceState.Ample);
             isJoinerBack = !ReferenceEquals(last, _clusterView) && Placement.Topology.Datacenters.Any(
                 datacenter => Members.IsJoining(datacenter.Id) && _clusterView.IsReachable(datacenter.Id) && !last.IsReachable(datacenter.Id));
         }
 
         if (isJoinerBack)
         {
-            // Groups fall asleep without a member that cannot be reached, and one that joins has no say yet that could wake them.
+            // Groups hibernate without an unreachable member, and a joining member cannot wake them itself.
             WakeForMembers();
         }
     }
@@ -280,7 +288,7 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
     /// <summary>Starts work that may block for long. It is kept until it ends, and stopping waits for it.</summary>
     internal void RunInBackground(Func<Task> work) => RunOn(_environment.BackgroundScheduler, work);
 
-    /// <summary>Starts work that waits for others and blocks nobody, where it is not behind work that does. It is kept like that.</summary>
+    /// <summary>Starts non-blocking work on the turn scheduler, so that it does not queue behind blocking work. Stopping waits for it too.</summary>
     private void RunInTurns(Func<Task> work) => RunOn(_environment.Scheduler, work);
 
     private void RunOn(TaskScheduler scheduler, Func<Task> work)
@@ -298,7 +306,7 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
             }
             catch (Exception reason)
             {
-                // The edge of a driver task. Works that can tell somebody catch what concerns them; this is the rest.
+                // Background tasks handle the errors that they can report to a caller. Log all others.
                 LogBackgroundFailed(reason);
             }
         }
@@ -344,7 +352,7 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
         return MayHold(bucket) ? Add(bucket) : null;
     }
 
-    /// <summary>The same for what a leader sends: it may have taken this datacenter in under a topology that is not known here yet.</summary>
+    /// <summary>Returns the host for a message from a leader, which may have added this datacenter under a topology that is not known here yet.</summary>
     internal BucketHost? HostOfMember(BucketId bucket) => HostOf(bucket) ?? (IsBucket(bucket) ? Add(bucket) : null);
 
     private BucketHost? Add(BucketId bucket)
@@ -355,7 +363,7 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
             return host;
         }
 
-        // Its keyspace was deleted in between: either this look sees that, or whoever closes the buckets sees the host.
+        // The keyspace was deleted concurrently. Either this check sees the deletion, or CloseGone sees the host.
         _hosts.TryRemove(bucket, out _);
         return null;
     }

@@ -1,12 +1,13 @@
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>The ids of calls: whose they are, and a number.</summary>
+/// <summary>Builds call ids from a process tag and a call number.</summary>
 /// <remarks>
 /// <code>
 ///   63          32 31           0
-///   tag of process | number of call      the number starts again after 2^32 calls, when the one that had it is long over
+///   tag of process | number of call      the number wraps after 2^32 calls, long after the earlier call has ended
 /// </code>
-/// Numbers start anywhere, and so does the tag of a process that is alone: an answer to a call of a process that ran here before is not taken for that to a later call.
+/// The first number is random, and so is the tag of a process that is alone in its datacenter. A reply to a call of a previous process is
+/// therefore not mistaken for the reply to a new call.
 /// </remarks>
 public static class CallId
 {

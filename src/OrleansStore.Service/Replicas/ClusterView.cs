@@ -6,13 +6,17 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>The state of the datacenters as this process sees it: which ones it reaches, their incarnations, what they lack, and whether this one may lead and take writes.</summary>
+/// <summary>
+/// The state of the datacenters as this process sees it: which ones it reaches, their incarnations, what they lack, and whether this one may lead and take
+/// writes.
+/// </summary>
 /// <remarks>Immutable. The silo replaces it when something has changed, so a bucket detects "no change" by comparing references.</remarks>
 internal sealed class ClusterView
 {
     private readonly DatacenterView[] _datacenters;
 
-    private ClusterView(Epoch epoch, DatacenterView[] datacenters, bool isMemoryShort, bool mayLead, WriteStatus? refusesWritesWith, DiskSpaceState space, ushort featureFloor)
+    private ClusterView(
+        Epoch epoch, DatacenterView[] datacenters, bool isMemoryShort, bool mayLead, WriteStatus? refusesWritesWith, DiskSpaceState space, ushort featureFloor)
     {
         Epoch = epoch;
         FeatureFloor = featureFloor;
@@ -23,7 +27,7 @@ internal sealed class ClusterView
         RefusesWritesWith = refusesWritesWith;
     }
 
-    /// <summary>The topology: where buckets are to be may differ in the next one.</summary>
+    /// <summary>The topology epoch of this view.</summary>
     public Epoch Epoch { get; }
 
     /// <summary>Whether buckets that sleep are to leave memory at once.</summary>
@@ -35,23 +39,24 @@ internal sealed class ClusterView
     /// <summary>Whether the replicas here may lead.</summary>
     public bool MayLead { get; }
 
-    /// <summary>How much room storage has here.</summary>
+    /// <summary>The state of the local disk space.</summary>
     public DiskSpaceState Space { get; }
 
-    /// <summary>What writes are refused with; null while they are taken.</summary>
+    /// <summary>The status with which writes are refused; null if they are accepted.</summary>
     public WriteStatus? RefusesWritesWith { get; }
 
     /// <summary>Reads the present state.</summary>
     /// <param name="last">The last view; null for none.</param>
     /// <param name="environment">The links and members to read.</param>
     /// <param name="mayLead">Whether the replicas here may lead.</param>
-    /// <param name="refusesWritesWith">What writes are refused with.</param>
-    /// <param name="condition">What this process lacks.</param>
-    /// <param name="memory">How much memory it has left.</param>
-    /// <param name="space">How much room storage has here.</param>
+    /// <param name="refusesWritesWith">The status with which writes are refused.</param>
+    /// <param name="condition">The resources that this process lacks.</param>
+    /// <param name="memory">The memory pressure of this process.</param>
+    /// <param name="space">The state of the local disk space.</param>
     /// <returns><paramref name="last"/> itself if nothing is different.</returns>
     public static ClusterView Refresh(
-        ClusterView? last, SiloEnvironment environment, bool mayLead, WriteStatus? refusesWritesWith, DatacenterCondition condition, MemoryState memory, DiskSpaceState space = DiskSpaceState.Ample)
+        ClusterView? last, SiloEnvironment environment, bool mayLead, WriteStatus? refusesWritesWith, DatacenterCondition condition, MemoryState memory,
+        DiskSpaceState space = DiskSpaceState.Ample)
     {
         var (epoch, members) = (environment.Placement.Topology.Epoch, environment.Placement.Topology.Datacenters);
         var seen = new DatacenterView[members.Length];
@@ -65,21 +70,24 @@ internal sealed class ClusterView
 
         var isMemoryShort = memory >= MemoryState.Scarce || environment.IsMemoryShort();
         var floor = environment.Members.FeatureFloor;
-        var isSame = last is not null && last.Epoch == epoch && last.FeatureFloor == floor && last.IsMemoryShort == isMemoryShort && last.MayLead == mayLead && last.RefusesWritesWith == refusesWritesWith && last.Space == space && last._datacenters.AsSpan().SequenceEqual(seen);
+        var isSame = last is not null && last.Epoch == epoch && last.FeatureFloor == floor && last.IsMemoryShort == isMemoryShort && last.MayLead == mayLead
+            && last.RefusesWritesWith == refusesWritesWith && last.Space == space && last._datacenters.AsSpan().SequenceEqual(seen);
         return isSame ? last! : new ClusterView(epoch, seen, isMemoryShort, mayLead, refusesWritesWith, space, floor);
     }
 
     /// <summary>Whether a datacenter can be reached without the help of another; true for the local one.</summary>
     public bool IsReachable(DatacenterId datacenter) => Find(datacenter).IsReachable;
 
-    /// <summary>The incarnation of a datacenter; <see cref="ReplicaId.None"/> where it is not known.</summary>
+    /// <summary>The incarnation of a datacenter; <see cref="ReplicaId.None"/> if it is unknown.</summary>
     public ReplicaId Current(DatacenterId datacenter) => Find(datacenter).Current;
 
-    /// <summary>What a datacenter said last that it lacks; the local one, too.</summary>
+    /// <summary>The condition that a datacenter, including the local one, last reported.</summary>
     public DatacenterCondition ConditionOf(DatacenterId datacenter) => Find(datacenter).Condition;
 
-    /// <summary>Whose turn it is to campaign where a bucket has no leader: the first datacenter in ring order that can be reached and has room for writes; where none has room, the first that can be reached.
-    /// <see cref="DatacenterId.None"/> where none can be.</summary>
+    /// <summary>
+    /// The datacenter that should campaign first for a leaderless bucket: the first reachable one in ring order with free capacity, or else the first reachable
+    /// one. <see cref="DatacenterId.None"/> if none is reachable.
+    /// </summary>
     /// <param name="ring">The datacenters of the bucket, in ring order.</param>
     public DatacenterId FirstToLead(ReadOnlySpan<DatacenterId> ring)
     {
@@ -103,7 +111,10 @@ internal sealed class ClusterView
         return first;
     }
 
-    /// <summary>The members of a group that shall lead only where no other can: their datacenters lack something, and a voter that can be reached has everything. Empty where there is no such voter.</summary>
+    /// <summary>
+    /// The members that get a low election priority, because their datacenters lack resources. Empty unless a reachable voter with free capacity can lead
+    /// instead.
+    /// </summary>
     public IReadOnlyCollection<ReplicaId> FindSpared(GroupConfig config, StatelessMembers? stateless = null)
     {
         List<ReplicaId> spared = [];

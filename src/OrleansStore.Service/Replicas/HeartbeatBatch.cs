@@ -3,12 +3,14 @@ using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>Collects the heartbeats, or the answers, of the buckets that one pass over them sends, and sends those to one replica in one payload. Not safe for concurrent use.</summary>
+/// <summary>
+/// Collects the heartbeats or heartbeat responses of one pass over the buckets, and sends one payload to each replica. Not safe for concurrent use.
+/// </summary>
 internal sealed class HeartbeatBatch(PeerMessenger messenger)
 {
     private readonly List<Destination> _destinations = [];
 
-    /// <summary>Takes a message in.</summary>
+    /// <summary>Adds a message to the batch.</summary>
     /// <returns>False if it is of a type that is sent on its own.</returns>
     public bool TryAdd(BucketId bucket, in RaftMessage message)
     {
@@ -27,7 +29,7 @@ internal sealed class HeartbeatBatch(PeerMessenger messenger)
         return true;
     }
 
-    /// <summary>Sends what was collected. A heartbeat that finds no room is lost, as on the way.</summary>
+    /// <summary>Sends the collected heartbeats. They are dropped if the link's queue is full.</summary>
     public void Send()
     {
         foreach (var destination in _destinations)

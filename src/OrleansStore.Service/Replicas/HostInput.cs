@@ -7,13 +7,13 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>Something that waits in the mailbox of a bucket.</summary>
+/// <summary>An item in the mailbox of a bucket.</summary>
 internal abstract record HostInput
 {
     /// <summary>Whether it wakes a bucket that is not in memory. Ticks, link changes and late completions do not.</summary>
     public virtual bool Wakes => false;
 
-    /// <param name="Content">What is asked.</param>
+    /// <param name="Content">The request.</param>
     /// <param name="QueuedAt">When it came into the mailbox.</param>
     /// <param name="Reply">Takes the answer.</param>
     public sealed record Request(BucketRequest Content, MonotonicTime QueuedAt, Action<BucketReply> Reply) : HostInput
@@ -39,16 +39,16 @@ internal abstract record HostInput
         public override bool Wakes => true;
     }
 
-    /// <summary>The bucket has moved away: the replica gives its room back.</summary>
+    /// <summary>The bucket has moved away, so the replica frees its space.</summary>
     public sealed record Vacate(LogIndex Commit) : HostInput
     {
         public override bool Wakes => true;
     }
 
-    /// <summary>The process is about to stop: somebody else shall lead.</summary>
+    /// <summary>The process is about to stop, so the replica hands over leadership.</summary>
     public sealed record Resign : HostInput;
 
-    /// <summary>The bucket shall not be in the memory of this process any more, whatever it does.</summary>
+    /// <summary>Unloads the bucket in any state.</summary>
     public sealed record Leave(TaskCompletionSource Done) : HostInput;
 
     public sealed record Tick : HostInput
@@ -56,7 +56,7 @@ internal abstract record HostInput
         public static readonly Tick Instance = new();
     }
 
-    /// <summary>The time of some who wait for changes is up.</summary>
+    /// <summary>Some waiting history requests have reached their deadline.</summary>
     public sealed record FollowersDue : HostInput;
 
     public sealed record Completed(AppendCompletion Completion) : HostInput;
@@ -69,7 +69,7 @@ internal abstract record HostInput
 
     public sealed record Sent(ReplicaId Peer, Term Term, bool IsDelivered, LogIndex Index = default) : HostInput;
 
-    /// <summary>A delivery of errands has ended.</summary>
+    /// <summary>A delivery of outbox messages has ended.</summary>
     public sealed record Delivered(BucketId Target, ErrandMark? Performed) : HostInput;
 
     public sealed record PeerLost(DatacenterId Datacenter) : HostInput;

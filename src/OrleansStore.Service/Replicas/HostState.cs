@@ -1,6 +1,6 @@
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>Where a bucket stands between storage and memory.</summary>
+/// <summary>The activation state of a bucket.</summary>
 internal enum HostState
 {
     /// <summary>Not in memory: it costs nothing.</summary>
@@ -12,6 +12,6 @@ internal enum HostState
     /// <summary>In memory.</summary>
     Active = 3,
 
-    /// <summary>It met damage or a bug: it neither votes nor serves until the process is restarted.</summary>
+    /// <summary>Stopped by corruption or a bug. It neither votes nor serves until the process is restarted.</summary>
     Failed = 4,
 }

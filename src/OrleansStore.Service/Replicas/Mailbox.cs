@@ -2,13 +2,17 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>What waits for one bucket: many writers, one reader at a time. Costs next to nothing while it is empty, which for most buckets is always.</summary>
+/// <summary>
+/// The input queue of one bucket, with many writers and one reader at a time. It uses almost no memory while empty, as it is for most buckets.
+/// </summary>
 internal sealed class Mailbox
 {
     private readonly Lock _gate = new();
     private Queue<HostInput>? _inputs;
 
-    /// <summary>Whether nothing waits. What another thread has added before is seen, and what this thread wrote before is seen by whoever adds later.</summary>
+    /// <summary>
+    /// Whether the mailbox is empty. The lock makes earlier additions visible to this thread, and this thread's earlier writes visible to later producers.
+    /// </summary>
     public bool IsEmpty
     {
         get
@@ -41,7 +45,7 @@ internal sealed class Mailbox
         }
     }
 
-    /// <summary>Looks at the next input. It stays where it is.</summary>
+    /// <summary>Returns the next input without removing it.</summary>
     public bool TryPeek([MaybeNullWhen(false)] out HostInput input)
     {
         lock (_gate)
@@ -60,7 +64,7 @@ internal sealed class Mailbox
         }
     }
 
-    /// <summary>Gives back the memory of a mailbox in which nothing waits.</summary>
+    /// <summary>Releases the queue's memory if the mailbox is empty.</summary>
     public void Trim()
     {
         lock (_gate)

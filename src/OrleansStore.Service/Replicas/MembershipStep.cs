@@ -2,27 +2,35 @@ using OrleansStore.Consensus.Membership;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>Decides the next step that brings a bucket's group to the members it should have: add a learner, swap it in through a joint configuration, remove who is left over. Pure.</summary>
+/// <summary>
+/// Decides the next membership change of a bucket's group: add a learner, promote it through a joint configuration, or remove surplus members. Does no IO.
+/// </summary>
 /// <remarks>
-/// <para>A wiped datacenter comes back under a new incarnation, which has neither the votes nor the entries of the old one. It becomes a voter only when it has caught
-/// up, and in the same step the old one goes, so that the majority never grows beyond those that can answer.</para>
-/// <para>The same holds where the ring has changed: the new datacenter's replica takes the place of one that is to go. The leader is never the one that goes: it hands over first, and its successor removes it.
-    /// Where a replica was lost for good, that one goes first, wherever the ring wants a new one: the group must be able to lose another.</para>
+/// <para>A wiped datacenter returns as a new incarnation, without the votes and entries of the old one. It becomes a voter only when it has caught up, and the
+/// same step removes the old one. So the required majority never exceeds the voters that can respond.</para>
+/// <para>After a ring change, the new replica replaces a departing one in the same way. The leader is never removed: it hands over first, and its successor
+/// removes it. A permanently lost replica is replaced first, so that the group can survive another loss.</para>
 /// </remarks>
 internal static class MembershipStep
 {
-    /// <summary>Returns the next change; null where the group is as it should be, or the step before is not finished.</summary>
+    /// <summary>Returns the next change; null if the group is settled or the previous step is not finished.</summary>
     /// <param name="config">The configuration in force.</param>
     /// <param name="wanted">The datacenters that should have a voter.</param>
     /// <param name="cluster">The incarnations.</param>
     /// <param name="isCaughtUp">Whether a learner holds nearly everything that is committed.</param>
-    /// <param name="leader">Who takes the step; <see cref="ReplicaId.None"/> only where nobody has to leave the group.</param>
+    /// <param name="leader">The replica that proposes the change. It may be <see cref="ReplicaId.None"/> only if no member has to leave.</param>
     /// <param name="learners">The datacenters that should have a replica without a vote.</param>
-    public static ConfigChange? Next(GroupConfig config, ReadOnlySpan<DatacenterId> wanted, ClusterView cluster, Func<ReplicaId, bool> isCaughtUp, ReplicaId leader = default, ReadOnlySpan<DatacenterId> learners = default)
+    public static ConfigChange? Next(
+        GroupConfig config,
+        ReadOnlySpan<DatacenterId> wanted,
+        ClusterView cluster,
+        Func<ReplicaId, bool> isCaughtUp,
+        ReplicaId leader = default,
+        ReadOnlySpan<DatacenterId> learners = default)
     {
         if (config.IsJoint)
         {
-            // Joint configurations of ours are left by the leader itself.
+            // The leader leaves these joint configurations automatically.
             return null;
         }
 
@@ -56,14 +64,16 @@ internal static class MembershipStep
             }
         }
 
-        // Not before all that are wanted vote: until then the others are needed.
+        // Remove members only after all wanted replicas vote, because the group needs them until then.
         if (isComplete && goers.Count > 0)
         {
             return new ConfigChange(ConfigTransition.JointImplicit, [.. goers.Select(Dismiss)]);
         }
 
         var missing = staying.Find(learner => !config.IsMember(learner) && cluster.IsReachable(new DatacenterId(learner.Datacenter)));
-        return isComplete && missing != ReplicaId.None ? new ConfigChange(ConfigTransition.Auto, [new MemberChange(ConfigChangeType.AddLearner, missing)]) : null;
+        return isComplete && missing != ReplicaId.None
+            ? new ConfigChange(ConfigTransition.Auto, [new MemberChange(ConfigChangeType.AddLearner, missing)])
+            : null;
 
         MemberChange Dismiss(ReplicaId member) => new(staying.Contains(member) ? ConfigChangeType.AddLearner : ConfigChangeType.Remove, member);
     }
@@ -106,7 +116,7 @@ internal static class MembershipStep
         return false;
     }
 
-    /// <summary>Whether the group is as it should be.</summary>
+    /// <summary>Whether the group has exactly the wanted members.</summary>
     /// <param name="config">The configuration in force.</param>
     /// <param name="wanted">The datacenters that should have a voter.</param>
     /// <param name="cluster">The incarnations.</param>
@@ -132,7 +142,7 @@ internal static class MembershipStep
         return !config.IsJoint && HasNoOther(config, wanted, learners);
     }
 
-    /// <summary>Whether a group has no member outside some datacenters, but for one learner in each of some others.</summary>
+    /// <summary>Whether all members of a group are in the wanted datacenters, except for one learner in each learner datacenter.</summary>
     public static bool HasNoOther(GroupConfig config, ReadOnlySpan<DatacenterId> wanted, ReadOnlySpan<DatacenterId> learners)
     {
         var found = 0;
@@ -152,7 +162,7 @@ internal static class MembershipStep
         return found == learners.Length;
     }
 
-    /// <summary>The members that have to go, without the leader: those that were lost, then those outside the wanted datacenters, the ones that cannot be reached first.</summary>
+    /// <summary>The members to remove, except the leader. Lost members come first, then unreachable unwanted ones, then reachable unwanted ones.</summary>
     private static List<ReplicaId> FindGoers(GroupConfig config, ReadOnlySpan<DatacenterId> wanted, ClusterView cluster, ReplicaId leader)
     {
         List<(int Rank, ReplicaId Member)> found = [];
@@ -169,9 +179,11 @@ internal static class MembershipStep
         return [.. found.OrderBy(static each => each.Rank).Select(static each => each.Member)];
     }
 
-    /// <summary>Who goes as the replica of a datacenter becomes a voter: all that the datacenter had before, and one voter in any case. So there are never more voters than can answer: a majority that was there is
-    /// there also if the new one is lost at once.</summary>
-    /// <returns>Null where nobody can go, and the group is not whole: then it does not grow.</returns>
+    /// <summary>
+    /// The members to remove when a datacenter's replica becomes a voter: all its earlier replicas, and at least one voter. An existing majority then survives
+    /// even if the new voter is lost immediately.
+    /// </summary>
+    /// <returns>Null if no voter can be removed and some voter is lost or unreachable. The group must not grow then.</returns>
     private static List<ReplicaId>? FindReplaced(GroupConfig config, List<ReplicaId> goers, DatacenterId datacenter, ClusterView cluster)
     {
         // Among them may be one that was lost before it had caught up.

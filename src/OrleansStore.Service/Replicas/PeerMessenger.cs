@@ -11,12 +11,12 @@ using OrleansStore.Service.Wire;
 namespace OrleansStore.Service.Replicas;
 
 /// <summary>Encodes what goes to other datacenters and puts it on the right connection. Safe for concurrent use.</summary>
-/// <remarks>Every member returns false where the payload was dropped: the link is not up, or its queue is full.</remarks>
+/// <remarks>Every send method returns false if the payload was dropped, because the link is not up or its queue is full.</remarks>
 internal sealed class PeerMessenger(IPeerLinks links)
 {
     private const int MaxPooledBuffers = 64;
 
-    // Not bags: a bag keeps what it has for each thread, and through it the store, until that thread ends.
+    // ConcurrentBag keeps its items in thread-local storage, which would keep the store alive until each thread ends.
     private readonly ConcurrentQueue<PayloadBuffer> _buffers = [];
     private readonly ConcurrentQueue<HeartbeatBatch> _batches = [];
     private readonly ConcurrentQueue<List<BucketHeartbeat>> _heartbeats = [];
@@ -42,7 +42,7 @@ internal sealed class PeerMessenger(IPeerLinks links)
         return isSent;
     }
 
-    /// <summary>Takes an empty batch; it comes back with <see cref="SendBatch"/>.</summary>
+    /// <summary>Rents an empty batch. <see cref="SendBatch"/> returns it to the pool.</summary>
     public HeartbeatBatch RentBatch() => _batches.TryDequeue(out var batch) ? batch : new HeartbeatBatch(this);
 
     public void SendBatch(HeartbeatBatch batch)
@@ -51,7 +51,7 @@ internal sealed class PeerMessenger(IPeerLinks links)
         _batches.Enqueue(batch);
     }
 
-    /// <summary>Takes an empty list; it comes back with <see cref="Return(List{BucketHeartbeat})"/>.</summary>
+    /// <summary>Rents an empty list. <see cref="Return(List{BucketHeartbeat})"/> returns it to the pool.</summary>
     public List<BucketHeartbeat> RentHeartbeats() => _heartbeats.TryDequeue(out var list) ? list : [];
 
     public void Return(List<BucketHeartbeat> heartbeats)
@@ -60,7 +60,8 @@ internal sealed class PeerMessenger(IPeerLinks links)
         _heartbeats.Enqueue(heartbeats);
     }
 
-    public bool TrySendRequest(DatacenterId to, ulong id, BucketId bucket, BucketRequest request, RequestContext context, DatacenterId destination, MonotonicTime now)
+    public bool TrySendRequest(
+        DatacenterId to, ulong id, BucketId bucket, BucketRequest request, RequestContext context, DatacenterId destination, MonotonicTime now)
     {
         var buffer = Rent();
         var forwarded = new ForwardedRequest(bucket, Epoch, id, request, context.Principal) { Trace = Activity.Current?.Context, Destination = destination };
@@ -74,7 +75,10 @@ internal sealed class PeerMessenger(IPeerLinks links)
     {
         var buffer = Rent();
         var isSent = (ForwardedReplyCodec.TryEncode(new ForwardedReply(bucket, Epoch, id, ForRelease(result, links.FeatureLevelOf(to))), buffer)
-                || (result.Reply.History is { } history && ForwardedReplyCodec.TryEncode(new ForwardedReply(bucket, Epoch, id, new CallResult(result.Status, new BucketReply(0) { History = WithoutPrevious(history) })), buffer)))
+                || (result.Reply.History is { } history
+                    && ForwardedReplyCodec.TryEncode(
+                        new ForwardedReply(bucket, Epoch, id, new CallResult(result.Status, new BucketReply(0) { History = WithoutPrevious(history) })),
+                        buffer)))
             && links.TrySend(to, LinkChoice.Of(WireKind.Reply, buffer.WrittenCount), buffer.WrittenSpan);
         Return(buffer);
         return isSent;
@@ -83,17 +87,29 @@ internal sealed class PeerMessenger(IPeerLinks links)
     public bool TrySend(DatacenterId to, SnapshotOffer offer) => TrySend(to, LinkClass.Bulk, offer, SnapshotTransferCodec.Encode);
 
     public bool TrySendChunk(DatacenterId to, BucketId bucket, ulong transfer, long offset, ReadOnlyMemory<byte> data) =>
-        TrySend(to, LinkClass.Bulk, new SnapshotChunk(bucket, Epoch, transfer, offset, data), static (chunk, buffer) => SnapshotTransferCodec.Encode(chunk, buffer));
+        TrySend(
+            to,
+            LinkClass.Bulk,
+            new SnapshotChunk(bucket, Epoch, transfer, offset, data),
+            static (chunk, buffer) => SnapshotTransferCodec.Encode(chunk, buffer));
 
     public bool TrySendProgress(DatacenterId to, BucketId bucket, ulong transfer, long nextOffset, SnapshotTransferStatus status) =>
-        TrySend(to, LinkClass.Control, new SnapshotProgress(bucket, Epoch, transfer, nextOffset, status), static (progress, buffer) => SnapshotTransferCodec.Encode(progress, buffer));
+        TrySend(
+            to,
+            LinkClass.Control,
+            new SnapshotProgress(bucket, Epoch, transfer, nextOffset, status),
+            static (progress, buffer) => SnapshotTransferCodec.Encode(progress, buffer));
 
     public bool TrySendPositionsQuestion(DatacenterId to, ulong id) =>
         TrySend(to, LinkClass.Control, (Epoch, Id: id), static (question, buffer) => PositionsCodec.EncodeQuestion(question.Epoch, question.Id, buffer));
 
-    /// <remarks>Under the epoch in which they were seen, which may be over by now.</remarks>
+    /// <remarks>The positions are sent with the epoch in which they were read, which may no longer be current.</remarks>
     public bool TrySendPositions(DatacenterId to, PositionsPart part) =>
-        TrySend(to, LinkClass.Control, (Epoch: part.Epoch == Epoch.None ? Epoch : part.Epoch, Part: part), static (answer, buffer) => PositionsCodec.Encode(answer.Epoch, answer.Part, buffer));
+        TrySend(
+            to,
+            LinkClass.Control,
+            (Epoch: part.Epoch == Epoch.None ? Epoch : part.Epoch, Part: part),
+            static (answer, buffer) => PositionsCodec.Encode(answer.Epoch, answer.Part, buffer));
 
     private bool TrySend<T>(DatacenterId to, LinkClass link, T content, Action<T, PayloadBuffer> encode)
     {
@@ -104,12 +120,13 @@ internal sealed class PeerMessenger(IPeerLinks links)
         return isSent;
     }
 
-    // One revision may have replaced more than a payload takes. Who wants what was there hears that it is not known.
+    // The previous records of one revision may not fit into a payload. They are then marked as missing.
     private static HistoryAnswer WithoutPrevious(HistoryAnswer history) => history with
     {
         Changes = ImmutableArray.CreateRange(history.Changes, static revision => revision with
         {
-            Changes = ImmutableArray.CreateRange(revision.Changes, static change => change with { Previous = null, LacksPrevious = change.LacksPrevious || change.Previous is not null }),
+            Changes = ImmutableArray.CreateRange(
+                revision.Changes, static change => change with { Previous = null, LacksPrevious = change.LacksPrevious || change.Previous is not null }),
         }),
     };
 
@@ -119,7 +136,8 @@ internal sealed class PeerMessenger(IPeerLinks links)
     private static CallResult WithoutApplied(in CallResult result) => result with { Reply = result.Reply with { Applied = LogIndex.None } };
 
     // An older datacenter reports only the revision of an extended transaction, and which steps changed something.
-    private static CallResult ForSecondRelease(in CallResult result) => result.Reply.Outcome is { Result: { Steps.IsEmpty: false } or { Succeeded: false } or { FailedStep: not null } } outcome
+    private static CallResult ForSecondRelease(in CallResult result) =>
+        result.Reply.Outcome is { Result: { Steps.IsEmpty: false } or { Succeeded: false } or { FailedStep: not null } } outcome
         ? result with { Reply = result.Reply with { Outcome = outcome with { Result = WithoutSteps(outcome.Result) } } }
         : result;
 
@@ -138,11 +156,12 @@ internal sealed class PeerMessenger(IPeerLinks links)
             })],
         };
 
-    // The first release knows neither that memory can be used up nor answers that say when a record ends. What it is told instead of the former says the same of the write: nothing changed, and
-    // later it may be taken.
+    // The first release knows neither MemoryFull nor the expiry in a write result. It gets Throttled instead of MemoryFull, which also means that nothing
+    // changed and a retry may succeed.
     private static CallResult ForFirstRelease(in CallResult result) => result.Reply.Write switch
     {
-        { Status: WriteStatus.MemoryFull } refused => result with { Reply = result.Reply with { Write = refused with { Status = WriteStatus.Throttled, Memory = null } } },
+        { Status: WriteStatus.MemoryFull } refused =>
+            result with { Reply = result.Reply with { Write = refused with { Status = WriteStatus.Throttled, Memory = null } } },
         { ExpiresAt: not null } write => result with { Reply = result.Reply with { Write = write with { ExpiresAt = null } } },
         _ => result,
     };

@@ -3,9 +3,9 @@ using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>A question to another datacenter that waits for all parts of the answer. Safe for concurrent use.</summary>
-/// <param name="peer">Who was asked.</param>
-/// <param name="askedAt">When.</param>
+/// <summary>A pending position query to another datacenter, which collects the parts of the response. Safe for concurrent use.</summary>
+/// <param name="peer">The queried datacenter.</param>
+/// <param name="askedAt">The time of the query.</param>
 internal sealed class PositionQuestion(DatacenterId peer, MonotonicTime askedAt)
 {
     private readonly TaskCompletionSource<PositionReport?> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -15,7 +15,7 @@ internal sealed class PositionQuestion(DatacenterId peer, MonotonicTime askedAt)
 
     public MonotonicTime AskedAt => askedAt;
 
-    /// <summary>The answer; null where none came.</summary>
+    /// <summary>The response; null if none arrived.</summary>
     public Task<PositionReport?> Answer => _answer.Task;
 
     public void Take(PositionsPart part)
@@ -34,6 +34,6 @@ internal sealed class PositionQuestion(DatacenterId peer, MonotonicTime askedAt)
         }
     }
 
-    /// <summary>No answer will come.</summary>
+    /// <summary>Completes the query without a response.</summary>
     public void End() => _answer.TrySetResult(null);
 }

@@ -3,7 +3,7 @@ using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>Answers that a host gives where there is no replica to give them: the request was not proposed.</summary>
+/// <summary>The replies that a host gives if no replica can handle a request. The request was not proposed.</summary>
 internal static class Refusals
 {
     public static BucketReply Unavailable(BucketRequest request) =>
@@ -16,14 +16,17 @@ internal static class Refusals
     public static BucketReply NotLeader(BucketRequest request) =>
         Create(request, WriteStatus.NotLeader, OutcomeStatus.NotLeader, ReadStatus.NotLeader);
 
-    /// <summary>What is said in place of an answer that only the holder of a claim may give: a read, or a precondition that failed, which is a read, too. Facts of the log stay:
-    /// what was applied was committed, whoever says so.</summary>
+    /// <summary>
+    /// Replaces a reply that requires the claim: a read, or a failed precondition, which is also a read. Replies about applied entries are kept, because a
+    /// committed entry stays committed.
+    /// </summary>
     public static BucketReply Withhold(in BucketReply reply) => reply switch
     {
         { Read: { } } => reply with { Read = new ReadResult(ReadStatus.Unavailable, null, Revision.None, LogIndex.None) },
         { Page: { } } => reply with { Page = new ScanPage(ReadStatus.Unavailable, [], null, Revision.None, LogIndex.None) },
         { Query: { } } => reply with { Query = new WriteResult(WriteStatus.Unavailable, Revision.None) },
-        { Write.Status: WriteStatus.PreconditionFailed or WriteStatus.LockLost or WriteStatus.LockHeld } => reply with { Write = new WriteResult(WriteStatus.OutcomeUnknown, Revision.None) },
+        { Write.Status: WriteStatus.PreconditionFailed or WriteStatus.LockLost or WriteStatus.LockHeld } =>
+            reply with { Write = new WriteResult(WriteStatus.OutcomeUnknown, Revision.None) },
         _ => reply,
     };
 

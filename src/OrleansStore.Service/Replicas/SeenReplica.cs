@@ -2,11 +2,11 @@ using OrleansStore.Service.Routing;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>What one process of a datacenter knows of the replica of a bucket.</summary>
+/// <summary>The status of a bucket's replica, as one process of the datacenter sees it.</summary>
 /// <param name="Bucket">The bucket.</param>
-/// <param name="IsHere">Whether it may be in the memory of this process now; else this is what was seen here last.</param>
-/// <param name="IsSettled">Whether it was seen here to vote in its group, and no member before it any more; see <see cref="BucketSilo.VotesEverywhere"/>.</param>
-/// <param name="Status">Of the replica.</param>
+/// <param name="IsHere">Whether this process may host it now. If not, the other values are the last ones seen here.</param>
+/// <param name="IsSettled">Whether it votes in its group and its predecessor no longer does; see <see cref="BucketSilo.VotesEverywhere"/>.</param>
+/// <param name="Status">The status of the replica.</param>
 public readonly record struct SeenReplica(BucketId Bucket, bool IsHere, bool IsSettled, LocalReplicaStatus Status)
 {
     /// <summary>As <see cref="Availability.ReplicaPosition.Voters"/>.</summary>

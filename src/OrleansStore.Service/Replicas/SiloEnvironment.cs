@@ -22,20 +22,22 @@ public sealed record SiloEnvironment
     /// <summary>The links to the other datacenters; they hand what they receive to the <see cref="BucketSilo"/>.</summary>
     public required IPeerLinks Links { get; init; }
 
-    /// <summary>Lets buckets into the memory of this process. By default every one at once.</summary>
+    /// <summary>Admits buckets into the memory of this process. The default admits every bucket immediately.</summary>
     public IActivationGate Gate { get; init; } = new OpenGate();
 
-    /// <summary>Finds out what the processes of this datacenter know together of its replicas. By default there is only this one.</summary>
+    /// <summary>Lists the replicas as all processes of this datacenter see them. The default lists only this process's view.</summary>
     public Func<BucketSilo, ValueTask<IEnumerable<SeenReplica>>> ListReplicasAsync { get; init; } = static silo => new(silo.ListReplicas());
 
-    /// <summary>Tells this process from the others of its datacenter, where there are any: it stands in the ids of its calls (<see cref="CallId"/>), so that an answer finds the way back. Null where there are
-    /// no others: then one is drawn.</summary>
+    /// <summary>
+    /// Distinguishes this process from the others of its datacenter. It is part of each <see cref="CallId"/>, so that replies can be routed back. If it is
+    /// null, the process is alone and picks a random tag.
+    /// </summary>
     public uint? CallTag { get; init; }
 
-    /// <summary>The highest feature level of data that this program knows. Tests run older ones: their replicas stop at what is above, as those of an older release do.</summary>
+    /// <summary>The highest feature level that this program supports. Tests lower it to simulate an older release, whose replicas stop at newer data.</summary>
     public ushort SupportedLevel { get; init; } = FeatureLevels.Supported;
 
-    /// <summary>Runs turns. Turns of one bucket never overlap, whatever it does.</summary>
+    /// <summary>Runs turns. The turns of one bucket never overlap, with any scheduler.</summary>
     public required TaskScheduler Scheduler { get; init; }
 
     /// <summary>Runs what may block for long: loading, writing and sending snapshots.</summary>
@@ -47,12 +49,15 @@ public sealed record SiloEnvironment
     /// <summary>The source of all randomness; used from one thread at a time.</summary>
     public required IRandomSource Random { get; init; }
 
-    /// <summary>Tells whether this machine runs out of memory: then buckets that sleep leave it at once. Asked with every tick. By default it never does.</summary>
+    /// <summary>
+    /// Returns whether this machine is low on memory, in which case hibernating buckets are unloaded immediately. Called with every tick. The default returns
+    /// false.
+    /// </summary>
     public Func<bool> IsMemoryShort { get; init; } = static () => false;
 
-    /// <summary>Reads how much memory this process has left. Asked with every tick. By default there is no end to it.</summary>
+    /// <summary>Measures the memory of this process. Called with every tick. The default reports unlimited memory.</summary>
     public Func<MemoryReading> ReadMemory { get; init; } = static () => MemoryReading.Unlimited;
 
-    /// <summary>Where to say what an operator should know.</summary>
+    /// <summary>The logger for operator messages.</summary>
     public required ILogger Logger { get; init; }
 }

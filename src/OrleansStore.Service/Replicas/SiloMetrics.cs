@@ -4,7 +4,7 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>What an operator wants to know of the buckets of a process, and of the storage under them. Everything is observed when somebody asks; a turn adds to a few counters.</summary>
+/// <summary>The metrics of a process's buckets and their storage. Most are read on demand; a turn only updates a few counters.</summary>
 internal sealed class SiloMetrics : IDisposable
 {
     public const string MeterName = "OrleansStore.Buckets";
@@ -26,7 +26,13 @@ internal sealed class SiloMetrics : IDisposable
     /// <param name="countWatches">Counts the watches.</param>
     /// <param name="storage">Reads the storage's numbers; null while none is open.</param>
     /// <param name="memory">Reads how much memory is left.</param>
-    public SiloMetrics(string datacenter, Func<IReadOnlyDictionary<string, int>> countReplicas, Func<long> countQueued, Func<long> countWatches, Func<StorageStatistics?> storage, Func<MemoryReading> memory)
+    public SiloMetrics(
+        string datacenter,
+        Func<IReadOnlyDictionary<string, int>> countReplicas,
+        Func<long> countQueued,
+        Func<long> countWatches,
+        Func<StorageStatistics?> storage,
+        Func<MemoryReading> memory)
     {
         _datacenter = new KeyValuePair<string, object?>("datacenter", datacenter);
         _meter.CreateObservableGauge(
@@ -44,19 +50,43 @@ internal sealed class SiloMetrics : IDisposable
         Count("orleansstore.buckets.activations", "{activation}", "Times that a replica was brought into memory.", () => Interlocked.Read(ref _activations));
         Observe("orleansstore.buckets.queued_requests", "{request}", "Requests that wait in mailboxes.", countQueued);
         Observe("orleansstore.watches", "{watch}", "Callers that follow keys.", countWatches);
-        Observe("orleansstore.memory.used", "By", "Memory in use after the last full garbage collection, by all datacenters of the process.", () => memory().Usage.UsedBytes);
+        Observe(
+            "orleansstore.memory.used",
+            "By",
+            "Memory in use after the last full garbage collection, by all datacenters of the process.",
+            () => memory().Usage.UsedBytes);
         Observe("orleansstore.memory.limit", "By", "Memory that the process may use.", () => memory().Usage.LimitBytes);
-        Observe("orleansstore.memory.state", "{state}", "1 there is room, 2 memory is short, 3 writes that make the store larger are refused, 4 replicas take nothing more.", () => (long)memory().State);
+        Observe(
+            "orleansstore.memory.state",
+            "{state}",
+            "1 there is room, 2 memory is short, 3 writes that make the store larger are refused, 4 replicas take nothing more.",
+            () => (long)memory().State);
         Count("orleansstore.storage.syncs", "{sync}", "Batches of the log made durable, with one fsync each.", () => storage()?.Batches ?? 0);
         Count("orleansstore.storage.appends", "{append}", "Appends that became durable.", () => storage()?.Appends ?? 0);
         Count("orleansstore.storage.written", "By", "Bytes written to the log.", () => storage()?.BytesWritten ?? 0);
-        Count("orleansstore.storage.copied", "By", "Bytes of live records copied forward so that old segments could go.", () => storage()?.BytesCopiedForward ?? 0);
+        Count(
+            "orleansstore.storage.copied",
+            "By",
+            "Bytes of live records copied forward so that old segments could go.",
+            () => storage()?.BytesCopiedForward ?? 0);
         Observe("orleansstore.storage.queued", "By", "Bytes that wait for the next batch of the log.", () => storage()?.QueuedBytes ?? 0);
         Observe("orleansstore.storage.log", "By", "Bytes used in the log files.", () => storage()?.LogBytes ?? 0);
         Observe("orleansstore.storage.live", "By", "Bytes of log records that are still needed.", () => storage()?.LiveBytes ?? 0);
-        Observe("orleansstore.storage.free", "By", "Bytes that the storage may still write on its volume; 0 where it cannot measure that.", () => storage()?.Space.AvailableBytes ?? 0);
-        Observe("orleansstore.storage.reserve", "By", "Bytes of free disk space below which writes but deletes are refused.", () => storage()?.Space.ReserveBytes ?? 0);
-        Observe("orleansstore.storage.space", "{state}", "Room on the disk: 1 ample, 2 below the reserve, 3 critical, 0 unknown.", () => (long)(storage()?.Space.State ?? 0));
+        Observe(
+            "orleansstore.storage.free",
+            "By",
+            "Bytes that the storage may still write on its volume; 0 where it cannot measure that.",
+            () => storage()?.Space.AvailableBytes ?? 0);
+        Observe(
+            "orleansstore.storage.reserve",
+            "By",
+            "Bytes of free disk space below which writes but deletes are refused.",
+            () => storage()?.Space.ReserveBytes ?? 0);
+        Observe(
+            "orleansstore.storage.space",
+            "{state}",
+            "Room on the disk: 1 ample, 2 below the reserve, 3 critical, 0 unknown.",
+            () => (long)(storage()?.Space.State ?? 0));
         Observe("orleansstore.storage.segments", "{file}", "Log files.", () => storage()?.Segments ?? 0);
     }
 

@@ -4,7 +4,7 @@ using OrleansStore.Consensus;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>How the buckets of one process behave.</summary>
+/// <summary>The options for the buckets of one process.</summary>
 public sealed class SiloOptions
 {
     private const long MinMemoryLimitBytes = 64L << 20;
@@ -19,7 +19,10 @@ public sealed class SiloOptions
     /// <summary>How long a bucket without requests stays awake. 10 s by default.</summary>
     public TimeSpan HibernateAfter { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long a bucket that sleeps stays in memory, so that the next request need not wait until its state is read. Where memory is short it goes at once, and where several silos share the datacenter after a minute at most. 1 hour by default.</summary>
+    /// <summary>
+    /// How long a hibernating bucket stays in memory, so that the next request need not reload it. It is unloaded immediately if memory is short, and after at
+    /// most a minute in a datacenter of several silos. 1 hour by default.
+    /// </summary>
     public TimeSpan UnloadAfter { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>Log bytes after which a bucket is snapshotted, if its state is not larger. 1 MiB by default.</summary>
@@ -37,20 +40,27 @@ public sealed class SiloOptions
     /// <summary>Snapshots that are written at a time. 2 by default.</summary>
     public int MaxConcurrentSnapshots { get; init; } = 2;
 
-    /// <summary>Buckets led here of which a copy is on its way to a datacenter that had none, at a time: after the topology has changed. 4 by default.</summary>
+    /// <summary>
+    /// The maximum number of buckets led by this process that are copied to new datacenters concurrently after a topology change. 4 by default.
+    /// </summary>
     public int MaxMovingBuckets { get; init; } = 4;
 
-    /// <summary>Bytes of snapshots that this process sends in a second, to all datacenters together; at least 1 MiB. Null, the default, leaves only the bound of each link.</summary>
+    /// <summary>
+    /// Bytes of snapshots that this process sends in a second, to all datacenters together; at least 1 MiB. Null, the default, leaves only the bound of each
+    /// link.
+    /// </summary>
     public long? CopyBytesPerSecond { get; init; }
 
     /// <summary>Watches at a time; past it they are throttled. 20,000 by default.</summary>
     public int MaxWatches { get; init; } = 20_000;
 
-    /// <summary>What this process may use for its heap, in bytes, at least 64 MiB; from 70 % on writes that make the store larger are refused. Datacenters of one process share it. Null for what the runtime
-    /// finds: the limit of its heap or container, or the memory of the machine, which is never exceeded anyway.</summary>
+    /// <summary>
+    /// The heap limit of this process in bytes, at least 64 MiB, shared by all datacenters in the process. From 70% of it, writes that grow the store are
+    /// refused. Null uses the runtime's limit (heap limit, container limit or physical memory), which is never exceeded in any case.
+    /// </summary>
     public long? MemoryLimitBytes { get; init; }
 
-    /// <summary>Returns all mistakes, each with the values that make it one; none if the options can be used.</summary>
+    /// <summary>Returns all errors, each with the offending values. The list is empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate()
     {
         var mistakes = new List<string>(ForReplica(Raft.Id, priority: 0).Validate());

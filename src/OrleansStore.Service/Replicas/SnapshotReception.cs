@@ -3,7 +3,7 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>A snapshot on its way here: the chunks that came and were not written yet.</summary>
+/// <summary>An incoming snapshot transfer, with the chunks that are received but not yet written.</summary>
 internal sealed class SnapshotReception(DatacenterId from, SnapshotOffer offer)
 {
     private readonly Lock _gate = new();
@@ -32,7 +32,7 @@ internal sealed class SnapshotReception(DatacenterId from, SnapshotOffer offer)
     /// <summary>Ends when nothing touches the staged file any more.</summary>
     public Task Ended => _ended.Task;
 
-    /// <summary>Takes a chunk; past the bound it is dropped, and the answer to the next one makes the sender repeat it.</summary>
+    /// <summary>Queues a chunk. A chunk beyond the limit is dropped, and the response to the next one makes the sender repeat it.</summary>
     public void Add(long offset, ReadOnlyMemory<byte> data, long maxBytes)
     {
         lock (_gate)

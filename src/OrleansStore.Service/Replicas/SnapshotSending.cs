@@ -2,7 +2,7 @@ using OrleansStore.Consensus.Messages;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>A snapshot on its way to another datacenter: what the receiver said last, and a signal when it says more.</summary>
+/// <summary>An outgoing snapshot transfer: the receiver's last progress, and a signal for the next change.</summary>
 /// <remarks>Used on the silo's schedulers; the fields are guarded by the object's own lock.</remarks>
 internal sealed class SnapshotSending(ulong id, RaftMessage message)
 {
@@ -12,14 +12,14 @@ internal sealed class SnapshotSending(ulong id, RaftMessage message)
     private bool _isEnded;
     private bool _isDelivered;
 
-    // Null while there is nothing that it could answer.
+    // Null while no response is expected.
     private MonotonicTime? _lastHeard;
 
     public ulong Id => id;
 
     public RaftMessage Message => message;
 
-    /// <summary>How long the receiver has been silent although it was to say something.</summary>
+    /// <summary>How long the receiver has been silent while a response was expected.</summary>
     public TimeSpan SilenceAt(MonotonicTime now)
     {
         lock (_gate)
@@ -28,7 +28,7 @@ internal sealed class SnapshotSending(ulong id, RaftMessage message)
         }
     }
 
-    /// <summary>From now on the receiver is to be heard of.</summary>
+    /// <summary>Starts the timeout for the receiver's response.</summary>
     public void Expect(MonotonicTime now)
     {
         lock (_gate)
@@ -37,7 +37,7 @@ internal sealed class SnapshotSending(ulong id, RaftMessage message)
         }
     }
 
-    /// <summary>For a while nothing is sent, and so nothing is heard.</summary>
+    /// <summary>Suspends the timeout while nothing is sent.</summary>
     public void ExpectNothing()
     {
         lock (_gate)
@@ -60,7 +60,7 @@ internal sealed class SnapshotSending(ulong id, RaftMessage message)
         Signal();
     }
 
-    /// <summary>Notes how it ended; the first end counts.</summary>
+    /// <summary>Records the result. Only the first call has an effect.</summary>
     public void End(bool isDelivered)
     {
         lock (_gate)
@@ -76,7 +76,7 @@ internal sealed class SnapshotSending(ulong id, RaftMessage message)
         Signal();
     }
 
-    /// <summary>Wakes the sender: something may be possible that was not.</summary>
+    /// <summary>Wakes the sender, so that it checks whether it can continue.</summary>
     public void Signal()
     {
         TaskCompletionSource changed;
@@ -89,7 +89,7 @@ internal sealed class SnapshotSending(ulong id, RaftMessage message)
         changed.TrySetResult();
     }
 
-    /// <summary>Returns where things stand, and a task that ends with the next change.</summary>
+    /// <summary>Returns the current state, and a task that completes on the next change.</summary>
     public (long Acknowledged, bool IsEnded, bool IsDelivered, Task Changed) Read()
     {
         lock (_gate)

@@ -1,6 +1,8 @@
 namespace OrleansStore.Service.Replicas;
 
-/// <summary>Buckets that inputs of one batch have called to a turn. A few of them at a time share one task: handing a task to a thread costs about as much as a short turn.</summary>
+/// <summary>
+/// The buckets that need a turn for one batch of inputs. Several turns share a task, because scheduling a task costs about as much as a short turn.
+/// </summary>
 /// <remarks>Safe for concurrent use. The caller must make sure that <see cref="Start"/> follows: until then the buckets take no other turn.</remarks>
 internal sealed class TurnGroup(BucketSilo silo)
 {
@@ -11,7 +13,7 @@ internal sealed class TurnGroup(BucketSilo silo)
     private List<BucketHost> _called = [];
     private List<BucketHost> _spare = [];
 
-    /// <summary>Adds a bucket whose turn has begun: nobody else adds it before it has ended.</summary>
+    /// <summary>Adds a bucket whose turn has begun. It cannot be added again until the turn ends.</summary>
     public void Add(BucketHost host)
     {
         lock (_gate)

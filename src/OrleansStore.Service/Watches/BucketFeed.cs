@@ -2,16 +2,18 @@ using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Watches;
 
-/// <summary>What changes in one bucket, read once for all watches of this process. Safe for concurrent use.</summary>
-/// <remarks>It keeps the latest revisions, and calls the watches that they are for. A watch that reads too slowly finds them gone and reads the history of the replica itself: so a feed costs the same however
-/// many watches lag, and no watch has a buffer of its own.</remarks>
+/// <summary>The change feed of one bucket, read once for all watches of this process. Safe for concurrent use.</summary>
+/// <remarks>
+/// The feed caches the latest revisions and notifies the watches that they concern. A watch that falls behind the cache reads the replica's history itself. So
+/// lagging watches do not make the feed larger, and no watch needs its own buffer.
+/// </remarks>
 /// <param name="bucket">The bucket.</param>
 internal sealed class BucketFeed(BucketId bucket)
 {
     private const int MaxChanges = 1024;
     private const long MaxBytes = 256 * 1024;
 
-    // Longer than a commit takes to be known everywhere: nobody has to be woken for that.
+    // Longer than a commit takes to reach every replica, so that normal replication lag does not wake the bucket.
     private static readonly TimeSpan WakeAfter = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _gate = new();
@@ -44,19 +46,19 @@ internal sealed class BucketFeed(BucketId bucket)
         }
     }
 
-    /// <summary>The last log entry that the replica had applied when it answered last.</summary>
+    /// <summary>The applied index of the replica in its latest response.</summary>
     public LogIndex Applied { get; private set; }
 
-    /// <summary>Whether it is known where the bucket stands.</summary>
+    /// <summary>Whether the current revision of the bucket is known.</summary>
     public bool IsStarted { get; private set; }
 
-    /// <summary>What was acknowledged before this has been read; null before the first proof.</summary>
+    /// <summary>The feed has read every write that was acknowledged before this time. Null before the first proof.</summary>
     public MonotonicTime? ProvenAt { get; private set; }
 
-    /// <summary>How many watches there are of the bucket, attached or not.</summary>
+    /// <summary>The number of watches that hold the feed, attached or not.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Since when there is none; null while there is one.</summary>
+    /// <summary>The time at which the last watch released the feed; null while a watch holds it.</summary>
     public MonotonicTime? IdleSince { get; private set; }
 
     /// <summary>Keeps the feed for a watch, until <see cref="Release"/>.</summary>
@@ -77,8 +79,8 @@ internal sealed class BucketFeed(BucketId bucket)
         }
     }
 
-    /// <summary>Lets a watch follow the bucket.</summary>
-    /// <param name="cursor">Its place, with the first revision wanted; <see cref="Revision.None"/> for what comes from now on.</param>
+    /// <summary>Subscribes a watch to the feed.</summary>
+    /// <param name="cursor">The cursor of the watch, set to the first wanted revision, or to <see cref="Revision.None"/> for future changes only.</param>
     public void Attach(WatchCursor cursor)
     {
         lock (_gate)
@@ -92,7 +94,7 @@ internal sealed class BucketFeed(BucketId bucket)
         }
     }
 
-    /// <summary>Forgets a watch; one that was never attached is no mistake.</summary>
+    /// <summary>Unsubscribes a watch. Does nothing if it was never attached.</summary>
     public void Detach(WatchCursor cursor)
     {
         lock (_gate)
@@ -109,7 +111,7 @@ internal sealed class BucketFeed(BucketId bucket)
         }
     }
 
-    /// <summary>Takes in what the replica has answered. What was known already, as after the answers of two replicas, is passed over.</summary>
+    /// <summary>Adds a history response to the feed. Revisions that it already has, for example from another replica, are skipped.</summary>
     /// <param name="answer">The answer to a request that started no later than the revision after <see cref="Through"/>.</param>
     /// <param name="skippedTime">If the answer leaves out revisions, a time that is not before any of theirs.</param>
     public void Take(HistoryAnswer answer, WallTime skippedTime)
@@ -129,7 +131,7 @@ internal sealed class BucketFeed(BucketId bucket)
 
             Skip(answer.Through);
 
-            // Only now: a proof speaks of what the watches can read.
+            // Update this last, because a proof must cover only revisions that the watches can already read.
             Applied = answer.Applied > Applied ? answer.Applied : Applied;
         }
     }
@@ -143,10 +145,10 @@ internal sealed class BucketFeed(BucketId bucket)
         }
     }
 
-    /// <summary>Reads on for a watch.</summary>
-    /// <param name="cursor">Its place.</param>
-    /// <param name="found">What the next revision that concerns it has changed; null where there is none.</param>
-    /// <returns>False where the watch lags so far behind that it has to read the history of the replica.</returns>
+    /// <summary>Reads the next revision for a watch.</summary>
+    /// <param name="cursor">The cursor of the watch.</param>
+    /// <param name="found">The changes of the next revision that concerns the watch; null if there is none.</param>
+    /// <returns>False if the watch is behind the cache and must read the history of the replica.</returns>
     public bool TryRead(WatchCursor cursor, out RevisionChanges? found)
     {
         found = null;
@@ -172,7 +174,7 @@ internal sealed class BucketFeed(BucketId bucket)
         }
     }
 
-    /// <summary>Notes up to where a watch has read the history of the replica itself.</summary>
+    /// <summary>Records how far a watch has read the history of the replica itself.</summary>
     public void Advance(WatchCursor cursor, Revision through)
     {
         lock (_gate)
@@ -181,7 +183,7 @@ internal sealed class BucketFeed(BucketId bucket)
         }
     }
 
-    /// <summary>The revision up to which a watch was told everything.</summary>
+    /// <summary>The revision up to which a watch has received all its changes.</summary>
     public Revision PositionOf(WatchCursor cursor)
     {
         lock (_gate)
@@ -191,8 +193,8 @@ internal sealed class BucketFeed(BucketId bucket)
         }
     }
 
-    /// <summary>Compares what was read with how long the logs were.</summary>
-    /// <returns>Whether the bucket has lacked something for a while: it should be woken.</returns>
+    /// <summary>Compares the progress of the feed with the log ends of a majority.</summary>
+    /// <returns>Whether the replica has been behind for a while and should be woken.</returns>
     public bool Compare(LogEnds ends)
     {
         lock (_gate)
@@ -213,7 +215,7 @@ internal sealed class BucketFeed(BucketId bucket)
                 return false;
             }
 
-            // What is to be reached stays as it was, or a busy bucket would never be done. The end of a log that was not committed may be gone by now.
+            // Never raise the target, or a busy bucket would not reach it. It may fall, because the uncommitted tail of a log can be truncated.
             if (_awaited is not { } earlier)
             {
                 (_awaited, _wakesAt) = ((ends.AskedAt, end), ends.AskedAt + WakeAfter);
@@ -252,7 +254,7 @@ internal sealed class BucketFeed(BucketId bucket)
         return found;
     }
 
-    /// <summary>Goes on from a later revision. What lies between the watches must read from the history of the replica, and are told where it is gone.</summary>
+    /// <summary>Skips to a later revision. Watches must read the gap from the history of the replica, and end as compacted if it is gone.</summary>
     private void Skip(Revision through)
     {
         IsStarted = true;
@@ -266,7 +268,7 @@ internal sealed class BucketFeed(BucketId bucket)
         (_changes, _bytes, _before, Through) = (0, 0, through, through);
         foreach (var cursor in _ofKeys.Values.Concat(_ofRanges.Values).SelectMany(static cursors => cursors))
         {
-            // Watches that were not called have seen all that was known before.
+            // A watch without a pending notification has seen all earlier revisions.
             cursor.Next = cursor.IsCalled || cursor.Next > missed ? cursor.Next : missed;
             if (cursor.Next <= through)
             {
@@ -315,7 +317,7 @@ internal sealed class BucketFeed(BucketId bucket)
     {
         foreach (var cursor in cursors)
         {
-            // One that is ahead was told of the revision by another datacenter.
+            // A watch that is ahead has already received the revision from another datacenter.
             if (!cursor.IsCalled && cursor.Next <= revision)
             {
                 cursor.Next = revision;

@@ -5,7 +5,7 @@ namespace OrleansStore.Service.Watches;
 /// <summary>The buckets as watches see them. Safe for concurrent use.</summary>
 internal interface IWatchedBuckets
 {
-    /// <summary>The store; its id stands in every token.</summary>
+    /// <summary>The store id, which every token contains.</summary>
     StoreId StoreId { get; }
 
     /// <summary>The monotonic clock.</summary>
@@ -14,7 +14,7 @@ internal interface IWatchedBuckets
     /// <summary>The wall clock.</summary>
     WallTime Wall { get; }
 
-    /// <summary>For pauses.</summary>
+    /// <summary>The time provider for delays.</summary>
     TimeProvider Time { get; }
 
     /// <summary>The most watches at a time.</summary>
@@ -26,22 +26,22 @@ internal interface IWatchedBuckets
     /// <summary>Whether the keyspace of a bucket was deleted, or is being deleted.</summary>
     bool IsDeleted(BucketId bucket);
 
-    /// <summary>Whether the replica that is read is in this process: then no answer gets lost.</summary>
+    /// <summary>Whether the replica that is read is in this process, so that no response can be lost.</summary>
     bool IsNear(BucketId bucket);
 
     /// <summary>Starts work that outlives its caller.</summary>
     void Run(Func<Task> work);
 
-    /// <summary>Has a bucket woken that lacks something.</summary>
+    /// <summary>Wakes a bucket that is behind.</summary>
     void Wake(BucketId bucket);
 
     /// <summary>Reads the history of a replica.</summary>
     ValueTask<HistoryAnswer> ReadAsync(BucketId bucket, HistoryRequest request, CancellationToken cancellationToken);
 
     /// <summary>Reads records of the same replica.</summary>
-    /// <returns>Null where they cannot be read now.</returns>
+    /// <returns>Null if the records cannot be read now.</returns>
     ValueTask<ScanPage?> ReadPageAsync(BucketId bucket, PageRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Finds out how long the logs of all buckets are. Wakes none.</summary>
+    /// <summary>Queries the log ends of all buckets without waking them.</summary>
     ValueTask<LogEnds> FindEndsAsync();
 }

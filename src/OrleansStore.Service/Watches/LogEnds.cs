@@ -3,19 +3,22 @@ using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Service.Watches;
 
-/// <summary>How long the logs of the buckets were when the datacenters were asked. Immutable.</summary>
-/// <remarks>A committed entry stands on a majority of voters, and two majorities share one. So a replica that has applied as much as the longest log of a majority has missed nothing that was acknowledged
-/// before the question. The own log counts: its end may be committed without this datacenter knowing.</remarks>
-/// <param name="askedAt">What was acknowledged before is covered.</param>
-/// <param name="placement">Who holds which bucket.</param>
+/// <summary>The last log indexes of the buckets at the time of a position query. Immutable.</summary>
+/// <remarks>
+/// A committed entry is on a majority of voters, and any two majorities share a voter. So a replica that has applied the longest log of a majority has every
+/// write that was acknowledged before the query. The local log counts too, because its tail may be committed without this datacenter knowing.
+/// </remarks>
+/// <param name="askedAt">The log ends cover every write that was acknowledged before this time.</param>
+/// <param name="placement">The placement of the buckets.</param>
 /// <param name="local">This datacenter.</param>
-/// <param name="own">What the replicas here hold.</param>
-/// <param name="others">What the other datacenters have answered.</param>
-internal sealed class LogEnds(MonotonicTime askedAt, PlacementMap placement, DatacenterId local, PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others)
+/// <param name="own">The positions of the local replicas.</param>
+/// <param name="others">The responses of the other datacenters.</param>
+internal sealed class LogEnds(
+    MonotonicTime askedAt, PlacementMap placement, DatacenterId local, PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others)
 {
     public MonotonicTime AskedAt => askedAt;
 
-    /// <summary>The entry that a replica must have applied to have missed nothing; null where too few voters have answered.</summary>
+    /// <summary>The index that a replica must have applied to have missed nothing; null if too few voters have responded.</summary>
     public LogIndex? Of(BucketId bucket)
     {
         var holders = placement.HasChanged ? KnownVoters.Of(placement, bucket, ReportOf) : placement.DatacentersOf(bucket);

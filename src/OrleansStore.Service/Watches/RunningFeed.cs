@@ -2,10 +2,10 @@ using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Watches;
 
-/// <summary>Keeps a feed up to date: it has a question wait at the replica, always for the next revision.</summary>
+/// <summary>Keeps a feed up to date by long-polling the replica for the next revision.</summary>
 internal sealed class RunningFeed(BucketFeed feed, IWatchedBuckets buckets, CancellationToken stopping)
 {
-    // A replica in another process may be gone, and the question with it.
+    // A replica in another process can fail and lose the pending request, so use a short timeout.
     private static readonly TimeSpan FarPatience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan NearPatience = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RefreshPatience = TimeSpan.FromSeconds(1);
@@ -64,7 +64,7 @@ internal sealed class RunningFeed(BucketFeed feed, IWatchedBuckets buckets, Canc
         }
     }
 
-    /// <summary>Reads now what there is.</summary>
+    /// <summary>Reads the available changes without waiting for new ones.</summary>
     public async Task RefreshAsync() => await ReadAsync(waits: false, RefreshPatience, stopping);
 
     private async ValueTask<bool> ReadAsync(bool waits, TimeSpan patience, CancellationToken cancellationToken)

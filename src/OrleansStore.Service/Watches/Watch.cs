@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Service.Watches;
 
-/// <summary>One watch: its places in the buckets, and the calls to read on in some of them. Feeds call it from any thread; one caller reads.</summary>
+/// <summary>The state of one watch: its cursors and its pending notifications. Feeds notify it from any thread, and a single consumer reads it.</summary>
 internal sealed class Watch
 {
     private readonly Lock _gate = new();
@@ -42,7 +42,7 @@ internal sealed class Watch
     /// <summary>The error that takes the place of <see cref="End"/> if no datacenter can resume the watch.</summary>
     public StoreException? Failure { get; private set; }
 
-    /// <summary>Why the watch ends; null while it goes on.</summary>
+    /// <summary>The event that ends the watch; null while it is running.</summary>
     public WatchEvent? End
     {
         get
@@ -54,7 +54,7 @@ internal sealed class Watch
         }
     }
 
-    /// <summary>Calls the watch to read on in a bucket.</summary>
+    /// <summary>Notifies the watch that a bucket has changes to read.</summary>
     public void Call(int place)
     {
         lock (_gate)
@@ -64,7 +64,7 @@ internal sealed class Watch
         }
     }
 
-    /// <summary>Ends the watch, before anything that it has not read.</summary>
+    /// <summary>Ends the watch without delivering its unread changes.</summary>
     public void Finish(WatchEvent end)
     {
         lock (_gate)
@@ -74,7 +74,7 @@ internal sealed class Watch
         }
     }
 
-    /// <summary>Ends the watch for good.</summary>
+    /// <summary>Ends the watch with an error from which it cannot be resumed.</summary>
     public void Fail(StoreException failure)
     {
         Failure = failure;
@@ -84,7 +84,7 @@ internal sealed class Watch
     /// <summary>Records the time of a revision that the next token may cover.</summary>
     public void NoteTime(WallTime time) => _latestTime = time > _latestTime ? time : _latestTime;
 
-    /// <summary>Has the watch say how far it is, where that has changed. Most watches rest, and are left alone.</summary>
+    /// <summary>Requests a progress event if the position has changed. Most watches are idle and are not woken.</summary>
     public void CallForProgress()
     {
         if (!HasMoved())
@@ -108,7 +108,7 @@ internal sealed class Watch
         }
     }
 
-    /// <summary>Whether the watch was asked how far it is since the last time.</summary>
+    /// <summary>Returns whether a progress event was requested, and clears the request.</summary>
     public bool TakeProgressCall()
     {
         lock (_gate)
@@ -133,21 +133,22 @@ internal sealed class Watch
             waiting = _waiting = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 
-        // Not Task.WaitAsync: it would continue on the thread pool, and so out of the order that a simulation must keep.
-        await using var registration = cancellationToken.UnsafeRegister(static (source, token) => ((TaskCompletionSource)source!).TrySetCanceled(token), waiting);
+        // Task.WaitAsync would continue on the thread pool, which breaks the deterministic order of a simulation.
+        await using var registration = cancellationToken.UnsafeRegister(
+            static (source, token) => ((TaskCompletionSource)source!).TrySetCanceled(token), waiting);
         await waiting.Task;
     }
 
-    /// <summary>Notes that a bucket was told up to a revision, and returns the token to go on from.</summary>
+    /// <summary>Records that a bucket was delivered up to a revision, and returns the resume token.</summary>
     public string Tell(int place, Revision revision)
     {
         _told[place] = revision;
         return EncodeToken();
     }
 
-    /// <summary>Looks how far all buckets have come.</summary>
-    /// <param name="token">The token to go on from.</param>
-    /// <returns>Whether any has come further than the last token said.</returns>
+    /// <summary>Updates the positions of all buckets.</summary>
+    /// <param name="token">The resume token.</param>
+    /// <returns>Whether any bucket has advanced since the last token.</returns>
     public bool Advance(out string token)
     {
         var hasMoved = false;
@@ -163,7 +164,7 @@ internal sealed class Watch
         return hasMoved;
     }
 
-    /// <summary>Notes how far all buckets have come but one, of which a revision is about to be told.</summary>
+    /// <summary>Updates the positions of all buckets except the one whose revision is about to be delivered.</summary>
     public void AdvanceOthers(int place)
     {
         for (var i = 0; i < _told.Length; i++)
@@ -178,7 +179,7 @@ internal sealed class Watch
 
     private string EncodeToken() => WatchToken.Encode(_store, Feeds[0].Bucket, _told, UsesTimedTokens() ? _latestTime : null);
 
-    // The reader may be writing what it has told: then this is late or early by one call.
+    // The reader may be updating _told concurrently. A progress event then comes one interval early or late.
     private bool HasMoved()
     {
         for (var i = 0; i < _told.Length; i++)

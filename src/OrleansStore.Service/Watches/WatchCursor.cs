@@ -1,17 +1,20 @@
 namespace OrleansStore.Service.Watches;
 
-/// <summary>How far one watch has come in one bucket. Belongs to the feed, under its lock, once it is attached.</summary>
+/// <summary>The position of one watch in one bucket. Once attached, it is guarded by the lock of the feed.</summary>
 /// <param name="watch">The watch.</param>
-/// <param name="place">The place of the bucket among those of the watch.</param>
+/// <param name="place">The index of the bucket among the buckets of the watch.</param>
 internal sealed class WatchCursor(Watch watch, int place)
 {
     public Watch Watch => watch;
 
     public int Place => place;
 
-    /// <summary>The first revision that was not looked at for this watch. Invariant: while the watch is not called, nothing from here to the end of the feed is for it.</summary>
+    /// <summary>
+    /// The first revision not yet examined for this watch. Invariant: without a pending notification, no revision from here to the end of the feed concerns the
+    /// watch.
+    /// </summary>
     public Revision Next { get; set; }
 
-    /// <summary>Whether the watch was called to read on, and has not come to the end since.</summary>
+    /// <summary>Whether the watch was notified and has not yet read to the end of the feed.</summary>
     public bool IsCalled { get; set; }
 }

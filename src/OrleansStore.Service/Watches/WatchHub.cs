@@ -6,11 +6,15 @@ namespace OrleansStore.Service.Watches;
 
 /// <summary>All watches of a process, and the feeds that they share. Safe for concurrent use.</summary>
 /// <remarks>
-/// <para>Nothing is missed silently: every look compares what the feeds have read with the logs of a majority, and a watch whose bucket had no proof for <see cref="ProofLifetime"/> ends.</para>
+/// A watch never misses changes silently. The hub periodically compares the feeds with the logs of a majority, and ends a watch if one of its buckets has had
+/// no such proof for <see cref="ProofLifetime"/>.
 /// </remarks>
 internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDisposable
 {
-    /// <summary>How old a proof that nothing is missed may be. With the time between two looks, and the time that an answer may take, a watch ends 10 s after it can first miss something.</summary>
+    /// <summary>
+    /// The maximum age of a proof that a feed is complete. Including the check interval and the response time, a watch ends within 10 s after it could first
+    /// miss a change.
+    /// </summary>
     public static readonly TimeSpan ProofLifetime = TimeSpan.FromSeconds(6.5);
 
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1.5);
@@ -28,11 +32,11 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     private CancellationTokenSource? _pause;
     private MonotonicTime _nextProgress;
 
-    // Somebody waits until all that was acknowledged before this has been read; and until when that is tried.
+    // A caller is waiting for the feeds to read all writes acknowledged before _wantedProof. Checks run more often until _hurriesUntil.
     private MonotonicTime _wantedProof;
     private MonotonicTime _hurriesUntil;
 
-    // With those that are being opened.
+    // Includes the watches that are being opened.
     private int _count;
     private bool _isLooking;
 
@@ -54,7 +58,9 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     {
         if (bucketIds.Length > WatchToken.MaxBuckets)
         {
-            throw new StoreException(ErrorCode.BadRequest, $"The keys are in {bucketIds.Length} buckets; at most {WatchToken.MaxBuckets} can be watched together. Watch one key, or a prefix with a whole {{partition key}}.");
+            throw new StoreException(
+                ErrorCode.BadRequest,
+                $"The keys are in {bucketIds.Length} buckets; at most {WatchToken.MaxBuckets} can be watched together. Watch one key, or a prefix with a whole {{partition key}}.");
         }
 
         var point = request.From is { } token ? ReadToken(token) : null;
@@ -91,7 +97,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         }
     }
 
-    /// <summary>Ends all watches, and takes no more.</summary>
+    /// <summary>Ends all watches and refuses new ones.</summary>
     public void Stop()
     {
         _stop.Cancel();
@@ -101,7 +107,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         }
     }
 
-    /// <summary>Frees what is left, once everything that was started has ended.</summary>
+    /// <summary>Releases resources. Call it after all background work has ended.</summary>
     public void Dispose() => _stop.Dispose();
 
     private static WatchEvent Stopping() => new(WatchEventKind.Unavailable) { Detail = "This datacenter stops." };
@@ -119,8 +125,8 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         var feeds = Begin(bucketIds);
         try
         {
-            // The answer begins when every bucket's position is known, and nothing before it is missing.
-            // A list has all that was acknowledged before it was asked for, too: its caller may have written some of it.
+            // The watch opens when the position of every bucket is known and proven complete. An initial list must also include every write that was
+            // acknowledged before the call, because the caller may have made some of them.
             var began = buckets.Now;
             await AwaitProofAsync(feeds, isFresh ? began : null, began + OpenPatience, cancellationToken);
             if (point is not null && ResumeCheck.NeedsCurrentFeeds(point, feeds))
@@ -187,7 +193,8 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         {
             if (_count >= buckets.MaxWatches)
             {
-                throw new StoreException(ErrorCode.Throttled, $"This process serves {buckets.MaxWatches} watches already, which is its limit.", isTransient: true);
+                throw new StoreException(
+                    ErrorCode.Throttled, $"This process serves {buckets.MaxWatches} watches already, which is its limit.", isTransient: true);
             }
 
             _count++;
@@ -224,13 +231,13 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         }
         catch
         {
-            // Nobody would hear of changes any more, and whoever comes next would wait for this feed.
+            // Remove the failed feed, or later watches would wait for it.
             EndFeeds(other => other == running);
             throw;
         }
     }
 
-    /// <summary>Gives up feeds after a fault, and ends their watches: those go on from their last tokens.</summary>
+    /// <summary>Removes failed feeds and ends their watches, which can resume from their last tokens.</summary>
     private void EndFeeds(Func<RunningFeed, bool> isFaulty)
     {
         HashSet<BucketFeed> ended = [];
@@ -253,12 +260,17 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         {
             if (watch.Feeds.FirstOrDefault(ended.Contains) is { } feed)
             {
-                watch.Finish(new WatchEvent(WatchEventKind.Unavailable) { Bucket = feed.Bucket, Detail = "Something is wrong here; the log of this datacenter says what. The watch can go on from its last token." });
+                watch.Finish(
+                    new WatchEvent(WatchEventKind.Unavailable)
+                    {
+                        Bucket = feed.Bucket,
+                        Detail = "Something is wrong here; the log of this datacenter says what. The watch can go on from its last token."
+                    });
             }
         }
     }
 
-    /// <summary>Has the next looks follow each other closely, until all feeds have what was acknowledged before a time.</summary>
+    /// <summary>Runs the checks more often until all feeds have the writes that were acknowledged before the given time.</summary>
     private void LookSoon(MonotonicTime wanted)
     {
         lock (_gate)
@@ -268,7 +280,8 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         }
     }
 
-    private bool IsAwaited(RunningFeed[] feeds) => buckets.Now < _hurriesUntil && Array.Exists(feeds, each => each.Feed.Count > 0 && !(each.Feed.ProvenAt >= _wantedProof));
+    private bool IsAwaited(RunningFeed[] feeds) =>
+        buckets.Now < _hurriesUntil && Array.Exists(feeds, each => each.Feed.Count > 0 && !(each.Feed.ProvenAt >= _wantedProof));
 
     private BucketId? FindMissing(ImmutableArray<BucketFeed> feeds, MonotonicTime? since = null)
     {
@@ -313,7 +326,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         }
     }
 
-    /// <summary>Looks again and again whether anything is missed, as long as there are feeds.</summary>
+    /// <summary>Checks periodically that the feeds are complete, as long as there are any.</summary>
     private async Task LookAsync()
     {
         try
@@ -327,13 +340,13 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         }
         catch
         {
-            // Nobody looks any more, and a watch that misses something would not end. The next one begins with new feeds and a new look; the caller of this logs the fault.
+            // Without these checks, a watch that misses changes would not end. The next watch starts new feeds and a new loop. The caller logs the exception.
             EndFeeds(static _ => true);
             throw;
         }
     }
 
-    /// <returns>False where there are none: the look has ended.</returns>
+    /// <returns>False if there are no feeds, which ends the check loop.</returns>
     private bool TryListFeeds(out RunningFeed[] feeds)
     {
         lock (_gate)
@@ -355,8 +368,10 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         {
             var ends = await buckets.FindEndsAsync();
 
-            // Most entries change something, and the feeds have heard of them. Others have to be asked for.
-            await Task.WhenAll(feeds.Where(running => running.Feed.IsStarted && ends.Of(running.Feed.Bucket) > running.Feed.Applied).Select(static running => running.RefreshAsync()));
+            // A feed learns of entries that change records. For other entries, it must ask for the applied index.
+            await Task.WhenAll(
+                feeds.Where(running => running.Feed.IsStarted && ends.Of(running.Feed.Bucket) > running.Feed.Applied)
+                    .Select(static running => running.RefreshAsync()));
             foreach (var running in feeds)
             {
                 if (running.Feed.Compare(ends))
@@ -367,7 +382,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         }
         catch (Exception reason) when (reason is StoreException or IOException or OperationCanceledException)
         {
-            // Storage cannot be asked now, or is being closed. That proves nothing, and counts as such.
+            // Storage is unavailable or closing. This round yields no proof.
         }
 
         if (Array.Exists(feeds, running => !IsProven(running.Feed) || buckets.IsDeleted(running.Feed.Bucket)))
@@ -443,7 +458,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         }
         catch (OperationCanceledException) when (pause.IsCancellationRequested)
         {
-            // A new feed is waited for.
+            // A caller is waiting for a feed, so check again now.
         }
         finally
         {

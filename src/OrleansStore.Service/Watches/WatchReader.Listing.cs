@@ -4,10 +4,13 @@ using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Watches;
 
-/// <content>The records that are there when a watch begins.</content>
+/// <content>Lists the records that exist when a watch begins.</content>
 /// <remarks>
-/// Bucket after bucket, page after page: 1. A page is read, which shows the bucket at one revision. 2. What has changed since the page before, among the keys that were told already, is told from the history. 3. The page is
-/// told. So the history has to reach back over one page only, however long the list takes; buckets that are done are followed like those of any watch.
+/// The buckets are listed one after another, page by page:
+/// 1. Read a page, which shows the bucket at one revision.
+/// 2. From the history, deliver the changes since the previous page to the keys that were already listed.
+/// 3. Deliver the page.
+/// The history therefore needs to cover only the time of one page, however long the list takes. Buckets that are already listed are watched as usual.
 /// </remarks>
 internal sealed partial class WatchReader
 {
@@ -46,14 +49,15 @@ internal sealed partial class WatchReader
             while (!isFirst && seen < page.Revision)
             {
                 var told = new KeyRange(watch.Range.Namespace, watch.Range.Start, start);
-                var answer = await buckets.ReadAsync(feed.Bucket, new HistoryRequest(told, seen.Next, Waits: false, buckets.Now + ReadPatience), cancellationToken);
+                var answer = await buckets.ReadAsync(
+                    feed.Bucket, new HistoryRequest(told, seen.Next, Waits: false, buckets.Now + ReadPatience), cancellationToken);
                 if (answer.Status == HistoryAnswerStatus.Compacted || watch.End is not null)
                 {
                     yield return watch.End ?? Compacted(feed, answer);
                     yield break;
                 }
 
-                // Another silo may have taken the bucket over, and not be as far yet: what it says next was told already.
+                // Another silo may have taken over the bucket and still be behind. Its next revisions were already delivered.
                 if (answer.Status == HistoryAnswerStatus.Unavailable || answer.Through <= seen)
                 {
                     await Task.Delay(RetryDelay, buckets.Time, cancellationToken);
@@ -74,7 +78,8 @@ internal sealed partial class WatchReader
             seen = page.Revision;
             if (!page.Records.IsEmpty)
             {
-                var records = ImmutableArray.CreateRange(page.Records, static record => new RecordChange(RecordChangeKind.Put, record.Key, record.ModifyRevision, record));
+                var records = ImmutableArray.CreateRange(
+                    page.Records, static record => new RecordChange(RecordChangeKind.Put, record.Key, record.ModifyRevision, record));
                 yield return Tell(feed, cursor, new RevisionChanges(page.Revision, buckets.Wall, records));
             }
 
@@ -95,7 +100,7 @@ internal sealed partial class WatchReader
         feed.Attach(cursor);
     }
 
-    /// <returns>Null where the watch has ended.</returns>
+    /// <returns>Null if the watch has ended.</returns>
     private async ValueTask<ScanPage?> ReadPageAsync(BucketFeed feed, ReadOnlyMemory<byte> start, Revision atLeast, CancellationToken cancellationToken)
     {
         var scan = new ScanRequest(watch.Range.Namespace, default, start, watch.Range.End, PageRecords, PageBytes, includeValues, ReadConsistency.Eventual);
@@ -103,7 +108,7 @@ internal sealed partial class WatchReader
         {
             var page = await buckets.ReadPageAsync(feed.Bucket, new PageRequest(scan, buckets.Now + ReadPatience), cancellationToken);
 
-            // Another silo may have taken the bucket over, and not be as far yet.
+            // Another silo may have taken over the bucket and still be behind.
             if (page is not null && page.Revision >= atLeast)
             {
                 return page;

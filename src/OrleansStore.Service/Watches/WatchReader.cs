@@ -3,24 +3,24 @@ using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Watches;
 
-/// <summary>Makes the events of one watch, in order, as fast as they are taken.</summary>
+/// <summary>Produces the events of one watch in order, at the pace of its consumer.</summary>
 /// <param name="watch">The watch.</param>
-/// <param name="buckets">Where it reads what the feeds do not have.</param>
-/// <param name="includeValues">Whether values are told.</param>
+/// <param name="buckets">The source of the data that the feeds do not have.</param>
+/// <param name="includeValues">Whether events include values.</param>
 internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, bool includeValues)
 {
     private static readonly TimeSpan ReadPatience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
 
-    // Where other buckets stand is looked up so often for the token of a change.
+    // How often the token of a change is updated with the positions of the other buckets.
     private static readonly TimeSpan AdvanceInterval = TimeSpan.FromSeconds(1);
 
     private MonotonicTime _advancedAt;
     private bool _isListing;
 
     /// <summary>Reads until the watch ends.</summary>
-    /// <param name="positions">What was told already, by bucket; null for what comes from now on.</param>
-    /// <param name="isInitial">Whether the records that are there come first, where nothing was told.</param>
+    /// <param name="positions">The last delivered revision of each bucket; null to watch from now on.</param>
+    /// <param name="isInitial">Whether to list the existing records first. Ignored if positions are given.</param>
     /// <param name="cancellationToken">Ends the watch.</param>
     public async IAsyncEnumerable<WatchEvent> ReadAsync(Revision[]? positions, bool isInitial, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -79,7 +79,7 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
         return token;
     }
 
-    /// <summary>Reads on in all buckets that have something.</summary>
+    /// <summary>Reads the changes of all buckets that have notified the watch.</summary>
     private async IAsyncEnumerable<WatchEvent> ReadCalledAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         while (true)
@@ -87,7 +87,7 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
             cancellationToken.ThrowIfCancellationRequested();
             if (watch.End is { } end)
             {
-                // A watch that goes on through another datacenter can skip what did not concern it.
+                // Update the token, so that the resumed watch can skip the revisions that did not concern it.
                 yield return end.Kind == WatchEventKind.Unavailable && !_isListing ? end with { Token = Advance() } : end;
                 yield break;
             }
@@ -109,24 +109,26 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
             }
             else if (found is not null)
             {
-                // The others first: a busy bucket must not keep them waiting.
+                // Queue this bucket behind the others, so that a busy bucket cannot starve them.
                 watch.Call(place);
                 yield return Tell(feed, cursor, found);
             }
         }
     }
 
-    /// <summary>Reads what the feed does not have any more from the history of the replica.</summary>
-    private async IAsyncEnumerable<WatchEvent> ReadHistoryAsync(BucketFeed feed, WatchCursor cursor, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <summary>Reads revisions that the feed no longer caches from the history of the replica.</summary>
+    private async IAsyncEnumerable<WatchEvent> ReadHistoryAsync(
+        BucketFeed feed, WatchCursor cursor, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var answer = await buckets.ReadAsync(feed.Bucket, new HistoryRequest(watch.Range, cursor.Next, Waits: false, buckets.Now + ReadPatience), cancellationToken);
+        var answer = await buckets.ReadAsync(
+            feed.Bucket, new HistoryRequest(watch.Range, cursor.Next, Waits: false, buckets.Now + ReadPatience), cancellationToken);
         if (answer.Status == HistoryAnswerStatus.Compacted)
         {
             yield return Compacted(feed, answer);
         }
         else if (answer.Status == HistoryAnswerStatus.Unavailable || answer.Through < cursor.Next)
         {
-            // Whether that goes on for too long, the looks of the hub decide.
+            // The hub ends the watch if this lasts too long.
             await Task.Delay(RetryDelay, buckets.Time, cancellationToken);
         }
         else
