@@ -4,7 +4,7 @@ using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>A clean end: leadership is handed over and what is in flight finishes, before the storage is taken away.</content>
+/// <content>Graceful shutdown: hands over leadership and finishes the requests in flight before the storage is closed.</content>
 public sealed partial class BucketSilo
 {
     private static readonly TimeSpan StopPollInterval = TimeSpan.FromMilliseconds(20);
@@ -33,7 +33,7 @@ public sealed partial class BucketSilo
 
     /// <summary>Unloads a bucket in any state, for an engine that moves the bucket's actor elsewhere. Requests in flight end with an unknown outcome.</summary>
     /// <param name="bucket">The bucket; one that is not in memory stays as it is.</param>
-    /// <returns>Completes when its log is closed, or at once where the silo was not started.</returns>
+    /// <returns>Completes when its log is closed, or immediately if the silo was not started.</returns>
     public Task CloseAsync(BucketId bucket)
     {
         if (!_hosts.TryGetValue(bucket, out var host))

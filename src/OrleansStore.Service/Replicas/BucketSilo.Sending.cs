@@ -17,7 +17,7 @@ public sealed partial class BucketSilo
     // A transfer is abandoned if the receiver is silent for this long. The receiver keeps its bytes, so the next transfer resumes.
     private static readonly TimeSpan TransferSilence = TimeSpan.FromSeconds(10);
 
-    // What was not acknowledged for this long is sent again.
+    // Chunks that are not acknowledged within this time are sent again.
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<SnapshotPath, SnapshotSending> _sendings = new();

@@ -46,7 +46,7 @@ internal sealed class MoveWaker
 
     /// <summary>
     /// Returns the members of a bucket that the local replica has never stored or loaded: it would start with the founders. Returns null for any other
-    /// bucket, and where another silo may have loaded it. A bucket with a witness has to be woken once, to make the witness drop its records.
+    /// bucket, and if another silo may have loaded it. A bucket with a witness has to be woken once, to make the witness drop its records.
     /// </summary>
     public GroupConfig? FindUnusedConfig(BucketId bucket, bool hasLog)
     {

@@ -22,7 +22,7 @@ internal sealed class SnapshotReception(DatacenterId from, SnapshotOffer offer)
 
     public SnapshotOffer Offer => offer;
 
-    /// <summary>Where the next chunk must start, as of the last one that was written.</summary>
+    /// <summary>The offset at which the next chunk must start, as of the last one that was written.</summary>
     public long NextOffset
     {
         get => Volatile.Read(ref _nextOffset);

@@ -5,7 +5,7 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Routing;
 
-/// <summary>What the engine knows of this datacenter's part of the store: a port of the engine.</summary>
+/// <summary>The engine port for the status and administration of this datacenter.</summary>
 /// <remarks>No member wakes a bucket. Safe for concurrent use.</remarks>
 public interface IStoreStatusSource
 {
@@ -15,10 +15,12 @@ public interface IStoreStatusSource
     /// <summary>Why this datacenter cannot serve yet; null once it can.</summary>
     string? NotReadyReason { get; }
 
-    /// <summary>Whether this datacenter should get requests, and all that speaks for and against it.</summary>
+    /// <summary>Whether this datacenter should receive requests, with all reasons and warnings.</summary>
     Readiness Readiness => Readiness.Of(NotReadyReason);
 
-    /// <summary>What this datacenter lacks for writes, such as room on its disk, in words; null while it lacks nothing. It serves all the same.</summary>
+    /// <summary>
+    /// Describes the resource that this datacenter lacks for writes, such as disk space; null if there is none. The datacenter still serves requests.
+    /// </summary>
     string? Shortage => null;
 
     /// <summary>The message with which requests are refused because this datacenter was removed from the store; null while it is a member.</summary>
@@ -27,8 +29,10 @@ public interface IStoreStatusSource
     /// <summary>The links to the other datacenters, ordered by datacenter.</summary>
     ImmutableArray<LinkStatus> Links();
 
-    /// <summary>Finds out what is known of this datacenter's replicas, also of those that sleep. Where the datacenter has other processes they are asked, for a bounded time.</summary>
-    /// <returns>Tells of a bucket of the store; null where the datacenter has no replica of it, or a process that may have it in memory does not answer.</returns>
+    /// <summary>
+    /// Collects the status of this datacenter's replicas, including hibernating ones. Other processes of the datacenter are queried with a timeout.
+    /// </summary>
+    /// <returns>A lookup by bucket. It returns null if the datacenter has no replica of the bucket, or the process that may host it does not respond.</returns>
     ValueTask<Func<BucketId, LocalReplicaStatus?>> FindReplicasAsync();
 
     /// <summary>As <see cref="IStoreService.GetVersionAsync"/>.</summary>
@@ -43,15 +47,17 @@ public interface IStoreStatusSource
     /// <summary>As <see cref="IStoreService.ChangeDatacenterAsync"/>.</summary>
     ValueTask<TopologyStatus> ChangeDatacenterAsync(DatacenterChange change, CancellationToken cancellationToken) => GetTopologyAsync();
 
-    /// <summary>Asks the datacenters for the latest topology. No later one was told as changed before the call.</summary>
+    /// <summary>Queries the datacenters for the latest topology epoch. It covers every topology change that was acknowledged before the call.</summary>
     /// <exception cref="StoreException">Too few have answered to know; transient.</exception>
     ValueTask<Epoch> FindLatestEpochAsync() => new(Epoch.None);
 
     /// <summary>As <see cref="IStoreService.PutKeyspaceAsync"/>.</summary>
-    ValueTask<KeyspaceStatus> PutKeyspaceAsync(KeyspaceWish wish, CancellationToken cancellationToken) => throw new StoreException(ErrorCode.Unavailable, "This engine has no keyspaces.");
+    ValueTask<KeyspaceStatus> PutKeyspaceAsync(KeyspaceWish wish, CancellationToken cancellationToken) =>
+        throw new StoreException(ErrorCode.Unavailable, "This engine has no keyspaces.");
 
     /// <summary>As <see cref="IStoreService.DeleteKeyspaceAsync"/>.</summary>
-    ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken) => throw new StoreException(ErrorCode.Unavailable, "This engine has no keyspaces.");
+    ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken) =>
+        throw new StoreException(ErrorCode.Unavailable, "This engine has no keyspaces.");
 
     /// <summary>Finds out whether this datacenter may be stopped now, as <see cref="IStoreService.AdviseStopAsync"/>.</summary>
     ValueTask<StopAdvice> AdviseStopAsync() => new(StopAdvice.Unknown("This engine does not report it."));

@@ -1,6 +1,6 @@
 namespace OrleansStore.Service.Routing;
 
-/// <summary>What a datacenter knows of its own replica of a bucket.</summary>
+/// <summary>The status of a datacenter's own replica of a bucket.</summary>
 /// <param name="Leader">The datacenter that leads; <see cref="DatacenterId.None"/> while that is not known.</param>
 /// <param name="Term">The replica's term.</param>
 /// <param name="Commit">The last entry it knows to be committed.</param>

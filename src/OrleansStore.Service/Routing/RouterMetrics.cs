@@ -4,7 +4,7 @@ using OrleansStore.Service.Routing.Calls;
 
 namespace OrleansStore.Service.Routing;
 
-/// <summary>What an operator wants to know of a router.</summary>
+/// <summary>The metrics of a router.</summary>
 internal sealed class RouterMetrics : IDisposable
 {
     public const string MeterName = "OrleansStore.Router";
@@ -37,11 +37,13 @@ internal sealed class RouterMetrics : IDisposable
         _meter.CreateObservableGauge(
             "orleansstore.router.in_flight", () => new Measurement<int>(inFlight(), _datacenter), "{request}", "Requests under way.");
         _meter.CreateObservableGauge(
-            "orleansstore.datacenter.ready", () => new Measurement<int>(readiness().IsReady ? 1 : 0, _datacenter), null, "Whether the datacenter should get requests: 1 or 0, as /health/ready says.");
+            "orleansstore.datacenter.ready", () => new Measurement<int>(readiness().IsReady ? 1 : 0, _datacenter), null,
+            "Whether the datacenter should get requests: 1 or 0, as /health/ready says.");
         _meter.CreateObservableGauge(
             "orleansstore.datacenter.reasons",
             () => readiness().Reasons.GroupBy(static reason => (reason.Code, reason.IsBlocking)).Select(group => new Measurement<int>(
-                group.Count(), _datacenter, new KeyValuePair<string, object?>("code", group.Key.Code), new KeyValuePair<string, object?>("blocking", group.Key.IsBlocking))),
+                group.Count(), _datacenter, new KeyValuePair<string, object?>("code", group.Key.Code),
+                new KeyValuePair<string, object?>("blocking", group.Key.IsBlocking))),
             "{reason}",
             "Reasons why the datacenter is not ready, and warnings, by code.");
     }

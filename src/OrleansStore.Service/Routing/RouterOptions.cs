@@ -2,30 +2,41 @@ using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Service.Routing;
 
-/// <summary>How long a router tries, how often, and how much of what it holds at a time.</summary>
+/// <summary>The timeouts, retry policy and limits of a router.</summary>
 public sealed record RouterOptions
 {
-    /// <summary>The longest time a caller may ask for. Default 1 minute; above 0. Copies of a request live no longer, so the buckets' memory of requests must be longer.</summary>
+    /// <summary>
+    /// The longest timeout that a caller may use. Default 1 minute; above 0. It bounds the lifetime of attempts, so buckets must remember requests for longer.
+    /// </summary>
     public TimeSpan MaxTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long a replica that is said to lead is first given to answer before another is asked; doubled each time that was too short. Default 2 s.
-    /// Shorter finds a new leader sooner where no link tells of the old one's end, and sends more copies to a leader that is only slow.</summary>
+    /// <summary>
+    /// The initial timeout of an attempt at a presumed leader, doubled after each timeout. Default 2 s. A shorter value finds a new leader sooner if no link
+    /// reports the old one's failure, but sends more retries to a leader that is only slow.
+    /// </summary>
     public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The same for a replica that is asked because no leader is known; it may itself wait for an election. Default 750 ms; at most <see cref="AttemptTimeout"/>.</summary>
+    /// <summary>
+    /// The initial timeout of an attempt when no leader is known. The replica may be waiting for an election. Default 750 ms; at most
+    /// <see cref="AttemptTimeout"/>.
+    /// </summary>
     public TimeSpan ProbeTimeout { get; init; } = TimeSpan.FromMilliseconds(750);
 
-    /// <summary>How long before the caller's deadline replicas give up, so that their word for it arrives in time: what separates a definite failure from an unknown
-    /// outcome. At most a fifth of the caller's time is taken. Default 400 ms, above a tick and a round trip.</summary>
+    /// <summary>
+    /// How long before the caller's deadline replicas give up, so that their refusal arrives in time. The refusal turns an unknown outcome into a definite
+    /// failure. At most a fifth of the caller's timeout is used. Default 400 ms, which exceeds a tick plus a round trip.
+    /// </summary>
     public TimeSpan AnswerMargin { get; init; } = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>The first pause after every replica was tried; it doubles. Each is drawn from the upper half. Default 10 ms.</summary>
+    /// <summary>
+    /// The first backoff interval after every replica was tried. It doubles each time, and the pause is picked from its upper half. Default 10 ms.
+    /// </summary>
     public TimeSpan FirstRetryDelay { get; init; } = TimeSpan.FromMilliseconds(10);
 
     /// <summary>The longest pause, apart from one that a replica asks for. Default 250 ms.</summary>
     public TimeSpan MaxRetryDelay { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How often a throttled request is tried again before the caller is told, unless a copy may be under way. Default 8.</summary>
+    /// <summary>How often a throttled request is retried before it fails. The limit does not apply if an attempt may be in flight. Default 8.</summary>
     public int MaxThrottledRetries { get; init; } = 8;
 
     /// <summary>How often a write whose session turns out to have ended is tried in a new one. Default 3.</summary>
@@ -37,11 +48,13 @@ public sealed record RouterOptions
     /// <summary>The most scans at a time; more are throttled. Default 16. A scan that returns values holds up to about three pages of them.</summary>
     public int MaxScans { get; init; } = 16;
 
-    /// <summary>The most buckets that one scan asks at a time. Default 64: buckets that sleep are woken meanwhile, and what they write for it is synced together. Scans that run at the same time share it,
-    /// down to 16 for each, so that requests beside them do not wait for long.</summary>
+    /// <summary>
+    /// The maximum number of buckets that a scan reads concurrently. Default 64, so that hibernating buckets wake in parallel and share their fsyncs.
+    /// Concurrent scans divide this number, down to 16 each, so that they do not delay other requests for long.
+    /// </summary>
     public int ScanParallelism { get; init; } = 64;
 
-    /// <summary>What a scan may ask at a time at least, however many others run; at most <see cref="ScanParallelism"/>.</summary>
+    /// <summary>The minimum parallelism of a scan, however many others run; at most <see cref="ScanParallelism"/>.</summary>
     internal int SharedScanParallelism => Math.Min(16, ScanParallelism);
 
     /// <summary>The most unanswered writes of a session. Default 1,024; at most what the buckets allow.</summary>
@@ -50,20 +63,25 @@ public sealed record RouterOptions
     /// <summary>How many sessions with a bucket may be made at once, and how many are kept. Default 16.</summary>
     public int MaxSessionsPerBucket { get; init; } = 16;
 
-    /// <summary>Beyond that, the least time between two new sessions with a bucket. Default 1 s. With every write of unknown outcome ending a session, this bounds
-    /// how many a bucket must remember.</summary>
+    /// <summary>
+    /// The minimum time between new sessions with a bucket after that burst. Default 1 s. Every write with an unknown outcome retires a session, so this bounds
+    /// the number that a bucket must remember.
+    /// </summary>
     public TimeSpan SessionInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>What a caller is told to wait who met one of these bounds, or no leader. Default 50 ms.</summary>
+    /// <summary>The retry delay that is suggested to a caller that hit a limit or found no leader. Default 50 ms.</summary>
     public TimeSpan ThrottleDelay { get; init; } = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The limits that the store's buckets were created with.</summary>
     public BucketLimits Limits { get; init; } = BucketLimits.Default;
 
-    /// <summary>How long after its last use a session is given up: half of what the buckets allow, because their clock may differ and a request may be on its way for <see cref="MaxTimeout"/>.</summary>
+    /// <summary>
+    /// The idle time after which the router retires a session. It is half of the buckets' limit, because their clocks may differ and a request may be in flight
+    /// for <see cref="MaxTimeout"/>.
+    /// </summary>
     public TimeSpan SessionRenewal => Limits.SessionIdleTimeout / 2;
 
-    /// <summary>Returns all mistakes, each with the values that make it one; none if the options can be used.</summary>
+    /// <summary>Returns all errors, each with the offending values. The list is empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate()
     {
         var mistakes = new List<string>(Limits.FindErrors());

@@ -9,7 +9,7 @@ using OrleansStore.Service.Routing.Transactions;
 
 namespace OrleansStore.Service.Routing;
 
-/// <content>The removal of all records whose keys begin alike.</content>
+/// <content>Deletes records by key prefix.</content>
 public sealed partial class StoreRouter
 {
     /// <inheritdoc/>
@@ -106,12 +106,14 @@ public sealed partial class StoreRouter
             : Open(keyspace)?._map ?? throw new StoreException(ErrorCode.LockLost, $"The lock was deleted with its keyspace '{keyspace}'.");
     }
 
-    // By then buckets may have forgotten what they removed under ids that follow from it, and would take copies of those commands for new ones.
+    // After this time, buckets may have forgotten the ids of the run's commands, and would treat retries as new commands.
     private bool IsForgotten(WallTime made) => _client.Wall - made > _options.Limits.KeyRetention - _options.MaxTimeout;
 
     /// <summary>Counts the records of several buckets and decides whether they are as many as expected.</summary>
-    /// <remarks>Copies of a request may find different numbers: what one of them has removed another one does not count. So the decision is written, under an id that all copies have, as one of two commands
-    /// that change nothing. The bucket refuses the second of them, and whoever decided otherwise knows what was decided first.</remarks>
+    /// <remarks>
+    /// Attempts of a request may count different numbers, because one may already have deleted records. The decision is therefore written under an id that all
+    /// attempts share, as one of two no-op commands. The bucket refuses the second command, so an attempt that decided differently learns the first decision.
+    /// </remarks>
     private async ValueTask<PrefixDeletionResult> CompareCountAsync(PendingDeletion deletion, UInt128 run)
     {
         var counted = await CountAsync(deletion);
@@ -132,12 +134,20 @@ public sealed partial class StoreRouter
             : isExpected ? counted
             : CountDiffers(counted);
 
-        // No record was put so often: the guard holds, and says which request this is and what was decided.
+        // No record reaches such a version, so the guard always holds. Its operand encodes the expected count and the decision.
         Transaction DecisionOf(bool isExpected) => new(
-            [Guard.Compare(new StoreKey(deletion.Request.Namespace, deletion.Request.Prefix), CompareField.Version, CompareOperator.Less, ulong.MaxValue - (2 * (ulong)deletion.Request.Expected!.Value) - (isExpected ? 1u : 0))], []);
+            [
+                Guard.Compare(
+                    new StoreKey(deletion.Request.Namespace, deletion.Request.Prefix),
+                    CompareField.Version,
+                    CompareOperator.Less,
+                    ulong.MaxValue - (2 * (ulong)deletion.Request.Expected!.Value) - (isExpected ? 1u : 0))
+            ],
+            []);
     }
 
-    private static PrefixDeletionResult CountDiffers(PrefixDeletionResult counted) => counted.Status == WriteStatus.Applied ? counted with { Status = WriteStatus.PreconditionFailed } : counted;
+    private static PrefixDeletionResult CountDiffers(PrefixDeletionResult counted) =>
+        counted.Status == WriteStatus.Applied ? counted with { Status = WriteStatus.PreconditionFailed } : counted;
 
     private async ValueTask<PrefixDeletionResult> CountAsync(PendingDeletion deletion)
     {
@@ -146,11 +156,16 @@ public sealed partial class StoreRouter
             _caller.CallAsync(PlanFor(deletion.Map, bucket, page.Consistency), new PageFate(page, _options), deletion.Context, deletion.Clock));
         var (number, fault) = await count.RunAsync(deletion.Request.Namespace, deletion.Request.Prefix);
         return fault is null ? new PrefixDeletionResult(WriteStatus.Applied, number)
-            : new PrefixDeletionResult(fault.Status == ReadStatus.Throttled ? WriteStatus.Throttled : WriteStatus.Unavailable, 0) { RetryAfter = fault.RetryAfter };
+            : new PrefixDeletionResult(fault.Status == ReadStatus.Throttled ? WriteStatus.Throttled : WriteStatus.Unavailable, 0)
+            {
+                RetryAfter = fault.RetryAfter
+            };
     }
 
     private ValueTask<WriteResult> WriteAsync(PendingDeletion deletion, BucketId bucket, Transaction command, RequestId id) => _caller.CallAsync(
-        PlanFor(deletion.Map, bucket, ReadConsistency.Linearizable), new WriteFate(command, new RequestIdentity(id), _options), deletion.Context, deletion.Clock);
+        PlanFor(deletion.Map, bucket, ReadConsistency.Linearizable), new WriteFate(command, new RequestIdentity(id), _options), deletion.Context,
+        deletion.Clock);
 
-    private sealed record PendingDeletion(PrefixDeletion Request, PlacementMap Map, ImmutableArray<BucketId> Buckets, RequestContext Context, RequestClock Clock);
+    private sealed record PendingDeletion(
+        PrefixDeletion Request, PlacementMap Map, ImmutableArray<BucketId> Buckets, RequestContext Context, RequestClock Clock);
 }

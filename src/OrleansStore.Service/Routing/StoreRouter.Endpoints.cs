@@ -4,12 +4,12 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Routing;
 
-/// <content>Where clients reach the datacenters: a record for each, in one bucket, which outlives the datacenter that wrote it.</content>
+/// <content>The client addresses of the datacenters. Each has a record in one bucket, which outlives the datacenter that wrote it.</content>
 public sealed partial class StoreRouter
 {
     private static readonly TimeSpan AnnounceTimeout = TimeSpan.FromSeconds(5);
 
-    // Behind it stands the name of the datacenter.
+    // The name of the datacenter follows this prefix.
     private static readonly byte[] EndpointPrefix = [.. "A{endpoints}"u8];
 
     /// <inheritdoc/>
@@ -26,9 +26,11 @@ public sealed partial class StoreRouter
             throw new StoreException(ErrorCode.Unavailable, "No replica that knows the addresses could be reached in time.", isTransient: true);
         }
 
-        // A datacenter that was removed has left its record.
+        // Skip the records that removed datacenters have left behind.
         var names = map.Topology.Datacenters.Select(static datacenter => datacenter.Name).ToHashSet(StringComparer.Ordinal);
-        var known = page.Records.Select(static record => new DatacenterEndpoint(Encoding.UTF8.GetString(record.Key.Bytes.Span[EndpointPrefix.Length..]), Encoding.UTF8.GetString(record.Value.Span)));
+        var known = page.Records.Select(
+            static record => new DatacenterEndpoint(
+                Encoding.UTF8.GetString(record.Key.Bytes.Span[EndpointPrefix.Length..]), Encoding.UTF8.GetString(record.Value.Span)));
         return new StoreEndpoints(_status.StoreId, Datacenter, [.. known.Where(endpoint => names.Contains(endpoint.Datacenter))]);
     }
 

@@ -4,11 +4,12 @@ using OrleansStore.Service.Routing.Calls;
 
 namespace OrleansStore.Service.Routing;
 
-/// <content>Keep-alives of many leases: one question for each of their homes.</content>
+/// <content>Keeps many leases alive, with one request to each owning bucket.</content>
 public sealed partial class StoreRouter
 {
     /// <inheritdoc/>
-    public async ValueTask<ImmutableArray<TimeSpan?>> KeepLeasesAsync(ImmutableArray<LeaseId> leases, RequestContext context, CancellationToken cancellationToken)
+    public async ValueTask<ImmutableArray<TimeSpan?>> KeepLeasesAsync(
+        ImmutableArray<LeaseId> leases, RequestContext context, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(leases.Length, StoreLimits.MaxKeptLeases, nameof(leases));
         CheckTimeout(context);
@@ -30,7 +31,8 @@ public sealed partial class StoreRouter
         {
             using var clock = StartClock(started, context, cancellationToken);
             var map = _map;
-            var parts = Enumerable.Range(0, leases.Length).GroupBy(place => HomeOf(map, leases[place])).SelectMany(static home => home.Chunk(LeaseId.MaxInKeepAliveKey), static (home, places) => (home.Key, places)).ToArray();
+            var parts = Enumerable.Range(0, leases.Length).GroupBy(place => HomeOf(map, leases[place]))
+                .SelectMany(static home => home.Chunk(LeaseId.MaxInKeepAliveKey), static (home, places) => (home.Key, places)).ToArray();
             var next = -1;
             await Task.WhenAll(Enumerable.Range(0, Math.Min(LeaseParallelism, parts.Length)).Select(async _ =>
             {
@@ -45,7 +47,8 @@ public sealed partial class StoreRouter
             async ValueTask KeepAsync(BucketId home, int[] places)
             {
                 var key = LeaseId.KeepAliveKeyOf([.. places.Select(place => leases[place])]);
-                var answer = await _caller.CallAsync(PlanFor(map, home, ReadConsistency.Linearizable), new ReadFate(key, ReadConsistency.Linearizable, _options), context, clock);
+                var answer = await _caller.CallAsync(
+                    PlanFor(map, home, ReadConsistency.Linearizable), new ReadFate(key, ReadConsistency.Linearizable, _options), context, clock);
                 if (answer.Status is not (ReadStatus.Found or ReadStatus.NotFound))
                 {
                     return;

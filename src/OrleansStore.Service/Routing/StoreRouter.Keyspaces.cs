@@ -8,7 +8,7 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Routing;
 
-/// <content>Keyspaces. Each has a router of its own, which shares everything with this one but what is about single buckets.</content>
+/// <content>Keyspaces. Each has its own router, which shares everything but per-bucket and per-keyspace state with this one.</content>
 public sealed partial class StoreRouter
 {
     // The routers of the other keyspaces that serve. Replaced as a whole, under _mapLock, and never changed.
@@ -22,7 +22,8 @@ public sealed partial class StoreRouter
 
     private StoreRouter(StoreRouter whole, PlacementMap map)
     {
-        (_client, _authorizer, _status, _time, _options, _metrics) = (whole._client, whole._authorizer, whole._status, whole._time, whole._options, whole._metrics);
+        (_client, _authorizer, _status, _time, _options, _metrics) =
+            (whole._client, whole._authorizer, whole._status, whole._time, whole._options, whole._metrics);
         (_caller, _random, _inFlight, _scans, Datacenter) = (whole._caller, whole._random, whole._inFlight, whole._scans, whole.Datacenter);
         (_whole, _map, _byteQuota) = (whole, map, new ByteQuota(map.BucketCount.Value));
         _hints = new LeaderHints(map.BucketCount.Value);
@@ -57,7 +58,7 @@ public sealed partial class StoreRouter
         ArgumentNullException.ThrowIfNull(name);
         await CatchUpWithTopologyAsync(cancellationToken);
 
-        // Where it is plain that a bucket cannot answer, the others are not sealed for nothing.
+        // If a bucket is known to have no majority, fail before sealing the others.
         if (_keyspaces.GetValueOrDefault(name) is { _keyspace: { } keyspace } router
             && (HealthOf(_map, keyspace, static _ => null).WithoutMajority > 0 || !await router.TryDetachAsync(cancellationToken)))
         {
@@ -84,7 +85,7 @@ public sealed partial class StoreRouter
         return new RevisionAdvancer(this, _status, _time).AdvanceAsync(_map, firstBucket, cancellationToken);
     }
 
-    /// <summary>Another datacenter may have told a caller already that the keyspace is there: only the others can say that it is not.</summary>
+    /// <summary>Another datacenter may already have confirmed the keyspace to a caller, so check the latest topology before reporting it as missing.</summary>
     private async ValueTask<IStoreService> OpenUnknownAsync(string name, CancellationToken cancellationToken)
     {
         if (Keyspace.IsName(name))
@@ -97,13 +98,13 @@ public sealed partial class StoreRouter
             : new StoreException(ErrorCode.KeyspaceDeleting, $"The keyspace {name} is being deleted."));
     }
 
-    /// <summary>Makes sure that the map here is no older than any topology that was told as changed before the call.</summary>
+    /// <summary>Waits until the local map includes every topology change that was acknowledged before the call.</summary>
     private async ValueTask CatchUpWithTopologyAsync(CancellationToken cancellationToken)
     {
         var latest = await _status.FindLatestEpochAsync();
         for (var since = _client.Now; _map.Topology.Epoch < latest; await Task.Delay(TopologyInterval, _time, cancellationToken))
         {
-            // It is on its way, over the links that the answers came by.
+            // The topology should arrive soon, over the same links as the responses.
             if (_client.Now - since > TopologyPatience)
             {
                 throw new StoreException(ErrorCode.Unavailable, $"This datacenter has not heard of the topology of epoch {latest} yet.", isTransient: true);
@@ -115,7 +116,7 @@ public sealed partial class StoreRouter
 
     private StoreRouter? FindKeyspace(KeyspaceId keyspace) => _keyspaces.Values.FirstOrDefault(each => each._map.Keyspace == keyspace);
 
-    /// <summary>Goes over to the keyspaces of the present map. Called under the lock of the map, or before anybody knows this router.</summary>
+    /// <summary>Updates the keyspace routers from the current map. Called under the map lock, or from the constructor.</summary>
     private void FollowKeyspaces()
     {
         var (map, before, next) = (_map, _keyspaces, new Dictionary<string, StoreRouter>(StringComparer.Ordinal));

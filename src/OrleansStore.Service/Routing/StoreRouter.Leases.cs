@@ -3,17 +3,17 @@ using OrleansStore.Service.Routing.Calls;
 
 namespace OrleansStore.Service.Routing;
 
-/// <content>Leases. Usual writes cost nothing extra: only where a bucket does not know a lease its home is asked, which makes it known there.</content>
+/// <content>Leases. A write contacts the owning bucket (home) of a lease only if its own bucket does not know the lease yet.</content>
 public sealed partial class StoreRouter
 {
-    // How long a bucket is given to hear of a lease before it is asked again, and how long before the home is asked again, too.
+    // The first pause for a lease reference to reach a bucket, and the pause from which the lease's owning bucket is asked again too.
     private static readonly TimeSpan FirstLeasePause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan LeasePatience = TimeSpan.FromMilliseconds(100);
 
     // Buckets that are asked at a time for the records of a lease.
     private const int LeaseParallelism = 16;
 
-    /// <summary>Performs a write under one id, and has the leases that it names made known where they are not.</summary>
+    /// <summary>Performs a write under one id. If the bucket does not know a lease of the write, registers the lease there and retries.</summary>
     private async ValueTask<WriteResult> CallAsync(PendingWrite write, WriteFate fate)
     {
         var result = await _caller.CallAsync(write.Plan, fate, write.Context, write.Clock);
@@ -22,14 +22,15 @@ public sealed partial class StoreRouter
             : result;
     }
 
-    /// <summary>Whether a write that never happens was refused for its lease: then a repeated request hears the same as the first.</summary>
+    /// <summary>Whether a write that was never applied names an ended lease. A repeated request then gets the same result as the first.</summary>
     private async ValueTask<bool> HasEndedLeaseAsync(PendingWrite write)
     {
         var map = _map;
         foreach (var lease in LeasesOf(write.Transaction))
         {
             var found = await _caller.CallAsync(
-                PlanFor(map, HomeOf(map, lease), ReadConsistency.Linearizable), new ReadFate(lease.Key, ReadConsistency.Linearizable, _options), write.Context, write.Clock);
+                PlanFor(map, HomeOf(map, lease), ReadConsistency.Linearizable), new ReadFate(lease.Key, ReadConsistency.Linearizable, _options), write.Context,
+                write.Clock);
             if (found.Status == ReadStatus.NotFound)
             {
                 return true;
@@ -40,7 +41,8 @@ public sealed partial class StoreRouter
     }
 
     private static IEnumerable<LeaseId> LeasesOf(Transaction transaction) => !transaction.UsesLeases ? []
-        : transaction.AllOperations.Where(static step => step.Owner is { Kind: RecordOwnerKind.Lease }).Select(static step => new LeaseId(step.Owner!.Value.Id)).Distinct();
+        : transaction.AllOperations.Where(static step => step.Owner is { Kind: RecordOwnerKind.Lease }).Select(static step => new LeaseId(step.Owner!.Value.Id))
+            .Distinct();
 
     private async ValueTask<WriteResult> OpenLeasesAsync(PendingWrite write, WriteFate fate, WriteResult refusal)
     {
@@ -77,26 +79,27 @@ public sealed partial class StoreRouter
                 return fate.GiveUp();
             }
 
-            // The same id: what was refused for the lease is not remembered.
+            // Reuse the id, because a refusal for an unknown lease is not remembered.
             result = await _caller.CallAsync(write.Plan, fate, write.Context, write.Clock);
         }
 
         return result;
     }
 
-    /// <summary>Has the home of a lease note a bucket, which then hears of the lease by an errand.</summary>
+    /// <summary>Registers the write's bucket with the lease's owning bucket, which then sends it an outbox message about the lease.</summary>
     private ValueTask<WriteResult> NoteAsync(LeaseId lease, PendingWrite write)
     {
         var map = _map;
         var note = Transaction.Of(Operation.Put(lease.KeyOf(write.Plan.Bucket), default), Guard.Exists(lease.Key));
         return _caller.CallAsync(
-            PlanFor(map, HomeOf(map, lease), ReadConsistency.Linearizable), new WriteFate(note, default(RequestIdentity), _options), write.Context, write.Clock);
+            PlanFor(map, HomeOf(map, lease), ReadConsistency.Linearizable), new WriteFate(note, default(RequestIdentity), _options), write.Context,
+            write.Clock);
     }
 
     private static BucketId HomeOf(PlacementMap map, LeaseId lease) => map.BucketOf(NamespaceId.System, lease.Key.Bytes.Span);
 
-    /// <summary>Adds the records that other buckets have of a lease to what its home knows.</summary>
-    /// <returns>The whole; or the answer of a bucket that could not say.</returns>
+    /// <summary>Adds the lease's records in other buckets to the state from its owning bucket.</summary>
+    /// <returns>The combined state, or the result of a bucket that could not be read.</returns>
     private async ValueTask<ReadResult> DescribeLeaseAsync(LeaseId lease, ReadResult home, RequestContext context, RequestClock clock)
     {
         var map = _map;
@@ -112,7 +115,8 @@ public sealed partial class StoreRouter
             }
 
             var answers = page.Records.Select(record => _caller.CallAsync(
-                PlanFor(map, BucketOf(record.Key), ReadConsistency.Linearizable), new ReadFate(lease.StateKey, ReadConsistency.Linearizable, _options), context, clock).AsTask()).ToArray();
+                PlanFor(map, BucketOf(record.Key), ReadConsistency.Linearizable), new ReadFate(lease.StateKey, ReadConsistency.Linearizable, _options),
+                context, clock).AsTask()).ToArray();
             foreach (var answer in answers)
             {
                 var part = await answer;
@@ -135,6 +139,7 @@ public sealed partial class StoreRouter
         keys.Sort();
         return home with { Record = new LeaseState(known.TimeToLive, count, keys.ToImmutable()) { Remaining = known.Remaining }.InPlaceOf(home.Record!) };
 
-        static BucketId BucketOf(StoreKey note) => LeaseId.IsBucket(note, out _, out var bucket) ? bucket : throw new CorruptionException("A note of a lease names no bucket.");
+        static BucketId BucketOf(StoreKey note) =>
+            LeaseId.IsBucket(note, out _, out var bucket) ? bucket : throw new CorruptionException("A note of a lease names no bucket.");
     }
 }

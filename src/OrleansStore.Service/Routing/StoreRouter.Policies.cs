@@ -7,17 +7,19 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Routing;
 
-/// <content>What the policy of a keyspace asks of its router: quotas, and a primary datacenter that follows the callers. Requests drive both, so an unused keyspace costs nothing.</content>
+/// <content>
+/// Enforces the quotas of a keyspace, and moves its primary datacenter to the callers. Requests drive both, so an unused keyspace costs nothing.
+/// </content>
 public sealed partial class StoreRouter
 {
     private const int SurveyParallelism = 64;
 
-    // About what a bucket keeps beside key and value.
+    // The approximate size of a record without its key and value.
     private const int RecordOverheadBytes = 64;
 
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(5);
 
-    // Each router has a record with its rate: the datacenter, a slash and a random number follow.
+    // Each router stores its request rate under this prefix, followed by its datacenter, a slash and a random number.
     private static readonly byte[] CallersPrefix = [.. "c{callers}"u8];
 
     private readonly RequestQuota _requestQuota = new();
@@ -33,14 +35,15 @@ public sealed partial class StoreRouter
     /// <inheritdoc/>
     public async ValueTask<KeyspaceUsage> GetUsageAsync(CancellationToken cancellationToken)
     {
-        var surveys = await AskAllBucketsAsync(bucket => SurveyAsync(bucket, ReadConsistency.Linearizable, cancellationToken), isFailure: static survey => survey is null);
+        var surveys = await AskAllBucketsAsync(
+            bucket => SurveyAsync(bucket, ReadConsistency.Linearizable, cancellationToken), isFailure: static survey => survey is null);
         return surveys.Contains(null)
             ? throw new StoreException(ErrorCode.Unavailable, "Not all buckets of the keyspace have told their size in time.", isTransient: true)
             : new KeyspaceUsage(surveys.Sum(static survey => survey!.Value.Bytes), surveys.Sum(static survey => survey!.Value.Records));
     }
 
-    /// <summary>Counts a request of a caller. Those of locks and leases pass: a busy keyspace must not cost their holders what they hold.</summary>
-    /// <returns>False where the keyspace has had its requests for now.</returns>
+    /// <summary>Counts a request against the quota. Lock and lease requests are exempt, so that a busy keyspace cannot make holders lose them.</summary>
+    /// <returns>False if the keyspace has exceeded its request rate.</returns>
     private bool TryAdmit(NamespaceId space, bool needsLeader)
     {
         if (_keyspace is not { Rules: var rules } keyspace)
@@ -50,7 +53,7 @@ public sealed partial class StoreRouter
 
         if (needsLeader && rules.FollowsCallers && _callers.Count(_client.Now) is { } rate)
         {
-            // It ends with its time, and the next window repeats what did not get through.
+            // Not awaited: the task has its own timeout, and the next window retries after a failure.
             _ = FollowCallersAsync(keyspace, rate);
         }
 
@@ -60,7 +63,7 @@ public sealed partial class StoreRouter
     private bool TryAdmit(Transaction transaction) =>
         _keyspace is null || TryAdmit(transaction.AllOperations is [var only] ? only.Key.Namespace : NamespaceId.Default, needsLeader: true);
 
-    /// <summary>Brings <see cref="IsOverQuota"/> up to date for a write, within a part of that write's time.</summary>
+    /// <summary>Refreshes <see cref="IsOverQuota"/> for a write, waiting for at most a tenth of its timeout.</summary>
     private Task WeighAsync(Transaction transaction, RequestContext context)
     {
         if (_keyspace is not { Rules.QuotaBytes: > 0 and var quota })
@@ -68,7 +71,8 @@ public sealed partial class StoreRouter
             return Task.CompletedTask;
         }
 
-        var bytes = transaction.AllOperations.Sum(static operation => operation.IsRead || operation.IsDeletion ? 0L : RecordOverheadBytes + operation.Key.Bytes.Length + operation.Value.Length);
+        var bytes = transaction.AllOperations.Sum(
+            static operation => operation.IsRead || operation.IsDeletion ? 0L : RecordOverheadBytes + operation.Key.Bytes.Length + operation.Value.Length);
         var (measures, awaited) = bytes == 0 ? default : _byteQuota!.Admit(_client.Now, bytes, quota);
         if (measures)
         {
@@ -112,7 +116,9 @@ public sealed partial class StoreRouter
     {
         var context = new RequestContext(SurveyTimeout, Nobody);
         using var clock = StartClock(_client.Now, context, cancellationToken);
-        return await ReadAsync(_map, bucket, BucketSurvey.Key, consistency, context, clock) is { Record: { } record } ? BucketSurvey.Read(record.Value.Span) : null;
+        return await ReadAsync(_map, bucket, BucketSurvey.Key, consistency, context, clock) is { Record: { } record }
+            ? BucketSurvey.Read(record.Value.Span)
+            : null;
     }
 
     private async Task FollowCallersAsync(Keyspace keyspace, long rate)
@@ -127,7 +133,8 @@ public sealed partial class StoreRouter
         var (started, status) = (_client.Now, nameof(WriteStatus.Applied));
         try
         {
-            await _status.PutKeyspaceAsync(new KeyspaceWish(keyspace.Name) { Primary = Datacenter, KeepsFollowing = true, Expected = keyspace.Changed }, CancellationToken.None);
+            await _status.PutKeyspaceAsync(
+                new KeyspaceWish(keyspace.Name) { Primary = Datacenter, KeepsFollowing = true, Expected = keyspace.Changed }, CancellationToken.None);
         }
         catch (StoreException refusal)
         {
@@ -138,7 +145,7 @@ public sealed partial class StoreRouter
         _metrics.CountRequest("follow-callers", status, _client.Now - started);
     }
 
-    /// <summary>Tells the other routers this one's rate, and reads theirs. Zeros where the bucket does not answer.</summary>
+    /// <summary>Publishes this router's rate, and sums the rates of all routers. Returns zeros if the bucket does not respond.</summary>
     private async Task<(long Here, long Everywhere)> ExchangeRatesAsync(long rate)
     {
         byte[] local = [.. CallersPrefix, .. Encoding.ASCII.GetBytes($"{_client.Local}/")];

@@ -4,18 +4,19 @@ using OrleansStore.Service.Routing.Calls;
 
 namespace OrleansStore.Service.Routing;
 
-/// <content>Reads of one bucket: by its leader, or by a replica nearby that has all that the caller must see.</content>
+/// <content>Reads one bucket, at its leader or at a nearby replica that is recent enough for the caller.</content>
 public sealed partial class StoreRouter
 {
     private static readonly TimeSpan RenewalTimeout = TimeSpan.FromSeconds(5);
 
-    // There is no such record: the answer is how far the leader has come, and nothing else.
+    // This record never exists. Reading it only returns the leader's applied index.
     private static readonly StoreKey PositionKey = new(NamespaceId.System, "position"u8.ToArray());
 
     private readonly LeaderPositions _leaderPositions = new();
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<ReadResult> ReadAsync(PlacementMap map, BucketId bucket, StoreKey key, ReadConsistency consistency, RequestContext context, RequestClock clock)
+    private async ValueTask<ReadResult> ReadAsync(
+        PlacementMap map, BucketId bucket, StoreKey key, ReadConsistency consistency, RequestContext context, RequestClock clock)
     {
         if (FindNeeded(map, bucket, consistency, context) is { } needed)
         {
@@ -28,7 +29,8 @@ public sealed partial class StoreRouter
         }
 
         var askedAt = _client.Now;
-        var answer = await _caller.CallAsync(PlanFor(map, bucket, ReadConsistency.Linearizable), new ReadFate(key, ReadConsistency.Linearizable, _options), context, clock);
+        var answer = await _caller.CallAsync(
+            PlanFor(map, bucket, ReadConsistency.Linearizable), new ReadFate(key, ReadConsistency.Linearizable, _options), context, clock);
         NoteLeader(bucket, consistency, askedAt, answer.Status, answer.AppliedIndex);
         return answer;
     }
@@ -46,13 +48,14 @@ public sealed partial class StoreRouter
         }
 
         var askedAt = _client.Now;
-        var answer = await _caller.CallAsync(PlanFor(map, bucket, ReadConsistency.Linearizable), new PageFate(request.At(ReadConsistency.Linearizable), _options), context, clock);
+        var answer = await _caller.CallAsync(
+            PlanFor(map, bucket, ReadConsistency.Linearizable), new PageFate(request.At(ReadConsistency.Linearizable), _options), context, clock);
         NoteLeader(bucket, request.Consistency, askedAt, answer.Status, answer.AppliedIndex);
         return answer;
     }
 
-    /// <summary>What a replica must have applied to answer a read.</summary>
-    /// <returns><see cref="LogIndex.None"/> where it need not have applied anything; null where the leader is to be asked instead.</returns>
+    /// <summary>Finds the index that a replica must have applied to serve a read.</summary>
+    /// <returns><see cref="LogIndex.None"/> if there is no minimum; null if the read must go to the leader.</returns>
     private LogIndex? FindNeeded(PlacementMap map, BucketId bucket, ReadConsistency consistency, RequestContext context)
     {
         if (consistency is not (ReadConsistency.Eventual or ReadConsistency.Bounded))
@@ -69,7 +72,7 @@ public sealed partial class StoreRouter
         var young = _leaderPositions.Find(bucket, _client.Now, context.MaxStaleness, out var isRenewalDue);
         if (isRenewalDue)
         {
-            // Without failures, like all that nobody waits for: later the next read asks the leader itself.
+            // Not awaited. If the refresh fails, a later read asks the leader itself.
             _ = RenewAsync(map, bucket);
         }
 
@@ -84,7 +87,7 @@ public sealed partial class StoreRouter
         }
     }
 
-    /// <summary>Asks the leader before what is known of it is too old, so that reads with a bound need not wait for it.</summary>
+    /// <summary>Refreshes the leader's position before it expires, so that bounded reads need not wait for the leader.</summary>
     private async Task RenewAsync(PlacementMap map, BucketId bucket)
     {
         var context = new RequestContext(RenewalTimeout, Nobody);

@@ -6,20 +6,23 @@ using OrleansStore.Service.Routing.Transactions;
 
 namespace OrleansStore.Service.Routing;
 
-/// <content>Transactions over several keyspaces, and what they ask of a keyspace that is deleted.</content>
+/// <content>Transactions over several keyspaces, and detaching a keyspace from them before it is deleted.</content>
 public sealed partial class StoreRouter
 {
     private static readonly TimeSpan DetachPatience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan DetachInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Ends the part of this keyspace in transactions with others: its buckets take no new ones, and conclude those that they have voted on. After that nobody needs their votes.</summary>
-    /// <returns>False where a bucket did not get there in time.</returns>
+    /// <summary>
+    /// Detaches this keyspace from cross-keyspace transactions. Its buckets refuse new ones and finish those that they have voted on, so that their votes are
+    /// no longer needed.
+    /// </summary>
+    /// <returns>False if a bucket did not detach in time.</returns>
     internal async Task<bool> TryDetachAsync(CancellationToken cancellationToken) =>
         !(await AskAllBucketsAsync(bucket => TryDetachAsync(bucket, cancellationToken), isFailure: static isDetached => !isDetached)).Contains(false);
 
     private async Task<bool> TryDetachAsync(BucketId bucket, CancellationToken cancellationToken)
     {
-        // The survey tells whether the seal is there, also where this copy was refused.
+        // The bucket's statistics show whether it is sealed, even if this attempt was refused.
         var seal = await DeliverAsync(bucket, BucketSurvey.Seal(bucket.Keyspace), cancellationToken);
         var since = _client.Now;
         while (seal.Status != WriteStatus.Unavailable && await SurveyAsync(bucket, ReadConsistency.Linearizable, cancellationToken) is { } survey)
@@ -36,15 +39,18 @@ public sealed partial class StoreRouter
     }
 
     /// <summary>Performs a transaction of which some steps name their keyspace.</summary>
-    private async ValueTask<StoreReply<WriteResult>> WriteSpanningAsync(Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken)
+    private async ValueTask<StoreReply<WriteResult>> WriteSpanningAsync(
+        Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken)
     {
         List<(string? Name, StoreRouter Router)> routers = [];
-        foreach (var name in transaction.Guards.Select(static guard => guard.Keyspace).Concat(transaction.AllOperations.Select(static operation => operation.Keyspace)).Distinct())
+        foreach (var name in transaction.Guards.Select(static guard => guard.Keyspace)
+            .Concat(transaction.AllOperations.Select(static operation => operation.Keyspace)).Distinct())
         {
             routers.Add((name, name is null ? this : (StoreRouter)await _whole.OpenKeyspaceAsync(name, cancellationToken)));
         }
 
-        var parts = routers.Select(static each => each.Router).Distinct().Select(router => (Router: router, Steps: Select(transaction, name => RouterOf(name) == router))).ToArray();
+        var parts = routers.Select(static each => each.Router).Distinct()
+            .Select(router => (Router: router, Steps: Select(transaction, name => RouterOf(name) == router))).ToArray();
         if (parts is [var only])
         {
             return await only.Router.WriteAsync(only.Steps, callersId, context, cancellationToken);
@@ -54,7 +60,7 @@ public sealed partial class StoreRouter
         {
             router.Demand(steps, context);
 
-            // It refuses a range that lies in several buckets.
+            // This throws if a range spans several buckets.
             _ = ShareBucket(router._map, steps, out _, out _);
         }
 
@@ -71,10 +77,13 @@ public sealed partial class StoreRouter
     }
 
     /// <summary>The steps that are in one keyspace, without its name.</summary>
-    /// <exception cref="StoreException">Two steps change one key, which one of them names with its keyspace; or a transaction with two branches has steps elsewhere.</exception>
+    /// <exception cref="StoreException">
+    /// Two steps change one key, which one of them names with its keyspace; or a transaction with two branches has steps elsewhere.
+    /// </exception>
     private static Transaction Select(Transaction transaction, Func<string?, bool> isHere)
     {
-        if (transaction.HasOtherwise && !(transaction.Guards.All(guard => isHere(guard.Keyspace)) && transaction.AllOperations.All(operation => isHere(operation.Keyspace))))
+        if (transaction.HasOtherwise
+            && !(transaction.Guards.All(guard => isHere(guard.Keyspace)) && transaction.AllOperations.All(operation => isHere(operation.Keyspace))))
         {
             throw new StoreException(ErrorCode.CrossBucket, "The keys are in several keyspaces: then a transaction has no else branch.");
         }
@@ -93,12 +102,14 @@ public sealed partial class StoreRouter
         }
     }
 
-    /// <summary>The router of a bucket; null where its keyspace is gone, or not known here yet.</summary>
+    /// <summary>The router of a bucket; null if its keyspace is deleted or not known here yet.</summary>
     private StoreRouter? RouterOf(BucketId bucket) =>
         bucket.Keyspace == _map.Keyspace ? this : bucket.Keyspace == KeyspaceId.Default ? _whole : _whole.FindKeyspace(bucket.Keyspace);
 
-    /// <summary>Asks a bucket how an attempt ends, or tells it.</summary>
-    /// <remarks>A keyspace is closed only after all that it voted yes on is concluded everywhere. So whoever still waits for its vote waits for one that is a no.</remarks>
+    /// <summary>Queries a bucket's vote on an attempt, or sends it the decision.</summary>
+    /// <remarks>
+    /// A keyspace is closed only after every transaction that it voted yes on has finished everywhere. Any vote that is still awaited is therefore a no.
+    /// </remarks>
     private ValueTask<Vote> ResolveAsync(BucketId bucket, ResolveCommand command, RequestContext context, RequestClock clock) =>
         bucket.Keyspace != _map.Keyspace && _whole._map is var map && bucket.Keyspace.Value <= map.Topology.LastKeyspace.Value && !map.Contains(bucket)
             ? new(new Vote(VoteStatus.No, new WriteResult(WriteStatus.RequestExpired, Revision.None)))

@@ -5,7 +5,7 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Routing;
 
-/// <content>What this datacenter knows of the store.</content>
+/// <content>Reports the status of the store.</content>
 public sealed partial class StoreRouter
 {
     /// <inheritdoc/>
@@ -66,7 +66,8 @@ public sealed partial class StoreRouter
 
     private KeyspaceHealth HealthOf(PlacementMap map, Keyspace keyspace, Func<BucketId, LocalReplicaStatus?> find)
     {
-        var buckets = Enumerable.Range(0, keyspace.BucketCount.Value).Select(number => new BucketId((uint)number) { Keyspace = keyspace.Id }).Where(map.Contains).ToArray();
+        var buckets = Enumerable.Range(0, keyspace.BucketCount.Value).Select(number => new BucketId((uint)number) { Keyspace = keyspace.Id })
+            .Where(map.Contains).ToArray();
         return new KeyspaceHealth(
             KeyspaceStatus.Of(map.Topology, keyspace),
             buckets.Count(bucket => find(bucket)?.State == "leader"),
@@ -95,7 +96,7 @@ public sealed partial class StoreRouter
             names.Add(NameOf(map, replica)!);
         }
 
-        // Without a replica of its own a datacenter has only the router's belief to go by.
+        // Without a local replica, only the router's leader hint is available.
         var local = find(bucket)
             ?? new LocalReplicaStatus(_hints.Find(bucket), Term.None, LogIndex.None, LogIndex.None, "absent");
         return new BucketStatus(bucket, names[0], NameOf(map, local.Leader), local.Term, local.Commit, local.Applied, local.State, names.MoveToImmutable());

@@ -7,20 +7,20 @@ using OrleansStore.Service.Routing.Transactions;
 
 namespace OrleansStore.Service.Routing;
 
-/// <content>Transactions over several buckets. This router only speeds them up: whatever it leaves the leaders of the buckets conclude among themselves.</content>
+/// <content>Cross-bucket transactions. If this router abandons one, the leaders of its buckets commit or abort it themselves.</content>
 public sealed partial class StoreRouter
 {
-    // How long all buckets are told how a transaction has ended. After that those who wait for it ask.
+    // The timeout for sending the decision to all participants. A participant that misses it queries the others.
     private static readonly TimeSpan TellTimeout = TimeSpan.FromSeconds(5);
 
-    // Buckets are told of many attempts at a time that they need not remember.
+    // Notifications of finished attempts are collected for this long and sent in one batch.
     private static readonly TimeSpan FinishDelay = TimeSpan.FromSeconds(1);
 
     private static readonly WriteResult NoKeyspace = new(WriteStatus.Unavailable, Revision.None);
 
     private readonly ConcurrentDictionary<BucketId, FinishedParts> _finishedParts = new();
 
-    // By how much buckets are ahead of the clock here, where that is more than they allow for.
+    // How far each bucket's time is ahead of the local clock. Set only for buckets that refused the local time.
     private readonly ConcurrentDictionary<BucketId, TimeSpan> _bucketLeads = new();
 
     /// <inheritdoc/>
@@ -44,11 +44,13 @@ public sealed partial class StoreRouter
         }
     }
 
-    /// <summary>Asks the other buckets of a transaction how they have voted.</summary>
-    /// <returns>What follows; null where nothing does yet.</returns>
-    private async ValueTask<PartVerdict?> FindVerdictAsync(ImmutableArray<(BucketId Bucket, PartId Id)> all, bool isLate, RequestContext context, RequestClock clock)
+    /// <summary>Queries the votes of the other participants of a transaction.</summary>
+    /// <returns>The decision; null if there is none yet.</returns>
+    private async ValueTask<PartVerdict?> FindVerdictAsync(
+        ImmutableArray<(BucketId Bucket, PartId Id)> all, bool isLate, RequestContext context, RequestClock clock)
     {
-        // In ascending order, like one who goes from bucket to bucket: where it is found waiting, those behind have not been asked yet, and must not be made to refuse.
+        // Use ascending order, like a sequential prepare. If that is still waiting at one bucket, the later ones are not prepared yet and must not be forced to
+        // vote no.
         var (question, verdict) = (isLate ? PartVerdict.Settle : PartVerdict.Ask, (PartVerdict?)PartVerdict.Commit);
         foreach (var (bucket, id) in all.Skip(1))
         {
@@ -76,17 +78,19 @@ public sealed partial class StoreRouter
 
     private async Task TellAsync(ImmutableArray<(BucketId Bucket, PartId Id)> all, PartVerdict verdict, RequestContext context, RequestClock clock)
     {
-        var answers = await Task.WhenAll(all.Select(part => ResolveAsync(part.Bucket, new ResolveCommand(WallTime.Zero, part.Id, verdict), context, clock).AsTask()));
+        var answers = await Task.WhenAll(
+            all.Select(part => ResolveAsync(part.Bucket, new ResolveCommand(WallTime.Zero, part.Id, verdict), context, clock).AsTask()));
 
-        // One that has forgotten it was told before that all have performed theirs.
-        if (verdict == PartVerdict.Commit && Array.TrueForAll(answers, static vote => vote.Status == VoteStatus.Committed || vote.Result.Status == WriteStatus.RequestExpired))
+        // A participant forgets an attempt only after it has learned that all participants committed.
+        if (verdict == PartVerdict.Commit
+            && Array.TrueForAll(answers, static vote => vote.Status == VoteStatus.Committed || vote.Result.Status == WriteStatus.RequestExpired))
         {
             foreach (var (bucket, id) in all)
             {
                 var finished = _finishedParts.GetOrAdd(bucket, static _ => new FinishedParts());
                 if (finished.Add(id))
                 {
-                    // Without failures, like all that nobody waits for: where it does not get through the leader finds out by itself.
+                    // Not awaited. If the notification is lost, the bucket's leader finds out by itself.
                     _ = FinishAsync(bucket, finished);
                 }
             }
@@ -107,7 +111,7 @@ public sealed partial class StoreRouter
     private async ValueTask<(RequestId Id, WriteResult Result)> TransactAsync(
         SplitTransaction split, RequestIdentity callersId, RequestContext context, RequestClock clock, CancellationToken cancellationToken)
     {
-        // What a caller has named itself it may ask for later: that stands in the logs.
+        // A caller may later query the outcome of its own id, so such a transaction must go through the logs.
         if (split.Whole.IsReadOnly && callersId.Id.Form != RequestIdForm.Opaque && await new InstantRead(split, QueryAsync).RunAsync() is { } read)
         {
             return (callersId.Id, read);
@@ -116,7 +120,7 @@ public sealed partial class StoreRouter
         var port = new TransactionPort(this, context, clock);
         while (true)
         {
-            // Sessions are with one bucket each.
+            // Use an idempotency key, because a session belongs to a single bucket.
             var identity = callersId.Id == RequestId.None ? new RequestIdentity(_sessions.Of(new BucketId(0)).MakeKey()) : callersId;
             var result = await new TransactionRun(split, identity, port).RunAsync(cancellationToken);
             if (callersId.Id != RequestId.None || !split.Whole.IsReadOnly || !result.Steps.Any(static step => step.IsCompacted))
@@ -124,7 +128,7 @@ public sealed partial class StoreRouter
                 return (identity.Id, result);
             }
 
-            // An answer was lost, and by now its bucket has forgotten what was there. Who only reads may read again.
+            // A response was lost, and the bucket has since compacted the records that were read. A read-only transaction can safely run again.
         }
 
         ValueTask<WriteResult> QueryAsync(TransactionShare share, Revision? since) =>
@@ -141,13 +145,14 @@ public sealed partial class StoreRouter
 
         public void LearnTime(BucketId bucket, WallTime time) => router._bucketLeads[bucket] = time - router._client.Wall;
 
-        public bool IsInReach(BucketId bucket) => router.RouterOf(bucket) is { } own && own._map is var map && map.Contains(bucket) && own.ReachesMajority(map, bucket);
+        public bool IsInReach(BucketId bucket) =>
+            router.RouterOf(bucket) is { } own && own._map is var map && map.Contains(bucket) && own.ReachesMajority(map, bucket);
 
         public ValueTask<Vote> AskAsync(BucketId bucket, BucketCommand command, bool waits) => router.AskAsync(bucket, command, waits, context, clock);
 
         public void Tell(SplitTransaction split, PartId[] ids, PartVerdict verdict) =>
 
-            // It ends with its time, and has no failures: what a bucket is not told it asks for.
+            // Not awaited: the task has its own timeout, and a participant that misses the decision asks for it.
             _ = TellAsync([.. split.Shares.Select((share, i) => (share.Bucket, ids[i]))], verdict);
 
         public async ValueTask<WriteResult?> OpenLeasesAsync(TransactionShare share)
@@ -163,7 +168,11 @@ public sealed partial class StoreRouter
                 var noted = await own.NoteAsync(lease, write);
                 if (noted.Status != WriteStatus.Applied)
                 {
-                    return new WriteResult(noted.Status == WriteStatus.PreconditionFailed ? WriteStatus.LeaseEnded : noted.Status == WriteStatus.OutcomeUnknown ? WriteStatus.Unavailable : noted.Status, Revision.None)
+                    return new WriteResult(
+                        noted.Status == WriteStatus.PreconditionFailed ? WriteStatus.LeaseEnded
+                            : noted.Status == WriteStatus.OutcomeUnknown ? WriteStatus.Unavailable
+                            : noted.Status,
+                        Revision.None)
                     {
                         RetryAfter = noted.RetryAfter,
                     };
@@ -175,7 +184,7 @@ public sealed partial class StoreRouter
 
         public async ValueTask<bool> PauseAsync(int attempt)
         {
-            // Others go on at once, and have their turn before this one comes back.
+            // A random backoff lets conflicting transactions finish before this one retries.
             var longest = router._options.FirstRetryDelay * Math.Min(1 << Math.Min(attempt, 5), 20);
             var pause = longest * ((1 + router._random.Next(1024)) / 1024.0);
             if (pause >= clock.LastCopy - router._client.Now)

@@ -41,8 +41,11 @@ public sealed partial class StoreRouter
         }
     }
 
-    /// <summary>Few want the records before the changes, so events come without them: they are still in what the changes were made of.</summary>
-    private static async IAsyncEnumerable<WatchEvent> WithPreviousAsync(IAsyncEnumerable<WatchEvent> events, bool includeValues, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <summary>
+    /// Adds the previous records to events. Few watches need them, so events omit them by default, but they remain in the underlying changes.
+    /// </summary>
+    private static async IAsyncEnumerable<WatchEvent> WithPreviousAsync(
+        IAsyncEnumerable<WatchEvent> events, bool includeValues, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await foreach (var told in events.WithCancellation(cancellationToken))
         {

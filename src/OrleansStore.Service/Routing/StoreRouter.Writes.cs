@@ -7,7 +7,7 @@ using OrleansStore.Service.Routing.Transactions;
 
 namespace OrleansStore.Service.Routing;
 
-/// <content>Writes, and what became of them (invariants "exactly once" and "unknown is not failed").</content>
+/// <content>Writes and outcome queries (invariants "exactly once" and "unknown is not failed").</content>
 public sealed partial class StoreRouter
 {
     /// <inheritdoc/>
@@ -77,7 +77,7 @@ public sealed partial class StoreRouter
         }
     }
 
-    /// <remarks>A caller who gives up ends the waiting, not the attempt: its keys would stay locked until the buckets take this router for dead.</remarks>
+    /// <remarks>Cancellation ends the wait but not the attempt. Otherwise its keys would stay locked until the buckets presume this router dead.</remarks>
     private Task<StoreReply<WriteResult>> PerformOverBucketsAsync(
         SplitTransaction split, BucketId bucket, Task weighing, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken) =>
         PerformAsync(split.Whole, split.OnlyWriter is { } writer ? split.Shares[writer].Bucket : bucket, split, weighing, callersId, context, cancellationToken)
@@ -85,7 +85,8 @@ public sealed partial class StoreRouter
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<StoreReply<WriteResult>> PerformAsync(
-        Transaction transaction, BucketId bucket, SplitTransaction? split, Task weighing, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken)
+        Transaction transaction, BucketId bucket, SplitTransaction? split, Task weighing, RequestIdentity callersId, RequestContext context,
+        CancellationToken cancellationToken)
     {
         if (!_inFlight.TryEnter())
         {
@@ -143,7 +144,7 @@ public sealed partial class StoreRouter
             }
             finally
             {
-                // What an exception leaves behind nobody can ask for: its id was told to nobody.
+                // After an exception, the caller never learns the id and so cannot query the outcome.
                 ticket.End(result, isIdSpent);
             }
 
@@ -158,15 +159,15 @@ public sealed partial class StoreRouter
             }
         }
 
-        // The clock here, or that of a former leader, is off by minutes. An idempotency key holds no time.
+        // The local clock, or that of a former leader, is off by minutes. Use an idempotency key, which contains no timestamp.
         var id = sessions.MakeKey();
         return (id, await WriteAsync(write, new RequestIdentity(id)));
     }
 
-    /// <summary>Has the state machine say what became of a write that a leader rejected without the log while another copy of it may be under way.</summary>
+    /// <summary>Queries the final outcome of a write that a leader rejected without the log while another attempt may be in flight.</summary>
     /// <param name="write">The write.</param>
     /// <param name="id">Its id.</param>
-    /// <param name="rejection">What the leader said.</param>
+    /// <param name="rejection">The leader's rejection.</param>
     private async ValueTask<WriteResult> SettleAsync(PendingWrite write, RequestId id, WriteResult rejection)
     {
         var outcome = await _caller.CallAsync(write.Plan, new OutcomeFate(id, firstSent: null, _options), write.Context, write.Clock);
@@ -174,7 +175,7 @@ public sealed partial class StoreRouter
         {
             OutcomeStatus.Applied or OutcomeStatus.Rejected when outcome.Result is { } result => result,
 
-            // Every other copy is refused from now on, so the rejection stands.
+            // All other attempts are refused from now on, so the rejection is final.
             OutcomeStatus.NeverApplied => rejection,
             _ => new WriteResult(WriteStatus.OutcomeUnknown, Revision.None),
         };
@@ -184,7 +185,9 @@ public sealed partial class StoreRouter
     {
         foreach (var guard in transaction.Guards)
         {
-            Demand(context.Principal, new AccessRequest(guard.Kind == GuardKind.CompareRange ? StoreAction.Scan : StoreAction.Read, guard.Key.Namespace, guard.Key.Bytes));
+            Demand(
+                context.Principal,
+                new AccessRequest(guard.Kind == GuardKind.CompareRange ? StoreAction.Scan : StoreAction.Read, guard.Key.Namespace, guard.Key.Bytes));
         }
 
         foreach (var operation in transaction.AllOperations)
@@ -194,18 +197,24 @@ public sealed partial class StoreRouter
                 throw new StoreException(ErrorCode.Forbidden, "Only the store itself changes its own records.");
             }
 
-            var action = operation.Kind switch { OperationKind.Get => StoreAction.Read, OperationKind.GetRange => StoreAction.Scan, OperationKind.DeleteRange => StoreAction.DeleteRange, _ => StoreAction.Write };
+            var action = operation.Kind switch
+            {
+                OperationKind.Get => StoreAction.Read,
+                OperationKind.GetRange => StoreAction.Scan,
+                OperationKind.DeleteRange => StoreAction.DeleteRange,
+                _ => StoreAction.Write
+            };
             Demand(context.Principal, new AccessRequest(action, operation.Key.Namespace, operation.Key.Bytes));
             if (operation.Kind == OperationKind.Increment)
             {
-                // The answer tells what there was.
+                // The result reveals the previous value, so an increment also needs read access.
                 Demand(context.Principal, new AccessRequest(StoreAction.Read, operation.Key.Namespace, operation.Key.Bytes));
             }
         }
     }
 
     /// <summary>Whether all keys of a transaction are in one bucket.</summary>
-    /// <param name="map">Where keys are.</param>
+    /// <param name="map">The placement of the keys.</param>
     /// <param name="transaction">The transaction.</param>
     /// <param name="first">The bucket of the first key.</param>
     /// <param name="other">Another one, if the result is false.</param>
@@ -234,7 +243,9 @@ public sealed partial class StoreRouter
             // Keys are spread by hash: without a partition key a range lies in all buckets.
             if (isPrefix && map.BucketCount.Value > 1 && !PartitionKey.IsNamedBy(key.Bytes.Span))
             {
-                throw new StoreException(ErrorCode.CrossBucket, "The keys of a range are spread over all buckets, unless their prefix names a partition key in braces, as {cart-7}/ does.");
+                throw new StoreException(
+                    ErrorCode.CrossBucket,
+                    "The keys of a range are spread over all buckets, unless their prefix names a partition key in braces, as {cart-7}/ does.");
             }
 
             var own = map.BucketOf(key.Namespace, key.Bytes.Span);

@@ -10,14 +10,17 @@ using OrleansStore.Service.Routing.Sessions;
 
 namespace OrleansStore.Service.Routing;
 
-/// <summary>The store, as one datacenter offers it: finds for every request the replica that can answer it, wherever that is, and says exactly what became of it.</summary>
+/// <summary>
+/// The store service of one datacenter. It routes each request to a replica that can serve it, in any datacenter, and reports the exact outcome.
+/// </summary>
 /// <remarks>
-/// <para>It keeps no data: only guesses where leaders are, and its sessions. infra/docs/design/routing.md says by which rules it retries, and why a definite failure is one.</para>
-/// <para>It performs no IO and starts no thread: what it does runs where its ports' calls continue. Safe for concurrent use.</para>
+/// <para>The router keeps no data, only leader hints and its sessions. infra/docs/design/routing.md describes its retry rules, and why a reported failure is
+/// definite.</para>
+/// <para>It does no IO of its own and starts no threads; it runs in the continuations of its ports. Safe for concurrent use.</para>
 /// </remarks>
 public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDisposable
 {
-    // What the metrics call a request that ended without a status of its own.
+    // The metrics status of a request that ended without a result.
     private const string GaveUp = "CallerGaveUp";
 
     // Callers' clocks may be a little ahead.
@@ -44,12 +47,16 @@ public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDis
     /// <summary>Creates the router of a datacenter. The caller disposes it; requests that are under way then end as they would have.</summary>
     /// <param name="client">Reaches the replicas.</param>
     /// <param name="topology">Says which datacenters there are; the local one is among them.</param>
-    /// <param name="authorizer">Decides who may do what.</param>
-    /// <param name="status">What the engine knows of this datacenter.</param>
+    /// <param name="authorizer">Authorizes requests.</param>
+    /// <param name="status">The engine's status of this datacenter.</param>
     /// <param name="time">For pauses and deadlines; it runs like the client's clock.</param>
-    /// <param name="random">Spreads pauses and makes session ids; used by nobody else. In production it must not repeat itself from one start to the next.</param>
+    /// <param name="random">
+    /// The source for retry jitter and session ids, which must not be used elsewhere. In production, its sequence must differ from one start to the next.
+    /// </param>
     /// <param name="options">Its options.</param>
-    /// <exception cref="ArgumentException">The options contradict themselves (the message holds all mistakes), or the topology does not name the local datacenter.</exception>
+    /// <exception cref="ArgumentException">
+    /// The options are invalid (the message lists all errors), or the topology does not contain the local datacenter.
+    /// </exception>
     public StoreRouter(
         IBucketClient client,
         ITopologySource topology,
@@ -94,7 +101,7 @@ public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDis
 
         FollowKeyspaces();
 
-        // The source tells of later topologies only, and one may have come between.
+        // The subscription reports only later changes, and the topology may have changed since it was read above.
         OnTopologyChanged(topology.Current);
     }
 
@@ -175,8 +182,13 @@ public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDis
             using var clock = StartClock(started, context, cancellationToken);
             var map = _map;
             var parallelism = Math.Max(_options.SharedScanParallelism, _options.ScanParallelism / _scans.Count);
-            var run = new ScanRun(map, request, parallelism, clock, bucket => !IsAnyReachable(map.DatacentersOf(bucket)) && !IsAnyReachable(map.LearnersOf(bucket)), (bucket, page) =>
-                ReadPageAsync(map, bucket, page, context, clock));
+            var run = new ScanRun(
+                map,
+                request,
+                parallelism,
+                clock,
+                bucket => !IsAnyReachable(map.DatacentersOf(bucket)) && !IsAnyReachable(map.LearnersOf(bucket)),
+                (bucket, page) => ReadPageAsync(map, bucket, page, context, clock));
             var reply = await run.RunAsync();
             status = reply.Status.ToString();
             return reply;
@@ -207,7 +219,7 @@ public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDis
     {
         if (_subscription is null)
         {
-            // A part of another router.
+            // This is a keyspace router, whose resources belong to the default router.
             return;
         }
 
@@ -250,7 +262,7 @@ public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDis
         context.Seen?.Bind(_status.StoreId);
     }
 
-    /// <exception cref="StoreException">The moment that is asked for cannot be shown.</exception>
+    /// <exception cref="StoreException">The scan cannot be served at the requested moment.</exception>
     private void CheckMoment(ScanRequest request)
     {
         if (request.Moment.IsNow)
@@ -270,7 +282,9 @@ public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDis
 
         if (request.Moment.Revision != Revision.None && ScanRun.BucketsOf(_map, request).Length > 1)
         {
-            throw new StoreException(ErrorCode.CrossBucket, "A revision counts the changes of one bucket, and these keys are spread over all. Ask for a time, or name a partition key in braces, as {cart-7}/ does.");
+            throw new StoreException(
+                ErrorCode.CrossBucket,
+                "A revision counts the changes of one bucket, and these keys are spread over all. Ask for a time, or name a partition key in braces, as {cart-7}/ does.");
         }
     }
 

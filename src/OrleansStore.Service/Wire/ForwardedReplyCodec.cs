@@ -11,7 +11,7 @@ namespace OrleansStore.Service.Wire;
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
 /// reply     header 18, kind 3 | correlation id v | reply kind 1 | options 1: bit 0 leader follows, bit 1 expiry follows (Write only; feature level 2),
-///             bit 2 what was applied follows (Write, Outcome, Vote and Query; feature level 3), others 0
+///             bit 2 the applied index follows (Write, Outcome, Vote and Query; feature level 3), others 0
 ///           | [leader 8, not 0] | [expiry 8] | [log index v, not 0] | body
 /// Write     write result (ResultCodec)
 /// Outcome   outcome result (ResultCodec)

@@ -11,8 +11,8 @@ namespace OrleansStore.Service.Wire;
 /// request   options 1: bit 0 may wait, bit 1 a range follows, others 0 | from v | [namespace v | start: length v, bytes | end: length v, bytes]
 /// answer    status 1 | through v | oldest v | applied index v | Read: count v, revisions
 /// revision  revision v, above the one before | time 8, Unix milliseconds | count v, at least 1, changes
-/// change    kind 1, with bit 6 where the record before follows, bit 7 where there was one that is not known | Put: record (RecordCodec),
-///             else: key (RecordCodec) | [record before]
+/// change    kind 1, with bit 6 if the previous record follows, bit 7 if it existed but is not known | Put: record (RecordCodec),
+///             else: key (RecordCodec) | [previous record]
 /// </code>
 /// </remarks>
 internal static class HistoryCodec

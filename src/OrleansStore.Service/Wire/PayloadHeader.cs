@@ -11,9 +11,9 @@ namespace OrleansStore.Service.Wire;
 ///      1    1  format version of that kind, 1
 ///      2    8  bucket, BucketId.Packed
 ///     10    8  topology epoch of the sender, at least 1
-///     18       what the kind says
+///     18       the body of that kind
 ///
-/// v stands for a varint: 7 bits per byte, lowest first, top bit set where more follow; the shortest form is the only one.
+/// v stands for a varint: 7 bits per byte, lowest first, top bit set if more follow; the shortest form is the only one.
 /// </code>
 /// Every payload has exactly one encoding: whatever a decoder accepts, its encoder would write.
 /// </remarks>

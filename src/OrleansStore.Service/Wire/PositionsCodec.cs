@@ -9,8 +9,8 @@ namespace OrleansStore.Service.Wire;
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader); the bucket of the header is 0 and means nothing
-/// question  header 18, kind 8 | correlation id v
-/// answer    header 18, kind 9 | correlation id v | parts v, 0 where the datacenter cannot tell yet: then nothing follows
+/// query     header 18, kind 8 | correlation id v
+/// response  header 18, kind 9 | correlation id v | parts v, 0 if the positions are not known yet: then nothing follows
 ///           part v, from 0 | options 1: bit 0 the datacenter joins, others 0 | count v, 0 to MaxPositions; then for each, by ascending bucket
 ///             v  bucket, BucketId.Packed
 ///             1  options: bit 0 it votes, bit 1 its group is as the topology wants it, bit 2 voters follow, others 0

@@ -1,9 +1,9 @@
 namespace OrleansStore.Service.Wire;
 
 /// <summary>
-/// How a forwarded request ended; the first four are answers to the <see cref="RequestKind"/> of the same value, as is <see cref="History"/> to that of the
-/// same name (a <see cref="RequestKind.RememberedWrite"/> is answered like any write). The values are part of the wire format: append only, and 0 is never
-/// valid.
+/// The kind of a forwarded reply. The first four answer the <see cref="RequestKind"/> of the same value, and <see cref="History"/> answers the one of
+/// the same name. A <see cref="RequestKind.RememberedWrite"/> is answered like any write.
+/// The values are part of the wire format: append only, and 0 is never valid.
 /// </summary>
 internal enum ReplyKind : byte
 {

@@ -8,7 +8,7 @@ namespace OrleansStore.Service.Wire;
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
-/// body      OverQuota 1, only where that holds | request kind 1 | by kind:
+/// body      OverQuota 1, only if over quota | request kind 1 | by kind:
 /// Write     identity (Buckets' RequestIdCodec) | transaction (Buckets' TransactionCodec); RememberedWrite the same
 /// Outcome   identity of a form other than None, answered up to = 0 | first sent: 0, or 1 and 8, Unix milliseconds
 /// Read      consistency | key (RecordCodec)
@@ -16,7 +16,7 @@ namespace OrleansStore.Service.Wire;
 ///             3 what was deleted since a time 8 (from feature level 3 on), others 0 | namespace v | limit v (1..1,000) | bytes v (1..WireLimits.MaxPageBytes)
 ///           | prefix: length v, bytes | start: length v, bytes | end: length v, bytes | moment
 /// History   HistoryCodec; from feature level 3 on
-/// consistency  1 (Uncommitted from feature level 2 on); or 4 and a log index v: an eventual read by one who has seen as much (from feature level 3 on)
+/// consistency  1 (Uncommitted from feature level 2 on); or 4 and a log index v: an eventual read of at least that index (from feature level 3 on)
 /// Part      options 1: bit 0 waits, others 0 | a command of kind Prepare or Resolve (Buckets' CommandCodec); from feature level 3 on
 /// Query     since: 0, or 1 and a revision v | transaction (Buckets' TransactionCodec); from feature level 3 on
 /// </code>

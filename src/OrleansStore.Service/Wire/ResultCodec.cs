@@ -13,7 +13,7 @@ namespace OrleansStore.Service.Wire;
 ///             only to peers of feature level 3 or later
 ///                                                                        | OutOfRange, NotANumber: index of the failed step 1 (0..127)
 ///                                                                        | MemoryFull: used v | limit v; only to peers of feature level 2 or later
-///           256 is added to the count of outcomes where the second branch of the transaction was performed
+///           256 is added to the count of outcomes if the second branch of the transaction was performed
 /// step      options 1: bit 0 a number follows, bit 1 there was more, bit 2 the result is compacted, others 0 | [number 8] | count v (0..1,000),
 ///             records (RecordCodec)
 /// outcome   status 1 | Applied, Rejected: write, of a status that fits

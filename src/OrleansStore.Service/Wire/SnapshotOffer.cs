@@ -23,7 +23,7 @@ public sealed record SnapshotOffer(
     /// <param name="epoch">The topology epoch.</param>
     /// <param name="transferId">The id of the transfer.</param>
     /// <param name="snapshot">The snapshot to send: that of the message, or a newer one whose term is at most the message's.</param>
-    /// <param name="message">Of type <see cref="RaftMessageType.InstallSnapshot"/>.</param>
+    /// <param name="message">A message of type <see cref="RaftMessageType.InstallSnapshot"/>.</param>
     public static SnapshotOffer For(Epoch epoch, ulong transferId, SnapshotDescriptor snapshot, in RaftMessage message)
     {
         Invariant.Check(message.Type == RaftMessageType.InstallSnapshot, $"{message.Type} announces no snapshot");

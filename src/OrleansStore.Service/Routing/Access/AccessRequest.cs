@@ -1,6 +1,6 @@
 namespace OrleansStore.Service.Routing.Access;
 
-/// <summary>What a principal wants to do with what.</summary>
+/// <summary>An action and the keys on which a principal wants to perform it.</summary>
 /// <param name="Action">The action.</param>
 /// <param name="Namespace">The namespace.</param>
 /// <param name="Key">The key; for <see cref="StoreAction.Scan"/> the prefix, empty for the whole namespace.</param>

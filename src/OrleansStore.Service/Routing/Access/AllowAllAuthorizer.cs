@@ -2,7 +2,7 @@ using System.Security.Claims;
 
 namespace OrleansStore.Service.Routing.Access;
 
-/// <summary>Lets everybody do everything: who reaches the store may use it.</summary>
+/// <summary>Allows every action for every caller that can reach the store.</summary>
 public sealed class AllowAllAuthorizer : IAuthorizer
 {
     /// <inheritdoc/>

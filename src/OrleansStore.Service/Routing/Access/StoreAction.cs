@@ -1,6 +1,6 @@
 namespace OrleansStore.Service.Routing.Access;
 
-/// <summary>What a principal wants to do.</summary>
+/// <summary>An action that requires authorization.</summary>
 public enum StoreAction
 {
     /// <summary>Read a record, or test it in a guard.</summary>
@@ -12,7 +12,7 @@ public enum StoreAction
     /// <summary>List records.</summary>
     Scan = 3,
 
-    /// <summary>Ask what became of a write, which settles it.</summary>
+    /// <summary>Query the outcome of a write, which also makes that outcome final.</summary>
     SettleOutcome = 4,
 
     /// <summary>Follow the changes of records.</summary>

@@ -4,17 +4,19 @@ using OrleansStore.Service.Engine;
 
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>Sends copies of a request, one after the other, until one is answered or its time is up.</summary>
-/// <remarks>At most one copy of a request is waited for at a time. Its number of copies is bounded by its time: between two rounds over the replicas there is a pause. What every request goes
-/// through takes its state machines from a pool, here and in the router: they were a sixth of what a write allocates.</remarks>
+/// <summary>Sends attempts (copies) of a request one after another, until one is answered or the request times out.</summary>
+/// <remarks>
+/// At most one attempt is awaited at a time. The timeout bounds the number of attempts, because there is a pause between rounds over the replicas. The async
+/// methods on the request path, here and in the router, pool their state machines, which otherwise account for a sixth of a write's allocations.
+/// </remarks>
 internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRandomSource random, RouterOptions options, RouterMetrics metrics)
 {
     /// <summary>Performs a request.</summary>
-    /// <param name="plan">Where its copies go.</param>
-    /// <param name="fate">Makes them and takes in how they end.</param>
-    /// <param name="context">Who asks.</param>
-    /// <param name="clock">The request's time.</param>
-    /// <returns>The answer, or what is left to say when the time is up.</returns>
+    /// <param name="plan">Chooses the replica for each attempt.</param>
+    /// <param name="fate">Creates the attempts and evaluates their results.</param>
+    /// <param name="context">The caller.</param>
+    /// <param name="clock">The deadline of the request.</param>
+    /// <returns>The result, or the best known failure if the request times out.</returns>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<TResult> CallAsync<TResult>(RoutePlan plan, RequestFate<TResult> fate, RequestContext context, RequestClock clock)
@@ -57,7 +59,8 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
         var end = now + plan.TimeFor(hop, clock.LastCopy - now);
         var deadline = end < clock.LastCopy ? end : clock.LastCopy;
         var copy = fate.CreateCopy(deadline);
-        var call = await SendAsync(hop, plan.Bucket, plan.IsOverQuota && copy is WriteRequest or PartRequest ? copy with { IsOverQuota = true } : copy, context, clock);
+        var call = await SendAsync(
+            hop, plan.Bucket, plan.IsOverQuota && copy is WriteRequest or PartRequest ? copy with { IsOverQuota = true } : copy, context, clock);
         var verdict = fate.Judge(call);
         plan.Note(hop, verdict, new DatacenterId(call.Reply.Leader.Datacenter), usedItsTime: client.Now >= end);
         if (verdict == AttemptVerdict.Settled && (call.Reply.Applied != LogIndex.None || call.Reply is { Read: null, Page: null }))
@@ -70,7 +73,8 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<CallResult> SendAsync(RouteHop hop, BucketId bucket, Buckets.Replicas.BucketRequest copy, RequestContext context, RequestClock clock)
+    private async ValueTask<CallResult> SendAsync(
+        RouteHop hop, BucketId bucket, Buckets.Replicas.BucketRequest copy, RequestContext context, RequestClock clock)
     {
         try
         {
@@ -84,26 +88,26 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
         }
         catch (OperationCanceledException) when (clock.Token.IsCancellationRequested)
         {
-            // The copy goes on without us.
+            // The attempt may still take effect.
             clock.ThrowIfCallerGaveUp();
             return new CallResult(CallStatus.Lost);
         }
     }
 
-    /// <returns>False where no time is left for another copy after the pause, or a throttled request was tried often enough.</returns>
+    /// <returns>False if no time would be left for another attempt, or a throttled request has used up its retries.</returns>
     private async ValueTask<bool> TryPauseAsync<TResult>(RoutePlan plan, RequestFate<TResult> fate, AttemptVerdict verdict, RequestClock clock)
         where TResult : class
     {
         var pause = plan.Pause(random);
         if (verdict == AttemptVerdict.Throttled)
         {
-            // Where a copy may be under way, its answer is worth asking for to the end: giving up would leave the outcome unknown.
+            // If an earlier attempt may be in flight, keep retrying until the deadline. Giving up would leave the outcome unknown.
             if (fate.ThrottledCount > options.MaxThrottledRetries && !fate.MayBeUnderWay)
             {
                 return false;
             }
 
-            // Not before the time that the replica asked for, nor all at that time.
+            // Wait for the delay that the replica requested, plus jitter.
             pause += fate.RetryAfter;
         }
 

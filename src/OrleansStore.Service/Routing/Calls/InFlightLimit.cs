@@ -1,6 +1,6 @@
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>How many of something may be under way at a time. Safe for concurrent use.</summary>
+/// <summary>Limits the number of concurrent operations. Safe for concurrent use.</summary>
 /// <param name="max">The bound; above 0.</param>
 internal sealed class InFlightLimit(int max)
 {
@@ -9,8 +9,8 @@ internal sealed class InFlightLimit(int max)
     /// <summary>How many are under way.</summary>
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>Takes a place; <see cref="Exit"/> gives it back.</summary>
-    /// <returns>False, and no place is taken, if all are.</returns>
+    /// <summary>Takes a slot, which <see cref="Exit"/> releases.</summary>
+    /// <returns>False if no slot is free.</returns>
     public bool TryEnter()
     {
         if (Interlocked.Increment(ref _count) <= max)

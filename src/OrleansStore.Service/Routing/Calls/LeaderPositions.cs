@@ -2,21 +2,27 @@ using System.Collections.Concurrent;
 
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>How far the leader of each bucket had come when it was last asked. Safe for concurrent use; one entry for each bucket that is read with a bound.</summary>
+/// <summary>
+/// The last known applied index of each bucket's leader, for bounded-staleness reads. It has one entry for each bucket that is read that way. Safe for
+/// concurrent use.
+/// </summary>
 /// <remarks>
-/// What was answered before the question has an index up to the answer's: for a leader that may serve reads has applied all of it. So a replica that has applied as much is at most as old as the question. The time of the answer proves
-/// nothing, nor does a heartbeat: both may have been on their way for long, and the sender may have been replaced meanwhile.
+/// A leader that may serve reads has applied every write that was acknowledged before the query began. A replica that has reached the same index is therefore
+/// at least as recent as the start of the query. The arrival time of a response or heartbeat proves nothing, because the message may have been delayed and its
+/// sender replaced meanwhile.
 /// </remarks>
 internal sealed class LeaderPositions
 {
     private readonly ConcurrentDictionary<BucketId, Position> _positions = new();
 
-    /// <summary>What a replica must have applied to be no older than a time.</summary>
+    /// <summary>Finds the applied index that meets a staleness bound.</summary>
     /// <param name="bucket">The bucket.</param>
     /// <param name="now">The time.</param>
     /// <param name="maxStaleness">How old the replica may be.</param>
-    /// <param name="isRenewalDue">Whether the caller is to ask the leader again, besides: half of the age is used up. One caller at a time is told so.</param>
-    /// <returns>Null where the leader must be asked first.</returns>
+    /// <param name="isRenewalDue">
+    /// Whether the caller should also refresh the position, because half of the bound has passed. Only one caller at a time gets true.
+    /// </param>
+    /// <returns>Null if the leader must be queried first.</returns>
     public LogIndex? Find(BucketId bucket, MonotonicTime now, TimeSpan maxStaleness, out bool isRenewalDue)
     {
         isRenewalDue = false;
@@ -25,7 +31,7 @@ internal sealed class LeaderPositions
             return null;
         }
 
-        // A question that is lost is asked again after the same time.
+        // A lost refresh is repeated after the same interval.
         if (now - known.AskedAt > maxStaleness / 2 && now - known.RenewalBegunAt > maxStaleness / 2)
         {
             isRenewalDue = _positions.TryUpdate(bucket, known with { RenewalBegunAt = now }, known);
@@ -34,10 +40,10 @@ internal sealed class LeaderPositions
         return known.Index;
     }
 
-    /// <summary>Notes what a leader that may serve reads has said.</summary>
+    /// <summary>Records the applied index of a leader that may serve reads.</summary>
     /// <param name="bucket">The bucket.</param>
-    /// <param name="askedAt">When the question began; no later.</param>
-    /// <param name="index">What the leader had applied when it answered.</param>
+    /// <param name="askedAt">The start of the query, or an earlier time.</param>
+    /// <param name="index">The leader's applied index in the response.</param>
     public void Note(BucketId bucket, MonotonicTime askedAt, LogIndex index) => _positions.AddOrUpdate(
         bucket,
         static (_, told) => told,

@@ -1,7 +1,7 @@
 namespace OrleansStore.Service.Routing.Calls;
 
 /// <summary>A random source for concurrent use.</summary>
-/// <param name="source">Where the bits come from; used by nobody else.</param>
+/// <param name="source">The underlying source, which must not be used elsewhere.</param>
 internal sealed class LockedRandom(IRandomSource source) : IRandomSource
 {
     private readonly Lock _lock = new();

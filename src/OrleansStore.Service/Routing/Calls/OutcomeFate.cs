@@ -2,7 +2,7 @@ using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>The fate of an outcome query. Copies are harmless: the first one settles, and the others find what it settled.</summary>
+/// <summary>Tracks the attempts of an outcome query. Retries are safe: the first attempt fixes the outcome, and later ones return it.</summary>
 internal sealed class OutcomeFate(RequestId id, WallTime? firstSent, RouterOptions options) : RequestFate<OutcomeResult>(options)
 {
     public override BucketRequest CreateCopy(MonotonicTime deadline) => new OutcomeRequest(id, firstSent, deadline);

@@ -2,10 +2,12 @@ using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>The fate of a read of a page of one bucket.</summary>
-/// <param name="scan">What is read.</param>
+/// <summary>Tracks the attempts to read a page of one bucket.</summary>
+/// <param name="scan">The page to read.</param>
 /// <param name="options">The options of the router.</param>
-/// <param name="after">As <see cref="BucketRequest.After"/>. With it a replica that cannot answer settles the read: the leader is to be asked.</param>
+/// <param name="after">
+/// As <see cref="BucketRequest.After"/>. If it is set, a replica that is too far behind ends the read, and the caller asks the leader instead.
+/// </param>
 internal sealed class PageFate(ScanRequest scan, RouterOptions options, LogIndex after = default) : RequestFate<ScanPage>(options)
 {
     public override BucketRequest CreateCopy(MonotonicTime deadline) => new PageRequest(scan, deadline) { After = after };

@@ -4,8 +4,11 @@ using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>The fate of a question to one bucket of a transaction over several. Copies are harmless: a bucket votes once, and says the same to all of them.</summary>
-/// <remarks>The answer is a vote, or <see cref="VoteStatus.None"/>: with <see cref="WriteStatus.OutcomeUnknown"/> where a copy may be under way, else none will ever arrive.</remarks>
+/// <summary>Tracks the attempts of a request to one participant of a cross-bucket transaction. Retries are safe, because a bucket votes only once.</summary>
+/// <remarks>
+/// The result is a vote or <see cref="VoteStatus.None"/>. The latter has <see cref="WriteStatus.OutcomeUnknown"/> if an attempt may be in flight; with any
+/// other status, no attempt will ever arrive.
+/// </remarks>
 internal sealed class PartFate(BucketCommand command, bool waits, RouterOptions options) : RequestFate<Vote>(options)
 {
     public override BucketRequest CreateCopy(MonotonicTime deadline) => new PartRequest(command, waits, deadline);
@@ -20,12 +23,13 @@ internal sealed class PartFate(BucketCommand command, bool waits, RouterOptions 
             WriteStatus.OutcomeUnknown => AttemptVerdict.Lost,
             WriteStatus.RequestExpired => Settle(MayBeUnderWay ? None(WriteStatus.OutcomeUnknown, TimeSpan.Zero) : vote),
 
-            // The refusal is for this copy only.
+            // The refusal applies only to this attempt.
             _ => MayBeUnderWay ? Throttle(vote.Result.RetryAfter) : Settle(vote),
         };
 
     protected override Vote GiveUp(bool wasThrottled, TimeSpan retryAfter) =>
         None(MayBeUnderWay ? WriteStatus.OutcomeUnknown : wasThrottled ? WriteStatus.Throttled : WriteStatus.Unavailable, retryAfter);
 
-    private static Vote None(WriteStatus status, TimeSpan retryAfter) => new(VoteStatus.None, new WriteResult(status, Revision.None) { RetryAfter = retryAfter });
+    private static Vote None(WriteStatus status, TimeSpan retryAfter) =>
+        new(VoteStatus.None, new WriteResult(status, Revision.None) { RetryAfter = retryAfter });
 }

@@ -2,7 +2,7 @@ using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>The fate of a transaction that changes nothing, in one bucket. A copy that may be under way means nothing.</summary>
+/// <summary>Tracks the attempts of a read-only transaction in one bucket. A lost attempt is harmless.</summary>
 internal sealed class QueryFate(Transaction transaction, Revision? since, RouterOptions options) : RequestFate<WriteResult>(options)
 {
     public override BucketRequest CreateCopy(MonotonicTime deadline) => new QueryRequest(transaction, since, deadline);

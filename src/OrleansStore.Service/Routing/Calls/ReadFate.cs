@@ -2,11 +2,13 @@ using OrleansStore.Buckets.Replicas;
 
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>The fate of a read of one record. It changes nothing, so that a copy that may be under way means nothing.</summary>
+/// <summary>Tracks the attempts to read one record. A lost attempt is harmless.</summary>
 /// <param name="key">The key.</param>
-/// <param name="consistency">What the read may miss.</param>
+/// <param name="consistency">The consistency of the read.</param>
 /// <param name="options">The options of the router.</param>
-/// <param name="after">As <see cref="BucketRequest.After"/>. With it a replica that cannot answer settles the read: the leader is to be asked.</param>
+/// <param name="after">
+/// As <see cref="BucketRequest.After"/>. If it is set, a replica that is too far behind ends the read, and the caller asks the leader instead.
+/// </param>
 internal sealed class ReadFate(StoreKey key, ReadConsistency consistency, RouterOptions options, LogIndex after = default) : RequestFate<ReadResult>(options)
 {
     public override BucketRequest CreateCopy(MonotonicTime deadline) => new ReadRequest(key, consistency, deadline) { After = after };

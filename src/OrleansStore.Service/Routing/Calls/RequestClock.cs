@@ -1,6 +1,6 @@
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>The time that one request has. All waiting for it ends with <see cref="Token"/>: at the deadline, or when the caller gives up.</summary>
+/// <summary>The deadline of one request. <see cref="Token"/> is cancelled at the deadline, or when the caller cancels.</summary>
 internal sealed class RequestClock : IDisposable
 {
     private readonly CancellationTokenSource _end;
@@ -11,7 +11,7 @@ internal sealed class RequestClock : IDisposable
     /// <param name="now">The engine's clock.</param>
     /// <param name="timeout">From now to the deadline.</param>
     /// <param name="answerMargin">As <see cref="RouterOptions.AnswerMargin"/>.</param>
-    /// <param name="time">Wakes at the deadline.</param>
+    /// <param name="time">Provides the deadline timer.</param>
     /// <param name="caller">The caller's token.</param>
     public RequestClock(MonotonicTime now, TimeSpan timeout, TimeSpan answerMargin, TimeProvider time, CancellationToken caller)
     {
@@ -22,16 +22,16 @@ internal sealed class RequestClock : IDisposable
         _registration = caller.UnsafeRegister(static end => ((CancellationTokenSource)end!).Cancel(), _end);
     }
 
-    /// <summary>When replicas give up the last copy: no copy is sent from here on. The rest of the time is for their answer to that.</summary>
+    /// <summary>The deadline for replicas, after which no attempt is sent. The remaining time allows their refusal to arrive.</summary>
     public MonotonicTime LastCopy { get; }
 
     /// <summary>Ends all waiting.</summary>
     public CancellationToken Token => _end.Token;
 
-    /// <summary>Ends the request's time now.</summary>
+    /// <summary>Cancels the request now.</summary>
     public void End() => _end.Cancel();
 
-    /// <summary>Throws if it is the caller who ended the waiting.</summary>
+    /// <summary>Throws if the caller has cancelled.</summary>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     public void ThrowIfCallerGaveUp() => _caller.ThrowIfCancellationRequested();
 

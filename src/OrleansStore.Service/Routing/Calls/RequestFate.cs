@@ -2,7 +2,7 @@ using OrleansStore.Service.Engine;
 
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>What is known so far of the fate of one request, from the ends of its copies, which follow one another.</summary>
+/// <summary>Tracks the outcome (fate) of one request across its consecutive attempts.</summary>
 /// <typeparam name="TResult">Its answer.</typeparam>
 internal abstract class RequestFate<TResult>(RouterOptions options)
     where TResult : class
@@ -10,14 +10,15 @@ internal abstract class RequestFate<TResult>(RouterOptions options)
     private bool _wasThrottled;
     private TimeSpan? _retryAfter;
 
-    /// <summary>Whether a copy may still take effect, or have taken it, without this side knowing.</summary>
-    // Invariant "unknown is not failed": once true, only an answer that the state machine remembers for this id makes it meaningless; a refusal of another copy never does.
+    /// <summary>Whether an attempt may have taken effect, or may still do so, without the router knowing.</summary>
+    // Invariant "unknown is not failed": once this is true, only the state machine's stored result for this id resolves it. A refusal of another attempt does
+    // not.
     public bool MayBeUnderWay { get; private set; }
 
-    /// <summary>How often copies were throttled.</summary>
+    /// <summary>The number of throttled attempts.</summary>
     public int ThrottledCount { get; private set; }
 
-    /// <summary>The pause that the last copy's replica asked for.</summary>
+    /// <summary>The retry delay from the last throttled attempt.</summary>
     public TimeSpan RetryAfter => _retryAfter ?? TimeSpan.Zero;
 
     /// <summary>The answer; null until a verdict was <see cref="AttemptVerdict.Settled"/>.</summary>
@@ -25,11 +26,11 @@ internal abstract class RequestFate<TResult>(RouterOptions options)
 
     protected RouterOptions Options { get; } = options;
 
-    /// <summary>Makes the next copy.</summary>
-    /// <param name="deadline">When the replica gives it up.</param>
+    /// <summary>Creates the next attempt.</summary>
+    /// <param name="deadline">The time at which the replica abandons it.</param>
     public abstract Buckets.Replicas.BucketRequest CreateCopy(MonotonicTime deadline);
 
-    /// <summary>Takes in how a copy ended.</summary>
+    /// <summary>Evaluates the result of an attempt.</summary>
     public AttemptVerdict Judge(in CallResult call)
     {
         var verdict = call.Status switch
@@ -44,12 +45,12 @@ internal abstract class RequestFate<TResult>(RouterOptions options)
         return verdict;
     }
 
-    /// <summary>The answer if nothing more is tried.</summary>
+    /// <summary>The result to return if no further attempt is made.</summary>
     public TResult GiveUp() => GiveUp(_wasThrottled, _retryAfter ?? Options.ThrottleDelay);
 
     protected abstract TResult GiveUp(bool wasThrottled, TimeSpan retryAfter);
 
-    /// <summary>Takes in what a replica said. A reply of another kind than the request's is none: <see cref="AttemptVerdict.Lost"/>.</summary>
+    /// <summary>Evaluates a replica's reply. A reply of the wrong kind counts as <see cref="AttemptVerdict.Lost"/>.</summary>
     protected abstract AttemptVerdict JudgeReply(in Buckets.Replicas.BucketReply reply);
 
     protected AttemptVerdict Settle(TResult answer)

@@ -1,7 +1,7 @@
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>Where the next copy of a request goes.</summary>
+/// <summary>The route of the next attempt of a request.</summary>
 /// <param name="Target">The datacenter of the replica.</param>
-/// <param name="Relay">The datacenter that passes it on; <see cref="DatacenterId.None"/> where the target is reached directly.</param>
-/// <param name="IsKnownLeader">Whether the target is said to lead, or needs not to.</param>
+/// <param name="Relay">The relaying datacenter; <see cref="DatacenterId.None"/> if the target is reached directly.</param>
+/// <param name="IsKnownLeader">Whether the target is presumed to be the leader, or the request needs no leader.</param>
 internal readonly record struct RouteHop(DatacenterId Target, DatacenterId Relay, bool IsKnownLeader);

@@ -3,26 +3,26 @@ using OrleansStore.Service.Engine;
 
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>Decides for one request which replica is asked next, for how long, and when to pause. Performs nothing.</summary>
+/// <summary>Chooses the replica, the timeout and the pauses for the attempts of one request. Does no IO.</summary>
 /// <remarks>
-/// The believed leader comes first; if it cannot be reached from here, another datacenter passes the request on to it. Without a belief the replicas are asked
-/// in ring order, the primary first, each reachable one in turn; a follower names the leader. A request that any replica may answer goes to the local one first.
+/// The presumed leader is tried first, through a relay if it is not directly reachable. Without a hint, the reachable replicas are tried in ring order,
+/// starting with the primary, and a follower returns the leader. A request that any replica may serve goes to the local replica first.
 /// </remarks>
 internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyReplica, LeaderHints hints, IBucketClient client, RouterOptions options)
 {
     private const int MaxDoublings = 16;
 
-    // The place in the order of preference from which the next probe is looked for.
+    // The position in the search order at which the next probe starts.
     private int _next;
     private int _relays;
     private int _attemptsSincePause;
     private int _pauses;
 
-    // How often the time for a leader, and for a probe, was too short.
+    // The numbers of attempts that timed out at a leader and in a probe.
     private int _leaderTimeouts;
     private int _probeTimeouts;
 
-    // The datacenter that did not serve the last copy.
+    // The datacenter that did not serve the last attempt.
     private DatacenterId _refused;
 
     public BucketId Bucket => bucket;
@@ -30,10 +30,10 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
     /// <inheritdoc cref="Buckets.Replicas.BucketRequest.IsOverQuota"/>
     public bool IsOverQuota { get; init; }
 
-    /// <summary>Whether it is time to pause: with one attempt more than there are replicas, everybody was asked and one hint followed.</summary>
+    /// <summary>Whether to pause. After one attempt more than there are replicas, every replica was tried and one hint was followed.</summary>
     public bool IsPauseDue => _attemptsSincePause > (map.HasChanged ? map.Topology.Datacenters.Length : map.ReplicasPerBucket);
 
-    /// <summary>Chooses where the next copy goes.</summary>
+    /// <summary>Chooses the route of the next attempt.</summary>
     /// <returns>False if no replica can be reached.</returns>
     public bool TryNext(out RouteHop hop)
     {
@@ -58,24 +58,24 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
         return TryProbe(out hop);
     }
 
-    /// <summary>How long the replica is given before another is asked.</summary>
-    /// <param name="hop">Where the copy goes.</param>
-    /// <param name="remaining">The time that is left for copies.</param>
+    /// <summary>Returns the timeout of an attempt.</summary>
+    /// <param name="hop">The route of the attempt.</param>
+    /// <param name="remaining">The time that is left for attempts.</param>
     public TimeSpan TimeFor(RouteHop hop, TimeSpan remaining)
     {
         var (first, doublings) = hop.IsKnownLeader ? (options.AttemptTimeout, _leaderTimeouts) : (options.ProbeTimeout, _probeTimeouts);
         var time = first * Math.Pow(2, Math.Min(doublings, MaxDoublings));
 
-        // A replica that is cut off from the leader waits for an election that never comes: it must not take all the time of a short
-        // request, or who leads would never be found out.
+        // A replica that is cut off from the leader waits for an election that never comes. Do not let it use the whole timeout of a short request, or the
+        // leader would never be found.
         var most = hop.IsKnownLeader ? remaining : remaining / map.ReplicasPerBucket;
         return time < most ? time : most;
     }
 
-    /// <summary>Takes in how an attempt ended.</summary>
-    /// <param name="hop">Where the copy went.</param>
+    /// <summary>Records the result of an attempt.</summary>
+    /// <param name="hop">The route of the attempt.</param>
     /// <param name="verdict">How it ended.</param>
-    /// <param name="leader">Who leads according to the replica; <see cref="DatacenterId.None"/> if it does not say.</param>
+    /// <param name="leader">The leader according to the replica; <see cref="DatacenterId.None"/> if it named none.</param>
     /// <param name="usedItsTime">Whether it ended because <see cref="TimeFor"/> was over.</param>
     public void Note(RouteHop hop, AttemptVerdict verdict, DatacenterId leader, bool usedItsTime)
     {
@@ -109,7 +109,7 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
     }
 
     /// <summary>Begins a pause and returns its length.</summary>
-    /// <param name="random">Draws from the upper half, so that requests which failed together do not come back together.</param>
+    /// <param name="random">Picks the pause from the upper half of the backoff interval, so that requests that failed together do not retry together.</param>
     public TimeSpan Pause(IRandomSource random)
     {
         _attemptsSincePause = 0;
@@ -121,7 +121,8 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
 
     private bool TryProbe(out RouteHop hop)
     {
-        // A datacenter without room for writes does not lead where another can, so it is asked only after a pause. One that has just refused, or not answered, is asked again at once only if there is no other.
+        // A datacenter without free capacity rarely leads, so it is tried last in the first round. One that has just refused or timed out is retried
+        // immediately only if there is no other.
         return (!anyReplica && _pauses == 0 && TryProbe(_refused, needsRoom: true, out hop))
             || TryProbe(_refused, needsRoom: false, out hop)
             || TryProbe(DatacenterId.None, needsRoom: false, out hop);
@@ -146,7 +147,7 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
         return false;
     }
 
-    /// <summary>The place in the ring of what is at <paramref name="place"/> if the local replica, where there is one, is moved to the front.</summary>
+    /// <summary>Maps <paramref name="place"/> in the local-first order to an index in the ring.</summary>
     private int LocalFirst(ReadOnlySpan<DatacenterId> ring, int place)
     {
         var local = ring.IndexOf(client.Local);
@@ -158,7 +159,7 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
         var ring = map.DatacentersOf(bucket);
         var all = map.Topology.Datacenters;
 
-        // The bucket's own datacenters first: they are the ones that talk to its leader. Each try begins one further.
+        // Prefer the bucket's own datacenters, because they talk to its leader. Each attempt starts at the next candidate.
         var count = ring.Length + all.Length;
         for (var i = 0; i < count; i++)
         {

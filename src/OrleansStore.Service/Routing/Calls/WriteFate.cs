@@ -3,17 +3,17 @@ using OrleansStore.Service.Routing.Sessions;
 
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>The fate of a write under one request id.</summary>
+/// <summary>Tracks the attempts of a write under one request id.</summary>
 internal sealed class WriteFate : RequestFate<WriteResult>
 {
-    // Until a snapshot of what is left has taken the place of the log.
+    // The time for a new snapshot to replace the log and free disk space.
     private static readonly TimeSpan RoomReturnsAfter = TimeSpan.FromMilliseconds(300);
 
     private readonly Transaction _transaction;
     private readonly RequestIdentity _callers;
     private readonly WriteTicket? _ticket;
 
-    /// <summary>A write under an id of the caller's, who may send copies of it over other datacenters, too.</summary>
+    /// <summary>Tracks a write with a caller-supplied id. The caller may also send attempts through other datacenters.</summary>
     public WriteFate(Transaction transaction, RequestIdentity callers, RouterOptions options)
         : base(options) => (_transaction, _callers) = (transaction, callers);
 
@@ -21,26 +21,28 @@ internal sealed class WriteFate : RequestFate<WriteResult>
     public WriteFate(Transaction transaction, WriteTicket ticket, RouterOptions options)
         : base(options) => (_transaction, _ticket) = (transaction, ticket);
 
-    /// <summary>Whether the answer holds for the copy that got it only, while an earlier copy may still take effect.</summary>
+    /// <summary>Whether the result applies only to the last attempt, while an earlier one may still take effect.</summary>
     /// <remarks>
-    /// A leader may find a guard false without the log, and then nobody remembers the rejection: (1) a copy is lost on its way to a replica; (2) the leader
-    /// rejects the next copy; (3) the lost one arrives and finds the guard true. Only an answer with durable copies comes through the log; one without may be
-    /// remembered, but does not say so. Requests under a caller's id are never rejected without the log.
+    /// A leader may reject a false guard without writing to the log, and the rejection is then not remembered:
+    /// 1. An attempt is delayed on its way to a replica.
+    /// 2. The leader rejects the next attempt.
+    /// 3. The delayed attempt arrives and finds the guard true.
+    /// Only a result with durable copies is known to come from the log. Requests with a caller-supplied id are never rejected without the log.
     /// </remarks>
     public bool IsAnswerUncertain => Answer?.Status switch
     {
-        // Never remembered; and who chose the id may send copies over other datacenters.
+        // This refusal is never remembered, and a caller that chose the id may send attempts through other datacenters.
         WriteStatus.LeaseEnded => MayBeUnderWay || _ticket is null,
         WriteStatus.PreconditionFailed or WriteStatus.LockLost or WriteStatus.LockHeld => MayBeUnderWay && _ticket is not null && Answer.DurableCopies == 0,
         _ => false,
     };
 
-    /// <summary>Whether no copy under this id has taken effect, or ever will, though the write itself was not decided: it may be tried under another id.</summary>
-    /// <remarks>Said of ids that the router chose only: what a caller's own id means is for the caller to know.</remarks>
+    /// <summary>Whether no attempt with this id has taken or can take effect, although the write was not evaluated. It may be retried with a new id.</summary>
+    /// <remarks>Applies only to ids that the router chose. The caller decides how to handle its own ids.</remarks>
     public bool IsIdSpent =>
 
-        // Somebody settled that this id never happens, which binds all copies; or the session has ended. The latter says nothing of earlier copies,
-        // and where one may be under way it is not the answer.
+        // Either an outcome query has ruled out all attempts with this id, or the session has expired. An expired session says nothing about earlier attempts,
+        // so JudgeReply does not return that status if one may be in flight.
         _ticket is not null && Answer is { Status: WriteStatus.NeverApplied or WriteStatus.RequestExpired };
 
     public override BucketRequest CreateCopy(MonotonicTime deadline) =>
@@ -52,17 +54,18 @@ internal sealed class WriteFate : RequestFate<WriteResult>
         WriteStatus.IdempotencyMismatch or WriteStatus.NeverApplied or WriteStatus.LockLost or WriteStatus.LockHeld => Settle(write),
         WriteStatus.OutOfRange or WriteStatus.NotANumber or WriteStatus.LeaseEnded or WriteStatus.LeaseLimit => Settle(write),
 
-        // This copy came too late; what became of an earlier one can no longer be told.
+        // This attempt came too late, and the outcome of an earlier one can no longer be determined.
         WriteStatus.RequestExpired => Settle(MayBeUnderWay ? Unknown : write),
         WriteStatus.NotLeader => AttemptVerdict.NotLeader,
         WriteStatus.Unavailable => AttemptVerdict.NotServed,
         WriteStatus.Throttled => Throttle(write.RetryAfter),
 
-        // Deletes have a part of the reserve to themselves. Where it is used up, they are what brings room back, with the next snapshots.
+        // Deletes may use a part of the disk reserve. If that is used up, retry: the next snapshots free the space of earlier deletes.
         WriteStatus.DiskFull when ThrottledCount < Options.MaxThrottledRetries && OnlyDeletes => Throttle(RoomReturnsAfter),
 
-        // The refusal is for this copy. The answer of an earlier one, if it was proposed, is found even while the disk is full.
-        WriteStatus.DiskFull or WriteStatus.MemoryFull or WriteStatus.NotUpgraded or WriteStatus.RangeTooLarge or WriteStatus.QuotaExceeded => MayBeUnderWay ? Throttle(write.RetryAfter) : Settle(write),
+        // The refusal applies only to this attempt. If an earlier one was proposed, a retry finds its result even while the disk is full.
+        WriteStatus.DiskFull or WriteStatus.MemoryFull or WriteStatus.NotUpgraded or WriteStatus.RangeTooLarge or WriteStatus.QuotaExceeded =>
+            MayBeUnderWay ? Throttle(write.RetryAfter) : Settle(write),
         _ => AttemptVerdict.Lost,
     };
 

@@ -5,12 +5,13 @@ using System.Text;
 
 namespace OrleansStore.Service.Routing.Deletions;
 
-/// <summary>How far the removal of a prefix has come. Its caller keeps it, as a text; the store keeps nothing.</summary>
+/// <summary>The progress of a deletion by prefix. The caller keeps it as a token; the store keeps no state.</summary>
 /// <remarks>
 /// <code>
-/// base64url of, little-endian: version 1 = 1 | made at 8, Unix milliseconds | run 16 | check 8 | first bucket of the group 4 | next batch of each bucket of the group 4, all bits for none
+/// base64url of, little-endian: version 1 = 1 | made at 8, Unix milliseconds | run 16 | check 8 | first bucket of the group 4
+///             | next batch of each bucket of the group 4, all bits for none
 /// </code>
-/// The check is a hash of run, namespace and prefix: a token must not remove other records than those that it was given for.
+/// The check is a hash of run, namespace and prefix: a token must not delete records outside its own prefix.
 /// </remarks>
 internal sealed class DeletionPosition
 {
@@ -26,34 +27,38 @@ internal sealed class DeletionPosition
 
     private DeletionPosition(UInt128 run, int first, int[] batches) => (Run, First, _batches) = (run, first, batches);
 
-    /// <summary>What all commands of the run have in common in their ids.</summary>
+    /// <summary>The common part of the ids of this run's commands.</summary>
     public UInt128 Run { get; }
 
-    /// <summary>The place of the group's first bucket among those of the prefix.</summary>
+    /// <summary>The index of the group's first bucket among the buckets of the prefix.</summary>
     public int First { get; }
 
-    /// <summary>How many buckets the group has; 0 where all are empty.</summary>
+    /// <summary>The number of buckets in the group; 0 when the deletion is complete.</summary>
     public int Count { get; private init; }
 
-    /// <summary>Whether the group is empty of records.</summary>
+    /// <summary>Whether all buckets of the group are done.</summary>
     public bool IsGroupDone => !_batches.AsSpan(0, Count).ContainsAnyExcept(Done);
 
     /// <summary>Begins a run.</summary>
     /// <param name="id">The id of the request.</param>
     /// <param name="buckets">How many buckets the prefix lies in.</param>
     public static DeletionPosition Begin(string id, int buckets) =>
-        new(BinaryPrimitives.ReadUInt128LittleEndian(SHA256.HashData(Encoding.ASCII.GetBytes(id))), 0, new int[GroupSize]) { Count = Math.Min(GroupSize, buckets) };
+        new(BinaryPrimitives.ReadUInt128LittleEndian(SHA256.HashData(Encoding.ASCII.GetBytes(id))), 0, new int[GroupSize])
+        {
+            Count = Math.Min(GroupSize, buckets)
+        };
 
     /// <summary>Reads a token.</summary>
     /// <param name="text">The token.</param>
     /// <param name="request">The request that it comes with.</param>
     /// <param name="buckets">How many buckets the prefix lies in.</param>
-    /// <param name="madeAt">When it was given.</param>
-    /// <exception cref="StoreException">It is no token, or one of another prefix.</exception>
+    /// <param name="madeAt">The time at which the token was issued.</param>
+    /// <exception cref="StoreException">The token is invalid or belongs to another prefix.</exception>
     public static DeletionPosition Decode(string text, PrefixDeletion request, int buckets, out WallTime madeAt)
     {
         var bytes = Base64Url.IsValid(text) ? Base64Url.DecodeFromChars(text) : [];
-        if (bytes.Length > HeaderBytes && bytes.Length <= HeaderBytes + (GroupSize * sizeof(int)) && (bytes.Length - HeaderBytes) % sizeof(int) == 0 && bytes[0] == Version)
+        if (bytes.Length > HeaderBytes && bytes.Length <= HeaderBytes + (GroupSize * sizeof(int)) && (bytes.Length - HeaderBytes) % sizeof(int) == 0
+            && bytes[0] == Version)
         {
             var run = BinaryPrimitives.ReadUInt128LittleEndian(bytes.AsSpan(9));
             var first = BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(HeaderBytes - sizeof(int)));
@@ -74,7 +79,7 @@ internal sealed class DeletionPosition
         throw new StoreException(ErrorCode.BadRequest, "The cursor is not one of this deletion. Send it with the same prefix.");
     }
 
-    /// <summary>Writes the token to go on with.</summary>
+    /// <summary>Encodes the continuation token.</summary>
     public string Encode(PrefixDeletion request, WallTime now)
     {
         var bytes = new byte[HeaderBytes + (Count * sizeof(int))];
@@ -91,8 +96,8 @@ internal sealed class DeletionPosition
         return Base64Url.EncodeToString(bytes);
     }
 
-    /// <summary>The id of the next command for a bucket; null where none is needed.</summary>
-    /// <param name="member">The place of the bucket in the group.</param>
+    /// <summary>The id of the next command for a bucket; null if the bucket is done.</summary>
+    /// <param name="member">The index of the bucket in the group.</param>
     /// <param name="batch">How many commands there were before.</param>
     public RequestId? NextOf(int member, out int batch)
     {
@@ -101,7 +106,7 @@ internal sealed class DeletionPosition
     }
 
     /// <summary>Notes that the command was answered.</summary>
-    /// <param name="member">The place of the bucket in the group.</param>
+    /// <param name="member">The index of the bucket in the group.</param>
     /// <param name="hasMore">Whether the bucket has more records to remove.</param>
     public void Advance(int member, bool hasMore) => _batches[member] = hasMore ? _batches[member] + 1 : Done;
 

@@ -2,11 +2,13 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Service.Routing.Deletions;
 
-/// <summary>Removes the records of a prefix, some buckets at a time, with one bounded command after the other.</summary>
-/// <remarks>Each command has an id that follows from that of the run and its place in it. So whoever repeats a request, or goes on from the same place, gets the first answers, and nothing is removed or counted
-/// twice; also where the answer of a command was lost.</remarks>
-/// <param name="request">What is removed.</param>
-/// <param name="buckets">Where the records are.</param>
+/// <summary>Deletes the records of a prefix in bounded batches, several buckets at a time.</summary>
+/// <remarks>
+/// The id of each command is derived from the run's id and the batch number. A repeated or resumed request therefore gets the original results, and no record
+/// is deleted or counted twice, even if a response was lost.
+/// </remarks>
+/// <param name="request">The deletion request.</param>
+/// <param name="buckets">The buckets of the prefix.</param>
 /// <param name="hasTime">Whether there is time for another command. The first of each bucket of a group needs none.</param>
 /// <param name="writeAsync">Performs a command of one bucket.</param>
 internal sealed class DeletionRun(
@@ -16,13 +18,13 @@ internal sealed class DeletionRun(
     private long _deleted;
     private int _answers;
 
-    // The first command that was not answered: the run ends with it.
+    // The first command that failed. It ends the run.
     private WriteResult? _fault;
 
     /// <summary>Removes records until none is left, time runs out, or a command fails.</summary>
     /// <param name="position">Where to begin.</param>
     /// <param name="count">How many records there must be, all in one bucket; null for any number.</param>
-    /// <returns>The answer without its token, and where to go on; null where nothing is left.</returns>
+    /// <returns>The result without a token, and the position to continue from, which is null if nothing is left.</returns>
     public async ValueTask<(PrefixDeletionResult Result, DeletionPosition? Next)> RunAsync(DeletionPosition position, long? count)
     {
         while (position.Count > 0 && _fault is null && (_answers == 0 || hasTime()))
@@ -32,7 +34,7 @@ internal sealed class DeletionRun(
             position = group.IsGroupDone ? group.NextGroup(buckets.Length) : group;
         }
 
-        // What was removed is said, whatever happened then: who goes on hears of the fault, if it lasts.
+        // Report any progress, even after a failure. If the failure persists, the next request returns it.
         return _fault is { } fault && (_answers == 0 || (fault.Status == WriteStatus.LockLost && _deleted == 0))
             ? (new PrefixDeletionResult(fault.Status, 0) { RetryAfter = fault.RetryAfter }, null)
             : (new PrefixDeletionResult(WriteStatus.Applied, _deleted), position.Count == 0 ? null : position);
@@ -64,7 +66,7 @@ internal sealed class DeletionRun(
     }
 
     /// <summary>The command that removes the next records of a bucket.</summary>
-    /// <param name="request">What is removed.</param>
+    /// <param name="request">The deletion request.</param>
     /// <param name="count">How many records there must be; null for any number.</param>
     public static Transaction CommandOf(PrefixDeletion request, long? count)
     {

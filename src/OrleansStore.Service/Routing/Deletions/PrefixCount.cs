@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 
 namespace OrleansStore.Service.Routing.Deletions;
 
-/// <summary>Counts the records of a prefix, bucket by bucket; there is no instant common to all.</summary>
-/// <param name="buckets">Where the records are.</param>
+/// <summary>Counts the records of a prefix bucket by bucket. The count is not a snapshot of all buckets.</summary>
+/// <param name="buckets">The buckets of the prefix.</param>
 /// <param name="parallelism">How many buckets are asked at a time.</param>
 /// <param name="readAsync">Reads a page of one bucket.</param>
 internal sealed class PrefixCount(ImmutableArray<BucketId> buckets, int parallelism, Func<BucketId, ScanRequest, ValueTask<ScanPage>> readAsync)

@@ -2,7 +2,7 @@ using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Service.Routing.Policies;
 
-/// <summary>What a router knows of the size of a keyspace, and when to measure it again. Safe for concurrent use.</summary>
+/// <summary>A router's estimate of the size of a keyspace, and the schedule for measuring it. Safe for concurrent use.</summary>
 /// <param name="buckets">How many buckets the keyspace has.</param>
 internal sealed class ByteQuota(int buckets)
 {
@@ -16,14 +16,16 @@ internal sealed class ByteQuota(int buckets)
     private MonotonicTime? _begunAt;
     private long _bytes;
 
-    // What this router has sent since the last measurement began: more than the keyspace has grown by through it.
+    // The bytes that this router has sent since the last measurement began: an upper bound for the growth that it caused.
     private long _written;
 
     /// <summary>The size as it was measured last.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>Counts a write.</summary>
-    /// <returns>Whether the caller is to measure and then call <see cref="Complete"/>; and a measurement that the write waits for, because it may decide.</returns>
+    /// <returns>
+    /// Whether the caller must measure and then call <see cref="Complete"/>, and a measurement that the write must await because the quota may be reached.
+    /// </returns>
     public (bool Measures, Task? Awaited) Admit(MonotonicTime now, long bytes, long quota)
     {
         lock (_gate)

@@ -1,12 +1,14 @@
 namespace OrleansStore.Service.Routing.Policies;
 
-/// <summary>Counts the requests of one router that need a leader, and decides when the leaders should come to its datacenter. Safe for concurrent use.</summary>
+/// <summary>
+/// Counts the requests of one router that need a leader, and decides when the leaders should come to its datacenter. Safe for concurrent use.
+/// </summary>
 internal sealed class CallerCensus
 {
-    /// <summary>How long requests are counted before the other routers are told.</summary>
+    /// <summary>How long requests are counted before the rate is published to the other routers.</summary>
     public static readonly TimeSpan Window = TimeSpan.FromSeconds(15);
 
-    // So many windows in a row: a burst does not move a keyspace, nor do two datacenters that take turns.
+    // This many consecutive windows are required, so that neither a burst nor two alternating datacenters move a keyspace.
     private const int WindowsToMove = 4;
 
     // Fewer requests an hour say too little about where the callers are.
@@ -18,7 +20,7 @@ internal sealed class CallerCensus
     private int _windowsAhead;
 
     /// <summary>Counts a request.</summary>
-    /// <returns>The requests per hour, where this one ends a window; else null.</returns>
+    /// <returns>The requests per hour if this request ends a window; otherwise null.</returns>
     public long? Count(MonotonicTime now)
     {
         lock (_gate)
@@ -36,7 +38,7 @@ internal sealed class CallerCensus
         }
     }
 
-    /// <summary>Takes in the rates of a window: whether this datacenter has had two thirds of the requests for long enough.</summary>
+    /// <summary>Records the rates of a window, and returns whether this datacenter has had two thirds of the requests for long enough.</summary>
     public bool ShouldLead(long here, long everywhere)
     {
         lock (_gate)

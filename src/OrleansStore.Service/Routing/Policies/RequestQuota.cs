@@ -7,7 +7,7 @@ internal sealed class RequestQuota
 
     private readonly Lock _gate = new();
 
-    // When the requests taken so far are paid for.
+    // The time at which the requests admitted so far are within the rate.
     private MonotonicTime _paidAt;
 
     public bool TryTake(MonotonicTime now, int perSecond)

@@ -4,9 +4,10 @@ namespace OrleansStore.Service.Routing.Scans;
 
 /// <summary>Fetches the values of a selection, bucket by bucket, and cuts the page to what was read. Not thread-safe.</summary>
 /// <remarks>
-/// <para>Each bucket's part is what that one read saw, from its first selected key to its last: records may have come, gone and grown since the selection. Where a bucket
-/// did not get to its end, the page ends: everything below <see cref="_bound"/> was read by all buckets, so nothing is left out and nothing comes twice.</para>
-/// <para>A page always gets further: the buckets are read in the order of their first selected keys, and each reads at least one record if there is one.</para>
+/// <para>Each bucket is read once, from its first selected key to its last. Records may have been added, deleted or enlarged since the selection. The page ends
+/// at the first key that a bucket did not reach. All buckets have read every key below <see cref="_bound"/>, so no record is skipped or repeated.</para>
+/// <para>A page always makes progress: the buckets are read in the order of their first selected keys, and each returns at least one record if it has
+/// any.</para>
 /// </remarks>
 internal sealed class ScanFilling
 {
@@ -19,13 +20,13 @@ internal sealed class ScanFilling
     private int _begun;
     private long _bytes;
 
-    // Invariant: falls only; what every bucket's reads cover.
+    // Invariant: it only decreases, and the reads of all buckets cover the keys below it.
     private ReadOnlyMemory<byte>? _bound;
 
     /// <summary>Begins to fill a page.</summary>
     /// <param name="request">The page that is wanted.</param>
     /// <param name="selected">The records to fetch, in key order.</param>
-    /// <param name="bound">The smallest key that is known not to be in the page; null where all records were selected.</param>
+    /// <param name="bound">The smallest key that is known not to be in the page; null if all records were selected.</param>
     public ScanFilling(ScanRequest request, IReadOnlyList<(BucketId Bucket, StoreRecord Record)> selected, ReadOnlyMemory<byte>? bound)
     {
         _request = request;
@@ -44,7 +45,7 @@ internal sealed class ScanFilling
         }
     }
 
-    /// <summary>Hands out the next bucket's part. Whoever takes one passes its page to <see cref="Add"/> and then asks again.</summary>
+    /// <summary>Returns the next bucket to read. The caller passes the resulting page to <see cref="Add"/> and then calls this again.</summary>
     public bool TryTakeWork(out BucketId bucket, out ScanRequest page)
     {
         if (_begun < _parts.Count)
@@ -57,7 +58,7 @@ internal sealed class ScanFilling
                 return true;
             }
 
-            // This part is not read, nor are those that begin after it: so much has grown since the selection that the page is full.
+            // Records have grown since the selection and the page is full, so skip this bucket and all later ones.
             _begun = _parts.Count;
             Lower(part.First);
         }
@@ -67,7 +68,7 @@ internal sealed class ScanFilling
         return false;
     }
 
-    /// <summary>Takes the page of a bucket in.</summary>
+    /// <summary>Adds the page of a bucket.</summary>
     public void Add(ScanPage page)
     {
         foreach (var record in page.Records)
@@ -114,10 +115,13 @@ internal sealed class ScanFilling
 
     private ScanRequest PageOf(Part part)
     {
-        // What lies between two selected keys of a bucket is in the page too, so that a little more than was selected is asked for.
+        // Request slightly more than was selected, because new records between the selected keys also belong to the page.
         var bytes = Math.Clamp(part.Bytes + (part.Bytes / 8) + ByteSlack, 1, ScanRequest.MaxPageBytes);
         var limit = Math.Min(part.Count + RecordSlack, ScanRequest.MaxLimit);
-        return new ScanRequest(_request.Namespace, default, part.First, part.End, limit, (int)bytes, includeValues: true, _request.Consistency) { Moment = _request.Moment };
+        return new ScanRequest(_request.Namespace, default, part.First, part.End, limit, (int)bytes, includeValues: true, _request.Consistency)
+        {
+            Moment = _request.Moment
+        };
     }
 
     private sealed class Part(BucketId bucket, ReadOnlyMemory<byte> first)

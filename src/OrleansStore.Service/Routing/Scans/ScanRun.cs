@@ -6,14 +6,15 @@ using OrleansStore.Service.Routing.Calls;
 namespace OrleansStore.Service.Routing.Scans;
 
 /// <summary>Reads one page over all buckets: first the keys of each, to see which records make the page, then the values of these.</summary>
-/// <param name="map">Where keys are.</param>
+/// <param name="map">The placement of the keys.</param>
 /// <param name="request">The page that is wanted.</param>
 /// <param name="parallelism">How many buckets are asked at a time.</param>
-/// <param name="clock">The request's time.</param>
-/// <param name="isLost">Whether no replica of a bucket can be reached. Where all that is left is to be rescued, such buckets are left out.</param>
+/// <param name="clock">The deadline of the request.</param>
+/// <param name="isLost">Whether no replica of a bucket is reachable. An uncommitted scan, which salvages the remaining data, skips such buckets.</param>
 /// <param name="readAsync">Reads a page of one bucket.</param>
 internal sealed class ScanRun(
-    PlacementMap map, ScanRequest request, int parallelism, RequestClock clock, Func<BucketId, bool> isLost, Func<BucketId, ScanRequest, ValueTask<ScanPage>> readAsync)
+    PlacementMap map, ScanRequest request, int parallelism, RequestClock clock, Func<BucketId, bool> isLost,
+    Func<BucketId, ScanRequest, ValueTask<ScanPage>> readAsync)
 {
     private readonly Lock _lock = new();
     private readonly DeletedScan? _deleted = request.Moment.ShowsDeleted ? new DeletedScan(readAsync) : null;
@@ -71,11 +72,11 @@ internal sealed class ScanRun(
         return !request.End.IsEmpty && request.End.Span.SequenceCompareTo(start) <= 0;
     }
 
-    /// <summary>The buckets where records of the range may be.</summary>
+    /// <summary>The buckets that may hold records of the range.</summary>
     internal static ImmutableArray<BucketId> BucketsOf(PlacementMap map, ScanRequest request)
     {
-        // A prefix with a whole partition key in it: every key that begins with it has the same first '{' and the same next '}', so the same
-        // partition key. The converse fails: where the prefix has no whole one, what follows it decides.
+        // If the prefix contains a whole partition key, all its keys have the same first '{' and next '}', and so the same partition key. Otherwise the rest of
+        // each key decides its bucket.
         var prefix = request.Prefix.Span;
         if (PartitionKey.Of(prefix).Length < prefix.Length)
         {
@@ -125,7 +126,7 @@ internal sealed class ScanRun(
 
                 if (page.Status == ReadStatus.Compacted && _failure is null or { Status: ReadStatus.Compacted })
                 {
-                    // The others are asked, too: whoever is told from when on the history is known should not have to try it bucket by bucket.
+                    // Read the other buckets too, so that the caller learns in one request from which time all of them have history.
                     _failure = _failure is null || page.Oldest.Time > _failure.Oldest.Time ? page : _failure;
                     continue;
                 }
@@ -133,7 +134,7 @@ internal sealed class ScanRun(
                 _failure ??= page;
             }
 
-            // The others need not go on. Outside the lock: what waits for the end runs at once.
+            // Cancel the other reads. Do this outside the lock, because their continuations run synchronously.
             clock.End();
         }
     }

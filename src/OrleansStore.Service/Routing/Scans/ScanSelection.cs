@@ -14,14 +14,15 @@ internal sealed class ScanSelection
     private readonly int _bucketLimit;
     private readonly Queue<(BucketId Bucket, ReadOnlyMemory<byte> Start)> _further = new();
 
-    // The largest key first: what no longer fits is taken off the end.
-    private readonly PriorityQueue<(BucketId Bucket, StoreRecord Record), StoreKey> _selected = new(Comparer<StoreKey>.Create((left, right) => right.CompareTo(left)));
+    // The largest key comes first, so that records that no longer fit can be removed from the end.
+    private readonly PriorityQueue<(BucketId Bucket, StoreRecord Record), StoreKey> _selected = new(
+        Comparer<StoreKey>.Create((left, right) => right.CompareTo(left)));
     private int _begun;
     private long _bytes;
 
     /// <summary>Begins a selection.</summary>
     /// <param name="request">The page that is wanted.</param>
-    /// <param name="buckets">Where it may be.</param>
+    /// <param name="buckets">The buckets to scan.</param>
     public ScanSelection(ScanRequest request, ImmutableArray<BucketId> buckets)
     {
         _request = request;
@@ -32,16 +33,16 @@ internal sealed class ScanSelection
         _bucketLimit = Math.Min(request.Limit, Math.Max(least, 2 * request.Limit / buckets.Length));
     }
 
-    /// <summary>The smallest key that is known not to be in the page; null while the page has room for all that is known.</summary>
-    // Invariant: falls only, and every selected key is below it.
+    /// <summary>The smallest key that is known not to be in the page; null while all known records fit.</summary>
+    // Invariant: it only decreases, and every selected key is below it.
     public ReadOnlyMemory<byte>? Bound { get; private set; }
 
     /// <summary>Whether records are only selected here and their values must be fetched.</summary>
     public bool NeedsValues => _request.IncludeValues;
 
-    /// <summary>Hands out the next piece of work. Whoever takes one passes its page to <see cref="Add"/> and then asks again.</summary>
+    /// <summary>Returns the next read. The caller passes the resulting page to <see cref="Add"/> and then calls this again.</summary>
     /// <param name="bucket">The bucket to ask.</param>
-    /// <param name="page">What to ask: records without values.</param>
+    /// <param name="page">The request for the bucket, without values.</param>
     public bool TryTakeWork(out BucketId bucket, out ScanRequest page)
     {
         if (_begun < _buckets.Length)
@@ -66,7 +67,7 @@ internal sealed class ScanSelection
         return false;
     }
 
-    /// <summary>Takes the page of a bucket in.</summary>
+    /// <summary>Adds the page of a bucket.</summary>
     public void Add(BucketId bucket, ScanPage page)
     {
         foreach (var record in page.Records)
@@ -97,22 +98,23 @@ internal sealed class ScanSelection
         return records;
     }
 
-    /// <summary>What a record counts for against the bytes of a page.</summary>
+    /// <summary>The size that a record counts towards the byte limit of a page.</summary>
     public static long SizeOf(StoreRecord record, bool includeValue) =>
         record.Key.Bytes.Length + record.ContentType.Length + (includeValue ? record.ValueBytes : 0);
 
     private bool IsInPage(ReadOnlySpan<byte> key) => Bound is not { } bound || key.SequenceCompareTo(bound.Span) < 0;
 
     private ScanRequest PageFrom(ReadOnlyMemory<byte> start) => new(
-        _request.Namespace, _request.Prefix, start, Bound ?? _request.End, _bucketLimit, ScanRequest.MaxPageBytes, includeValues: false, _request.Consistency) { Moment = _request.Moment };
+        _request.Namespace, _request.Prefix, start, Bound ?? _request.End, _bucketLimit, ScanRequest.MaxPageBytes, includeValues: false,
+        _request.Consistency) { Moment = _request.Moment };
 
     private void Select(BucketId bucket, StoreRecord record)
     {
         _selected.Enqueue((bucket, record), record.Key);
         _bytes += SizeOf(record, _request.IncludeValues);
 
-        // The page is the longest beginning of all records that fits, and its first record in any case. What is taken off here is not in it: the
-        // records before are too many or too large already, and there may be more of them.
+        // The page is the longest prefix of all records that fits, and has at least one record. A record removed here can never be in the page, because the
+        // records before it already reach the limit.
         while (_selected.Count > _request.Limit || (_bytes > _request.MaxBytes && _selected.Count > 1))
         {
             var (_, last) = _selected.Dequeue();

@@ -8,13 +8,13 @@ internal sealed class RouterSession(SessionId id, MonotonicTime now, int window)
 {
     public SessionId Id => id;
 
-    /// <summary>Its sequence numbers. Invariant "exactly once": no copy of what is answered is sent any more.</summary>
+    /// <summary>Its sequence numbers. Invariant "exactly once": an answered write is never sent again.</summary>
     public SequenceWindow Window { get; } = new(window);
 
-    /// <summary>Whether a write ended with unknown outcome: its number is never answered, so that the bucket remembers what became of it.</summary>
+    /// <summary>Whether a write ended with an unknown outcome. Its number is never marked as answered, so that the bucket remembers the outcome.</summary>
     public bool HasUnknown { get; private set; }
 
-    /// <summary>The latest time after which the session is known to have been used in the bucket's log; its making, if it never was.</summary>
+    /// <summary>A lower bound for the last use of the session in the bucket's log; its creation time if it was never used.</summary>
     public MonotonicTime LastUse { get; private set; } = now;
 
     public void MarkUnknown() => HasUnknown = true;

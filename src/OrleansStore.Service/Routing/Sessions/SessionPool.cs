@@ -2,14 +2,14 @@ namespace OrleansStore.Service.Routing.Sessions;
 
 /// <summary>The sessions of this router with one bucket. Safe for concurrent use.</summary>
 /// <remarks>
-/// <para>Normally there is one. Another is made when its window is full, when a write in it ended with unknown outcome, or when it was idle for so long that the
-/// bucket may be about to end it. A session that is given up is left to idle out, so that the bucket can tell the outcomes in it for its time.</para>
-/// <para>New sessions are bounded in rate, for the bucket remembers each for its idle timeout. Where none may be made, one that holds an unknown outcome still
-/// serves: its answered numbers stop below that write, so that nothing is forgotten; it only fills up.</para>
+/// <para>Normally there is one session. Another is created when its window is full, when one of its writes has an unknown outcome, or when it has been idle so
+/// long that the bucket may soon expire it. A retired session is left to expire, so that the bucket can still report its outcomes.</para>
+/// <para>New sessions are rate-limited, because the bucket remembers each until its idle timeout. If none may be created, a session with an unknown outcome
+/// stays in use. Its answered numbers stop below that write, so no outcome is forgotten, but its window fills up.</para>
 /// </remarks>
 internal sealed class SessionPool(RouterOptions options, IRandomSource random, RouterMetrics metrics)
 {
-    // For how long no session is tried where the bucket has refused several new ones.
+    // How long sessions are not used after the bucket has refused several new ones.
     private static readonly TimeSpan RefusalTime = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
@@ -40,7 +40,7 @@ internal sealed class SessionPool(RouterOptions options, IRandomSource random, R
     /// <summary>Takes a sequence number for one write.</summary>
     /// <param name="now">The engine's clock.</param>
     /// <param name="wall">The wall clock, which a new session's id holds.</param>
-    /// <returns>Null where all windows are full and no session may be made now.</returns>
+    /// <returns>Null if all windows are full and no session may be created now.</returns>
     public WriteTicket? TryTake(MonotonicTime now, WallTime wall)
     {
         lock (_lock)
@@ -71,8 +71,8 @@ internal sealed class SessionPool(RouterOptions options, IRandomSource random, R
             }
             else
             {
-                // A write whose caller gave up counts as answered: nobody was told its id, so nobody will ask. A copy that is still under way takes effect
-                // or is refused, either of which may be the fate of such a write.
+                // A cancelled write counts as answered, because its caller never learned the id and cannot query the outcome. An attempt in flight may be
+                // applied or refused, and both are valid for a cancelled write.
                 session.Window.Answer(sequence);
             }
 
@@ -91,7 +91,7 @@ internal sealed class SessionPool(RouterOptions options, IRandomSource random, R
 
     private RouterSession? TryCreate(MonotonicTime now, WallTime wall)
     {
-        // An allowance of MaxSessionsPerBucket, which fills up by one per SessionInterval.
+        // A token bucket of size MaxSessionsPerBucket, which gains one token per SessionInterval.
         var from = _allowanceUsedUntil > now ? _allowanceUsedUntil : now;
         if (from - now > options.SessionInterval * (options.MaxSessionsPerBucket - 1))
         {
@@ -105,7 +105,7 @@ internal sealed class SessionPool(RouterOptions options, IRandomSource random, R
             _sessions.RemoveAt(Math.Max(spent, 0));
         }
 
-        // A clock that was never set shows a time that no session may have; the bucket will refuse this one, and the write says so.
+        // An unset clock can show a time that is invalid for a session id. The bucket refuses the substitute, and the write reports that.
         var created = wall > WallTime.Zero && wall <= WallTime.Max ? wall : new WallTime(1);
         var session = new RouterSession(SessionId.Create(created, (ushort)random.NextUInt64(), random.NextUInt64()), now, options.SessionWindow);
         _sessions.Add(session);

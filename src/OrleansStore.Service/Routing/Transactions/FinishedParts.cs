@@ -4,10 +4,12 @@ using OrleansStore.Buckets.Parts;
 
 namespace OrleansStore.Service.Routing.Transactions;
 
-/// <summary>Attempts that one bucket need not remember any more, because all buckets have performed their parts. It is told of many at once. Safe for concurrent use.</summary>
+/// <summary>
+/// Collects the attempts that one bucket may forget because all participants have committed, so that it can be notified in batches. Safe for concurrent use.
+/// </summary>
 internal sealed class FinishedParts
 {
-    // What finds no room the leader of the bucket finds out when it is old.
+    // Further attempts are dropped. The bucket's leader resolves them itself when they are old.
     private const int MaxParts = 64 * ResolveCommand.MaxFinished;
 
     private readonly Lock _lock = new();
@@ -15,7 +17,7 @@ internal sealed class FinishedParts
     private bool _isTold;
 
     /// <summary>Adds an attempt.</summary>
-    /// <returns>Whether the caller is to begin to tell the bucket.</returns>
+    /// <returns>Whether the caller must start to notify the bucket.</returns>
     public bool Add(PartId part)
     {
         lock (_lock)
@@ -31,7 +33,7 @@ internal sealed class FinishedParts
         }
     }
 
-    /// <summary>Takes the next ones for one command; none where the bucket has been told of all, and then somebody else begins with the next.</summary>
+    /// <summary>Takes the next batch for one command. An empty batch ends the notifications, and the next <c>Add</c> starts them again.</summary>
     public ImmutableArray<PartId> Take()
     {
         lock (_lock)

@@ -1,21 +1,21 @@
 namespace OrleansStore.Service.Routing.Transactions;
 
-/// <summary>Performs a transaction over several buckets that changes nothing, without locks and without their logs.</summary>
+/// <summary>Performs a read-only transaction over several buckets without locks or log writes.</summary>
 /// <remarks>
-/// <para>All buckets are read at the same time, and then asked whether anything that was read has been touched since. Where nothing was, all of it stood at the instant between the two rounds. What was touched is read
-/// anew, and asked for again.</para>
-/// <para>Both questions wait for transactions that are being performed and change what is read. So one of which this read sees a change is seen whole: where it was not yet performed in another bucket when that was read
-/// first, that bucket tells of it when it is asked again.</para>
+/// <para>All buckets are read concurrently, and then asked whether any of the records has changed since. If none has, all values were current at an instant
+/// between the two rounds. Changed records are read and validated again.</para>
+/// <para>Both rounds wait for prepared transactions that change the records. So the read sees all changes of a transaction or none: a bucket that had not
+/// applied it in the first round reports the change in the second.</para>
 /// </remarks>
 /// <param name="split">The transaction.</param>
 /// <param name="ask">Asks the bucket of a share, with the revision of its last answer.</param>
 internal sealed class InstantRead(SplitTransaction split, Func<TransactionShare, Revision?, ValueTask<WriteResult>> ask)
 {
-    /// <summary>After so many rounds in which something was touched, locks keep the others away.</summary>
+    /// <summary>After this many rounds with changes, the caller falls back to locks.</summary>
     public const int MaxRounds = 5;
 
-    /// <summary>Performs it.</summary>
-    /// <returns>The answer; null where others are always faster, or a bucket does not know such questions.</returns>
+    /// <summary>Performs the read.</summary>
+    /// <returns>The result; null if the records kept changing, or a bucket does not support such queries.</returns>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     public async ValueTask<WriteResult?> RunAsync()
     {
@@ -25,7 +25,7 @@ internal sealed class InstantRead(SplitTransaction split, Func<TransactionShare,
             var answers = await Task.WhenAll(split.Shares.Select((share, i) => ask(share, seen[i]?.Revision).AsTask()));
             if (FindRefusal(answers) is >= 0 and var refused)
             {
-                // A guard that does not hold in one bucket decides alone: nobody has to know of the others.
+                // A guard that fails in one bucket decides the result, whatever the other buckets hold.
                 return answers[refused].Status == WriteStatus.NotUpgraded ? null : split.Explain(refused, answers[refused]);
             }
 
@@ -47,10 +47,12 @@ internal sealed class InstantRead(SplitTransaction split, Func<TransactionShare,
         return null;
     }
 
-    /// <summary>The share that says why there is no answer; what is final goes before what another attempt may change.</summary>
+    /// <summary>Finds the share whose failure is reported, preferring a final failure to a transient one.</summary>
     private static int FindRefusal(WriteResult[] answers)
     {
-        var final = Array.FindIndex(answers, static answer => answer.Status is not (WriteStatus.Applied or WriteStatus.Throttled or WriteStatus.Unavailable or WriteStatus.NotUpgraded));
+        var final = Array.FindIndex(
+            answers,
+            static answer => answer.Status is not (WriteStatus.Applied or WriteStatus.Throttled or WriteStatus.Unavailable or WriteStatus.NotUpgraded));
         return final >= 0 ? final : Array.FindIndex(answers, static answer => answer.Status != WriteStatus.Applied);
     }
 }

@@ -4,9 +4,9 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Service.Routing.Transactions;
 
-/// <summary>A transaction over several buckets, by bucket.</summary>
+/// <summary>A cross-bucket transaction, split by bucket.</summary>
 /// <param name="Whole">The transaction.</param>
-/// <param name="Shares">What each bucket does, in ascending order.</param>
+/// <param name="Shares">The share of each bucket, in ascending bucket order.</param>
 internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<TransactionShare> Shares)
 {
     /// <summary>The index of the share that has all changes, as in a write under a lock of another bucket; null if none or several have changes.</summary>
@@ -14,7 +14,7 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
         Enumerable.Range(0, Shares.Length).Where(share => !Shares[share].Transaction.IsReadOnly).ToArray() is [var only] ? only : null;
 
     /// <summary>Splits a transaction.</summary>
-    /// <exception cref="StoreException">It says what only one bucket alone can do, or has too many buckets.</exception>
+    /// <exception cref="StoreException">The transaction uses a single-bucket feature, or has too many buckets.</exception>
     public static SplitTransaction Create(PlacementMap map, Transaction transaction) => Create(_ => map, transaction);
 
     /// <summary>Splits a transaction whose steps may name their keyspaces.</summary>
@@ -24,7 +24,8 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
         if (!TransactionPart.CanBePart(transaction))
         {
             throw new StoreException(
-                ErrorCode.CrossBucket, "The keys are in several buckets: then a transaction has no else branch, and takes no lock and makes no lease. Keys share a bucket if they name the same partition key in braces, as {cart-7}/total does.");
+                ErrorCode.CrossBucket,
+                "The keys are in several buckets: then a transaction has no else branch, and takes no lock and makes no lease. Keys share a bucket if they name the same partition key in braces, as {cart-7}/total does.");
         }
 
         var buckets = new SortedDictionary<BucketId, (List<int> Guards, List<int> Operations)>();
@@ -42,7 +43,9 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
             ? new SplitTransaction(transaction, [.. buckets.Select(bucket => new TransactionShare(
                 bucket.Key,
                 new Transaction(
-                    [.. bucket.Value.Guards.Select(place => transaction.Guards[place])], [.. bucket.Value.Operations.Select(place => transaction.Operations[place])], StoreLimits.MaxValueBytes),
+                    [.. bucket.Value.Guards.Select(place => transaction.Guards[place])],
+                    [.. bucket.Value.Operations.Select(place => transaction.Operations[place])],
+                    StoreLimits.MaxValueBytes),
                 [.. bucket.Value.Guards],
                 [.. bucket.Value.Operations]))])
             : throw new StoreException(ErrorCode.CrossBucket, $"The keys are in {buckets.Count} buckets; a transaction can have {TransactionPart.MaxBuckets}.");
@@ -59,7 +62,7 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
         }
     }
 
-    /// <summary>The answer to the whole, from what all shares gave; an unknown outcome where one of them can no longer say.</summary>
+    /// <summary>Merges the results of all shares. The outcome is unknown if a share's result is no longer available.</summary>
     /// <param name="results">The results, in the order of the shares.</param>
     /// <param name="revision">The revision of the changes if there is an <see cref="OnlyWriter"/>. Several buckets have no common revision.</param>
     public WriteResult Merge(IReadOnlyList<WriteResult> results, Revision revision = default)
@@ -89,7 +92,7 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
         };
     }
 
-    /// <summary>A share's reason why nothing changes, as one of the whole.</summary>
+    /// <summary>Converts the failure of a share into the failure of the whole transaction.</summary>
     public WriteResult Explain(int share, WriteResult result) => result with
     {
         FailedGuard = result.FailedGuard is { } guard ? Shares[share].Guards[guard] : null,
@@ -97,7 +100,7 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
         Revision = Revision.None,
     };
 
-    // Each share is bounded; so is the whole.
+    // Apply the read limits, which each share already meets, to the whole result.
     private static ImmutableArray<StepResult> Bound(StepResult[] steps)
     {
         var (records, bytes) = (0, 0L);

@@ -4,27 +4,29 @@ using OrleansStore.Buckets.Parts;
 
 namespace OrleansStore.Service.Routing.Transactions;
 
-/// <summary>Performs a transaction over several buckets: attempt after attempt, until one is performed, or a bucket says why none will be.</summary>
+/// <summary>Performs a cross-bucket transaction, retrying until an attempt commits or a bucket returns a final failure.</summary>
 /// <remarks>
-/// <para>All buckets vote at the same time. Where others are in the way of two attempts, the next ones go from bucket to bucket in ascending order and wait for their turn in each: so that nobody waits in a circle, and
-/// everybody gets through.</para>
-/// <para>An attempt is given up only where a bucket can never vote yes: because its no stands in its log, or because nothing was, or ever will be, sent to it. Not because there was no answer.</para>
+/// <para>All buckets vote concurrently. After two conflicting attempts, the next ones prepare the buckets in ascending order and wait in each. This order
+/// prevents deadlock and starvation.</para>
+/// <para>An attempt is aborted only if a bucket can never vote yes: its no is in its log, or no prepare request can reach it. A missing response is not
+/// enough.</para>
 /// </remarks>
 /// <param name="split">The transaction.</param>
-/// <param name="identity">What makes all attempts one request.</param>
+/// <param name="identity">The identity that all attempts share.</param>
 /// <param name="port">Reaches the buckets.</param>
 internal sealed class TransactionRun(SplitTransaction split, RequestIdentity identity, ITransactionPort port)
 {
-    // For how long the leaders of prepared parts leave the rest to this router. Votes take a round trip; who goes from bucket to bucket is found waiting in the next one.
+    // How long the leaders of prepared buckets leave the decision to this router. Concurrent votes take one round trip, and a sequential prepare is found
+    // waiting in the next bucket.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(750);
 
-    // What was not sent.
+    // The placeholder for a bucket to which nothing was sent.
     private static readonly Vote Unsent = new(VoteStatus.None, new WriteResult(WriteStatus.Unavailable, Revision.None));
 
     private readonly int _count = split.Shares.Length;
 
-    /// <summary>Performs it.</summary>
-    /// <param name="cancellationToken">Keeps further attempts from beginning. One that has begun is concluded.</param>
+    /// <summary>Performs the transaction.</summary>
+    /// <param name="cancellationToken">Prevents further attempts. An attempt that has begun is finished.</param>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     public async ValueTask<WriteResult> RunAsync(CancellationToken cancellationToken)
     {
@@ -44,7 +46,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
 
             if (Array.TrueForAll(votes, static vote => vote.Status != VoteStatus.No && !IsDead(vote)))
             {
-                // Some have voted yes, and what the others will vote nobody knows: they settle it.
+                // No bucket has refused, but some votes are unknown. The participants resolve the attempt themselves.
                 return new WriteResult(WriteStatus.OutcomeUnknown, Revision.None);
             }
 
@@ -55,7 +57,8 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
                 return result;
             }
 
-            // Once an earlier attempt was performed all buckets are asked for what it gave. The first one may have failed only because buckets slept: now all are awake.
+            // If an earlier attempt has committed, ask all buckets concurrently for its result. The second attempt is concurrent too, because the first may
+            // have failed only while buckets were waking.
             isInTurn = attempt > 0 && !Array.Exists(votes, IsDone);
             if (!await port.PauseAsync(attempt))
             {
@@ -66,7 +69,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
 
     private static bool IsDone(Vote vote) => vote is { Status: VoteStatus.No, Result.Status: WriteStatus.Applied };
 
-    // No copy of the question is under way, so that the bucket never votes.
+    // No prepare request is in flight, so the bucket will never vote.
     private static bool IsDead(Vote vote) => vote.Status == VoteStatus.None && vote.Result.Status != WriteStatus.OutcomeUnknown;
 
     private PartId[] BeginAttempt()
@@ -126,14 +129,18 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
         return votes;
     }
 
-    /// <summary>Has those vote of which it is not known whether they have, unless the attempt is over anyway.</summary>
+    /// <summary>Forces a vote from each bucket whose vote is unknown, unless the attempt has already failed.</summary>
     private async ValueTask SettleAsync(PartId[] ids, Vote[] votes)
     {
         for (var i = 0; i < votes.Length; i++)
         {
-            if (votes[i] is { Status: VoteStatus.None, Result.Status: WriteStatus.OutcomeUnknown } && !Array.Exists(votes, static vote => vote.Status == VoteStatus.No || IsDead(vote)))
+            if (votes[i] is { Status: VoteStatus.None, Result.Status: WriteStatus.OutcomeUnknown }
+                && !Array.Exists(votes, static vote => vote.Status == VoteStatus.No || IsDead(vote)))
             {
-                votes[i] = await port.AskAsync(split.Shares[i].Bucket, new ResolveCommand(WallTime.Zero, ids[i], PartVerdict.Settle), waits: false) is { Status: not VoteStatus.None } vote ? vote : votes[i];
+                votes[i] = await port.AskAsync(
+                    split.Shares[i].Bucket, new ResolveCommand(WallTime.Zero, ids[i], PartVerdict.Settle), waits: false) is { Status: not VoteStatus.None } vote
+                    ? vote
+                    : votes[i];
             }
         }
     }
@@ -169,10 +176,11 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             }
         }
 
-        return new PrepareCommand(WallTime.Zero, new TransactionPart(ids[share], others.MoveToImmutable(), Patience, identity, split.Shares[share].Transaction));
+        return new PrepareCommand(
+            WallTime.Zero, new TransactionPart(ids[share], others.MoveToImmutable(), Patience, identity, split.Shares[share].Transaction));
     }
 
-    /// <summary>Why the transaction is not performed, or what an earlier attempt has given; null where another attempt may do better.</summary>
+    /// <summary>Returns the final failure, or the result of an earlier attempt that committed; null if another attempt may succeed.</summary>
     private async ValueTask<WriteResult?> ExplainAsync(Vote[] votes)
     {
         // Another request with this id may have had the same steps in some of the buckets.
@@ -187,8 +195,9 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             return Array.TrueForAll(votes, IsDone) ? split.Merge(Array.ConvertAll(votes, static vote => vote.Result), revision) : null;
         }
 
-        // What binds the request goes before what is wrong with this attempt.
-        var final = Array.FindIndex(votes, static vote => vote is { Status: VoteStatus.No, Result.Status: not (WriteStatus.Throttled or WriteStatus.LeaseEnded) });
+        // A final failure of the request takes precedence over a transient failure of this attempt.
+        var final = Array.FindIndex(
+            votes, static vote => vote is { Status: VoteStatus.No, Result.Status: not (WriteStatus.Throttled or WriteStatus.LeaseEnded) });
         if (final >= 0)
         {
             return split.Explain(final, votes[final].Result);
