@@ -7,8 +7,9 @@ namespace OrleansStore.Service.Wire;
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
-/// page   status 1 | revision v | applied index v | advice (ResultCodec) | Compacted: first known revision v, its time 8, Unix milliseconds
-///                               | Found: count v (0..1,000), records (RecordCodec) | length of next v (0 for none, ..1,025), bytes
+/// page   status 1 | revision v | applied index v | advice (ResultCodec)
+///        | Compacted: first known revision v, its time 8, Unix milliseconds
+///        | Found: count v (0..1,000), records (RecordCodec) | length of next v (0 for none, ..1,025), bytes
 /// </code>
 /// Records are of one namespace and in key order, and next comes after the last: a page that broke this would make a scan skip or repeat keys.
 /// </remarks>

@@ -8,11 +8,12 @@ namespace OrleansStore.Service.Wire;
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
 /// advice    0 for none, else v: 1 more than the milliseconds to wait (0..3,600,000)
-/// write     status 1 | revision v | durable copies v (0..65,535) | advice | PreconditionFailed: index of the failed guard 1 (0..127)
-///                                | Applied, NotFound: count v (0..128), outcome 1 each; Read, Incremented: and a step;
+/// write     status 1 | revision v | durable copies v (0..65,535) | advice
+///           | PreconditionFailed: index of the failed guard 1 (0..127)
+///           | Applied, NotFound: count v (0..128), outcome 1 each; Read, Incremented: and a step;
 ///             only to peers of feature level 3 or later
-///                                                                        | OutOfRange, NotANumber: index of the failed step 1 (0..127)
-///                                                                        | MemoryFull: used v | limit v; only to peers of feature level 2 or later
+///           | OutOfRange, NotANumber: index of the failed step 1 (0..127)
+///           | MemoryFull: used v | limit v; only to peers of feature level 2 or later
 ///           256 is added to the count of outcomes if the second branch of the transaction was performed
 /// step      options 1: bit 0 a number follows, bit 1 there was more, bit 2 the result is compacted, others 0 | [number 8] | count v (0..1,000),
 ///             records (RecordCodec)
