@@ -12,7 +12,7 @@ namespace OrleansStore.Cli;
 /// <summary>The command line: parses arguments and runs the command they name.</summary>
 internal static class CliApplication
 {
-    // No response files: a key may begin with an @. No bundling: a value may begin with a hyphen.
+    // Response files are disabled because a key may begin with @. Option bundling is disabled because a value may begin with a hyphen.
     private static readonly ParserConfiguration Parsing = new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false };
 
     private static readonly string[] Examples =
@@ -23,12 +23,12 @@ internal static class CliApplication
         "ostore status --endpoints http://10.0.0.1:5101,http://10.0.1.1:5101",
     ];
 
-    /// <summary>The version of this tool, with the commit it was built from where that is known.</summary>
+    /// <summary>The version of this tool, including the commit it was built from if that is known.</summary>
     public static string Version { get; } =
         typeof(CliApplication).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "unknown";
 
     /// <summary>Runs a command.</summary>
-    /// <param name="arguments">What stands behind the name of the tool.</param>
+    /// <param name="arguments">The command-line arguments, without the name of the tool.</param>
     /// <param name="host">Streams and environment.</param>
     /// <param name="cancellationToken">Ends the command as Ctrl-C does.</param>
     /// <returns>An <see cref="ExitCode"/> as a number.</returns>
@@ -40,7 +40,7 @@ internal static class CliApplication
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The reader closed the pipe, as head does: it has what it wanted.
+            // A broken pipe needs no message: a reader such as head closes the pipe when it has read enough.
             if (e.HResult != CliHost.BrokenPipe)
             {
                 await host.Error.WriteLineAsync($"ostore: {e.Message}");
@@ -76,7 +76,7 @@ internal static class CliApplication
         return await parsed.InvokeAsync(configuration, cancellationToken);
     }
 
-    /// <summary>All commands and options.</summary>
+    /// <summary>Creates the root command with all commands and options.</summary>
     public static RootCommand CreateRoot(CliHost host)
     {
         var globals = new GlobalOptions();
@@ -113,7 +113,7 @@ internal static class CliApplication
         {
             if (option is HelpOption or VersionOption)
             {
-                // -h, -? and /h are keys and values like any other.
+                // -h, -? and /h must be usable as keys and values.
                 option.Aliases.Clear();
             }
 
@@ -128,7 +128,10 @@ internal static class CliApplication
         return root;
     }
 
-    /// <summary>Reads <c>help</c>, <c>help COMMAND</c>, <c>version</c>, and <c>-h</c> alone or right behind a command at the end, as the options they stand for. Anywhere else -h is a key or a value like any other.</summary>
+    /// <summary>
+    /// Translates <c>help</c>, <c>help COMMAND</c>, <c>version</c>, a leading <c>-h</c> and <c>COMMAND -h</c> to the options they stand for. In any other
+    /// position, -h is an ordinary key or value.
+    /// </summary>
     private static IReadOnlyList<string> Translate(IReadOnlyList<string> arguments) => arguments.ToArray() switch
     {
         ["help", .. var rest] => [.. rest, "--help"],

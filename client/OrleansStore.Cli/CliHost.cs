@@ -3,34 +3,34 @@ using OrleansStore.Cli.Processes;
 
 namespace OrleansStore.Cli;
 
-/// <summary>What the command line has of the outside: standard streams, environment, clock.</summary>
+/// <summary>The outside world of the command line: standard streams, environment and clock.</summary>
 internal sealed class CliHost
 {
-    /// <summary>The <see cref="Exception.HResult"/> of an <see cref="IOException"/> that says that nobody reads a pipe any more: EPIPE.</summary>
+    /// <summary>The <see cref="Exception.HResult"/> of an <see cref="IOException"/> for a pipe whose reader has closed it (EPIPE).</summary>
     public const int BrokenPipe = 32;
 
     /// <summary>Standard input.</summary>
     public required Stream Input { get; init; }
 
-    /// <summary>Results go here, byte by byte; not closed.</summary>
+    /// <summary>The stream for results. Commands do not close it.</summary>
     public required Stream Output { get; init; }
 
-    /// <summary>Messages and progress go here; not closed.</summary>
+    /// <summary>The writer for messages and progress. Commands do not close it.</summary>
     public required TextWriter Error { get; init; }
 
-    /// <summary>Whether a person types <see cref="Input"/>.</summary>
+    /// <summary>Whether <see cref="Input"/> is a terminal.</summary>
     public bool IsInputTerminal { get; init; }
 
-    /// <summary>Whether <see cref="Input"/> is a pipe or a file, so that a value can come from there unasked.</summary>
+    /// <summary>Whether <see cref="Input"/> is a pipe or a file, so that a value can be read from it by default.</summary>
     public bool IsInputRedirected { get; init; }
 
-    /// <summary>Whether a person looks at <see cref="Output"/>.</summary>
+    /// <summary>Whether <see cref="Output"/> is a terminal.</summary>
     public bool IsOutputTerminal { get; init; }
 
-    /// <summary>Whether a person looks at <see cref="Error"/>: then progress is shown.</summary>
+    /// <summary>Whether <see cref="Error"/> is a terminal. Progress is shown only if it is.</summary>
     public bool IsErrorTerminal { get; init; }
 
-    /// <summary>Reads an environment variable; null where it is not set.</summary>
+    /// <summary>Returns an environment variable, or null if it is not set.</summary>
     public Func<string, string?> Variable { get; init; } = static _ => null;
 
     /// <summary>The arguments as the operating system passed them, or null if they did not come from the operating system.</summary>
@@ -39,16 +39,16 @@ internal sealed class CliHost
     /// <summary>Called with true before a command starts under a lock, and with false after it has ended.</summary>
     public Action<bool> OnCommandRunning { get; init; } = static _ => { };
 
-    /// <summary>Called before the first connection of a benchmark over plain HTTP: sets the process up for many connections with little work for each.</summary>
+    /// <summary>Tunes the process for many connections with little work each. Called before the first connection of a benchmark over raw HTTP.</summary>
     public Action PrepareForLoad { get; init; } = static () => { };
 
     /// <summary>The clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>How long endpoints have to say why a command failed.</summary>
+    /// <summary>The timeout for the probes that find out why a command failed.</summary>
     public TimeSpan ProbeTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The host that a process is.</summary>
+    /// <summary>Creates the host for the current process.</summary>
     public static CliHost OfProcess(IReadOnlyList<string> arguments, StopSignals signals) => new()
     {
         Input = StandardDescriptors.IsInherited(StandardDescriptors.Input) ? Console.OpenStandardInput() : new ClosedStream("Standard input"),
@@ -72,8 +72,8 @@ internal sealed class CliHost
             : value;
     }
 
-    // The console's own stream takes a write into a broken pipe for done, and a command would go on for nobody; a file stream throws. But in a file that one would keep a position of its own, and
-    // overwrite what other commands write there.
+    // The console stream ignores a broken pipe, so a command would keep running without a reader. A file stream throws instead. But on a seekable file, a file
+    // stream keeps its own position and would overwrite the output of other commands, so it is used only if the output cannot seek.
     private static Stream OpenOutput()
     {
         if (!OperatingSystem.IsWindows() && Console.IsOutputRedirected)
@@ -88,8 +88,9 @@ internal sealed class CliHost
         return Console.OpenStandardOutput();
     }
 
-    // What a connection of a benchmark does when something arrives takes microseconds and never blocks: done by the thread that saw it arrive, instead of being handed to a thread of the
-    // pool, it costs a third less of the processor that is shared with the store. The runtime reads this once, when it first waits for a socket; whoever has set it otherwise is obeyed.
+    // A benchmark connection handles incoming data in microseconds and never blocks. Doing that on the socket event thread instead of the thread pool saves a
+    // third of the processor time, which the benchmark shares with the store. The runtime reads the variable once, when it first waits for a socket. A value
+    // that the user has set is kept.
     private static void CompleteSocketsInline()
     {
         const string name = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";

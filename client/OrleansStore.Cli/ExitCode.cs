@@ -3,13 +3,13 @@ namespace OrleansStore.Cli;
 /// <summary>How a command ended, for scripts. The values are fixed.</summary>
 internal enum ExitCode
 {
-    /// <summary>It did what it was asked for.</summary>
+    /// <summary>The command succeeded.</summary>
     Ok = 0,
 
-    /// <summary>It failed in a way that no other code names.</summary>
+    /// <summary>The command failed for a reason that has no code of its own.</summary>
     Failed = 1,
 
-    /// <summary>It was asked for something that makes no sense; nothing was sent, or the store refused the request as malformed.</summary>
+    /// <summary>The arguments are invalid. Nothing was sent, or the store refused the request as malformed.</summary>
     Usage = 2,
 
     /// <summary>There is no such record.</summary>

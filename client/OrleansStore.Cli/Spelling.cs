@@ -1,13 +1,13 @@
 namespace OrleansStore.Cli;
 
-/// <summary>Finds what somebody may have meant to type.</summary>
+/// <summary>Suggests corrections for mistyped words.</summary>
 internal static class Spelling
 {
     private const int MostMistakes = 2;
 
-    /// <summary>The word that is most like another one; null where none is like it.</summary>
-    /// <param name="typed">What was typed.</param>
-    /// <param name="words">What could have been.</param>
+    /// <summary>Returns the word that is closest to the typed text, or null if none is close.</summary>
+    /// <param name="typed">The typed text.</param>
+    /// <param name="words">The valid words.</param>
     public static string? FindClosest(string typed, IEnumerable<string> words) => words
         .Select(word => (Word: word, Mistakes: CountMistakes(typed, word)))
         .Where(found => found.Mistakes <= MostMistakes && found.Mistakes < found.Word.TrimStart('-').Length)

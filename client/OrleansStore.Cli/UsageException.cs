@@ -1,4 +1,4 @@
 namespace OrleansStore.Cli;
 
-/// <summary>The arguments ask for something that makes no sense. The message says what, and what would.</summary>
+/// <summary>The arguments are invalid. The message describes the mistake and how to correct it.</summary>
 internal sealed class UsageException(string message, Exception? innerException = null) : Exception(message, innerException);

@@ -3,9 +3,9 @@ namespace OrleansStore.Cli.Bench;
 /// <summary>How the requests of a benchmark are sent.</summary>
 internal enum BenchDriverKind
 {
-    /// <summary>HTTP as bytes over connections of its own: measures the store. No request is sent twice, so every failure is seen.</summary>
+    /// <summary>Raw HTTP over the benchmark's own connections, which measures the store alone. No request is retried, so every failure is visible.</summary>
     Wire = 1,
 
-    /// <summary>The .NET client library, with its retries: measures what a program gets.</summary>
+    /// <summary>The .NET client library with its retries, which measures the performance that an application gets.</summary>
     Client = 2,
 }

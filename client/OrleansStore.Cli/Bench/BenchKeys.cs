@@ -19,11 +19,11 @@ internal static class BenchKeys
         }
     }
 
-    /// <summary>Whether a key that begins with the prefix is one of a benchmark.</summary>
+    /// <summary>Whether a key that begins with the prefix has the form of a benchmark key.</summary>
     public static bool IsOne(StoreKey key, int prefixBytes) =>
         key.Bytes.Length == prefixBytes + Digits && !key.Bytes.Span[prefixBytes..].ContainsAnyExceptInRange((byte)'0', (byte)'9');
 
-    /// <summary>The key.</summary>
+    /// <summary>Returns the key with the given prefix and number.</summary>
     public static StoreKey Of(ReadOnlyMemory<byte> prefix, int index)
     {
         var bytes = new byte[prefix.Length + Digits];

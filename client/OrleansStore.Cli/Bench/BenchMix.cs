@@ -1,6 +1,6 @@
 namespace OrleansStore.Cli.Bench;
 
-/// <summary>What the callers of a benchmark do.</summary>
+/// <summary>The workload of a benchmark.</summary>
 internal enum BenchMix
 {
     /// <summary>Puts.</summary>

@@ -1,12 +1,12 @@
 namespace OrleansStore.Cli.Bench;
 
-/// <summary>What one request does.</summary>
+/// <summary>The operation of one request.</summary>
 internal enum BenchOperation
 {
     Get = 1,
 
     Put = 2,
 
-    /// <summary>A put on the condition that the record has a given revision; of 0, that there is none.</summary>
+    /// <summary>A put that requires the record to have a given revision. Revision 0 requires that the record does not exist.</summary>
     ConditionalPut = 3,
 }

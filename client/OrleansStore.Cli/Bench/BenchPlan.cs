@@ -1,6 +1,6 @@
 namespace OrleansStore.Cli.Bench;
 
-/// <summary>What a benchmark does. Checked where the arguments are read.</summary>
+/// <summary>The settings of a benchmark. They are validated when the arguments are read.</summary>
 internal sealed record BenchPlan
 {
     public required BenchMix Mix { get; init; }
@@ -13,7 +13,7 @@ internal sealed record BenchPlan
     /// <summary>How many keys there are, in [1, <see cref="BenchKeys.MaxCount"/>].</summary>
     public required int KeyCount { get; init; }
 
-    /// <summary>What every key begins with.</summary>
+    /// <summary>The prefix of every key.</summary>
     public required ReadOnlyMemory<byte> KeyPrefix { get; init; }
 
     /// <summary>The keyspace of all keys; null for the default one.</summary>
@@ -32,7 +32,7 @@ internal sealed record BenchPlan
 
     public required TimeSpan Duration { get; init; }
 
-    /// <summary>Where the requests go; connections are dealt out over them in turn.</summary>
+    /// <summary>The endpoints to call. Connections are assigned to them round-robin.</summary>
     public required IReadOnlyList<Uri> Endpoints { get; init; }
 
     /// <summary>How long a request may take.</summary>
@@ -40,6 +40,6 @@ internal sealed record BenchPlan
 
     public required BenchDriverKind Driver { get; init; }
 
-    /// <summary>What the choices of operations and keys follow from.</summary>
+    /// <summary>The seed for the random choice of operations and keys.</summary>
     public required ulong Seed { get; init; }
 }

@@ -4,7 +4,7 @@ using OrleansStore.Cli.Sessions;
 
 namespace OrleansStore.Cli.Bench;
 
-/// <summary>Writes what a benchmark measured.</summary>
+/// <summary>Writes the results of a benchmark.</summary>
 internal static class BenchReport
 {
     private static readonly (string Title, string Name, double Share)[] Percentiles =
@@ -114,7 +114,7 @@ internal static class BenchReport
         json.WriteEndObject();
     }
 
-    // Show operations separately only where there is more than one kind.
+    // Operations get separate rows only if the workload has more than one kind.
     private static IEnumerable<(string Name, LatencyHistogram Histogram)> Rows(BenchResult result) => result.Plan.Mix == BenchMix.Mixed
         ? [("all", result.Latency), ("get", result.Tally.Gets), ("put", result.Tally.Puts)]
         : [("all", result.Latency)];

@@ -2,12 +2,12 @@ using OrleansStore.Cli.Sessions;
 
 namespace OrleansStore.Cli.Bench;
 
-/// <summary>What a benchmark measured.</summary>
-/// <param name="Plan">What was done.</param>
-/// <param name="Tally">What all callers counted.</param>
+/// <summary>The results of a benchmark.</summary>
+/// <param name="Plan">The settings of the run.</param>
+/// <param name="Tally">The sum of the counters of all callers.</param>
 /// <param name="Counted">The time from the end of the warm-up to the last answer.</param>
-/// <param name="ProcessorTime">What this process used of the processor, warm-up included.</param>
-/// <param name="WasStopped">Whether it was ended before its time.</param>
+/// <param name="ProcessorTime">The processor time that this process used, including the warm-up.</param>
+/// <param name="WasStopped">Whether the run was stopped early.</param>
 internal sealed record BenchResult(BenchPlan Plan, BenchTally Tally, TimeSpan Counted, TimeSpan ProcessorTime, bool WasStopped)
 {
     private static readonly string[] Unavailable =
@@ -18,13 +18,13 @@ internal sealed record BenchResult(BenchPlan Plan, BenchTally Tally, TimeSpan Co
 
     public double OperationsPerSecond => Counted > TimeSpan.Zero ? Latency.Count / Counted.TotalSeconds : 0;
 
-    /// <summary>What each operation cost this process, in microseconds of a processor.</summary>
+    /// <summary>The processor time that this process used per operation, in microseconds.</summary>
     public double ProcessorMicroseconds => Tally.Finished > 0 ? ProcessorTime.TotalMicroseconds / Tally.Finished : 0;
 
     /// <summary>Whether anything failed.</summary>
     public bool HasErrors => Tally.ErrorCount + Tally.WarmUpErrors > 0;
 
-    /// <summary>Whether nothing was served, because no datacenter was there to do it, or none would for now.</summary>
+    /// <summary>Whether every request failed because the store was unreachable or temporarily refused requests.</summary>
     public bool WasUnavailable => Latency.Count == 0 && Tally.ErrorCount > 0 && Tally.Errors.Keys.All(Unavailable.Contains);
 
     private static LatencyHistogram Sum(BenchTally tally)

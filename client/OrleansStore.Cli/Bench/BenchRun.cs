@@ -5,11 +5,11 @@ namespace OrleansStore.Cli.Bench;
 /// <summary>Runs a benchmark: writes the keys, warms up, measures.</summary>
 internal sealed class BenchRun(BenchPlan plan, IBenchDriver driver, TimeProvider time, ProgressDisplay progress)
 {
-    // Enough to keep a store busy, few enough not to be what is measured afterwards.
+    // The preload uses at least this many callers: enough to keep a store busy, but too few to distort the measurement that follows.
     private const int MinPreloadCallers = 32;
 
     /// <summary>Writes every key once.</summary>
-    /// <returns>The code of the error that ended it; null where all keys are written.</returns>
+    /// <returns>The code of the error that ended the preload, or null if all keys were written.</returns>
     public async Task<string?> PreloadAsync(CancellationToken cancellationToken)
     {
         var work = new PreloadWork(plan.KeyCount);
@@ -19,7 +19,7 @@ internal sealed class BenchRun(BenchPlan plan, IBenchDriver driver, TimeProvider
         return work.Error;
     }
 
-    /// <summary>Warms up and measures. Cancelled, it ends early and returns what was measured until then.</summary>
+    /// <summary>Warms up and measures. If cancelled, it ends early and returns the results so far.</summary>
     public async Task<BenchResult> MeasureAsync(CancellationToken cancellationToken)
     {
         var processor = Environment.CpuUsage.TotalTime;

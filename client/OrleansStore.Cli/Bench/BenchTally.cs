@@ -1,6 +1,6 @@
 namespace OrleansStore.Cli.Bench;
 
-/// <summary>What one caller, or all together, counted.</summary>
+/// <summary>The counters of one caller, or their sum over all callers.</summary>
 internal sealed class BenchTally
 {
     private long _finished;
@@ -11,10 +11,10 @@ internal sealed class BenchTally
     /// <summary>Puts that were served.</summary>
     public LatencyHistogram Puts { get; } = new();
 
-    /// <summary>Compare-and-sets that were decided, one way or the other: the get and the put together.</summary>
+    /// <summary>Compare-and-sets that succeeded or conflicted. The latency covers both the get and the put.</summary>
     public LatencyHistogram CompareAndSets { get; } = new();
 
-    /// <summary>Compare-and-sets that came too late: somebody else changed the record in between.</summary>
+    /// <summary>Compare-and-sets that failed because another caller changed the record between the get and the put.</summary>
     public long Conflicts { get; set; }
 
     /// <summary>Operations that failed, by code.</summary>
@@ -23,7 +23,7 @@ internal sealed class BenchTally
     /// <summary>Operations that failed during the warm-up.</summary>
     public long WarmUpErrors { get; set; }
 
-    /// <summary>Operations that ended up to now, for whoever watches; those of the warm-up as well.</summary>
+    /// <summary>The number of operations finished so far, including the warm-up. Another thread may read it.</summary>
     public long Finished => Volatile.Read(ref _finished);
 
     public long ErrorCount => Errors.Values.Sum();
@@ -32,7 +32,7 @@ internal sealed class BenchTally
 
     public void Fail(string code) => Errors[code] = Errors.GetValueOrDefault(code) + 1;
 
-    /// <summary>Adds what another one counted.</summary>
+    /// <summary>Adds the counters of another tally.</summary>
     public void Add(BenchTally other)
     {
         Gets.Add(other.Gets);

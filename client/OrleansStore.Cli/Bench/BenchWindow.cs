@@ -1,6 +1,6 @@
 namespace OrleansStore.Cli.Bench;
 
-/// <summary>When a benchmark counts: after the warm-up, until its end or until it is stopped. Safe for concurrent use.</summary>
+/// <summary>The measurement interval, which lasts from the end of the warm-up until the benchmark ends or is stopped. Safe for concurrent use.</summary>
 internal sealed class BenchWindow
 {
     private readonly TimeProvider _time;
@@ -20,7 +20,7 @@ internal sealed class BenchWindow
     /// <summary>Whether an operation that begins at this timestamp counts.</summary>
     public bool IsCounted(long timestamp) => timestamp >= _start;
 
-    /// <summary>Whether no operation begins any more.</summary>
+    /// <summary>Whether the window has closed, so that no further operation may begin.</summary>
     public bool IsOver(long timestamp) => timestamp >= Volatile.Read(ref _end);
 
     /// <summary>Ends the window now.</summary>
@@ -36,7 +36,7 @@ internal sealed class BenchWindow
     /// <summary>The time since the warm-up began.</summary>
     public TimeSpan Elapsed => _time.GetElapsedTime(_origin);
 
-    /// <summary>The time that counted up to now, once it is over; never negative.</summary>
+    /// <summary>The time since the warm-up ended, and never negative. The caller reads it when the run is over.</summary>
     public TimeSpan Counted
     {
         get

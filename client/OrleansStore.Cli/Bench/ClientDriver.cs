@@ -3,7 +3,7 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Bench;
 
-/// <summary>Sends requests through the client library: each caller uses the store of one endpoint first, and the others where that one fails.</summary>
+/// <summary>Sends requests through the client library. Each caller prefers one endpoint and fails over to the others.</summary>
 internal sealed class ClientDriver : IBenchDriver
 {
     private readonly BenchPlan _plan;

@@ -3,7 +3,7 @@ namespace OrleansStore.Cli.Bench;
 /// <summary>Which endpoints a benchmark calls.</summary>
 internal enum EndpointSpread
 {
-    /// <summary>All of them; connections are dealt out in turn.</summary>
+    /// <summary>All endpoints. Connections are assigned to them round-robin.</summary>
     RoundRobin = 1,
 
     /// <summary>Only the first.</summary>

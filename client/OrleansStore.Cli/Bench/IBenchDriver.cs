@@ -3,6 +3,6 @@ namespace OrleansStore.Cli.Bench;
 /// <summary>Sends the requests of callers.</summary>
 internal interface IBenchDriver : IDisposable
 {
-    /// <summary>Runs all callers at once until each has done its work. What fails is told to the caller, and is no exception.</summary>
+    /// <summary>Runs all callers concurrently until each has finished. A failed request is reported to its caller and does not throw.</summary>
     Task RunAsync(IReadOnlyList<ICallerScript> callers);
 }

@@ -1,14 +1,14 @@
 namespace OrleansStore.Cli.Bench;
 
-/// <summary>What one caller does, one request after the other. Decides and counts, and performs no IO; whoever sends the requests says what became of them.</summary>
+/// <summary>The sequence of requests of one caller. A script chooses requests and counts results, but does no IO. The driver sends the requests.</summary>
 internal interface ICallerScript
 {
-    /// <summary>The next request; the last one has been answered.</summary>
+    /// <summary>Returns the next request. Called only after the previous request has ended.</summary>
     /// <param name="now">The time, as a timestamp of the clock that both sides use.</param>
-    /// <param name="request">What to send.</param>
-    /// <returns>False where the caller has done its work.</returns>
+    /// <param name="request">The request to send.</param>
+    /// <returns>False if the caller has finished.</returns>
     bool TryBegin(long now, out BenchRequest request);
 
-    /// <summary>Takes what became of the request.</summary>
+    /// <summary>Records the result of the request.</summary>
     void End(in BenchReply reply, long now);
 }

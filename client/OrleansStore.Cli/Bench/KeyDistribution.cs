@@ -1,11 +1,11 @@
 namespace OrleansStore.Cli.Bench;
 
-/// <summary>Which keys are used how often.</summary>
+/// <summary>The probability distribution of the keys.</summary>
 internal enum KeyDistribution
 {
-    /// <summary>All alike.</summary>
+    /// <summary>All keys are equally likely.</summary>
     Uniform = 1,
 
-    /// <summary>The n-th key in proportion to 1/n^0.99: few are used much, most are used little.</summary>
+    /// <summary>The probability of the n-th key is proportional to 1/n^0.99, so a few keys get most requests.</summary>
     Zipf = 2,
 }

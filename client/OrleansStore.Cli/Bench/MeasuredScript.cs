@@ -1,6 +1,6 @@
 namespace OrleansStore.Cli.Bench;
 
-/// <summary>A caller that is measured: begins operations until the window is over, and counts those that began inside of it.</summary>
+/// <summary>A measured caller. It starts operations until the window closes, and counts those that began inside the window.</summary>
 internal sealed class MeasuredScript : ICallerScript
 {
     private readonly BenchPlan _plan;
@@ -19,14 +19,14 @@ internal sealed class MeasuredScript : ICallerScript
         _keys = plan.Distribution == KeyDistribution.Zipf ? new ZipfKeys(plan.KeyCount, random.Fork()) : new UniformKeys(plan.KeyCount, random.Fork());
     }
 
-    /// <summary>What it counted. To be read when it has done its work; <see cref="BenchTally.Finished"/> at any time.</summary>
+    /// <summary>The caller's counters. Only <see cref="BenchTally.Finished"/> may be read before the caller has finished.</summary>
     public BenchTally Tally { get; } = new();
 
     public bool TryBegin(long now, out BenchRequest request)
     {
         if (_hasRead)
         {
-            // The second half of a compare-and-set, whose first half set this.
+            // This is the put of a compare-and-set, which was prepared when the get ended.
             request = _current;
             return true;
         }

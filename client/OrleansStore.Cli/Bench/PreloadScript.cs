@@ -1,9 +1,9 @@
 namespace OrleansStore.Cli.Bench;
 
-/// <summary>A caller that writes keys before the measurement; all of them share the work out among themselves.</summary>
+/// <summary>A caller that writes keys before the measurement. All such callers take their keys from one shared pool.</summary>
 internal sealed class PreloadScript(PreloadWork work) : ICallerScript
 {
-    // While a store elects leaders, or is short of something for a moment, writing waits for it.
+    // A write is retried so that the preload survives leader elections and brief resource pressure.
     private const int MaxTries = 20;
 
     private int? _key;

@@ -10,16 +10,16 @@ internal sealed class PreloadWork(int keyCount)
     /// <summary>How many keys were written.</summary>
     public int Done => Volatile.Read(ref _done);
 
-    /// <summary>Why it ended before all were written; null while it has not.</summary>
+    /// <summary>The code of the error that ended the preload, or null if it has not failed.</summary>
     public string? Error => Volatile.Read(ref _error);
 
     public bool HasFailed => Error is not null;
 
-    /// <summary>A key that nobody else has; null where all are taken.</summary>
+    /// <summary>Reserves the next key for the caller. Returns null if all keys are taken.</summary>
     public int? Take() => Interlocked.Increment(ref _next) is var key && key < keyCount && key >= 0 ? key : null;
 
     public void Finish() => Interlocked.Increment(ref _done);
 
-    /// <summary>Ends the work of everybody.</summary>
+    /// <summary>Stops all callers. The first error is kept.</summary>
     public void Fail(string error) => Interlocked.CompareExchange(ref _error, error, null);
 }

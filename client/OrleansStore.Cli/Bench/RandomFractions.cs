@@ -1,6 +1,6 @@
 namespace OrleansStore.Cli.Bench;
 
-/// <summary>Fractions from bits.</summary>
+/// <summary>Converts random bits to fractions.</summary>
 internal static class RandomFractions
 {
     /// <summary>Draws from [0, 1), uniformly over the multiples of 2^-53.</summary>

@@ -2,12 +2,13 @@ namespace OrleansStore.Cli.Bench;
 
 /// <summary>Chooses the n-th key (from 1) with a probability in proportion to n^-0.99.</summary>
 /// <remarks>
-/// Rejection-inversion (Hörmann and Derflinger, "Rejection-inversion to generate variates from monotone discrete distributions", 1996): inverts the integral of x^-s over [1/2, n + 1/2],
-/// rounds, and rejects the little by which the histogram differs from the curve. Constant time and no table, however many keys there are; the first keys need no second draw.
+/// Uses rejection-inversion (Hörmann and Derflinger, "Rejection-inversion to generate variates from monotone discrete distributions", 1996). It inverts the
+/// integral of x^-s over [1/2, n + 1/2], rounds the result, and rejects the small area in which the histogram differs from the curve. It takes constant time
+/// and needs no table for any number of keys. The first keys never need a second draw.
 /// </remarks>
 internal sealed class ZipfKeys : IKeyPicker
 {
-    /// <summary>The exponent that YCSB made customary. The integral below has no other form for it than for any exponent but 1.</summary>
+    /// <summary>The exponent that YCSB made customary. The formula for the integral below holds for every exponent except 1.</summary>
     public const double Exponent = 0.99;
 
     private readonly int _count;

@@ -32,7 +32,7 @@ internal sealed class BenchCommand : CliCommand
         var plan = _options.Read(session, arguments, prefix, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
         if (session.Proxy.IsNeeded)
         {
-            // The plain connections know no certificates and no headers of others.
+            // The wire driver supports neither certificates nor custom headers.
             plan = plan with { Driver = BenchDriverKind.Client };
         }
 
@@ -77,7 +77,7 @@ internal sealed class BenchCommand : CliCommand
         return !result.HasErrors || _options.AllowsErrors(arguments) ? ExitCode.Ok : ExitCode.Failed;
     }
 
-    // The figures are printed already, and a failure here does not make them wrong.
+    // The results are already printed and remain valid, so a failure here only causes a message.
     private static async Task RemoveKeysAsync(CliSession session, string prefix, CancellationToken cancellationToken)
     {
         session.Flush();

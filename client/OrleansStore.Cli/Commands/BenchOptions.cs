@@ -9,7 +9,7 @@ namespace OrleansStore.Cli.Commands;
 /// <summary>The options of a benchmark.</summary>
 internal sealed class BenchOptions
 {
-    /// <summary>What keys begin with unless something else is asked for.</summary>
+    /// <summary>The key prefix if <c>--prefix</c> is not given.</summary>
     public const string DefaultPrefix = "bench/";
 
     private const int MaxCallers = 65_536;
@@ -59,22 +59,22 @@ internal sealed class BenchOptions
     public bool IsPreloaded(ParseResult arguments, BenchMix mix) =>
         arguments.GetResult(_preload) is { Implicit: false } ? arguments.GetValue(_preload) ?? true : mix != BenchMix.Put;
 
-    /// <summary>Whether the keys are removed at the end: not where another run may want them.</summary>
+    /// <summary>Whether the keys are removed at the end. They are kept if another run may need them.</summary>
     public bool RemovesKeys(ParseResult arguments) =>
         !arguments.GetValue(_keep) && arguments.GetValue(_prefix) is null && (arguments.GetResult(_preload) is not { Implicit: false } || arguments.GetValue(_preload) is not false);
 
-    /// <summary>What the keys begin with, percent-encoded. A run that removes its keys has a prefix of its own, so that runs beside it keep theirs.</summary>
+    /// <summary>Returns the percent-encoded key prefix. A run that removes its keys gets a unique prefix, so that concurrent runs keep theirs.</summary>
     /// <param name="arguments">The arguments.</param>
-    /// <param name="run">A random number of the run.</param>
+    /// <param name="run">A random number that identifies the run.</param>
     public string PrefixOf(ParseResult arguments, uint run) =>
         arguments.GetValue(_prefix) ?? (RemovesKeys(arguments) ? string.Create(CultureInfo.InvariantCulture, $"{DefaultPrefix}{run:x8}/") : DefaultPrefix);
 
-    /// <summary>Reads what to do.</summary>
+    /// <summary>Reads and validates the settings of the benchmark.</summary>
     /// <param name="session">Endpoints, deadline and namespace.</param>
     /// <param name="arguments">The arguments.</param>
-    /// <param name="prefix">What the keys begin with, percent-encoded.</param>
-    /// <param name="randomSeed">The seed where none is given.</param>
-    /// <exception cref="UsageException">Something is out of its range.</exception>
+    /// <param name="prefix">The percent-encoded key prefix.</param>
+    /// <param name="randomSeed">The seed to use if none is given.</param>
+    /// <exception cref="UsageException">An option is out of range or conflicts with another.</exception>
     public BenchPlan Read(CliSession session, ParseResult arguments, string prefix, ulong randomSeed)
     {
         var ratio = _ratio.Read(arguments);

@@ -15,7 +15,7 @@ internal abstract class CliCommand : Command
         SetAction((parsed, cancellationToken) => runner.RunAsync(parsed, CheckAndRunAsync, cancellationToken));
     }
 
-    /// <summary>Lines as they would be typed into a shell; each parses.</summary>
+    /// <summary>Example command lines for the help. Each must parse.</summary>
     public IReadOnlyList<string> Examples { get; }
 
     /// <summary>The global options that cannot affect this command. Wrapper scripts pass them to every command, so they only cause a notice.</summary>
@@ -24,7 +24,7 @@ internal abstract class CliCommand : Command
     /// <summary>Counts the last arguments that this command passes on to another program as bytes. They need not be UTF-8.</summary>
     public virtual int CountPassedThrough(ParseResult arguments) => 0;
 
-    /// <summary>Does what the arguments say. What it throws, <see cref="CommandRunner"/> tells.</summary>
+    /// <summary>Runs the command. <see cref="CommandRunner"/> reports any exception that it throws.</summary>
     protected abstract Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken);
 
     private Task<ExitCode> CheckAndRunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)

@@ -3,7 +3,7 @@ using OrleansStore.Cli.Sessions;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary><c>ostore completion</c>: a script for a shell, which asks this tool with its <c>[suggest]</c> directive.</summary>
+/// <summary><c>ostore completion</c>: prints a shell script that gets completions from this tool's <c>[suggest]</c> directive.</summary>
 internal sealed class CompletionCommand : CliCommand
 {
     private const string Bash = """

@@ -3,7 +3,7 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>What must hold of a record for a write of its key to happen.</summary>
+/// <summary>The options that make a write conditional on the current record.</summary>
 internal sealed class ConditionOptions
 {
     private readonly Option<ulong?> _revision = new("--if-revision") { Description = "Only if the record was last changed at this revision.", HelpName = "REVISION" };
@@ -21,7 +21,7 @@ internal sealed class ConditionOptions
         }
     }
 
-    /// <exception cref="UsageException">There is more than one.</exception>
+    /// <exception cref="UsageException">More than one condition is given.</exception>
     public WriteCondition Read(ParseResult arguments)
     {
         var revision = arguments.GetValue(_revision);

@@ -1,26 +1,26 @@
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>What <c>ostore datacenter</c> can do.</summary>
+/// <summary>The actions of <c>ostore datacenter</c>.</summary>
 internal enum DatacenterAction
 {
-    /// <summary>Tells which datacenters there are.</summary>
+    /// <summary>Lists the datacenters.</summary>
     List = 1,
 
-    /// <summary>Takes another one in.</summary>
+    /// <summary>Adds a datacenter.</summary>
     Add = 2,
 
-    /// <summary>Moves the buckets of one to the others.</summary>
+    /// <summary>Moves the buckets of a datacenter to the others.</summary>
     Drain = 3,
 
-    /// <summary>Takes that back.</summary>
+    /// <summary>Undoes a drain.</summary>
     Resume = 4,
 
-    /// <summary>Takes a drained one out.</summary>
+    /// <summary>Removes a drained datacenter.</summary>
     Remove = 5,
 
-    /// <summary>Tells whether one may be stopped.</summary>
+    /// <summary>Reports whether a datacenter can be stopped safely.</summary>
     OkToStop = 6,
 
-    /// <summary>Gives one another weight or region.</summary>
+    /// <summary>Changes the weight or region of a datacenter.</summary>
     Set = 7,
 }

@@ -7,7 +7,7 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary><c>ostore datacenter</c>: what concerns one datacenter as a whole.</summary>
+/// <summary><c>ostore datacenter</c>: lists and administers datacenters.</summary>
 internal sealed class DatacenterCommand : CliCommand
 {
     private const int MaxNamedBuckets = 16;

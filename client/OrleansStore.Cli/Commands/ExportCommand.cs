@@ -127,7 +127,7 @@ internal sealed class ExportCommand : CliCommand
 
         if (isThere && keepsOld && (run.IsFromSurvivor || run.Plan.LacksKeyspaces))
         {
-            // Nobody asked for such records, and the file may be a backup that has more.
+            // The user did not ask for a possibly incomplete export, and the existing file may be a better backup.
             Report(session, run, partial);
             session.Tell($"ostore: {path} stays as it was; what was exported is in {partial}.");
             return;

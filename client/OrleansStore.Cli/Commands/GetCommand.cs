@@ -43,7 +43,7 @@ internal sealed class GetCommand : CliCommand
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        // Who says what it has seen may be answered by any datacenter.
+        // With --after, any datacenter that has reached the position may serve the read.
         var maxStaleness = _staleness.Read(arguments);
         if (maxStaleness is not null && arguments.GetValue(_eventual))
         {
@@ -94,7 +94,7 @@ internal sealed class GetCommand : CliCommand
             await session.Host.Output.WriteAsync(item.Value, cancellationToken);
             if (session.Host.IsOutputTerminal && !item.Value.Span.EndsWith("\n"u8))
             {
-                // For people only: else the prompt of the shell stands behind the value.
+                // On a terminal, add a newline so that the shell prompt does not follow the value on the same line.
                 await session.Host.Output.WriteAsync("\n"u8.ToArray(), cancellationToken);
             }
         }

@@ -4,9 +4,9 @@ using System.CommandLine.Invocation;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>The help of a command, and its examples behind it.</summary>
+/// <summary>Writes the help of a command, followed by its examples.</summary>
 /// <param name="help">Writes the help.</param>
-/// <param name="general">The examples where no command is named.</param>
+/// <param name="general">The examples to show if no command is named.</param>
 internal sealed class HelpWithExamples(HelpAction help, IReadOnlyList<string> general) : SynchronousCommandLineAction
 {
     public override int Invoke(ParseResult parseResult)

@@ -48,7 +48,7 @@ internal sealed class IncrCommand : CliCommand
             report.Unknown);
     }
 
-    // Alone on its line, for scripts.
+    // The sum is printed alone on its line, so that scripts can read it.
     private static ExitCode TellSum(CliSession session, WriteReport report, WriteOutcome.Applied applied)
     {
         if (session.IsJson)

@@ -3,15 +3,15 @@ using OrleansStore.Cli.Transfer;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>Reads files, and standard input where a file is called <c>-</c>.</summary>
+/// <summary>Reads files. The path <c>-</c> stands for standard input.</summary>
 internal static class Input
 {
     public const string Standard = "-";
 
-    /// <summary>Opens a file for reading from its beginning to its end. To be disposed of; the process needs standard input no more by then.</summary>
+    /// <summary>Opens a file for sequential reading. The caller disposes the stream, even if it is standard input, which the process needs no longer.</summary>
     public static Stream Open(CliSession session, string path) => path == Standard ? session.Host.Input : File.OpenRead(path);
 
-    /// <summary>Reads all of a text, as UTF-8 however it was saved.</summary>
+    /// <summary>Reads a whole text file and converts it to UTF-8.</summary>
     /// <inheritdoc cref="ReadAsync(CliSession, string, int, string, CancellationToken)"/>
     public static async Task<ReadOnlyMemory<byte>> ReadTextAsync(CliSession session, string path, int maxBytes, string what, CancellationToken cancellationToken)
     {
@@ -21,12 +21,12 @@ internal static class Input
     }
 
     /// <summary>Reads all of a file.</summary>
-    /// <param name="session">Has the standard input.</param>
+    /// <param name="session">Provides standard input.</param>
     /// <param name="path">The file.</param>
-    /// <param name="maxBytes">The most bytes that are taken: what never ends must not fill the memory first.</param>
-    /// <param name="what">What it holds, for messages.</param>
+    /// <param name="maxBytes">The size limit, which keeps an endless input from exhausting memory.</param>
+    /// <param name="what">A name for the content, used in messages.</param>
     /// <param name="cancellationToken">Ends the reading.</param>
-    /// <exception cref="UsageException">It has more bytes.</exception>
+    /// <exception cref="UsageException">The file exceeds the size limit.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>
     public static async Task<ReadOnlyMemory<byte>> ReadAsync(CliSession session, string path, int maxBytes, string what, CancellationToken cancellationToken)
     {
@@ -40,7 +40,7 @@ internal static class Input
         var part = new byte[64 * 1024];
         int read;
 
-        // A read of standard input, once begun, does not look at its token.
+        // A read of standard input ignores its cancellation token once it has started.
         while ((read = await stream.ReadAsync(part, cancellationToken).AsTask().WaitAsync(cancellationToken)) > 0)
         {
             if (all.Length + read > maxBytes)

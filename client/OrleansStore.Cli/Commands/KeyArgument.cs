@@ -15,7 +15,7 @@ internal sealed class KeyArgument
 
     /// <summary>Adds the key to a command.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="isOptional">Whether the command can do without.</param>
+    /// <param name="isOptional">Whether the key may be omitted.</param>
     public KeyArgument(Command command, bool isOptional = false)
     {
         _key.Arity = isOptional ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne;
@@ -29,8 +29,8 @@ internal sealed class KeyArgument
     /// <summary>Whether a key is given.</summary>
     public bool IsGiven(ParseResult arguments) => arguments.GetValue(_key) is not null;
 
-    /// <summary>The key.</summary>
-    /// <exception cref="UsageException">It is no key, or there is none.</exception>
+    /// <summary>Reads the key.</summary>
+    /// <exception cref="UsageException">The key is invalid or missing.</exception>
     public StoreKey Read(ParseResult arguments) => arguments.GetValue(_key) is { } text
         ? KeyText.Parse(text, arguments.GetValue(_isBase64))
         : throw new UsageException("Required argument 'key' missing; only --prefix works without one.");

@@ -1,17 +1,17 @@
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>What <c>ostore keyspace</c> does.</summary>
+/// <summary>The actions of <c>ostore keyspace</c>.</summary>
 internal enum KeyspaceAction
 {
-    /// <summary>Lists all.</summary>
+    /// <summary>Lists the keyspaces.</summary>
     List = 1,
 
-    /// <summary>Makes one, unless it is there.</summary>
+    /// <summary>Creates a keyspace, or applies the given options to an existing one.</summary>
     Create = 2,
 
-    /// <summary>Changes one that is there.</summary>
+    /// <summary>Changes an existing keyspace.</summary>
     Set = 3,
 
-    /// <summary>Removes one with everything in it.</summary>
+    /// <summary>Deletes a keyspace and all its records.</summary>
     Delete = 4,
 }

@@ -6,7 +6,7 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary><c>ostore keyspace</c>: the keyspaces of the store. What the other commands do in one, <c>--keyspace</c> says.</summary>
+/// <summary><c>ostore keyspace</c>: administers keyspaces. Other commands select a keyspace with <c>--keyspace</c>.</summary>
 internal sealed class KeyspaceCommand : CliCommand
 {
     private readonly Argument<KeyspaceAction> _action = ChoiceOf<KeyspaceAction>.Argument(

@@ -3,7 +3,7 @@ using System.CommandLine.Parsing;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>Keys and values may begin with hyphens, so the parser takes a misspelt option for one: <c>put --if-absnet a</c> would write "a".</summary>
+/// <summary>Detects misspelt options. Keys and values may begin with hyphens, so the parser would accept <c>put --if-absnet a</c> and write "a".</summary>
 internal static class MisspeltOptions
 {
     /// <exception cref="UsageException">A positional argument before <c>--</c> is nearly the name of an option.</exception>

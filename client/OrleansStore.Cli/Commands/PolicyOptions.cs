@@ -4,7 +4,7 @@ using OrleansStore.Cli.Sessions;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>The options of <c>ostore keyspace create</c> and <c>set</c> that change a policy. The word <c>none</c> takes one back.</summary>
+/// <summary>The options of <c>ostore keyspace create</c> and <c>set</c> that change a policy. The value <c>none</c> resets a setting.</summary>
 internal sealed class PolicyOptions
 {
     private const string None = "none";
@@ -53,7 +53,7 @@ internal sealed class PolicyOptions
 
     private static Option<string?> Create(string name, string helpName, string description) => new(name) { Description = $"create, set: {description}", HelpName = helpName };
 
-    // An empty text is most often a variable that was not set, and must not move a keyspace.
+    // An empty value usually comes from an unset shell variable, and must not move a keyspace.
     private static string[]? ReadNames(ParseResult arguments, Option<string?> option) => arguments.GetValue(option)?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) switch
     {
         [] => throw Wrong(arguments, option, "names with commas between them, or none"),

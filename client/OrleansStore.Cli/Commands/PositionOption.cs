@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>The option <c>--after</c>: what the caller has seen.</summary>
+/// <summary>The option <c>--after</c>: a position that the caller has already seen and that the read must reflect.</summary>
 internal sealed class PositionOption
 {
     private readonly Option<string?> _option = new("--after")
@@ -14,17 +14,17 @@ internal sealed class PositionOption
 
     public PositionOption(Command command) => command.Options.Add(_option);
 
-    /// <summary>Whether the option is there.</summary>
+    /// <summary>Whether the option is given.</summary>
     public bool IsGiven(ParseResult arguments) => arguments.GetValue(_option) is not null;
 
-    /// <summary>What was seen; nothing where the option is missing.</summary>
-    /// <exception cref="UsageException">The text is no token.</exception>
+    /// <summary>Returns the position, which is empty if the option is not given.</summary>
+    /// <exception cref="UsageException">The text is not a position token.</exception>
     public StorePosition Read(ParseResult arguments) =>
         arguments.GetValue(_option) is not { } text ? new StorePosition()
         : StorePosition.TryParse(text, out var position) ? position
         : throw new UsageException("--after is no position, or a part of it is missing.");
 
-    /// <summary>Writes what <c>--after</c> takes.</summary>
+    /// <summary>Writes the position as a token for <c>--after</c>.</summary>
     public static void Write(Utf8JsonWriter json, StorePosition seen)
     {
         if (seen.ToString() is { Length: > 0 } token)

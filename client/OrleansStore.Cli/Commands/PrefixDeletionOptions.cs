@@ -23,7 +23,7 @@ internal sealed class PrefixDeletionOptions
     }
 
     /// <summary>Whether a prefix is given.</summary>
-    /// <exception cref="UsageException">None is, but options that need one.</exception>
+    /// <exception cref="UsageException">No prefix is given, but an option that needs one is.</exception>
     public bool IsGiven(ParseResult arguments)
     {
         var isGiven = arguments.GetValue(_prefix) is not null;
@@ -34,9 +34,9 @@ internal sealed class PrefixDeletionOptions
 
     /// <summary>Removes the records.</summary>
     /// <param name="session">The store.</param>
-    /// <param name="arguments">What was given.</param>
+    /// <param name="arguments">The command line.</param>
     /// <param name="isBase64">Whether the prefix is given in base64.</param>
-    /// <param name="cancellationToken">Ends it where it is.</param>
+    /// <param name="cancellationToken">Stops the deletion. Records that are already deleted stay deleted.</param>
     public async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, bool isBase64, CancellationToken cancellationToken)
     {
         var text = arguments.GetValue(_prefix)!;

@@ -4,7 +4,7 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>Which keys a scan goes over.</summary>
+/// <summary>The options that select the key range of a scan.</summary>
 internal sealed class RangeOptions
 {
     private readonly Option<string?> _prefix = new("--prefix", "-p") { Description = "Only keys that begin with this, percent-encoded.", HelpName = "KEY" };
@@ -15,7 +15,7 @@ internal sealed class RangeOptions
 
     /// <summary>Adds the options to a command.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="takesPrefix">Whether the prefix can stand behind the name of the command, too.</param>
+    /// <param name="takesPrefix">Whether the prefix may also be given as a positional argument.</param>
     public RangeOptions(Command command, bool takesPrefix = false)
     {
         if (takesPrefix)
@@ -23,7 +23,7 @@ internal sealed class RangeOptions
             _prefixArgument = new Argument<string?>("prefix") { Description = "As --prefix.", Arity = ArgumentArity.ZeroOrOne };
             _prefixArgument.Validators.Add(static result =>
             {
-                // An option that is misspelt would be taken for a prefix that no key has.
+                // A misspelt option would otherwise be read as a prefix that matches no key.
                 if (result.Tokens is [{ Value: ['-', ..] option }])
                 {
                     result.AddError($"Unrecognized option '{option}'.");
@@ -37,7 +37,7 @@ internal sealed class RangeOptions
         command.Options.Add(_end);
     }
 
-    /// <exception cref="UsageException">A bound is broken or too long.</exception>
+    /// <exception cref="UsageException">A bound is malformed or too long.</exception>
     public ScanOptions Read(ParseResult arguments, bool isBase64) => new()
     {
         Prefix = Bound(ReadPrefix(arguments), _prefix.Name, StoreLimits.MaxKeyBytes, isBase64),
@@ -46,7 +46,7 @@ internal sealed class RangeOptions
     };
 
     /// <summary>Reads a bound.</summary>
-    /// <exception cref="UsageException">It is broken or too long.</exception>
+    /// <exception cref="UsageException">The bound is malformed or too long.</exception>
     public static byte[] Bound(string? given, string name, int maxBytes, bool isBase64)
     {
         var text = given ?? "";

@@ -6,20 +6,20 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>Writes the records of a range, as they come.</summary>
-/// <param name="WithValues">Whether values are shown: their beginning as text, or all of them in base64 in JSON.</param>
+/// <summary>Writes the records of a range as they arrive.</summary>
+/// <param name="WithValues">Whether values are shown: truncated as text in a table, or complete in base64 in JSON.</param>
 /// <param name="KeysOnly">Whether each line is a key and nothing else.</param>
-/// <param name="Limit">After how many records it ends; null for never.</param>
+/// <param name="Limit">The maximum number of records, or null for no limit.</param>
 internal sealed record RecordListing(bool WithValues, bool KeysOnly = false, int? Limit = null)
 {
     private const int MaxShownBytes = 100;
 
-    /// <summary>How many buckets are left out: none of the datacenters that have them can be reached. Only uncommitted reads go on without them.</summary>
+    /// <summary>The number of buckets that were skipped because none of their datacenters is reachable. Only uncommitted reads skip buckets.</summary>
     public int LostBuckets { get; private set; }
 
     /// <summary>Writes the records.</summary>
-    /// <returns>How many there were.</returns>
-    /// <exception cref="StoreException">The store did not serve.</exception>
+    /// <returns>The number of records written.</returns>
+    /// <exception cref="StoreException">A request to the store failed.</exception>
     public async Task<long> WriteAsync(CliSession session, ScanOptions range, CancellationToken cancellationToken)
     {
         var options = range with
@@ -32,7 +32,7 @@ internal sealed record RecordListing(bool WithValues, bool KeysOnly = false, int
         var count = 0L;
         await foreach (var item in session.Store.ScanAsync(options, cancellationToken))
         {
-            // Not before there is something below it: a scan that fails has no result.
+            // The header is written with the first record, so that a scan that fails at once prints nothing.
             if (count++ == 0 && !session.IsJson && !KeysOnly)
             {
                 session.Output.WriteLine($"{"revision",10}  {"bytes",10}  {"content type",-24}  key{(WithValues ? "  value" : "")}");
@@ -74,7 +74,7 @@ internal sealed record RecordListing(bool WithValues, bool KeysOnly = false, int
         }
     }
 
-    // The beginning, on one line whatever the value holds.
+    // Returns the start of the value as one line of printable text.
     private static string Show(ReadOnlySpan<byte> value)
     {
         var isCut = value.Length > MaxShownBytes;

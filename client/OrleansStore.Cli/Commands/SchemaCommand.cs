@@ -54,7 +54,7 @@ internal sealed class SchemaCommand : CliCommand
             }
             catch (StoreException e)
             {
-                // The datacenters of a store have nothing to do with it: no hint about them.
+                // This is a database error, so the usual hint about the store's endpoints would mislead.
                 session.Tell($"ostore: {name}: {e.Message}");
                 exit = Failures.ExitOf(e.Code);
             }

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>Text that a shell takes for one word.</summary>
+/// <summary>Quotes text so that a shell reads it as one word.</summary>
 internal static class ShellText
 {
     private static readonly SearchValues<char> Plain = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.,:/@%+=");

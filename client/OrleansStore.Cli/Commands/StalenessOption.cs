@@ -3,7 +3,7 @@ using OrleansStore.Cli.Sessions;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>The option <c>--max-stale</c>: how old a read may be.</summary>
+/// <summary>The option <c>--max-stale</c>: the staleness bound of a read.</summary>
 internal sealed class StalenessOption
 {
     private readonly Option<TimeSpan?> _option = new("--max-stale")
@@ -25,6 +25,6 @@ internal sealed class StalenessOption
 
     public StalenessOption(Command command) => command.Options.Add(_option);
 
-    /// <summary>How old the read may be; null where the option is missing.</summary>
+    /// <summary>Returns the staleness bound, or null if the option is not given.</summary>
     public TimeSpan? Read(ParseResult arguments) => arguments.GetValue(_option);
 }

@@ -69,7 +69,7 @@ internal sealed class StatusCommand : CliCommand
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // Ctrl-C is how watching ends.
+            // Ctrl-C is the normal way to end --watch.
         }
     }
 

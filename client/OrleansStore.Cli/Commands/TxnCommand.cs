@@ -11,7 +11,7 @@ namespace OrleansStore.Cli.Commands;
 /// <summary><c>ostore txn</c></summary>
 internal sealed class TxnCommand : CliCommand
 {
-    // The longest transaction, with its values in base64 and every byte of its keys escaped.
+    // The size limit of the JSON text. It allows for values in base64 and for escaped keys.
     private const int MaxJsonBytes = 2 * StoreLimits.MaxTransactionBytes;
 
     private readonly Argument<string?> _file = new("file")

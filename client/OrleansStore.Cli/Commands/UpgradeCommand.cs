@@ -6,7 +6,7 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary><c>ostore upgrade</c>: whether the data have followed the release that runs, and the end of an upgrade.</summary>
+/// <summary><c>ostore upgrade</c>: reports whether the data has reached the feature level of the running release, or finalizes the upgrade.</summary>
 internal sealed class UpgradeCommand : CliCommand
 {
     private readonly Argument<UpgradeAction> _action = ChoiceOf<UpgradeAction>.Argument(

@@ -4,7 +4,7 @@ using OrleansStore.Cli.Sessions;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>Where a value comes from: an argument, standard input or a file.</summary>
+/// <summary>The source of a value: an argument, standard input or a file.</summary>
 internal sealed class ValueSource
 {
     private readonly Argument<string?> _value = new("value")
@@ -22,14 +22,14 @@ internal sealed class ValueSource
     }
 
     /// <summary>Reads the value.</summary>
-    /// <exception cref="UsageException">It is given twice or not at all, or has more bytes than any store takes.</exception>
+    /// <exception cref="UsageException">The value is given twice, is missing, or is larger than any store accepts.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>
     public async Task<ReadOnlyMemory<byte>> ReadAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         switch (arguments.GetValue(_value), arguments.GetValue(_file))
         {
             case (null, null):
-                // Jobs without a terminal often have an empty standard input: that is no value. An empty value is written as -.
+                // Jobs without a terminal often have an empty standard input, which counts as a missing value. To read an empty value from it, pass -.
                 var piped = session.Host.IsInputRedirected ? await Input.ReadAsync(session, Input.Standard, StoreLimits.MaxValueBytes, "value", cancellationToken) : default;
                 return !piped.IsEmpty ? piped : throw new UsageException("The value is missing: give it after the key, as - for standard input, or as --file PATH.");
             case (not null, not null):

@@ -61,9 +61,9 @@ internal sealed class VerifyCommand : CliCommand
         return report.IsPassed ? ExitCode.Ok : ExitCode.Failed;
     }
 
-    /// <summary>Finds out before a long run whether its page has a place. What is there stays until it is replaced.</summary>
-    /// <exception cref="IOException">It has none.</exception>
-    /// <exception cref="UnauthorizedAccessException">It is a folder, or not to be written.</exception>
+    /// <summary>Checks before a long run that the report file can be written. An existing file is left unchanged.</summary>
+    /// <exception cref="IOException">The file cannot be created.</exception>
+    /// <exception cref="UnauthorizedAccessException">The path is a folder, or writing is not permitted.</exception>
     private static void CheckWritable(string file)
     {
         var isNew = !File.Exists(file);
@@ -87,8 +87,8 @@ internal sealed class VerifyCommand : CliCommand
         IStartedCluster? started = null;
         try
         {
-            // The first signal ends the run, heals and tells; the second one, unless a terminal closes, ends this process at once, and what it started must not outlive it: also while
-            // the cluster is being ended.
+            // The first signal ends the run, heals the faults and prints the report. The second ends this process at once, unless it comes from a closing
+            // terminal. The started servers must not outlive the process, even if that signal arrives during the shutdown of the cluster.
             var signals = 0;
             using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, AbandonAtSecond);
             using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, AbandonAtSecond);
@@ -109,7 +109,7 @@ internal sealed class VerifyCommand : CliCommand
         }
         catch (StoreException e)
         {
-            // The endpoints of the session are other ones: they cannot say why these datacenters are not ready.
+            // The session's endpoints belong to another store, so probing them would not explain why these datacenters are not ready.
             throw new FailureException(new Failure(Failures.ExitOf(e.Code), Failures.NameOf(e.Code), e.Message));
         }
         catch (Win32Exception e)

@@ -41,11 +41,11 @@ internal sealed class VerifyOptions
         }
     }
 
-    /// <summary>Reads what to do.</summary>
+    /// <summary>Reads and validates the settings of the verification.</summary>
     /// <param name="session">Endpoints, deadline and namespace.</param>
     /// <param name="arguments">The arguments.</param>
-    /// <param name="random">The seed where none is given, and a name that no other run has.</param>
-    /// <exception cref="UsageException">Something is out of its range, or makes no sense together.</exception>
+    /// <param name="random">The seed to use if none is given, and a unique name for the run.</param>
+    /// <exception cref="UsageException">An option is out of range or conflicts with another.</exception>
     public VerifyPlan Read(CliSession session, ParseResult arguments, (ulong Seed, ulong Name) random)
     {
         var isAttached = arguments.GetResult("--endpoints") is OptionResult { Implicit: false };
@@ -85,7 +85,7 @@ internal sealed class VerifyOptions
             CommandOf(arguments, session, run, isAttached));
     }
 
-    /// <summary>Says before anything is started that there is no time for what was asked for, and how much it takes.</summary>
+    /// <summary>Fails before anything is started if the duration is too short for the faults, and reports the duration they need.</summary>
     private static void CheckTime(FaultKind[] faults, TimeSpan duration, bool isAttached)
     {
         if (isAttached || faults.Length == 0)
@@ -125,7 +125,7 @@ internal sealed class VerifyOptions
         }
     }
 
-    // What was typed, with the seed that it did not name.
+    // Returns a command line that repeats the run, including its seed.
     private string CommandOf(ParseResult arguments, CliSession session, NemesisOptions run, bool isAttached)
     {
         var command = new StringBuilder("ostore verify");

@@ -3,7 +3,7 @@ using System.CommandLine.Invocation;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>Prints the version of this assembly; the default one is that of the process, which need not be this tool.</summary>
+/// <summary>Prints the version of this assembly. The default action prints that of the entry assembly, which may be another program.</summary>
 internal sealed class VersionAction : SynchronousCommandLineAction
 {
     public override int Invoke(ParseResult parseResult)

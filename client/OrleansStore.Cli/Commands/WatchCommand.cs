@@ -72,7 +72,7 @@ internal sealed class WatchCommand : CliCommand
                 left--;
             }
 
-            // Flush each event: somebody may be waiting for it.
+            // Flush each event, because the reader of the output may be waiting for it.
             session.Flush();
             if (left <= 0)
             {

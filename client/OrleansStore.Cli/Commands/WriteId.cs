@@ -2,5 +2,7 @@ namespace OrleansStore.Cli.Commands;
 
 /// <summary>The id of a write.</summary>
 /// <param name="Key">The idempotency key.</param>
-/// <param name="Made">When the tool made it, so that no copy of the write can be older; null where it was given, and may have been used before.</param>
+/// <param name="Made">
+/// The time at which the tool generated the key; no attempt of the write is older. Null if the user gave the key, which may have been used before.
+/// </param>
 internal readonly record struct WriteId(string Key, DateTimeOffset? Made);

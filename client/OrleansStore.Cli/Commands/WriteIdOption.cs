@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>The id of a write. The tool gives one to every write, so that it can name it when somebody gives up waiting.</summary>
+/// <summary>The option <c>--idempotency-key</c>. Every write gets an id, so that the tool can report it if the user stops waiting.</summary>
 internal sealed class WriteIdOption
 {
     private const int RandomBytes = 16;
@@ -21,8 +21,8 @@ internal sealed class WriteIdOption
     public bool IsGiven(ParseResult arguments) => arguments.GetValue(_key) is not null;
 
     /// <summary>Returns the id that was given, or a new one.</summary>
-    /// <param name="arguments">What was given.</param>
-    /// <param name="time">Says when a new one was made.</param>
+    /// <param name="arguments">The command line.</param>
+    /// <param name="time">The clock for the creation time of a new id.</param>
     public WriteId Read(ParseResult arguments, TimeProvider time) => arguments.GetValue(_key) is { } given
         ? new WriteId(given, null)
         : new WriteId("ostore-" + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(RandomBytes)), time.GetUtcNow());

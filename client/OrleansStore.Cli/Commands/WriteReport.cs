@@ -5,17 +5,17 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>Runs a write, and tells what became of it in words, JSON and an exit code.</summary>
-/// <param name="session">Where to tell it.</param>
-/// <param name="subject">Writes what the write is about into JSON.</param>
+/// <summary>Runs a write and reports its outcome as text or JSON, and as an exit code.</summary>
+/// <param name="session">The destination of the report.</param>
+/// <param name="subject">Writes the JSON members that identify the target of the write.</param>
 /// <param name="key">A key of the write.</param>
 /// <param name="id">The id of the write.</param>
 internal sealed class WriteReport(CliSession session, Action<Utf8JsonWriter> subject, StoreKey key, WriteId id)
 {
     private readonly StorePosition _seen = new();
 
-    /// <summary>Waits for a write. One that is no longer waited for is told as one whose fate is not known, because it is not.</summary>
-    /// <param name="write">Starts the write, with the options it is to have.</param>
+    /// <summary>Waits for a write. If the wait is cancelled, the outcome is unknown, because the write may still take effect.</summary>
+    /// <param name="write">Starts the write with the given options.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public async Task<WriteOutcome> RunAsync(Func<WriteOptions, ValueTask<WriteOutcome>> write, CancellationToken cancellationToken)
     {
@@ -30,10 +30,10 @@ internal sealed class WriteReport(CliSession session, Action<Utf8JsonWriter> sub
         }
     }
 
-    /// <summary>Tells an applied write.</summary>
+    /// <summary>Reports an applied write.</summary>
     /// <param name="applied">The outcome.</param>
-    /// <param name="words">It in words, without the revision.</param>
-    /// <param name="details">What stands in JSON beside the rest.</param>
+    /// <param name="words">The outcome as text, without the revision.</param>
+    /// <param name="details">Writes additional JSON members.</param>
     public ExitCode Applied(WriteOutcome.Applied applied, string words, Action<Utf8JsonWriter> details)
     {
         if (session.IsJson)
@@ -47,14 +47,14 @@ internal sealed class WriteReport(CliSession session, Action<Utf8JsonWriter> sub
         }
         else
         {
-            // Over several buckets there is none: each has its own.
+            // A transaction over several buckets has no single revision, because each bucket counts its own.
             session.Output.WriteLine(applied.Revision == Revision.None ? words : $"{words} at revision {applied.Revision.Value}");
         }
 
         return ExitCode.Ok;
     }
 
-    /// <summary>Tells that there was nothing to delete.</summary>
+    /// <summary>Reports that there was no record to delete.</summary>
     public ExitCode NotFound(WriteOutcome.Applied applied)
     {
         WriteJson("not-found", applied.RequestId);
@@ -62,7 +62,9 @@ internal sealed class WriteReport(CliSession session, Action<Utf8JsonWriter> sub
         return ExitCode.NotFound;
     }
 
-    /// <summary>Looks, after a condition did not hold, which record there is: null where there is none, where the outcome is another one, and where it cannot be read.</summary>
+    /// <summary>
+    /// Reads the current record after a failed condition. Returns null for any other outcome, and if the record is missing or cannot be read.
+    /// </summary>
     public async Task<StoreItem?> FindPresentAsync(WriteOutcome outcome, CancellationToken cancellationToken)
     {
         try
@@ -71,15 +73,15 @@ internal sealed class WriteReport(CliSession session, Action<Utf8JsonWriter> sub
         }
         catch (StoreException)
         {
-            // The outcome is certain without it.
+            // The record only adds detail to the message. The outcome is certain without it.
             return null;
         }
     }
 
-    /// <summary>Tells that a condition did not hold.</summary>
+    /// <summary>Reports that a condition did not hold.</summary>
     /// <param name="failed">The outcome.</param>
-    /// <param name="condition">Which one, as a sentence.</param>
-    /// <param name="present">The record that is there; null where that is not known.</param>
+    /// <param name="condition">A sentence that names the condition.</param>
+    /// <param name="present">The current record, or null if it is not known.</param>
     public ExitCode PreconditionFailed(WriteOutcome.PreconditionFailed failed, string condition, StoreItem? present = null)
     {
         WriteJson("precondition-failed", failed.RequestId, json =>
@@ -98,7 +100,7 @@ internal sealed class WriteReport(CliSession session, Action<Utf8JsonWriter> sub
         return ExitCode.PreconditionFailed;
     }
 
-    /// <summary>Tells that the fate of the write is not known, and how to find out.</summary>
+    /// <summary>Reports that the outcome of the write is unknown, and how to find it out.</summary>
     public ExitCode Unknown(WriteOutcome.Unknown unknown)
     {
         WriteJson("outcome-unknown", unknown.RequestId);

@@ -6,21 +6,21 @@ using OrleansStore.Client.Http;
 
 namespace OrleansStore.Cli.Endpoints;
 
-/// <summary>One look at the readiness of an endpoint.</summary>
+/// <summary>The result of a readiness check of one endpoint.</summary>
 /// <param name="Address">The endpoint.</param>
-/// <param name="State">What was found.</param>
-/// <param name="Reason">Why it does not serve; null where it does.</param>
+/// <param name="State">The state of the endpoint.</param>
+/// <param name="Reason">The reason why the endpoint is not ready, or null if it is ready.</param>
 internal sealed record EndpointProbe(Uri Address, EndpointState State, string? Reason)
 {
     private const int MaxReasonLength = 200;
 
-    /// <summary>Scheme and authority: what people call it.</summary>
+    /// <summary>The scheme and authority, which name the endpoint in messages.</summary>
     public string Origin => Address.GetLeftPart(UriPartial.Authority);
 
-    /// <summary>Where and what, without a full stop.</summary>
+    /// <summary>Describes the endpoint and its state, without a full stop.</summary>
     public string Describe() => State == EndpointState.Ready ? $"{Origin} is ready" : $"{Origin} {Reason}";
 
-    /// <summary>Looks at all endpoints at once.</summary>
+    /// <summary>Probes all endpoints concurrently.</summary>
     public static async Task<IReadOnlyList<EndpointProbe>> AskAllAsync(IReadOnlyList<Uri> endpoints, TimeSpan timeout, TimeProvider time, ProxyAccess proxy)
     {
         using var handler = CreateHandler(proxy);
@@ -29,7 +29,7 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
         return await Task.WhenAll(endpoints.Select(endpoint => AskAsync(client, endpoint, proxy, patience.Token)));
     }
 
-    /// <summary>A handler that follows nothing and goes through no proxy of the system.</summary>
+    /// <summary>Creates a handler that follows no redirects and ignores the system proxy.</summary>
     public static SocketsHttpHandler CreateHandler(ProxyAccess proxy)
     {
         var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false };
@@ -37,7 +37,7 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
         return handler;
     }
 
-    /// <summary>Says why an exchange with an endpoint came to nothing.</summary>
+    /// <summary>Describes why a request to an endpoint failed.</summary>
     public static string ReasonOf(Exception exception) => exception switch
     {
         OperationCanceledException => "does not answer in time",

@@ -1,17 +1,17 @@
 namespace OrleansStore.Cli.Endpoints;
 
-/// <summary>What a look at an endpoint found.</summary>
+/// <summary>The state that a probe found an endpoint in.</summary>
 internal enum EndpointState
 {
-    /// <summary>It serves.</summary>
+    /// <summary>The endpoint is ready for requests.</summary>
     Ready = 1,
 
-    /// <summary>It answers that it does not serve for now.</summary>
+    /// <summary>The endpoint reports that it is not ready.</summary>
     NotReady = 2,
 
-    /// <summary>Something answers that is no store.</summary>
+    /// <summary>The response does not come from a store.</summary>
     Foreign = 3,
 
-    /// <summary>Nothing answers.</summary>
+    /// <summary>The endpoint does not respond.</summary>
     Unreachable = 4,
 }

@@ -5,7 +5,7 @@ using System.Text;
 
 namespace OrleansStore.Cli.Keys;
 
-/// <summary>Keys as text: percent-encoded, because keys are any bytes.</summary>
+/// <summary>Converts keys to and from text. Keys are arbitrary bytes, so the text is percent-encoded.</summary>
 internal static class KeyText
 {
     private const int EscapeLength = 3;
@@ -14,8 +14,8 @@ internal static class KeyText
 
     /// <summary>Reads a key.</summary>
     /// <param name="text">Percent-encoded, or base64 or base64url.</param>
-    /// <param name="isBase64">Which of the two.</param>
-    /// <exception cref="UsageException">The text is no key.</exception>
+    /// <param name="isBase64">Whether the text is base64 or base64url.</param>
+    /// <exception cref="UsageException">The text is not a valid key.</exception>
     public static StoreKey Parse(string text, bool isBase64 = false)
     {
         var bytes = isBase64 ? DecodeBase64(text) : Decode(text);
@@ -27,8 +27,8 @@ internal static class KeyText
         };
     }
 
-    /// <summary>Reads the bytes of a percent-encoding: every escape is one byte, all else stands for its UTF-8.</summary>
-    /// <exception cref="UsageException">An escape is broken.</exception>
+    /// <summary>Decodes percent-encoded text. Each escape is one byte, and every other character stands for its UTF-8 bytes.</summary>
+    /// <exception cref="UsageException">An escape is malformed.</exception>
     public static byte[] Decode(string text)
     {
         var source = Encoding.UTF8.GetBytes(text).AsSpan();
@@ -54,7 +54,7 @@ internal static class KeyText
     }
 
     /// <summary>Reads base64, of either alphabet, padded or not.</summary>
-    /// <exception cref="UsageException">The text is something else.</exception>
+    /// <exception cref="UsageException">The text is not base64.</exception>
     public static byte[] DecodeBase64(string text)
     {
         try
@@ -67,13 +67,13 @@ internal static class KeyText
         }
     }
 
-    /// <summary>The encoding that stands in JSON and in addresses: all but the unreserved characters of RFC 3986 and the slash is escaped.</summary>
+    /// <summary>Encodes a key for JSON and URLs. Everything except the slash and the unreserved characters of RFC 3986 is escaped.</summary>
     public static string Encode(StoreKey key) => Encode(key.Bytes.Span);
 
     /// <inheritdoc cref="Encode(StoreKey)"/>
     public static string Encode(ReadOnlySpan<byte> bytes) => Encode(bytes, static b => Unreserved.Contains(b));
 
-    /// <summary>The encoding for people: what can be seen stands for itself. <see cref="Parse"/> reads it.</summary>
+    /// <summary>Encodes a key for display, leaving visible characters unescaped. <see cref="Parse"/> reads the result.</summary>
     public static string Show(StoreKey key) => Show(key.Bytes.Span);
 
     /// <inheritdoc cref="Show(StoreKey)"/>
@@ -97,7 +97,8 @@ internal static class KeyText
             or UnicodeCategory.SpaceSeparator or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator)
             && !IsIgnorable(character.Value);
 
-    // Default_Ignorable_Code_Point of Unicode, as far as the categories above let it pass: joiners, fillers of Hangul and Khmer, variation selectors. And the empty Braille pattern.
+    // The Unicode Default_Ignorable_Code_Point characters that the categories above let through (joiners, Hangul and Khmer fillers, variation selectors), and
+    // the blank Braille pattern.
     private static bool IsIgnorable(int character) =>
         character is 0x034F or 0x115F or 0x1160 or 0x17B4 or 0x17B5 or (>= 0x180B and <= 0x180F) or 0x2800 or 0x3164 or (>= 0xFE00 and <= 0xFE0F) or 0xFFA0 or (>= 0xE0000 and <= 0xE0FFF);
 

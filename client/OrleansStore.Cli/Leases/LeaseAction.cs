@@ -1,6 +1,6 @@
 namespace OrleansStore.Cli.Leases;
 
-/// <summary>What <c>ostore lease</c> does.</summary>
+/// <summary>The actions of <c>ostore lease</c>.</summary>
 internal enum LeaseAction
 {
     Grant = 1,

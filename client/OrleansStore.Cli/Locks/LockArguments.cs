@@ -51,7 +51,7 @@ internal sealed class LockArguments
     /// <summary>The options that apply only if the lock is taken.</summary>
     public Option[] HolderOptions => [_timeToLive, _grace, _value];
 
-    /// <exception cref="UsageException">It cannot be a name.</exception>
+    /// <exception cref="UsageException">The text is not a valid name.</exception>
     public StoreKey ReadName(ParseResult arguments) => KeyText.Parse(arguments.GetValue(_name)!);
 
     public LockOptions ReadOptions(ParseResult arguments) => new() { TimeToLive = _timeToLive.Read(arguments), Value = arguments.GetValue(_value) ?? "" };

@@ -7,7 +7,7 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Locks;
 
-/// <summary>A command that runs while this process holds a lock. What it writes with <c>ostore</c> is protected by the lock.</summary>
+/// <summary>A command that runs while this process holds a lock. The lock protects the writes that the command makes with <c>ostore</c>.</summary>
 /// <param name="session">The store, and the destination of messages.</param>
 /// <param name="arguments">The program and its arguments.</param>
 /// <param name="timeToLive">The lock's time to live.</param>

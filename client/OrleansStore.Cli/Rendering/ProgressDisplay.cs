@@ -2,16 +2,16 @@ using Spectre.Console;
 
 namespace OrleansStore.Cli.Rendering;
 
-/// <summary>Shows how far something long is, to a person who looks at standard error; to nobody else.</summary>
+/// <summary>Shows the progress of a long operation on standard error, if that is a terminal.</summary>
 internal sealed class ProgressDisplay(CliHost host)
 {
     private static readonly TimeSpan Refresh = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Shows progress until the work is done.</summary>
-    /// <param name="title">What is being done; no markup.</param>
-    /// <param name="total">What <paramref name="done"/> comes to at the end; null where nobody knows.</param>
-    /// <param name="done">How far it is; called now and then, beside the work.</param>
-    /// <param name="work">The work, which runs already.</param>
+    /// <param name="title">The name of the operation, without markup.</param>
+    /// <param name="total">The final value of <paramref name="done"/>, or null if it is unknown.</param>
+    /// <param name="done">Returns the progress so far. Called periodically while the work runs.</param>
+    /// <param name="work">The work, which is already running.</param>
     public async Task ShowAsync(string title, double? total, Func<double> done, Task work)
     {
         if (!host.IsErrorTerminal)
@@ -43,8 +43,10 @@ internal sealed class ProgressDisplay(CliHost host)
     }
 
     /// <summary>Shows the progress of work that has several phases until it is done.</summary>
-    /// <param name="phase">What is being done, no markup, and how much of it, from 0 to 1 or null where nobody knows; called now and then, beside the work.</param>
-    /// <param name="work">The work, which runs already.</param>
+    /// <param name="phase">
+    /// Returns the title of the phase, without markup, and its progress from 0 to 1, or null if that is unknown. Called periodically while the work runs.
+    /// </param>
+    /// <param name="work">The work, which is already running.</param>
     public async Task ShowPhasesAsync(Func<(string Title, double? Share)> phase, Task work)
     {
         if (!host.IsErrorTerminal)
@@ -55,7 +57,7 @@ internal sealed class ProgressDisplay(CliHost host)
 
         await Terminal.On(host.Error).Progress().AutoClear(true).Columns(new ProgressBarColumn(), new PercentageColumn(), new TaskDescriptionColumn { Alignment = Justify.Left }).StartAsync(async context =>
         {
-            // A task without a name is refused.
+            // Spectre.Console rejects a task with an empty name.
             var task = context.AddTask(Markup.Escape(phase().Title), maxValue: 1);
             while (!work.IsCompleted)
             {

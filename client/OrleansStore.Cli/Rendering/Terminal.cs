@@ -2,7 +2,7 @@ using Spectre.Console;
 
 namespace OrleansStore.Cli.Rendering;
 
-/// <summary>Consoles for what moves.</summary>
+/// <summary>Creates consoles for live displays such as progress bars.</summary>
 internal static class Terminal
 {
     /// <summary>A console on a writer that is known to be a terminal.</summary>

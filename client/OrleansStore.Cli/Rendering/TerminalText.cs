@@ -2,10 +2,12 @@ using System.Text;
 
 namespace OrleansStore.Cli.Rendering;
 
-/// <summary>Text that can be shown: files and servers may hold what would move the cursor, colour the screen, or worse.</summary>
+/// <summary>
+/// Makes text safe for a terminal. Text from files and servers may contain control sequences that move the cursor, change colours, or do harm.
+/// </summary>
 internal static class TerminalText
 {
-    /// <summary>The same for text of several lines, which stay lines.</summary>
+    /// <summary>Replaces control characters with dots, but keeps line breaks.</summary>
     public static string PlainLines(string text) => string.Join('\n', text.Split('\n').Select(Plain));
 
     /// <summary>The text with every control character replaced by a dot.</summary>

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace OrleansStore.Cli.Rendering;
 
-/// <summary>Columns of text, as wide as they must be: the same on a terminal and in a file. The first column is aligned left, numbers right.</summary>
+/// <summary>A text table whose columns fit their content. It looks the same on a terminal and in a file. Text is aligned left and numbers right.</summary>
 internal sealed class TextTable
 {
     private const string Gap = "  ";
@@ -12,7 +12,7 @@ internal sealed class TextTable
     private readonly List<string[]> _rows = [];
 
     /// <summary>Creates a table.</summary>
-    /// <param name="columns">The titles; one that begins with <c>#</c> is that of a column of numbers.</param>
+    /// <param name="columns">The column titles. A leading <c>#</c> marks a column of numbers.</param>
     public TextTable(params IReadOnlyList<string> columns)
     {
         _titles = [.. columns.Select(title => title.TrimStart('#'))];
@@ -25,7 +25,7 @@ internal sealed class TextTable
         _rows.Add([.. cells.Select(TerminalText.Plain)]);
     }
 
-    /// <summary>The lines, without space at their ends.</summary>
+    /// <summary>Returns the lines without trailing spaces.</summary>
     public IEnumerable<string> Lines()
     {
         var widths = _titles.Select((title, column) => _rows.Select(row => row[column].Length).Append(title.Length).Max()).ToArray();

@@ -46,7 +46,7 @@ internal static class ChoiceOf<T>
         return default;
     }
 
-    // The names of the enumeration itself, which the library would offer, are not what is typed.
+    // Replace the library's default completions, which are the enum names and not the words that the user types.
     private static void Complete(List<Func<CompletionContext, IEnumerable<CompletionItem>>> sources)
     {
         sources.Clear();

@@ -6,10 +6,10 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Sessions;
 
-/// <summary>One run of one command: where the store is, and where results and messages go.</summary>
+/// <summary>The context of one command: the connection to the store, and the destinations of results and messages.</summary>
 /// <param name="host">Streams and environment.</param>
 /// <param name="endpoints">Addresses of datacenters, the nearest first.</param>
-/// <param name="format">How results look.</param>
+/// <param name="format">The output format.</param>
 /// <param name="timeout">How long a request may take.</param>
 /// <param name="namespaceName">The namespace; null for all keys.</param>
 internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, OutputFormat format, TimeSpan timeout, string? namespaceName) : IDisposable
@@ -22,34 +22,36 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
 
     public IReadOnlyList<Uri> Endpoints => endpoints;
 
-    /// <summary>The addresses as they were typed; null where the command line has none, and the next command finds them where this one did.</summary>
+    /// <summary>
+    /// The value of <c>--endpoints</c>, for commands that a message suggests. Null if the option is not given, so that they need none either.
+    /// </summary>
     public string? TypedEndpoints { get; init; }
 
     /// <summary>The keyspace; null for the default one.</summary>
     public string? Keyspace { get; init; }
 
-    /// <summary>What a proxy in front of the store asks for.</summary>
+    /// <summary>The headers and certificates for a proxy in front of the store.</summary>
     public ProxyAccess Proxy { get; init; } = ProxyAccess.None;
 
     public bool IsJson => format == OutputFormat.Json;
 
     public TimeSpan Timeout => timeout;
 
-    /// <summary>How long a page of a scan may take: after a start of the store it wakes every bucket.</summary>
+    /// <summary>The timeout for one page of a scan. It is longer by default, because the first scan after the store starts wakes every bucket.</summary>
     public required TimeSpan PageTimeout { get; init; }
 
     /// <summary>The namespace; null for all keys.</summary>
     public StoreNamespace? Namespace { get; } = namespaceName is null ? null : new StoreNamespace(namespaceName);
 
-    /// <summary>Results as text; whatever is written to it stands before what goes to the stream afterwards, once flushed.</summary>
+    /// <summary>The buffered writer for text results. Flush it before writing to the underlying stream, to keep the output in order.</summary>
     public TextWriter Output { get; } = new StreamWriter(host.Output, bufferSize: 16 * 1024, leaveOpen: true);
 
-    /// <summary>The store, or the keyspace and namespace of it that were asked for. Connects when it is first used.</summary>
-    /// <exception cref="ArgumentException">The addresses are none that a client takes.</exception>
+    /// <summary>The store, limited to the selected keyspace and namespace. Connects on first use.</summary>
+    /// <exception cref="ArgumentException">The client rejects the endpoints.</exception>
     public IStore Store => _store ??= StoreIn(Keyspace);
 
     /// <summary>The store as a whole, whatever the keyspace and namespace. Connects when it is first used.</summary>
-    /// <exception cref="ArgumentException">The addresses are none that a client takes.</exception>
+    /// <exception cref="ArgumentException">The client rejects the endpoints.</exception>
     public HttpStore Connection => _connection ??= new HttpStore(
         new StoreClientOptions { Endpoints = [.. endpoints], LearnsEndpoints = false, Timeout = timeout, Headers = new Dictionary<string, string>(Proxy.Headers), ConfigureHandler = Proxy.Configure }, host.Time);
 
@@ -69,11 +71,11 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
         host.Output.Write(_json.WrittenSpan);
     }
 
-    /// <summary>Tells something that is no result, on one line.</summary>
+    /// <summary>Writes a one-line message to standard error.</summary>
     public void Tell(string message) => host.Error.WriteLine(TerminalText.Plain(message));
 
-    /// <summary>Hands over all results.</summary>
-    /// <exception cref="IOException">Nobody takes them.</exception>
+    /// <summary>Flushes all results to standard output.</summary>
+    /// <exception cref="IOException">Standard output cannot be written.</exception>
     public void Flush()
     {
         Output.Flush();

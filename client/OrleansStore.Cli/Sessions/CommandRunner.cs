@@ -3,7 +3,7 @@ using OrleansStore.Cli.Rendering;
 
 namespace OrleansStore.Cli.Sessions;
 
-/// <summary>Runs a command in a session of its own and turns every way in which it can end into an exit code and words.</summary>
+/// <summary>Runs a command in its own session, and converts its result or exception to an exit code and a message.</summary>
 internal sealed class CommandRunner(CliHost host, GlobalOptions globals)
 {
     public delegate Task<ExitCode> Body(CliSession session, ParseResult arguments, CancellationToken cancellationToken);
@@ -35,7 +35,7 @@ internal sealed class CommandRunner(CliHost host, GlobalOptions globals)
         }
         catch (ArgumentException e)
         {
-            // The client refuses what no store takes: values that are too long, addresses that are none.
+            // The client library rejects invalid input itself, such as oversized values and malformed addresses.
             return (int)await TellAsync(arguments, new Failure(ExitCode.Usage, "usage", WithoutParameter(e)));
         }
         catch (FailureException e)
@@ -77,7 +77,7 @@ internal sealed class CommandRunner(CliHost host, GlobalOptions globals)
         return failure.Exit;
     }
 
-    // The name of a parameter is of no use to somebody who typed a command.
+    // The name of a C# parameter means nothing to the user of a command line.
     private static string WithoutParameter(ArgumentException e)
     {
         var suffix = $" (Parameter '{e.ParamName}')";

@@ -4,7 +4,7 @@ using System.Globalization;
 
 namespace OrleansStore.Cli.Sessions;
 
-/// <summary>Options that are whole numbers of a range.</summary>
+/// <summary>Creates options whose values are integers in a range.</summary>
 internal static class CountOption
 {
     public static DefaultedOption<int> Create(string name, string description, int byDefault, int min, int max) =>

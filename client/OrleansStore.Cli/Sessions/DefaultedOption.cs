@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace OrleansStore.Cli.Sessions;
 
-/// <summary>An option with a default, which its description tells in the words in which it would be typed.</summary>
+/// <summary>An option with a default value, which the help shows as the user would type it.</summary>
 /// <typeparam name="T">The type of the value.</typeparam>
 internal sealed class DefaultedOption<T> : Option<T?>
     where T : struct
@@ -16,7 +16,7 @@ internal sealed class DefaultedOption<T> : Option<T?>
         _byDefault = byDefault;
     }
 
-    /// <summary>What was given, or the default.</summary>
+    /// <summary>Returns the given value, or the default.</summary>
     public T Read(ParseResult arguments) => arguments.GetValue(this) ?? _byDefault;
 
     /// <summary>Whether it was given.</summary>

@@ -2,17 +2,17 @@ using System.Globalization;
 
 namespace OrleansStore.Cli.Sessions;
 
-/// <summary>Options that are lengths of time: <c>500ms</c>, <c>2.5s</c>, <c>10m</c>, <c>1h</c>; a bare number is seconds.</summary>
+/// <summary>Creates options for durations such as <c>500ms</c>, <c>2.5s</c>, <c>10m</c> or <c>1h</c>. A bare number means seconds.</summary>
 internal static class DurationOption
 {
     private static readonly (string Suffix, double Seconds)[] Units = [("ms", 0.001), ("s", 1), ("m", 60), ("h", 3600), ("d", 86_400), ("", 1)];
 
     /// <summary>Creates an option.</summary>
     /// <param name="name">Its name.</param>
-    /// <param name="description">What it is.</param>
-    /// <param name="byDefault">Where it is not given.</param>
-    /// <param name="min">The shortest value taken.</param>
-    /// <param name="max">The longest value taken.</param>
+    /// <param name="description">The help text.</param>
+    /// <param name="byDefault">The default value.</param>
+    /// <param name="min">The shortest value accepted.</param>
+    /// <param name="max">The longest value accepted.</param>
     public static DefaultedOption<TimeSpan> Create(string name, string description, TimeSpan byDefault, TimeSpan min, TimeSpan max) => new(name, description, byDefault, Show(byDefault))
     {
         HelpName = "TIME",
@@ -54,7 +54,7 @@ internal static class DurationOption
         return text == "never" || (TryParse(text, out value) && value >= TimeSpan.FromMilliseconds(1) && value <= StoreLimits.MaxTimeToLive);
     }
 
-    /// <summary>Writes a length of time in the largest unit of which it is a whole number, at most minutes.</summary>
+    /// <summary>Formats a duration in minutes if it is a whole number of them, and otherwise in seconds or milliseconds.</summary>
     public static string Show(TimeSpan time) => time.TotalMinutes >= 1 && time.TotalMinutes % 1 == 0
         ? string.Create(CultureInfo.InvariantCulture, $"{time.TotalMinutes}m")
         : time.TotalSeconds >= 1

@@ -1,6 +1,6 @@
 namespace OrleansStore.Cli.Sessions;
 
-/// <summary>A command failed and knows all that can be said of it: it is told as it is.</summary>
+/// <summary>A failure that is already fully described. It is reported without further diagnosis.</summary>
 internal sealed class FailureException(Failure failure) : Exception(failure.Message)
 {
     public Failure Failure => failure;

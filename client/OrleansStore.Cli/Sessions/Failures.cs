@@ -2,10 +2,10 @@ using OrleansStore.Cli.Endpoints;
 
 namespace OrleansStore.Cli.Sessions;
 
-/// <summary>Turns errors of the store into words that a person can act on.</summary>
+/// <summary>Converts errors of the store to messages that the user can act on.</summary>
 internal static class Failures
 {
-    /// <summary>The name of a code, as the HTTP interface has it.</summary>
+    /// <summary>Returns the name that the HTTP interface uses for an error code.</summary>
     public static string NameOf(ErrorCode code) => code switch
     {
         ErrorCode.BadRequest => "bad-request",
@@ -40,7 +40,7 @@ internal static class Failures
         _ => "failed",
     };
 
-    /// <summary>The exit code that stands for a code.</summary>
+    /// <summary>Returns the exit code for an error code.</summary>
     public static ExitCode ExitOf(ErrorCode code) => code switch
     {
         ErrorCode.NotFound or ErrorCode.KeyspaceNotFound => ExitCode.NotFound,
@@ -51,7 +51,7 @@ internal static class Failures
         _ => ExitCode.Failed,
     };
 
-    /// <summary>Explains an error; where the store did not serve, looks at each endpoint to say why.</summary>
+    /// <summary>Explains an error. If the store was unavailable, probes each endpoint to find the reason.</summary>
     public static async Task<Failure> ExplainAsync(StoreException error, CliSession session)
     {
         var failure = new Failure(ExitOf(error.Code), NameOf(error.Code), error.Message, HintOf(error.Code));

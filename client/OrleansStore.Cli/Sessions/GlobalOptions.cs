@@ -11,7 +11,7 @@ internal sealed class GlobalOptions
     public const string UserVariable = "OSTORE_USER";
     public const string KeyspaceVariable = "OSTORE_KEYSPACE";
 
-    /// <summary>How long a page of a scan may take unless something else is asked for.</summary>
+    /// <summary>The timeout for one page of a scan if <c>--timeout</c> is not given.</summary>
     public static readonly TimeSpan DefaultPageTimeout = TimeSpan.FromSeconds(15);
 
     private const string DefaultEndpoints = "http://127.0.0.1:5101,http://127.0.0.1:5102,http://127.0.0.1:5103";
@@ -82,8 +82,8 @@ internal sealed class GlobalOptions
         root.Options.Add(_key);
     }
 
-    /// <summary>What a proxy in front of the store asks for.</summary>
-    /// <exception cref="UsageException">A header has no name, or a file no certificate.</exception>
+    /// <summary>Reads the headers and certificates for a proxy in front of the store.</summary>
+    /// <exception cref="UsageException">A header is invalid, or a file contains no certificate.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public ProxyAccess ReadProxy(ParseResult arguments, CliHost host)
     {
@@ -120,8 +120,8 @@ internal sealed class GlobalOptions
         return access;
     }
 
-    /// <summary>The addresses that count: those of the option, of the environment, or the default.</summary>
-    /// <exception cref="UsageException">There is none, or something else than addresses.</exception>
+    /// <summary>Returns the endpoints from the option, or else from the environment, or else the default ones.</summary>
+    /// <exception cref="UsageException">The list is empty or contains an invalid address.</exception>
     public IReadOnlyList<Uri> ResolveEndpoints(ParseResult arguments, CliHost host)
     {
         var (text, source) = arguments.GetValue(Endpoints) is { } given ? (given, "--endpoints")
@@ -138,7 +138,7 @@ internal sealed class GlobalOptions
         return addresses.Count > 0 ? addresses : throw new UsageException($"{source} names no address; at least one datacenter is needed, as in http://127.0.0.1:5101.");
     }
 
-    // host:port is what people copy from elsewhere, and would be read as a scheme and a path.
+    // Users often paste host:port, which would otherwise be parsed as a scheme and a path.
     private static string WithScheme(string address) =>
         !address.Contains("://", StringComparison.Ordinal) && address.LastIndexOf(':') is > 0 and var colon && ushort.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _)
             ? $"http://{address}"

@@ -1,9 +1,9 @@
 namespace OrleansStore.Cli.Sessions;
 
-/// <summary>How results look.</summary>
+/// <summary>The format of results.</summary>
 internal enum OutputFormat
 {
-    /// <summary>For people; the value of a record as it is.</summary>
+    /// <summary>Text for people. <c>get</c> writes the value unchanged.</summary>
     Table = 1,
 
     /// <summary>For programs: one JSON object a line.</summary>

@@ -5,24 +5,24 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace OrleansStore.Cli.Sessions;
 
-/// <summary>What a proxy in front of the store asks for: headers, a login, certificates.</summary>
+/// <summary>The headers, login and certificates that a proxy in front of the store requires.</summary>
 /// <param name="Headers">Sent with every request.</param>
-/// <param name="Authorities">Who signs certificates of servers, in place of those the system trusts; null for these.</param>
+/// <param name="Authorities">The certificate authorities to trust instead of those of the system, or null to trust those of the system.</param>
 /// <param name="Certificate">The client certificate with its intermediate certificates; null for none.</param>
 internal sealed record ProxyAccess(
     IReadOnlyDictionary<string, string> Headers, X509Certificate2Collection? Authorities, SslStreamCertificateContext? Certificate)
 {
     public static readonly ProxyAccess None = new(new Dictionary<string, string>(), null, null);
 
-    /// <summary>Whether anything is asked for.</summary>
+    /// <summary>Whether any header or certificate is configured.</summary>
     public bool IsNeeded => Headers.Count > 0 || Authorities is not null || Certificate is not null;
 
     /// <summary>Reads certificates.</summary>
     /// <param name="authorities">A file in PEM with the authorities; null for those of the system.</param>
     /// <param name="certificate">A file in PEM with the certificate; null for none.</param>
-    /// <param name="key">A file in PEM with its private key; null where the certificate's has it, too.</param>
+    /// <param name="key">A PEM file with the private key, or null if the key is in the certificate file.</param>
     /// <param name="headers">The headers.</param>
-    /// <exception cref="UsageException">A file holds something else, or there is a key without a certificate.</exception>
+    /// <exception cref="UsageException">A file has invalid content, or a key is given without a certificate.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public static ProxyAccess Read(IReadOnlyDictionary<string, string> headers, string? authorities, string? certificate, string? key)
     {
@@ -59,7 +59,7 @@ internal sealed record ProxyAccess(
         return request.Headers.TryAddWithoutValidation(name, string.Empty);
     }
 
-    /// <summary>Sets a handler up for it.</summary>
+    /// <summary>Configures the certificates of a handler.</summary>
     public void Configure(SocketsHttpHandler handler)
     {
         if (Authorities is not null)

@@ -2,12 +2,12 @@ using System.CommandLine;
 
 namespace OrleansStore.Cli.Sessions;
 
-/// <summary>Options that are points in time, as RFC 3339 writes them.</summary>
+/// <summary>Creates options for timestamps in RFC 3339 format.</summary>
 internal static class TimeOption
 {
     /// <summary>Creates an option without a default.</summary>
     /// <param name="name">Its name.</param>
-    /// <param name="description">What it is.</param>
+    /// <param name="description">The help text.</param>
     public static Option<DateTimeOffset?> Create(string name, string description) => new(name)
     {
         Description = description,
@@ -25,6 +25,6 @@ internal static class TimeOption
         },
     };
 
-    /// <summary>Writes a time so that an option takes it: in UTC, cut to milliseconds.</summary>
+    /// <summary>Formats a time as these options accept it: in UTC, truncated to milliseconds.</summary>
     public static string Show(DateTimeOffset time) => new WallTime(time.ToUnixTimeMilliseconds()).ToString();
 }

@@ -1,11 +1,11 @@
 namespace OrleansStore.Cli.Status;
 
-/// <summary>What asking one endpoint came to.</summary>
+/// <summary>The result of a status request to one endpoint.</summary>
 /// <param name="Address">The endpoint.</param>
-/// <param name="Status">Its answer; null where there is none.</param>
-/// <param name="Problem">Why there is none; null where there is one.</param>
+/// <param name="Status">The status, or null if the request failed.</param>
+/// <param name="Problem">The reason for the failure, or null if the request succeeded.</param>
 internal sealed record EndpointStatus(Uri Address, DatacenterStatus? Status, string? Problem)
 {
-    /// <summary>Scheme and authority: what people call it.</summary>
+    /// <summary>The scheme and authority, which name the endpoint in messages.</summary>
     public string Origin => Address.GetLeftPart(UriPartial.Authority);
 }

@@ -3,7 +3,7 @@ namespace OrleansStore.Cli.Status;
 /// <summary>A keyspace in the status of one datacenter.</summary>
 internal sealed record KeyspaceView(string Name, int Buckets, string Primary, string State, string Policy, int Led, int WithoutMajority, IReadOnlyList<string> Unreachable, bool FollowsCallers = false)
 {
-    /// <summary>What is wrong with it, and what to do; null for nothing.</summary>
+    /// <summary>A description of the keyspace's problem and its remedy, or null if it has none.</summary>
     public string? Trouble =>
         State == "deleting" ? $"is being deleted; if that has stopped, repeat: ostore keyspace delete {Name}"
         : WithoutMajority > 0 ? $"takes no writes in {WithoutMajority} of {Buckets} buckets: bring back {(Unreachable.Count > 0 ? string.Join(", ", Unreachable) : "the datacenters that are down")}"

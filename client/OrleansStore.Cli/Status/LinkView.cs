@@ -1,10 +1,10 @@
 namespace OrleansStore.Cli.Status;
 
-/// <summary>What one datacenter says of its link to another.</summary>
-/// <param name="Peer">The other one.</param>
+/// <summary>A link to a peer in the status of one datacenter.</summary>
+/// <param name="Peer">The name of the peer.</param>
 /// <param name="State"><c>up</c>, <c>down</c> or <c>refused</c>.</param>
-/// <param name="Reason">Why it is not up; null where it is.</param>
-/// <param name="RoundTripMs">The time to the other one and back; null where it was not measured.</param>
-/// <param name="SkewMs">By how much the clock over there is ahead; null where it was not measured.</param>
-/// <param name="QueuedBytes">What waits to be sent.</param>
+/// <param name="Reason">The reason why the link is not up, or null if it is up.</param>
+/// <param name="RoundTripMs">The round-trip time, or null if it was not measured.</param>
+/// <param name="SkewMs">How far the peer's clock is ahead, or null if that was not measured.</param>
+/// <param name="QueuedBytes">The number of bytes waiting to be sent.</param>
 internal sealed record LinkView(string Peer, string State, string? Reason, double? RoundTripMs, double? SkewMs, long QueuedBytes);

@@ -2,20 +2,20 @@ using OrleansStore.Cli.Sessions;
 
 namespace OrleansStore.Cli.Status;
 
-/// <summary>Tells a store that has lost the majority of its datacenters from one that is only slow, or out of the caller's reach.</summary>
+/// <summary>Distinguishes a store that has lost the majority of its datacenters from one that is only slow or unreachable for the caller.</summary>
 internal static class LostMajority
 {
     // With more datacenters, each bucket has replicas in three of them.
     private const int MaxReplicas = 3;
 
     /// <summary>Asks the endpoints which datacenters they can reach.</summary>
-    /// <returns>Which datacenters are lost, in words; null where none that answers misses a majority.</returns>
+    /// <returns>A description of the lost datacenters. Null if no endpoint responds, or if one that responds reaches a majority.</returns>
     public static async Task<string?> FindAsync(CliSession session, CancellationToken cancellationToken)
     {
         using var client = new StatusClient(session.Endpoints, session.Host.ProbeTimeout, session.Host.Time, session.Proxy);
         var answers = (await client.AskAllAsync(cancellationToken)).Select(answer => answer.Status).OfType<DatacenterStatus>().ToList();
 
-        // One datacenter that is cut off proves nothing while another one is not.
+        // One isolated datacenter proves nothing if another one still reaches a majority.
         return answers.Count > 0 && answers.All(IsWithoutMajority)
             ? string.Join("; ", answers.Select(status => $"{status.Datacenter} cannot reach {string.Join(", ", LostOf(status))}"))
             : null;

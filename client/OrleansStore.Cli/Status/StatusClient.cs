@@ -7,13 +7,13 @@ using OrleansStore.Client.Http;
 
 namespace OrleansStore.Cli.Status;
 
-/// <summary>Asks endpoints what they know of the store. Wakes nothing over there.</summary>
+/// <summary>Requests the status of the store from endpoints. The request wakes no bucket.</summary>
 internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeout, TimeProvider time, ProxyAccess proxy, string? keyspace = null) : IDisposable
 {
     private readonly HttpClient _client = new(EndpointProbe.CreateHandler(proxy)) { Timeout = System.Threading.Timeout.InfiniteTimeSpan };
 
-    /// <summary>Asks all endpoints at once.</summary>
-    /// <returns>What came of it, in the order of endpoints.</returns>
+    /// <summary>Queries all endpoints concurrently.</summary>
+    /// <returns>The results, in the order of the endpoints.</returns>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<IReadOnlyList<EndpointStatus>> AskAllAsync(CancellationToken cancellationToken)
     {

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace OrleansStore.Cli.Status;
 
-/// <summary>The status of a store for programs.</summary>
+/// <summary>Writes the status of a store as JSON.</summary>
 internal static class StatusReport
 {
     public static void Write(Utf8JsonWriter json, IReadOnlyList<EndpointStatus> endpoints, bool withBuckets)

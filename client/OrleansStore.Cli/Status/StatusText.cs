@@ -2,10 +2,10 @@ using OrleansStore.Cli.Rendering;
 
 namespace OrleansStore.Cli.Status;
 
-/// <summary>The status of a store for people.</summary>
+/// <summary>Formats the status of a store as text.</summary>
 internal static class StatusText
 {
-    /// <summary>All of it, as lines.</summary>
+    /// <summary>Returns the full status as lines.</summary>
     public static IEnumerable<string> Lines(IReadOnlyList<EndpointStatus> endpoints, bool withBuckets)
     {
         var known = endpoints.Select(endpoint => endpoint.Status).OfType<DatacenterStatus>().ToList();
@@ -19,7 +19,7 @@ internal static class StatusText
             yield return $"{status.Datacenter} {(reason.Blocking ? "is not ready" : "warns")}: {reason.Detail}";
         }
 
-        // The datacenter with the latest topology comes first, and speaks for a keyspace.
+        // The datacenter with the latest topology comes first, so its settings of a keyspace are the ones shown.
         var keyspaces = known.OrderByDescending(status => status.Epoch).SelectMany(status => (status.Keyspaces ?? []).Select(view => (status.Datacenter, View: view))).ToList();
         foreach (var same in keyspaces.Where(each => each.View.Trouble is not null).GroupBy(each => (each.View.Name, each.View.Trouble), each => each.Datacenter))
         {
@@ -43,7 +43,7 @@ internal static class StatusText
         }
     }
 
-    /// <summary>The most important on one line, for what is watched without a terminal.</summary>
+    /// <summary>Returns a one-line summary, for <c>--watch</c> without a terminal.</summary>
     public static string Line(IReadOnlyList<EndpointStatus> endpoints) => string.Join("; ", endpoints.Select(endpoint => endpoint.Status is { } status
         ? $"{status.Datacenter} leads {status.LedCount} of {status.Buckets.Count}, links {status.Links.Count(link => link.State == "up")}/{status.Links.Count} up{(status.Ready == false ? ", not ready" : "")}"
         : $"{endpoint.Origin} {endpoint.Problem}"));
@@ -99,7 +99,7 @@ internal static class StatusText
         return table;
     }
 
-    // One column per datacenter that answered: what its replica does, and how far it has applied.
+    // Each datacenter that responded gets a column with the state and the applied index of its replica.
     private static TextTable Buckets(IReadOnlyList<DatacenterStatus> known)
     {
         var table = new TextTable(["bucket", "primary", "leader", "#term", "#commit", .. known.Select(status => status.Datacenter)]);

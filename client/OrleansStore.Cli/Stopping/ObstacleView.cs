@@ -1,8 +1,8 @@
 namespace OrleansStore.Cli.Stopping;
 
-/// <summary>Something that speaks against stopping a datacenter.</summary>
-/// <param name="Code">For programs.</param>
-/// <param name="Datacenter">The other datacenter that cannot stand in; null where it is none of one.</param>
+/// <summary>A reason why a datacenter must not be stopped.</summary>
+/// <param name="Code">A stable code for programs.</param>
+/// <param name="Datacenter">The other datacenter that cannot take over, or null if the obstacle concerns no particular one.</param>
 /// <param name="Buckets">How many buckets it concerns.</param>
-/// <param name="Detail">For people.</param>
+/// <param name="Detail">A description for people.</param>
 internal sealed record ObstacleView(string Code, string? Datacenter, int Buckets, string Detail);

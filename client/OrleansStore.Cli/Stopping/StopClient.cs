@@ -10,11 +10,11 @@ namespace OrleansStore.Cli.Stopping;
 /// <summary>Asks datacenters whether they may be stopped.</summary>
 internal static class StopClient
 {
-    /// <summary>Asks all endpoints at once.</summary>
+    /// <summary>Queries all endpoints concurrently.</summary>
     /// <param name="endpoints">Their addresses.</param>
     /// <param name="timeout">How long to wait.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="proxy">What a proxy in front of them asks for.</param>
+    /// <param name="proxy">The headers and certificates for a proxy in front of them.</param>
     /// <param name="cancellationToken">Ends the waiting with <see cref="OperationCanceledException"/>.</param>
     /// <returns>For each endpoint its answer, or why there is none.</returns>
     public static async Task<IReadOnlyList<(Uri Endpoint, StopAnswer? Answer, string? Problem)>> AskAllAsync(

@@ -9,7 +9,7 @@ internal static class DatacenterRemoval
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>Removes the datacenter.</summary>
-    /// <param name="session">Where the endpoints are.</param>
+    /// <param name="session">Provides the connection to the store.</param>
     /// <param name="name">Its name.</param>
     /// <param name="options">The options of the removal.</param>
     /// <param name="wait">If not null, the datacenter is drained first, and the removal is repeated for this long while its buckets move.</param>

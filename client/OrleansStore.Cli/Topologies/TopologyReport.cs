@@ -5,7 +5,7 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Topologies;
 
-/// <summary>Shows the datacenters of a store, and what a change of them takes.</summary>
+/// <summary>Prints the datacenters of a store, and the bucket moves that a topology change needs.</summary>
 internal static class TopologyReport
 {
     /// <summary>Returns the datacenter of that name.</summary>

@@ -3,16 +3,16 @@ using OrleansStore.Cli.Keys;
 
 namespace OrleansStore.Cli.Transactions;
 
-/// <summary>A transaction, and which part of what was asked for each of its guards comes from.</summary>
+/// <summary>A transaction, with the position in the user's input from which each guard comes.</summary>
 /// <param name="Transaction">The transaction.</param>
-/// <param name="Places">For each guard the number, from 0, of the element it stands in: an element may state several conditions.</param>
+/// <param name="Places">For each guard, the zero-based index of its input element. One element may produce several guards.</param>
 internal sealed record ParsedTransaction(Transaction Transaction, ImmutableArray<int> Places)
 {
-    /// <summary>A key of it; all of them share a bucket.</summary>
+    /// <summary>The key of the first operation, or else of the first guard. Messages use it to identify the transaction.</summary>
     public StoreKey Key => Transaction.Operations.Length > 0 ? Transaction.Operations[0].Key : Transaction.Guards[0].Key;
 
-    /// <summary>Says which guard failed, as a sentence.</summary>
-    /// <param name="index">Its number among the guards of <see cref="Transaction"/>; null where the store does not say.</param>
+    /// <summary>Returns a sentence that names the failed guard.</summary>
+    /// <param name="index">The index among the guards of <see cref="Transaction"/>, or null if the store did not report it.</param>
     public string Describe(int? index)
     {
         var guards = Transaction.Guards;

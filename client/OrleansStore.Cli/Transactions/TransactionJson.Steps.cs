@@ -41,7 +41,7 @@ internal static partial class TransactionJson
         }
     }
 
-    /// <summary>The get or increment that an element is; null where it is something else.</summary>
+    /// <summary>Reads a get or an increment. Returns null if the element is neither.</summary>
     private static Operation? TryReadStep(JsonElement element, string place)
     {
         if (element.TryGetProperty("increment", out var increment))

@@ -6,14 +6,18 @@ using OrleansStore.Cli.Sessions;
 
 namespace OrleansStore.Cli.Transactions;
 
-/// <summary>Reads transactions as the HTTP interface takes them: <c>{"guards":[{"key","revision"?,"exists"?,"value"?}],"then":[{"put":{"key","value","contentType"?,"ttl"?,"expires"?}},{"delete":{"key"}}]}</c>; in place of "value" with its base64 there can be "text". Or with <c>if</c> in place of <c>guards</c>, <c>else</c>, gets and increments.</summary>
-/// <remarks>Strict, as the store is: a name that is misspelt would else be a condition that is not tried.</remarks>
+/// <summary>
+/// Reads transactions in the format of the HTTP interface:
+/// <c>{"guards":[{"key","revision"?,"exists"?,"value"?}],"then":[{"put":{"key","value","contentType"?,"ttl"?,"expires"?}},{"delete":{"key"}}]}</c>.
+/// A plain "text" may replace the base64 "value". The format also allows <c>if</c> in place of <c>guards</c>, <c>else</c>, gets and increments.
+/// </summary>
+/// <remarks>Like the store, the parser rejects unknown members. A misspelt condition would otherwise be ignored silently.</remarks>
 internal static partial class TransactionJson
 {
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };
 
     /// <summary>Reads a transaction.</summary>
-    /// <exception cref="UsageException">The text is none; the message says where.</exception>
+    /// <exception cref="UsageException">The text is not a valid transaction. The message names the position.</exception>
     public static ParsedTransaction Read(ReadOnlyMemory<byte> text)
     {
         if (!System.Text.Unicode.Utf8.IsValid(text.Span))
@@ -28,7 +32,7 @@ internal static partial class TransactionJson
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            // The latter is thrown at a text with half a surrogate pair, which the parser lets pass.
+            // InvalidOperationException is thrown when a string with an unpaired surrogate is read, which the parser accepts.
             throw new UsageException($"The transaction is not JSON: {e.Message}", e);
         }
     }

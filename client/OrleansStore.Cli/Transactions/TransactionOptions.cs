@@ -5,7 +5,7 @@ using OrleansStore.Cli.Keys;
 
 namespace OrleansStore.Cli.Transactions;
 
-/// <summary>Transactions as options. Guards are tried in the order in which the options are listed here.</summary>
+/// <summary>Builds a transaction from options. Guards are evaluated in the order in which the options are listed here.</summary>
 internal sealed class TransactionOptions
 {
     private readonly Option<string[]> _exists = Create("--if-exists", "KEY", "Only if this key has a record.");
@@ -28,8 +28,8 @@ internal sealed class TransactionOptions
     /// <summary>Whether any of them is given.</summary>
     public bool AreGiven(ParseResult arguments) => All.Any(option => Values(arguments, option).Length > 0);
 
-    /// <exception cref="UsageException">A part is not what it should be.</exception>
-    /// <exception cref="ArgumentException">The parts make no transaction.</exception>
+    /// <exception cref="UsageException">The value of an option is malformed.</exception>
+    /// <exception cref="ArgumentException">The options do not form a valid transaction.</exception>
     public ParsedTransaction Read(ParseResult arguments)
     {
         Guard[] guards =

@@ -1,9 +1,11 @@
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>Where an export goes: a device or a pipe is written to, a file is replaced as a whole, and a symbolic link stays one.</summary>
+/// <summary>Handles the destination of an export. A device or pipe is written directly, a file is replaced as a whole, and a symbolic link is kept.</summary>
 internal static class ExportFile
 {
-    /// <summary>Opens what is there, if it is something else than a file; null where it is a file, or nothing. A pipe is waited for until somebody reads it.</summary>
+    /// <summary>
+    /// Opens the path if it is a device or a pipe. Returns null for a regular file or a missing path. Opening a pipe blocks until it has a reader.
+    /// </summary>
     public static FileStream? TryOpenDevice(string path)
     {
         if (!File.Exists(path))
@@ -31,10 +33,10 @@ internal static class ExportFile
         return null;
     }
 
-    /// <summary>The file that is replaced: where the path is a symbolic link, what it leads to.</summary>
+    /// <summary>Returns the file to replace, which is the final target if the path is a symbolic link.</summary>
     public static string Resolve(string path) => new FileInfo(path).LinkTarget is null ? path : File.ResolveLinkTarget(path, returnFinalTarget: true)!.FullName;
 
-    // .NET does not tell the type of a file. Only files have a length that can be set; what has one already need not be tried.
+    // .NET does not expose the type of a file. Only a regular file allows setting its length. A non-empty one is regular and must not be truncated.
     private static bool IsDevice(FileStream found)
     {
         if (!found.CanSeek)

@@ -35,21 +35,21 @@ internal sealed class ExportRun(ExportPlan plan, Func<string, IStore> open, Scan
     /// <summary>The last key of <see cref="Keyspace"/> that was written; null if there is none.</summary>
     public StoreKey? LastKey { get; private set; }
 
-    /// <summary>Whether records were read from a survivor: without a majority, from all that its log holds.</summary>
+    /// <summary>Whether records are read from a surviving datacenter: without a majority, and including uncommitted log entries.</summary>
     public bool IsFromSurvivor => _range.Consistency == ReadConsistency.Uncommitted;
 
     /// <summary>For each keyspace, the number of buckets that no reachable datacenter has. Only an export from a survivor continues without them.</summary>
     public IReadOnlyDictionary<string, int> LostBuckets => _lostBuckets;
 
-    /// <summary>Makes the next run read what a survivor holds.</summary>
+    /// <summary>Makes the next run read from a surviving datacenter.</summary>
     public void GoOnFromSurvivor() => _range = _range with { Consistency = ReadConsistency.Uncommitted };
 
-    /// <summary>The smallest bytes above a key.</summary>
+    /// <summary>Returns the smallest byte string that sorts after a key.</summary>
     public static byte[] After(StoreKey key) => [.. key.Bytes.Span, 0];
 
     /// <summary>Writes all records. After a failure the output has whole lines up to <see cref="LastKey"/>, and another call continues there.</summary>
-    /// <exception cref="StoreException">The store did not serve.</exception>
-    /// <exception cref="IOException">The output takes no more.</exception>
+    /// <exception cref="StoreException">A request to the store failed.</exception>
+    /// <exception cref="IOException">The output cannot be written.</exception>
     public async Task RunAsync(Stream output, CancellationToken cancellationToken)
     {
         using var lines = new MemoryStream();

@@ -33,7 +33,7 @@ internal sealed class ForeignExport(ImportFormat format, string? selected)
     public long WithFlags { get; private set; }
 
     /// <summary>Reads a record.</summary>
-    /// <exception cref="FormatException">It is no record; the message says why, as part of a sentence.</exception>
+    /// <exception cref="FormatException">The part is not a valid record. The message is a clause that gives the reason.</exception>
     /// <exception cref="ImportFileException">An earlier record has the same key.</exception>
     public TransferRecord Parse(ReadOnlyMemory<byte> part)
     {
@@ -51,7 +51,7 @@ internal sealed class ForeignExport(ImportFormat format, string? selected)
         }
     }
 
-    /// <summary>Reads a member that stands beside the records in etcd's answer.</summary>
+    /// <summary>Reads a top-level member of etcd's response other than the records.</summary>
     /// <exception cref="ImportFileException">The member is not one of etcd's, or has a wrong value.</exception>
     public void ReadMember(string name, JsonElement value)
     {

@@ -1,9 +1,9 @@
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>What an import reads.</summary>
+/// <summary>The file format of an import.</summary>
 internal enum ImportFormat
 {
-    /// <summary>Whichever of the others the beginning of the file shows.</summary>
+    /// <summary>The format is detected from the start of the file.</summary>
     Auto = 1,
 
     /// <summary>Lines as export writes them, values in base64.</summary>

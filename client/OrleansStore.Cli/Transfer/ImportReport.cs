@@ -4,7 +4,7 @@ using OrleansStore.Cli.Sessions;
 
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>Reports what an import wrote, what it left out, and how to continue after a failure.</summary>
+/// <summary>Reports the records that an import wrote and left out, and how to continue after a failure.</summary>
 internal sealed class ImportReport(CliSession session, ImportTally tally, ImportSource input, ImportTargets targets)
 {
     private const string Formats =

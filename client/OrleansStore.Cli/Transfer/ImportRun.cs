@@ -2,7 +2,7 @@ using System.Threading.Channels;
 
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>Writes the records of a file, several at a time; those of one key in the order of their lines.</summary>
+/// <summary>Writes the records of a file concurrently. Records with the same key are written in the order of their lines.</summary>
 /// <remarks>
 /// A key always goes to the same worker, and a worker writes one record after the other, so the last line of a key wins. At most
 /// <see cref="QueuedPerWorker"/> records and one more wait with each worker, whatever the length of the file. Reading ends at the first failure.
@@ -16,7 +16,7 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options) : 
     private readonly long[] _outcomes = new long[Enum.GetValues<ImportOutcome>().Length];
     private readonly Lock _lock = new();
 
-    // Cancelled by the first failure: the next line may be long in coming.
+    // The first failure cancels this, because reading the next line may block for a long time.
     private readonly CancellationTokenSource _reading = new();
     private ImportFailure? _failure;
     private long _firstUndone = long.MaxValue;
@@ -30,7 +30,7 @@ internal sealed class ImportRun(ImportTargets targets, ImportOptions options) : 
     private bool HasFailed => Volatile.Read(ref _failure) is not null;
 
     /// <summary>Imports all lines. A failure is part of the result.</summary>
-    /// <exception cref="IOException">The input cannot be read; what was read until then is written.</exception>
+    /// <exception cref="IOException">The input cannot be read. The records read before that are written.</exception>
     public async Task<ImportTally> RunAsync(ImportSource input, CancellationToken cancellationToken)
     {
         var workers = _queues.Select(queue => WorkAsync(queue.Reader, cancellationToken)).ToList();

@@ -23,22 +23,22 @@ internal sealed class ImportSource
         Foreign = new ForeignExport(Format, options.From);
     }
 
-    /// <summary>What is read; never <see cref="ImportFormat.Auto"/>.</summary>
+    /// <summary>The format of the file. Never <see cref="ImportFormat.Auto"/>.</summary>
     public ImportFormat Format { get; }
 
-    /// <summary>What the file was saved in; null for UTF-8.</summary>
+    /// <summary>The encoding of the file, or null for UTF-8.</summary>
     public string? Encoding { get; }
 
-    /// <summary>What parts of the file are counted in: lines, or the records of one text.</summary>
+    /// <summary>The word for a part of the file in messages: "line", or "record" if the file is one JSON document.</summary>
     public string Unit => IsLines ? "line" : "record";
 
     /// <summary>The reader for records of Consul and etcd.</summary>
     public ForeignExport Foreign { get; }
 
-    /// <summary>The key of the first record whose value looks like plain text and is no text when read as base64; null if there is none.</summary>
+    /// <summary>The key of the first record whose value looks like plain text but decodes from base64 to invalid UTF-8, or null if there is none.</summary>
     public StoreKey? Doubtful { get; private set; }
 
-    /// <summary>Whether the file is what an export of one empty keyspace writes. Valid after the end of the file.</summary>
+    /// <summary>Whether the file is the export of a single empty keyspace. Valid after the end of the file.</summary>
     public bool IsEmptyExport => Format == ImportFormat.Ndjson && _records == 0 && !_hasFrame;
 
     private bool IsLines => Format is ImportFormat.Ndjson or ImportFormat.NdjsonText;
@@ -102,7 +102,7 @@ internal sealed class ImportSource
     }
 
     /// <summary>Reads the record of a part.</summary>
-    /// <exception cref="FormatException">It is none; the message says why, as part of a sentence.</exception>
+    /// <exception cref="FormatException">The part is not a valid record. The message is a clause that gives the reason.</exception>
     /// <exception cref="ImportFileException">It conflicts with an earlier record.</exception>
     public TransferRecord Parse(ReadOnlyMemory<byte> part)
     {
@@ -171,7 +171,7 @@ internal sealed class ImportSource
         }
     }
 
-    /// <summary>What the beginning of a text shows; null where more is needed.</summary>
+    /// <summary>Detects the format from the start of a text. Returns null if more bytes are needed.</summary>
     private static ImportFormat? FormatOf(ReadOnlySpan<byte> beginning)
     {
         var text = beginning.TrimStart(" \t\r\n"u8);
@@ -185,7 +185,7 @@ internal sealed class ImportSource
             return text[0] == (byte)'[' ? ImportFormat.Consul : ImportFormat.Ndjson;
         }
 
-        // The first member: those of the objects are different.
+        // The name of the first member distinguishes an etcd export from a record.
         try
         {
             var reader = new Utf8JsonReader(text, isFinalBlock: false, default);
@@ -195,7 +195,7 @@ internal sealed class ImportSource
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or DecoderFallbackException)
         {
-            // Mistakes in the line are reported where it is parsed.
+            // Errors in the line are reported later, when it is parsed.
             return ImportFormat.Ndjson;
         }
     }

@@ -1,6 +1,6 @@
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>What an import did.</summary>
+/// <summary>The result of an import.</summary>
 /// <param name="Records">How many records were read from the file, including skipped ones.</param>
 /// <param name="Outcomes">The number of records for each <see cref="ImportOutcome"/>.</param>
 /// <param name="ValueBytes">How many bytes the values have that were written.</param>

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>Reads the elements of one array of a JSON text of any length, holding no more than the longest element that is allowed.</summary>
+/// <summary>Streams the elements of one array in a JSON text of any length. Memory use is bounded by the size limit of an element.</summary>
 internal sealed class JsonArrayReader
 {
     private readonly string? _member;
@@ -29,11 +29,11 @@ internal sealed class JsonArrayReader
 
     /// <summary>Reads the elements.</summary>
     /// <param name="stream">The text, in UTF-8; left open.</param>
-    /// <param name="member">The member of the root that is the array; null where the root is. One that is missing is an empty array.</param>
+    /// <param name="member">The root member that holds the array, or null if the root is the array. A missing member counts as an empty array.</param>
     /// <param name="maxElementBytes">The longest element.</param>
     /// <param name="onOtherMember">Receives every other member of the root; null to ignore them.</param>
     /// <param name="cancellationToken">Ends the reading.</param>
-    /// <exception cref="FormatException">While enumerating: it is no such text, it ends too early, or an element is longer.</exception>
+    /// <exception cref="FormatException">Thrown during enumeration if the text is malformed or truncated, or an element is too long.</exception>
     public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(
         Stream stream,
         string? member,
@@ -64,7 +64,7 @@ internal sealed class JsonArrayReader
             var reader = new Utf8JsonReader(_buffer.AsSpan(_start, _end - _start), _isComplete, _state);
             while (_place != Place.End)
             {
-                // What was read only in part is read again when there is more.
+                // Work on a copy of the reader, so that an incomplete element is read again when more bytes have arrived.
                 var next = reader;
                 if (!TryStep(ref next, out var range))
                 {
@@ -100,7 +100,7 @@ internal sealed class JsonArrayReader
         element = null;
         if (!reader.Read())
         {
-            // Behind the end of the text there is nothing more to come.
+            // The text is finished if the array and the stream have both ended.
             _place = _isComplete && _place == Place.Behind ? Place.End : _place;
             return false;
         }
@@ -182,7 +182,7 @@ internal sealed class JsonArrayReader
         rest.CopyTo(buffer);
         (_buffer, _start, _end) = (buffer, 0, rest.Length);
 
-        // A read of standard input, once begun, does not look at its token.
+        // A read of standard input ignores its cancellation token once it has started.
         var read = await stream.ReadAsync(_buffer.AsMemory(_end), cancellationToken).AsTask().WaitAsync(cancellationToken);
         _end += read;
         _isComplete = read == 0;

@@ -4,7 +4,7 @@ using OrleansStore.Client;
 namespace OrleansStore.Cli.Transfer;
 
 /// <summary>Creates the keyspaces of an export that the store lacks. It never changes a keyspace that exists.</summary>
-/// <param name="session">The store, and where messages go.</param>
+/// <param name="session">The store, and the destination of messages.</param>
 /// <param name="usesDefaultPlacement">Whether settings that name datacenters are left out.</param>
 internal sealed class KeyspaceRestorer(CliSession session, bool usesDefaultPlacement)
 {

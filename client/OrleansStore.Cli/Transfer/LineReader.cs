@@ -18,7 +18,7 @@ internal static class LineReader
         var isDiscarding = false;
         while (true)
         {
-            // A read of standard input, once begun, does not look at its token.
+            // A read of standard input ignores its cancellation token once it has started.
             var part = await reader.ReadAsync(cancellationToken).AsTask().WaitAsync(cancellationToken);
             var rest = part.Buffer;
             while (rest.PositionOf((byte)'\n') is { } end)

@@ -1,6 +1,6 @@
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>A stream whose beginning was read already, from the beginning. The stream underneath is left open.</summary>
+/// <summary>Replays bytes that were already read from a stream, and then continues with that stream, which is left open.</summary>
 internal sealed class PrefixedStream(ReadOnlyMemory<byte> beginning, Stream rest) : Stream
 {
     private ReadOnlyMemory<byte> _beginning = beginning;

@@ -2,11 +2,11 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>Removes all records whose keys begin alike, several at a time. There is no instant at which all are gone, and records that are written meanwhile may stay.</summary>
+/// <summary>Deletes all records with a key prefix, several at a time. The deletion is not atomic, and records that are written meanwhile may remain.</summary>
 /// <param name="store">The store.</param>
-/// <param name="prefix">What the keys begin with.</param>
-/// <param name="pageTimeout">How long it may take to find the next ones.</param>
-/// <param name="isMeant">Which of them are removed; null for all.</param>
+/// <param name="prefix">The key prefix.</param>
+/// <param name="pageTimeout">The timeout for one page of the scan.</param>
+/// <param name="isMeant">Selects the keys to delete, or null to delete all.</param>
 internal sealed class RecordRemoval(IStore store, ReadOnlyMemory<byte> prefix, TimeSpan pageTimeout, Func<StoreKey, bool>? isMeant = null)
 {
     private const int Workers = 32;
@@ -16,8 +16,8 @@ internal sealed class RecordRemoval(IStore store, ReadOnlyMemory<byte> prefix, T
     /// <summary>How many records were removed.</summary>
     public long Deleted => Interlocked.Read(ref _deleted);
 
-    /// <summary>Counts the records that there are.</summary>
-    /// <exception cref="StoreException">The store did not serve.</exception>
+    /// <summary>Counts the records with the prefix.</summary>
+    /// <exception cref="StoreException">A request to the store failed.</exception>
     public async Task<long> CountAsync(CancellationToken cancellationToken)
     {
         var count = 0L;
@@ -29,8 +29,10 @@ internal sealed class RecordRemoval(IStore store, ReadOnlyMemory<byte> prefix, T
         return count;
     }
 
-    /// <summary>Removes the records. Where it fails, <see cref="Deleted"/> are gone, and some that were under way may be.</summary>
-    /// <exception cref="StoreException">The store did not serve, or the fate of a deletion is not known: running again settles it.</exception>
+    /// <summary>
+    /// Deletes the records. After a failure, <see cref="Deleted"/> records are gone, and deletions that were in flight may have been applied too.
+    /// </summary>
+    /// <exception cref="StoreException">A request failed, or the outcome of a deletion is unknown. Running again completes the deletion.</exception>
     public Task RunAsync(CancellationToken cancellationToken) =>
         Parallel.ForEachAsync(ScanAsync(cancellationToken), new ParallelOptions { MaxDegreeOfParallelism = Workers, CancellationToken = cancellationToken }, DeleteAsync);
 

@@ -2,9 +2,11 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>Has the store remove all records whose keys begin alike. Where a datacenter does not know how yet, because an upgrade is under way, they are removed one by one from here.</summary>
+/// <summary>
+/// Deletes all records with a key prefix on the server. If a datacenter does not support that yet, as during an upgrade, this class deletes them one by one.
+/// </summary>
 /// <param name="store">The store.</param>
-/// <param name="prefix">What the keys begin with.</param>
+/// <param name="prefix">The key prefix.</param>
 /// <param name="timeout">How long a request may take.</param>
 internal sealed class ServerDeletion(IStore store, ReadOnlyMemory<byte> prefix, TimeSpan timeout) : IProgress<long>
 {
@@ -16,8 +18,8 @@ internal sealed class ServerDeletion(IStore store, ReadOnlyMemory<byte> prefix, 
 
     void IProgress<long>.Report(long value) => Interlocked.Exchange(ref _deleted, value);
 
-    /// <summary>Counts the records that there are.</summary>
-    /// <exception cref="StoreException">The store did not serve.</exception>
+    /// <summary>Counts the records with the prefix.</summary>
+    /// <exception cref="StoreException">A request to the store failed.</exception>
     public async Task<long> CountAsync(CancellationToken cancellationToken)
     {
         try
@@ -30,10 +32,12 @@ internal sealed class ServerDeletion(IStore store, ReadOnlyMemory<byte> prefix, 
         }
     }
 
-    /// <summary>Removes the records. Where it fails, <see cref="Deleted"/> are gone, and some that were under way may be.</summary>
-    /// <param name="expected">How many there must be; null for any number.</param>
-    /// <param name="cancellationToken">Ends it where it is.</param>
-    /// <exception cref="StoreException">The store did not serve: running again goes on.</exception>
+    /// <summary>
+    /// Deletes the records. After a failure, <see cref="Deleted"/> records are gone, and deletions that were in flight may have been applied too.
+    /// </summary>
+    /// <param name="expected">The number of records that must exist, or null for any number.</param>
+    /// <param name="cancellationToken">Stops the deletion. Records that are already deleted stay deleted.</param>
+    /// <exception cref="StoreException">A request to the store failed. Running again continues the deletion.</exception>
     public async Task<DeletePrefixOutcome> RunAsync(int? expected, CancellationToken cancellationToken)
     {
         try

@@ -2,18 +2,21 @@ using System.Text;
 
 namespace OrleansStore.Cli.Transfer;
 
-/// <summary>Text from wherever people saved it, as UTF-8 without a byte-order mark.</summary>
-/// <param name="Stream">The text; what it was read from is left open.</param>
-/// <param name="Beginning">Its first bytes, which <paramref name="Stream"/> still has.</param>
-/// <param name="Encoding">What it was saved in; null for UTF-8.</param>
+/// <summary>A text input in any Unicode encoding, converted to UTF-8 without a byte-order mark.</summary>
+/// <param name="Stream">The converted text. The source stream is left open.</param>
+/// <param name="Beginning">The first bytes of the text, which <paramref name="Stream"/> also returns.</param>
+/// <param name="Encoding">The original encoding, or null for UTF-8.</param>
 internal sealed record TextInput(Stream Stream, ReadOnlyMemory<byte> Beginning, string? Encoding)
 {
     private const int MostPeeked = 4096;
     private const int MarkBytes = 4;
 
-    /// <summary>Opens a text. UTF-16 and UTF-32 are told by their mark, and UTF-16 without one by the zeros of its first character, which JSON has in ASCII.</summary>
+    /// <summary>
+    /// Opens a text. UTF-16 and UTF-32 are detected by their byte-order mark. UTF-16 without a mark is detected by the zero bytes of its first characters,
+    /// which are ASCII in JSON.
+    /// </summary>
     /// <param name="stream">The bytes.</param>
-    /// <param name="isEnough">Whether the beginning shows what the caller has to know of it; asked again as more arrives.</param>
+    /// <param name="isEnough">Whether the bytes so far are enough for the caller. Called again as more bytes arrive.</param>
     /// <param name="cancellationToken">Ends the reading.</param>
     public static async Task<TextInput> OpenAsync(Stream stream, Func<ReadOnlyMemory<byte>, bool> isEnough, CancellationToken cancellationToken)
     {
@@ -45,7 +48,7 @@ internal sealed record TextInput(Stream Stream, ReadOnlyMemory<byte> Beginning, 
         var length = 0;
         while (length < buffer.Length && !isEnough(buffer.AsMemory(0, length)))
         {
-            // A read of standard input, once begun, does not look at its token.
+            // A read of standard input ignores its cancellation token once it has started.
             var read = await stream.ReadAsync(buffer.AsMemory(length), cancellationToken).AsTask().WaitAsync(cancellationToken);
             if (read == 0)
             {

@@ -17,7 +17,7 @@ namespace OrleansStore.Cli.Transfer;
 /// <param name="ContentType">The content type; null for none.</param>
 internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, string? ContentType)
 {
-    /// <summary>The longest line that is taken: the longest value in base64, the longest key with every byte escaped, and some room.</summary>
+    /// <summary>The size limit of a line: the longest value in base64, the longest key with every byte escaped, and a margin for the other members.</summary>
     public const int MaxLineBytes = (4 * ((StoreLimits.MaxValueBytes / 3) + 1)) + (3 * StoreLimits.MaxKeyBytes) + 4096;
 
     public static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };
@@ -77,11 +77,11 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
         json.WriteEndObject();
     }
 
-    /// <summary>Reads a line. Nothing of it is kept.</summary>
+    /// <summary>Parses a line. The result keeps no reference to the line's memory.</summary>
     /// <param name="line">The line.</param>
     /// <param name="valuesAreText">Whether the member <c>value</c> is plain text instead of base64.</param>
     /// <param name="isDoubtful">Whether the value could be plain text that happens to be valid base64, in a line that this tool did not write.</param>
-    /// <exception cref="FormatException">It is no record; the message says why, as part of a sentence.</exception>
+    /// <exception cref="FormatException">The line is not a valid record. The message is a clause that gives the reason.</exception>
     public static TransferRecord Parse(ReadOnlyMemory<byte> line, bool valuesAreText, out bool isDoubtful)
     {
         TextInput.RequireUtf8(line.Span);
@@ -92,7 +92,7 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            // The latter is thrown at a text with half a surrogate pair, which the parser lets pass.
+            // InvalidOperationException is thrown when a string with an unpaired surrogate is read, which the parser accepts.
             throw new FormatException($"it is not JSON, or not all of it ({e.Message})", e);
         }
         catch (UsageException e)
@@ -110,7 +110,7 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
 
         foreach (var member in json.EnumerateObject())
         {
-            // Refuse what is not understood: ignoring it would lose data.
+            // Reject unknown members, because ignoring them would lose data.
             if (member.Name is not ("keyspace" or "key" or "keyBase64" or "revision" or "contentType" or "expires" or "lease" or "flags" or "value" or "text"))
             {
                 throw new FormatException($"'{member.Name}' is no member of a record");
@@ -164,7 +164,7 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
         }
     }
 
-    // Bytes that are no text mostly need padding, or one of the other characters.
+    // The base64 of binary data usually contains padding, + or /.
     private static bool LooksLikeText(string value) => value.Length > 0 && value.All(char.IsAsciiLetterOrDigit);
 
     // Tools such as jq write null for a member that a record does not have.

@@ -5,7 +5,7 @@ using OrleansStore.Verification.Nemesis.Faults;
 
 namespace OrleansStore.Cli.Verify;
 
-/// <summary>The option that lists faults: words with commas between, <c>all</c>, or <c>none</c>.</summary>
+/// <summary>The option <c>--faults</c>: a comma-separated list of fault kinds, <c>all</c>, or <c>none</c>.</summary>
 internal static class FaultList
 {
     private const string All = "all";
@@ -13,7 +13,7 @@ internal static class FaultList
 
     private static readonly (string Word, FaultKind Kind)[] Words = [.. Enum.GetValues<FaultKind>().Select(kind => (ChoiceOf<FaultKind>.WordOf(kind), kind))];
 
-    /// <summary>Creates the option. Where it is not given, it means all.</summary>
+    /// <summary>Creates the option. Omitting it selects all faults.</summary>
     public static Option<FaultKind[]?> CreateOption()
     {
         var option = new Option<FaultKind[]?>("--faults")
@@ -38,7 +38,7 @@ internal static class FaultList
         return option;
     }
 
-    /// <summary>The kinds that a list names, each once.</summary>
+    /// <summary>Parses a list of fault kinds and removes duplicates.</summary>
     public static bool TryParse(string text, out FaultKind[] kinds)
     {
         kinds = text == All ? [.. Words.Select(word => word.Kind)] : [];
@@ -52,10 +52,10 @@ internal static class FaultList
         return !kinds.Contains(default);
     }
 
-    /// <summary>Whether these are all kinds there are.</summary>
+    /// <summary>Whether the collection contains every fault kind.</summary>
     public static bool IsAll(IReadOnlyCollection<FaultKind> kinds) => kinds.Count == Words.Length;
 
-    /// <summary>The list that names these kinds.</summary>
+    /// <summary>Formats the kinds as a value of the option.</summary>
     public static string Show(IReadOnlyCollection<FaultKind> kinds) => kinds.Count == 0 ? None : IsAll(kinds) ? All : string.Join(',', kinds.Select(WordOf));
 
     /// <summary>The word for a kind.</summary>

@@ -1,11 +1,11 @@
 namespace OrleansStore.Cli.Verify;
 
-/// <summary>How much clients do where no rate is given.</summary>
+/// <summary>The load that the clients generate if no rate is given.</summary>
 internal enum LoadKind
 {
-    /// <summary>Half of what they can, which is measured first.</summary>
+    /// <summary>Half of the maximum throughput, which is measured first.</summary>
     Half = 1,
 
-    /// <summary>As much as they can.</summary>
+    /// <summary>The maximum throughput.</summary>
     Full = 2,
 }

@@ -10,7 +10,9 @@ internal static class SiloLocation
 
     private static string Command => OperatingSystem.IsWindows() ? "ostore-server.exe" : "ostore-server";
 
-    /// <summary>Returns the given program. Without one, looks beside this tool, among the tools installed with it, in the source tree and on the PATH.</summary>
+    /// <summary>
+    /// Returns the given program. Without one, looks beside this tool, among the tools installed with it, in the source tree and on the PATH.
+    /// </summary>
     /// <param name="given">The value of <c>--silo</c>, or null.</param>
     /// <param name="toolFolder">The folder of this tool's assemblies.</param>
     /// <param name="searchPath">The value of PATH, or null.</param>

@@ -6,7 +6,7 @@ using OrleansStore.Verification.Nemesis.Faults;
 
 namespace OrleansStore.Cli.Verify;
 
-/// <summary>The result of a verification for programs.</summary>
+/// <summary>Writes the result of a verification as JSON.</summary>
 internal static class VerifyJson
 {
     public static void Write(Utf8JsonWriter json, NemesisReport report, VerifyPlan plan)

@@ -3,12 +3,12 @@ using OrleansStore.Verification.Nemesis.Links;
 
 namespace OrleansStore.Cli.Verify;
 
-/// <summary>What a verification does.</summary>
-/// <param name="Run">What clients do, and what is done to the cluster.</param>
-/// <param name="Endpoints">The running cluster to attach to; null for one of this tool's own.</param>
-/// <param name="Silo">The program of its own cluster; null where it attaches.</param>
+/// <summary>The settings of a verification.</summary>
+/// <param name="Run">The workload and the faults.</param>
+/// <param name="Endpoints">The running cluster to attach to, or null if this tool starts its own.</param>
+/// <param name="Silo">The server program for its own cluster, or null if it attaches to a running one.</param>
 /// <param name="Buckets">How many buckets its own cluster has.</param>
-/// <param name="Links">What the links of its own cluster are like.</param>
-/// <param name="ReportFile">Where the page goes; null for none.</param>
-/// <param name="Command">The command that does the same again.</param>
+/// <param name="Links">The network conditions between the datacenters of its own cluster.</param>
+/// <param name="ReportFile">The path of the HTML report, or null for none.</param>
+/// <param name="Command">The command line that repeats the run.</param>
 internal sealed record VerifyPlan(NemesisOptions Run, IReadOnlyList<Uri>? Endpoints, string? Silo, int Buckets, LinkConditions Links, string? ReportFile, string Command);

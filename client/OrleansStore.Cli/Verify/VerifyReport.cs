@@ -5,7 +5,7 @@ using OrleansStore.Verification.Nemesis.Statistics;
 
 namespace OrleansStore.Cli.Verify;
 
-/// <summary>Tells what a verification found.</summary>
+/// <summary>Prints the result of a verification.</summary>
 internal static class VerifyReport
 {
     public static void Write(CliSession session, NemesisReport report, VerifyPlan plan)

@@ -4,16 +4,16 @@ using System.Net.Sockets;
 
 namespace OrleansStore.Cli.Bench.Wire;
 
-/// <summary>One connection, and the callers that share it: their requests go out one behind the other, and the answers come back in the same order.</summary>
+/// <summary>One connection and the callers that share it. Their requests are pipelined, and the responses arrive in the same order.</summary>
 /// <remarks>
-/// One loop does everything for all its callers: it reads what has come, tells each caller its answer, asks it for the next request, and sends all of those together. So a request costs
-/// no task, no lock and no allocation, and with one caller two system calls. Only <see cref="Watch"/> is called from elsewhere.
+/// One loop serves all callers: it reads the available bytes, passes each response to its caller, collects the next requests, and sends them together. A
+/// request therefore costs no task, lock or allocation, and two system calls if there is one caller. Only <see cref="Watch"/> is called from outside the loop.
 /// </remarks>
 internal sealed class WireConnection
 {
     private const int InitialInputBytes = 16 * 1024;
 
-    // A store that refuses is not made busier by being asked again at once.
+    // An immediate retry would add load to a store that is already refusing requests.
     private static readonly TimeSpan PauseAfterError = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan PauseAfterBreak = TimeSpan.FromMilliseconds(100);
 
@@ -40,7 +40,7 @@ internal sealed class WireConnection
         _idle = new Queue<ICallerScript>(callers);
     }
 
-    /// <summary>Runs the callers until each has done its work; connects again as often as that takes.</summary>
+    /// <summary>Runs the callers until each has finished, and reconnects whenever necessary.</summary>
     public async Task RunAsync()
     {
         while (true)
@@ -56,7 +56,7 @@ internal sealed class WireConnection
         }
     }
 
-    /// <summary>Gives the connection up where it has made no progress for too long.</summary>
+    /// <summary>Closes the connection if it has made no progress for longer than the limit.</summary>
     public void Watch(TimeSpan limit)
     {
         if (_socket is { } socket && _time.GetElapsedTime(Volatile.Read(ref _progressAt)) > limit)
@@ -66,8 +66,8 @@ internal sealed class WireConnection
         }
     }
 
-    /// <summary>Serves over one connection, until it ends or all callers have done their work.</summary>
-    /// <returns>How it ended; null where nothing is amiss.</returns>
+    /// <summary>Uses one connection until it ends or all callers have finished.</summary>
+    /// <returns>The error code, or null if the connection ended normally.</returns>
     private async Task<string?> ServeAsync()
     {
         _wasAbandoned = false;
@@ -90,7 +90,7 @@ internal sealed class WireConnection
         {
             if (!isConnected)
             {
-                // Requests that were waiting to be sent could not be.
+                // The connection attempt failed. Begin the next request of each caller, so that the failure is counted.
                 BeginAll();
             }
 
@@ -98,7 +98,7 @@ internal sealed class WireConnection
         }
         finally
         {
-            // The buffers are used again, so nobody may still be sending from them.
+            // The buffers are reused, so the pending write must end first.
             _socket = null;
             socket.Dispose();
             await _writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -125,7 +125,7 @@ internal sealed class WireConnection
         BeginAll();
         while (_waiting.Count > 0)
         {
-            // What is still being sent is not waited for: the server may want to get rid of answers first.
+            // Do not wait for a write in progress: the server may not read more until its responses have been read.
             if (_writing.IsCompleted && _output.WrittenCount > 0)
             {
                 await _writing;
@@ -166,7 +166,7 @@ internal sealed class WireConnection
         return sent.IsCompletedSuccessfully ? Task.CompletedTask : sent.AsTask();
     }
 
-    /// <summary>Tells callers the answers that have come completely.</summary>
+    /// <summary>Passes the complete responses to their callers.</summary>
     /// <returns>Whether the server closes the connection.</returns>
     private bool TakeAnswers()
     {
@@ -193,7 +193,7 @@ internal sealed class WireConnection
         return isLast;
     }
 
-    /// <summary>Asks each idle caller for a request; one that has none is done.</summary>
+    /// <summary>Collects the next request of each idle caller. A caller without one has finished.</summary>
     private void BeginAll()
     {
         var now = _time.GetTimestamp();

@@ -1,11 +1,11 @@
 namespace OrleansStore.Cli.Bench.Wire;
 
-/// <summary>Sends requests over connections of its own, as bytes of HTTP/1.1; callers are dealt out over connections, and connections over endpoints.</summary>
+/// <summary>Sends raw HTTP/1.1 requests over its own connections. Callers are assigned round-robin to connections, and connections to endpoints.</summary>
 internal sealed class WireDriver : IBenchDriver
 {
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(100);
 
-    // The store answers within its deadline, if only to say that it cannot; what comes later than this does not come.
+    // The store responds within the request's deadline, if only with an error. A response that is later by more than this counts as lost.
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
     private readonly BenchPlan _plan;

@@ -6,7 +6,7 @@ using OrleansStore.Cli.Keys;
 
 namespace OrleansStore.Cli.Bench.Wire;
 
-/// <summary>Writes requests as bytes of HTTP/1.1. What is the same in all of them is rendered once. Not safe for concurrent use.</summary>
+/// <summary>Writes raw HTTP/1.1 requests. The parts that all requests share are rendered once. Not safe for concurrent use.</summary>
 internal sealed class WireRequests
 {
     private const int MaxConditionBytes = 64;
@@ -18,10 +18,10 @@ internal sealed class WireRequests
     private readonly byte[] _value;
     private ulong _writes;
 
-    /// <summary>Renders what requests to one endpoint have in common.</summary>
+    /// <summary>Renders the parts that all requests to one endpoint share.</summary>
     /// <param name="plan">Keys, values and deadline.</param>
-    /// <param name="endpoint">Where they go.</param>
-    /// <param name="random">Where the bytes of the values come from.</param>
+    /// <param name="endpoint">The destination of the requests.</param>
+    /// <param name="random">The source of the value bytes.</param>
     public WireRequests(BenchPlan plan, Uri endpoint, IRandomSource random)
     {
         var path = $"/v1/{(plan.Keyspace is { } keyspace ? $"keyspaces/{keyspace}/" : "")}kv/{KeyText.Encode(plan.KeyPrefix.Span)}";
@@ -73,7 +73,7 @@ internal sealed class WireRequests
         output.Advance(length);
     }
 
-    // All values differ, so that nothing can skip a write of an equal one.
+    // A counter makes successive values differ, so that no layer can skip a write as unchanged.
     private void WriteValue(ArrayBufferWriter<byte> output)
     {
         if (_value.Length >= sizeof(ulong))

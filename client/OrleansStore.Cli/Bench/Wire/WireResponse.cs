@@ -3,21 +3,21 @@ using System.Text;
 
 namespace OrleansStore.Cli.Bench.Wire;
 
-/// <summary>One response of HTTP/1.1, as far as a benchmark has to know it.</summary>
-/// <param name="Length">How many bytes it has, head and body.</param>
-/// <param name="Reply">What it says of the request.</param>
-/// <param name="IsLast">Whether the server closes the connection behind it.</param>
+/// <summary>The parts of an HTTP/1.1 response that a benchmark needs.</summary>
+/// <param name="Length">The length of the head and the body in bytes.</param>
+/// <param name="Reply">The result of the request.</param>
+/// <param name="IsLast">Whether the server closes the connection after this response.</param>
 internal readonly record struct WireResponse(int Length, BenchReply Reply, bool IsLast)
 {
     private const int StatusAt = 9;
     private const int StatusDigits = 3;
     private const int MaxHeadBytes = 64 * 1024;
 
-    /// <summary>Reads a response from the beginning of what was received.</summary>
+    /// <summary>Reads a response from the start of the received bytes.</summary>
     /// <param name="input">The bytes.</param>
     /// <param name="response">The response.</param>
-    /// <returns>False where it is not complete.</returns>
-    /// <exception cref="FormatException">This is no response that a store gives.</exception>
+    /// <returns>False if the response is not complete yet.</returns>
+    /// <exception cref="FormatException">The bytes are not a response that a store would send.</exception>
     public static bool TryRead(ReadOnlySpan<byte> input, out WireResponse response)
     {
         response = default;
@@ -81,7 +81,7 @@ internal readonly record struct WireResponse(int Length, BenchReply Reply, bool 
     private static ulong ReadRevision(ReadOnlySpan<byte> tag) =>
         tag.Length > 2 && Utf8Parser.TryParse(tag[1..^1], out ulong revision, out var used) && used == tag.Length - 2 ? revision : 0;
 
-    // The code of problem details; servers write it without spaces.
+    // Extracts the code from a problem details body. The server writes that JSON without spaces.
     private static string CodeOf(int status, ReadOnlySpan<byte> body)
     {
         var name = "\"code\":\""u8;
