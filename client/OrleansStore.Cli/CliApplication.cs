@@ -72,7 +72,13 @@ internal static class CliApplication
             return await RefuseAsync(parsed, host);
         }
 
-        var configuration = new InvocationConfiguration { Output = output, Error = host.Error, EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null };
+        var configuration = new InvocationConfiguration
+        {
+            Output = output,
+            Error = host.Error,
+            EnableDefaultExceptionHandler = false,
+            ProcessTerminationTimeout = null
+        };
         return await parsed.InvokeAsync(configuration, cancellationToken);
     }
 
@@ -174,7 +180,9 @@ internal static class CliApplication
         Spelling.FindClosest(typed, words) is { } word && word != typed ? $" Did you mean {word}?" : "";
 
     private static string SuggestOption(ParseResult parsed, string message) =>
-        parsed.Tokens.Select(token => token.Value).FirstOrDefault(token => token.StartsWith("--", StringComparison.Ordinal) && message.Contains($"'{token}'", StringComparison.Ordinal)) is { } option
+        parsed.Tokens.Select(token => token.Value)
+            .FirstOrDefault(token => token.StartsWith("--", StringComparison.Ordinal) && message.Contains($"'{token}'", StringComparison.Ordinal))
+            is { } option
             ? Suggest(option, parsed.CommandResult.Command.Options.Concat(parsed.RootCommandResult.Command.Options).Select(known => known.Name))
             : "";
 }

@@ -35,7 +35,11 @@ internal static class BenchReport
         var table = new TextTable(["latency in ms", "#count", "#mean", .. Percentiles.Select(percentile => "#" + percentile.Title), "#max"]);
         foreach (var (name, histogram) in Rows(result).Where(row => row.Histogram.Count > 0))
         {
-            table.Add([name, $"{histogram.Count:N0}", Milliseconds(histogram.Mean), .. Percentiles.Select(p => Milliseconds(histogram.Percentile(p.Share))), Milliseconds(histogram.Max)]);
+            table.Add(
+            [
+                name, $"{histogram.Count:N0}", Milliseconds(histogram.Mean),
+                .. Percentiles.Select(p => Milliseconds(histogram.Percentile(p.Share))), Milliseconds(histogram.Max)
+            ]);
         }
 
         table.WriteTo(output);

@@ -11,7 +11,8 @@ namespace OrleansStore.Cli.Bench;
 internal sealed record BenchResult(BenchPlan Plan, BenchTally Tally, TimeSpan Counted, TimeSpan ProcessorTime, bool WasStopped)
 {
     private static readonly string[] Unavailable =
-        [BenchReply.NotConnected, BenchReply.NoAnswer, .. new[] { ErrorCode.Unavailable, ErrorCode.Throttled, ErrorCode.DiskFull, ErrorCode.MemoryFull }.Select(Failures.NameOf)];
+        [BenchReply.NotConnected, BenchReply.NoAnswer,
+            .. new[] { ErrorCode.Unavailable, ErrorCode.Throttled, ErrorCode.DiskFull, ErrorCode.MemoryFull }.Select(Failures.NameOf)];
 
     /// <summary>All operations that were served.</summary>
     public LatencyHistogram Latency { get; } = Sum(Tally);

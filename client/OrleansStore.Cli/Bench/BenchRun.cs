@@ -29,7 +29,10 @@ internal sealed class BenchRun(BenchPlan plan, IBenchDriver driver, TimeProvider
         var callers = Enumerable.Range(0, plan.Callers).Select(_ => new MeasuredScript(plan, window, random.Fork())).ToList();
         var total = (plan.WarmUp + plan.Duration).TotalSeconds;
         await progress.ShowAsync(
-            $"{plan.Mix.ToString().ToLowerInvariant()}, {plan.Callers} callers", total, () => Math.Min(window.Elapsed.TotalSeconds, total), driver.RunAsync(callers));
+            $"{plan.Mix.ToString().ToLowerInvariant()}, {plan.Callers} callers",
+            total,
+            () => Math.Min(window.Elapsed.TotalSeconds, total),
+            driver.RunAsync(callers));
         var counted = window.Counted;
         var tally = new BenchTally();
         callers.ForEach(caller => tally.Add(caller.Tally));

@@ -47,7 +47,8 @@ internal sealed class BenchCommand : CliCommand
             }
 
             throw new StoreException(
-                error == "outcome-unknown" ? ErrorCode.OutcomeUnknown : ErrorCode.Unavailable, $"The keys could not be written before the measurement: {error}, again and again.");
+                error == "outcome-unknown" ? ErrorCode.OutcomeUnknown : ErrorCode.Unavailable,
+                $"The keys could not be written before the measurement: {error}, again and again.");
         }
 
         var result = await run.MeasureAsync(cancellationToken);

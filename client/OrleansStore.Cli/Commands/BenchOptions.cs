@@ -14,39 +14,57 @@ internal sealed class BenchOptions
 
     private const int MaxCallers = 65_536;
 
-    private readonly Argument<BenchMix> _mix = ChoiceOf<BenchMix>.Argument("mix", "What callers do: put, get (linearizable), mixed (both), cas (a get and a put on condition that nobody was faster).");
+    private readonly Argument<BenchMix> _mix = ChoiceOf<BenchMix>.Argument(
+        "mix", "What callers do: put, get (linearizable), mixed (both), cas (a get and a put on condition that nobody was faster).");
     private readonly DefaultedOption<double> _ratio = new("--ratio", "The share of gets in mixed, from 0 to 1.", 0.5, "0.5") { HelpName = "SHARE" };
     private readonly DefaultedOption<KeyDistribution> _distribution = ChoiceOf<KeyDistribution>.Option(
         "--distribution", "Which keys are used: all alike, or few of them much (the n-th in proportion to n^-0.99).", KeyDistribution.Uniform);
     private readonly DefaultedOption<int> _keys = CountOption.Create("--keys", "How many keys there are.", 100_000, 1, BenchKeys.MaxCount);
-    private readonly Option<string?> _prefix = new("--prefix") { Description = "What every key begins with, percent-encoded. Default bench/, and a part of its own for each run that removes its keys.", HelpName = "PREFIX" };
+    private readonly Option<string?> _prefix = new("--prefix")
+    {
+        Description = "What every key begins with, percent-encoded. Default bench/, and a part of its own for each run that removes its keys.",
+        HelpName = "PREFIX"
+    };
     private readonly Option<bool?> _preload = new("--preload")
     {
         Description = "Write every key once before. Default: true for get, mixed and cas, false for put.",
         HelpName = "true|false",
         Arity = ArgumentArity.ZeroOrOne,
     };
-    private readonly DefaultedOption<int> _callers = CountOption.Create("--callers", "How many callers there are, each with one request at a time.", 64, 1, MaxCallers);
+    private readonly DefaultedOption<int> _callers = CountOption.Create(
+        "--callers", "How many callers there are, each with one request at a time.", 64, 1, MaxCallers);
     private readonly Option<int?> _connections = CountOption.CreateOptional(
-        "--connections", "How many connections they share. Default: as many as callers. Alone, it says how many callers there are; with fewer than callers, requests are pipelined.", 1, MaxCallers);
-    private readonly DefaultedOption<TimeSpan> _duration = DurationOption.Create("--duration", "How long is measured.", TimeSpan.FromSeconds(10), TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(24));
-    private readonly DefaultedOption<TimeSpan> _warmUp = DurationOption.Create("--warm-up", "How long before that callers run and are not counted.", TimeSpan.FromSeconds(2), TimeSpan.Zero, TimeSpan.FromHours(1));
+        "--connections",
+        "How many connections they share. Default: as many as callers. Alone, it says how many callers there are; with fewer than callers, requests are pipelined.",
+        1, MaxCallers);
+    private readonly DefaultedOption<TimeSpan> _duration = DurationOption.Create(
+        "--duration", "How long is measured.", TimeSpan.FromSeconds(10), TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(24));
+    private readonly DefaultedOption<TimeSpan> _warmUp = DurationOption.Create(
+        "--warm-up", "How long before that callers run and are not counted.", TimeSpan.FromSeconds(2), TimeSpan.Zero, TimeSpan.FromHours(1));
     private readonly DefaultedOption<int> _valueBytes = CountOption.Create("--value-size", "The length of values in bytes.", 256, 0, StoreLimits.MaxValueBytes);
     private readonly DefaultedOption<EndpointSpread> _spread = ChoiceOf<EndpointSpread>.Option(
         "--spread", "Which endpoints are called: all of them, connections dealt out in turn, or only the first.", EndpointSpread.RoundRobin);
     private readonly DefaultedOption<BenchDriverKind> _driver = ChoiceOf<BenchDriverKind>.Option(
         "--driver", "wire: plain HTTP, nothing sent twice; client: the .NET client library with its retries.", BenchDriverKind.Wire);
-    private readonly Option<ulong?> _seed = new("--seed") { Description = "What the choices of keys and operations follow from. Default: random.", HelpName = "NUMBER" };
+    private readonly Option<ulong?> _seed = new("--seed")
+    {
+        Description = "What the choices of keys and operations follow from. Default: random.",
+        HelpName = "NUMBER"
+    };
     private readonly Option<bool> _allowErrors = new("--allow-errors") { Description = "End with 0 even where requests failed." };
 
-    private readonly Option<bool> _keep = new("--keep") { Description = "Leave the keys there. Without it they are removed at the end, but for those of a --prefix of your own, and with --preload false." };
+    private readonly Option<bool> _keep = new("--keep")
+    {
+        Description = "Leave the keys there. Without it they are removed at the end, but for those of a --prefix of your own, and with --preload false."
+    };
 
     public BenchOptions(Command command)
     {
         command.Arguments.Add(_mix);
         Option[] all =
         [
-            _callers, _connections, _duration, _warmUp, _keys, _distribution, _ratio, _valueBytes, _spread, _driver, _preload, _prefix, _seed, _allowErrors, _keep,
+            _callers, _connections, _duration, _warmUp, _keys, _distribution, _ratio, _valueBytes, _spread, _driver,
+            _preload, _prefix, _seed, _allowErrors, _keep,
         ];
         foreach (var option in all)
         {
@@ -61,7 +79,8 @@ internal sealed class BenchOptions
 
     /// <summary>Whether the keys are removed at the end. They are kept if another run may need them.</summary>
     public bool RemovesKeys(ParseResult arguments) =>
-        !arguments.GetValue(_keep) && arguments.GetValue(_prefix) is null && (arguments.GetResult(_preload) is not { Implicit: false } || arguments.GetValue(_preload) is not false);
+        !arguments.GetValue(_keep) && arguments.GetValue(_prefix) is null
+            && (arguments.GetResult(_preload) is not { Implicit: false } || arguments.GetValue(_preload) is not false);
 
     /// <summary>Returns the percent-encoded key prefix. A run that removes its keys gets a unique prefix, so that concurrent runs keep theirs.</summary>
     /// <param name="arguments">The arguments.</param>

@@ -6,7 +6,11 @@ namespace OrleansStore.Cli.Commands;
 /// <summary>The options that make a write conditional on the current record.</summary>
 internal sealed class ConditionOptions
 {
-    private readonly Option<ulong?> _revision = new("--if-revision") { Description = "Only if the record was last changed at this revision.", HelpName = "REVISION" };
+    private readonly Option<ulong?> _revision = new("--if-revision")
+    {
+        Description = "Only if the record was last changed at this revision.",
+        HelpName = "REVISION"
+    };
     private readonly Option<bool> _exists = new("--if-exists") { Description = "Only if there is a record." };
     private readonly Option<bool>? _absent;
 

@@ -25,12 +25,30 @@ internal sealed class DatacenterCommand : CliCommand
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    private readonly Option<string?> _address = new("--address") { Description = "add: where the others reach its peer port. Without it their --peers must say so.", HelpName = "HOST:PORT" };
-    private readonly Option<int?> _weight = new("--weight") { Description = "add, set: its part of the buckets, in proportion to the others' weights. Default: 1.", HelpName = "N" };
-    private readonly Option<string?> _region = new("--region") { Description = "add, set: its region, or none. Copies of a bucket go to different regions first.", HelpName = "NAME" };
-    private readonly Option<string?> _insteadOf = new("--instead-of") { Description = "add: whose place it takes. That one may be lost; it is drained in the same step, so that buckets are copied once.", HelpName = "NAME" };
+    private readonly Option<string?> _address = new("--address")
+    {
+        Description = "add: where the others reach its peer port. Without it their --peers must say so.",
+        HelpName = "HOST:PORT"
+    };
+    private readonly Option<int?> _weight = new("--weight")
+    {
+        Description = "add, set: its part of the buckets, in proportion to the others' weights. Default: 1.",
+        HelpName = "N"
+    };
+    private readonly Option<string?> _region = new("--region")
+    {
+        Description = "add, set: its region, or none. Copies of a bucket go to different regions first.",
+        HelpName = "NAME"
+    };
+    private readonly Option<string?> _insteadOf = new("--instead-of")
+    {
+        Description = "add: whose place it takes. That one may be lost; it is drained in the same step, so that buckets are copied once.",
+        HelpName = "NAME"
+    };
     private readonly DefaultedOption<TimeSpan> _wait = DurationOption.Create(
-        "--wait", "remove: drains the datacenter if it is not drained, and waits for so long until its buckets have moved.", TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromDays(7));
+        "--wait",
+        "remove: drains the datacenter if it is not drained, and waits for so long until its buckets have moved.",
+        TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromDays(7));
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "add, set, drain, resume, remove: only reports what would move." };
 
     public DatacenterCommand(CommandRunner runner)
@@ -66,7 +84,8 @@ internal sealed class DatacenterCommand : CliCommand
             return await ChangeAsync(session, arguments, action, name, cancellationToken);
         }
 
-        var answers = await StopClient.AskAllAsync(name is null ? [session.Endpoints[0]] : session.Endpoints, session.Timeout, session.Host.Time, session.Proxy, cancellationToken);
+        var answers = await StopClient.AskAllAsync(
+            name is null ? [session.Endpoints[0]] : session.Endpoints, session.Timeout, session.Host.Time, session.Proxy, cancellationToken);
         var answer = answers.Select(each => each.Answer).FirstOrDefault(each => each is not null && (name is null || each.Datacenter == name))
             ?? throw new StoreException(ErrorCode.Unavailable, $"{name ?? "The datacenter"} does not answer: {Describe(answers)}.");
         var isSafe = answer.Obstacles.Count == 0;
@@ -125,7 +144,14 @@ internal sealed class DatacenterCommand : CliCommand
             throw new UsageException($"Which datacenter? ostore datacenter {ChoiceOf<DatacenterAction>.WordOf(action)} NAME");
         }
 
-        var options = new TopologyChangeOptions { Address = address, Weight = weight, InsteadOf = insteadOf, Region = region == "none" ? string.Empty : region, IsDryRun = isDryRun };
+        var options = new TopologyChangeOptions
+        {
+            Address = address,
+            Weight = weight,
+            InsteadOf = insteadOf,
+            Region = region == "none" ? string.Empty : region,
+            IsDryRun = isDryRun
+        };
         var answer = action switch
         {
             DatacenterAction.Add => await session.Connection.AddDatacenterAsync(name, options, cancellationToken),
@@ -139,7 +165,8 @@ internal sealed class DatacenterCommand : CliCommand
     }
 
     private static string Describe(IReadOnlyList<(Uri Endpoint, StopAnswer? Answer, string? Problem)> answers) =>
-        string.Join("; ", answers.Select(each => $"{each.Endpoint.GetLeftPart(UriPartial.Authority)} {(each.Answer is { } other ? $"is {other.Datacenter}" : each.Problem)}"));
+        string.Join("; ", answers.Select(each =>
+            $"{each.Endpoint.GetLeftPart(UriPartial.Authority)} {(each.Answer is { } other ? $"is {other.Datacenter}" : each.Problem)}"));
 
     private static void Write(TextWriter output, StopAnswer answer, bool isSafe)
     {

@@ -46,7 +46,9 @@ internal sealed class DelCommand : CliCommand
         var outcome = await report.RunAsync(options => session.Store.DeleteAsync(key, condition, options, cancellationToken), cancellationToken);
         var present = await report.FindPresentAsync(outcome, cancellationToken);
         return outcome.Match(
-            applied => applied.HasChanged ? report.Applied(applied, $"deleted {KeyText.Show(key)}", json => json.WriteString("operation"u8, "deleted"u8)) : report.NotFound(applied),
+            applied => applied.HasChanged
+                ? report.Applied(applied, $"deleted {KeyText.Show(key)}", json => json.WriteString("operation"u8, "deleted"u8))
+                : report.NotFound(applied),
             failed => report.PreconditionFailed(failed, $"The condition on {KeyText.Show(key)} does not hold.", present),
             report.Unknown);
     }

@@ -19,7 +19,10 @@ internal sealed class ExportCommand : CliCommand
     };
 
     private readonly RangeOptions _range;
-    private readonly Option<bool> _isBase64 = new("--key-base64") { Description = "Prefix, start and end are given in base64, and keys are written so, as keyBase64." };
+    private readonly Option<bool> _isBase64 = new("--key-base64")
+    {
+        Description = "Prefix, start and end are given in base64, and keys are written so, as keyBase64."
+    };
     private readonly Option<bool> _overwrite = new("--overwrite") { Description = "Replace the file where there is one." };
 
     private readonly Option<bool> _fromSurvivor = new("--from-survivor")
@@ -109,7 +112,8 @@ internal sealed class ExportCommand : CliCommand
         }
     }
 
-    private static async Task ReplaceAsync(CliSession session, ExportRun run, string path, bool asBase64, bool overwrite, bool keepsOld, CancellationToken cancellationToken)
+    private static async Task ReplaceAsync(
+        CliSession session, ExportRun run, string path, bool asBase64, bool overwrite, bool keepsOld, CancellationToken cancellationToken)
     {
         var target = ExportFile.Resolve(path);
         var isThere = File.Exists(target);

@@ -9,13 +9,21 @@ namespace OrleansStore.Cli.Commands;
 internal sealed class GetCommand : CliCommand
 {
     private readonly KeyArgument _key;
-    private readonly Option<string?> _prefix = new("--prefix", "-p") { Description = "All records whose keys begin with this, percent-encoded, with the beginning of their values, as scan --values lists them.", HelpName = "KEY" };
+    private readonly Option<string?> _prefix = new("--prefix", "-p")
+    {
+        Description = "All records whose keys begin with this, percent-encoded, with the beginning of their values, as scan --values lists them.",
+        HelpName = "KEY"
+    };
     private readonly Option<bool> _eventual = new("--eventual")
     {
         Description = "Take what the datacenter at hand has: it may be old, and is served also where that datacenter is cut off.",
     };
 
-    private readonly Option<ulong?> _revision = new("--revision") { Description = "The record as it was after this revision of its bucket, as answers name it.", HelpName = "REVISION" };
+    private readonly Option<ulong?> _revision = new("--revision")
+    {
+        Description = "The record as it was after this revision of its bucket, as answers name it.",
+        HelpName = "REVISION"
+    };
 
     private readonly PositionOption _after;
     private readonly StalenessOption _staleness;

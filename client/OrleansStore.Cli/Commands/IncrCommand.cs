@@ -41,7 +41,8 @@ internal sealed class IncrCommand : CliCommand
         }
 
         var report = new WriteReport(session, json => json.WriteString("key"u8, KeyText.Encode(key)), key, _id.Read(arguments, session.Host.Time));
-        var outcome = await report.RunAsync(options => session.Store.IncrementAsync(key, arguments.GetValue(_by), min, max, options, cancellationToken), cancellationToken);
+        var outcome = await report.RunAsync(
+            options => session.Store.IncrementAsync(key, arguments.GetValue(_by), min, max, options, cancellationToken), cancellationToken);
         return outcome.Match(
             applied => TellSum(session, report, applied),
             failed => report.PreconditionFailed(failed, $"The number of {KeyText.Show(key)} would leave its bounds."),

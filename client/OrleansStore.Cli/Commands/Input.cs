@@ -13,7 +13,8 @@ internal static class Input
 
     /// <summary>Reads a whole text file and converts it to UTF-8.</summary>
     /// <inheritdoc cref="ReadAsync(CliSession, string, int, string, CancellationToken)"/>
-    public static async Task<ReadOnlyMemory<byte>> ReadTextAsync(CliSession session, string path, int maxBytes, string what, CancellationToken cancellationToken)
+    public static async Task<ReadOnlyMemory<byte>> ReadTextAsync(
+        CliSession session, string path, int maxBytes, string what, CancellationToken cancellationToken)
     {
         await using var stream = Open(session, path);
         var text = await TextInput.OpenAsync(stream, static text => !text.IsEmpty, cancellationToken);

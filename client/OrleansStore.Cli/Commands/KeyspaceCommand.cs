@@ -14,11 +14,26 @@ internal sealed class KeyspaceCommand : CliCommand
         "list: shows all keyspaces, or the named one. create: creates a keyspace, or applies the given options to an existing one. "
         + "set: changes an existing one. delete: removes one with everything in it, for good.");
 
-    private readonly Argument<string?> _name = new("name") { Description = "The keyspace: 1 to 63 letters, digits, - and _, first a letter or digit.", Arity = ArgumentArity.ZeroOrOne };
-    private readonly Option<int?> _buckets = new("--buckets") { Description = "create: how many buckets it has, for ever: a power of two, 64 by default. With 1 there is one order over all its keys.", HelpName = "N" };
-    private readonly Option<string?> _primary = new("--primary") { Description = "create, set: the datacenter that leads its buckets; or ring (spread over all, as by default), here, or follow-callers.", HelpName = "NAME" };
+    private readonly Argument<string?> _name = new("name")
+    {
+        Description = "The keyspace: 1 to 63 letters, digits, - and _, first a letter or digit.",
+        Arity = ArgumentArity.ZeroOrOne
+    };
+    private readonly Option<int?> _buckets = new("--buckets")
+    {
+        Description = "create: how many buckets it has, for ever: a power of two, 64 by default. With 1 there is one order over all its keys.",
+        HelpName = "N"
+    };
+    private readonly Option<string?> _primary = new("--primary")
+    {
+        Description = "create, set: the datacenter that leads its buckets; or ring (spread over all, as by default), here, or follow-callers.",
+        HelpName = "NAME"
+    };
     private readonly Option<bool> _usage = new("--usage") { Description = "list: also tells the records and bytes of each, which wakes their buckets." };
-    private readonly Option<bool> _force = new("--force") { Description = "delete: does not ask its buckets, which may be lost. A transaction under way with another keyspace may then be performed in part." };
+    private readonly Option<bool> _force = new("--force")
+    {
+        Description = "delete: does not ask its buckets, which may be lost. A transaction under way with another keyspace may then be performed in part."
+    };
     private readonly PolicyOptions _policy = new();
 
     public KeyspaceCommand(CommandRunner runner)
@@ -47,12 +62,15 @@ internal sealed class KeyspaceCommand : CliCommand
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        var (action, name, buckets, primary) = (arguments.GetRequiredValue(_action), arguments.GetValue(_name), arguments.GetValue(_buckets), arguments.GetValue(_primary));
+        var (action, name, buckets, primary) =
+            (arguments.GetRequiredValue(_action), arguments.GetValue(_name), arguments.GetValue(_buckets), arguments.GetValue(_primary));
         var (policy, wantsUsage, isForced) = (_policy.Read(arguments), arguments.GetValue(_usage), arguments.GetValue(_force));
-        if ((buckets is not null && action != KeyspaceAction.Create) || ((primary is not null || policy != new KeyspacePolicy()) && action is not (KeyspaceAction.Create or KeyspaceAction.Set))
+        if ((buckets is not null && action != KeyspaceAction.Create)
+            || ((primary is not null || policy != new KeyspacePolicy()) && action is not (KeyspaceAction.Create or KeyspaceAction.Set))
             || (wantsUsage && action != KeyspaceAction.List) || (isForced && action != KeyspaceAction.Delete))
             {
-            throw new UsageException("--buckets goes with create, --primary and the options of a policy with create and set, --usage with list, --force with delete.");
+            throw new UsageException(
+                "--buckets goes with create, --primary and the options of a policy with create and set, --usage with list, --force with delete.");
         }
 
         if (action == KeyspaceAction.List)
@@ -85,14 +103,17 @@ internal sealed class KeyspaceCommand : CliCommand
 
         if (action == KeyspaceAction.Delete)
         {
-            var deletion = isForced ? session.Connection.AbandonKeyspaceAsync(name, cancellationToken: cancellationToken) : session.Connection.DeleteKeyspaceAsync(name, cancellationToken: cancellationToken);
+            var deletion = isForced
+                ? session.Connection.AbandonKeyspaceAsync(name, cancellationToken: cancellationToken)
+                : session.Connection.DeleteKeyspaceAsync(name, cancellationToken: cancellationToken);
             try
             {
                 return await deletion ? ExitCode.Ok : throw NotFound(name);
             }
             catch (StoreException e) when (e.Code == ErrorCode.Unavailable && !isForced)
             {
-                throw new StoreException(e.Code, $"{e.Message} Deleting needs a majority of every bucket of {name}; where that is lost for good, add --force.", e.IsTransient, e);
+                throw new StoreException(
+                    e.Code, $"{e.Message} Deleting needs a majority of every bucket of {name}; where that is lost for good, add --force.", e.IsTransient, e);
             }
         }
 
@@ -146,7 +167,11 @@ internal sealed class KeyspaceCommand : CliCommand
         foreach (var keyspace in keyspaces)
         {
             string[] usage = [$"{keyspace.Usage?.Records}", $"{keyspace.Usage?.Bytes}"];
-            table.Add([keyspace.Name, $"{keyspace.Buckets}", KeyspaceView.Describe(keyspace.Primary, keyspace.FollowsCallers), StateOf(keyspace), .. usage[..usageColumns], $"{keyspace.Policy}"]);
+            table.Add(
+            [
+                keyspace.Name, $"{keyspace.Buckets}", KeyspaceView.Describe(keyspace.Primary, keyspace.FollowsCallers), StateOf(keyspace),
+                .. usage[..usageColumns], $"{keyspace.Policy}"
+            ]);
         }
 
         foreach (var line in table.Lines())

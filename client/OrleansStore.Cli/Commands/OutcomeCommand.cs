@@ -9,10 +9,14 @@ namespace OrleansStore.Cli.Commands;
 internal sealed class OutcomeCommand : CliCommand
 {
     private readonly KeyArgument _key;
-    private readonly Argument<string> _id = new("id") { Description = "The --idempotency-key of the write, or the request id that an answer named (s:... or k:...)." };
+    private readonly Argument<string> _id = new("id")
+    {
+        Description = "The --idempotency-key of the write, or the request id that an answer named (s:... or k:...)."
+    };
 
     private readonly Option<DateTimeOffset?> _firstSent = TimeOption.Create(
-        "--first-sent", "When the write was first sent: tells an id that never came from one that the store forgot, 10 minutes after its write. Without it such an id is expired.");
+        "--first-sent",
+        "When the write was first sent: tells an id that never came from one that the store forgot, 10 minutes after its write. Without it such an id is expired.");
 
     public OutcomeCommand(CommandRunner runner)
         : base(
@@ -33,7 +37,8 @@ internal sealed class OutcomeCommand : CliCommand
         var key = _key.Read(arguments);
         var text = arguments.GetRequiredValue(_id);
         var id = RequestId.TryParse(text, out var parsed) ? parsed
-            : text.StartsWith("s:", StringComparison.Ordinal) || text.StartsWith("k:", StringComparison.Ordinal) ? throw new UsageException($"'{text}' is not a request id; copy all of the id that the write reported.")
+            : text.StartsWith("s:", StringComparison.Ordinal) || text.StartsWith("k:", StringComparison.Ordinal)
+                ? throw new UsageException($"'{text}' is not a request id; copy all of the id that the write reported.")
             : RequestId.ForKey(text);
         var found = await session.Store.GetOutcomeAsync(key, id, new OutcomeOptions { FirstSent = arguments.GetValue(_firstSent) }, cancellationToken);
         var outcome = ChoiceOf<OutcomeStatus>.WordOf(found.Status);

@@ -9,9 +9,14 @@ namespace OrleansStore.Cli.Commands;
 /// <summary>The part of <c>ostore del</c> that removes all records of a prefix.</summary>
 internal sealed class PrefixDeletionOptions
 {
-    private readonly Option<string?> _prefix = new("--prefix", "-p") { Description = "Remove every record whose key begins with this, percent-encoded. There is no instant at which all are gone.", HelpName = "KEY" };
+    private readonly Option<string?> _prefix = new("--prefix", "-p")
+    {
+        Description = "Remove every record whose key begins with this, percent-encoded. There is no instant at which all are gone.",
+        HelpName = "KEY"
+    };
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "With --prefix: only count." };
-    private readonly Option<int?> _expect = CountOption.CreateOptional("--expect", "With --prefix: remove nothing and end with 4 unless there are this many.", 0, int.MaxValue);
+    private readonly Option<int?> _expect = CountOption.CreateOptional(
+        "--expect", "With --prefix: remove nothing and end with 4 unless there are this many.", 0, int.MaxValue);
     private readonly Option<bool> _yes = new("--yes", "-y") { Description = "With --prefix: do not ask first. Without a terminal nothing is asked." };
 
     public PrefixDeletionOptions(Command command)
@@ -98,7 +103,8 @@ internal sealed class PrefixDeletionOptions
     {
         await session.Host.Error.WriteAsync(TerminalText.Plain($"Remove {count} records under {KeyText.Show(prefix)}? [y/N] "));
         using var answer = new StreamReader(session.Host.Input, leaveOpen: true);
-        return await answer.ReadLineAsync(cancellationToken).AsTask().WaitAsync(cancellationToken) is { } line && line.Trim().ToUpperInvariant() is "Y" or "YES";
+        return await answer.ReadLineAsync(cancellationToken).AsTask().WaitAsync(cancellationToken) is { } line
+            && line.Trim().ToUpperInvariant() is "Y" or "YES";
     }
 
     private static void Write(CliSession session, string status, byte[] prefix, long count)

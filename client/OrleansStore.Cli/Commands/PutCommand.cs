@@ -10,7 +10,11 @@ internal sealed class PutCommand : CliCommand
 {
     private readonly KeyArgument _key;
     private readonly ValueSource _value;
-    private readonly Option<string?> _contentType = new("--content-type") { Description = "The content type kept with the value, printable ASCII.", HelpName = "TYPE" };
+    private readonly Option<string?> _contentType = new("--content-type")
+    {
+        Description = "The content type kept with the value, printable ASCII.",
+        HelpName = "TYPE"
+    };
     private readonly Option<TimeSpan?> _timeToLive = new("--ttl")
     {
         Description = "How long the record stays, as 500ms, 30s, 10m, 24h or 7d, or never to keep it. Default: the keyspace's default time to live, or never.",
@@ -63,7 +67,10 @@ internal sealed class PutCommand : CliCommand
         var timeToLive = arguments.GetValue(_timeToLive);
         var report = new WriteReport(session, json => json.WriteString("key"u8, KeyText.Encode(key)), key, _id.Read(arguments, session.Host.Time));
         var outcome = await report.RunAsync(
-            options => session.Store.PutAsync(key, value, condition, arguments.GetValue(_contentType), options with { TimeToLive = timeToLive, Lease = arguments.GetValue(_lease) }, cancellationToken), cancellationToken);
+            options => session.Store.PutAsync(
+                key, value, condition, arguments.GetValue(_contentType),
+                options with { TimeToLive = timeToLive, Lease = arguments.GetValue(_lease) }, cancellationToken),
+            cancellationToken);
         var present = await report.FindPresentAsync(outcome, cancellationToken);
         return outcome.Match(
             applied =>

@@ -54,9 +54,10 @@ internal sealed class RangeOptions
         return bytes.Length <= maxBytes ? bytes : throw new UsageException($"{name} has {bytes.Length} bytes; at most {maxBytes} are allowed.");
     }
 
-    private string? ReadPrefix(ParseResult arguments) => (arguments.GetValue(_prefix), _prefixArgument is null ? null : arguments.GetValue(_prefixArgument)) switch
-    {
-        (not null, not null) => throw new UsageException("The prefix is given twice, after the command and in --prefix; give only one."),
-        var (option, argument) => option ?? argument,
-    };
+    private string? ReadPrefix(ParseResult arguments) =>
+        (arguments.GetValue(_prefix), _prefixArgument is null ? null : arguments.GetValue(_prefixArgument)) switch
+        {
+            (not null, not null) => throw new UsageException("The prefix is given twice, after the command and in --prefix; give only one."),
+            var (option, argument) => option ?? argument,
+        };
 }

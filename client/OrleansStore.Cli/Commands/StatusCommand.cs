@@ -9,7 +9,10 @@ namespace OrleansStore.Cli.Commands;
 /// <summary><c>ostore status</c></summary>
 internal sealed class StatusCommand : CliCommand
 {
-    private readonly Option<bool> _buckets = new("--buckets") { Description = "With every bucket: its leader, term and commit, and what each datacenter has applied." };
+    private readonly Option<bool> _buckets = new("--buckets")
+    {
+        Description = "With every bucket: its leader, term and commit, and what each datacenter has applied."
+    };
     private readonly Option<bool> _watch = new("--watch") { Description = "Ask again and again until Ctrl-C. Without a terminal, one line each time." };
     private readonly DefaultedOption<TimeSpan> _interval = DurationOption.Create(
         "--interval", "With --watch, how long between two times.", TimeSpan.FromSeconds(1), TimeSpan.FromMilliseconds(50), TimeSpan.FromHours(1));
@@ -65,7 +68,8 @@ internal sealed class StatusCommand : CliCommand
             }
 
             await Terminal.On(session.Output).Live(new Text("asking...")).StartAsync(live => RepeatAsync(
-                session, client, watch, found => live.UpdateTarget(new Text(string.Join('\n', StatusText.Lines(found, watch.WithBuckets)))), cancellationToken));
+                session, client, watch,
+                found => live.UpdateTarget(new Text(string.Join('\n', StatusText.Lines(found, watch.WithBuckets)))), cancellationToken));
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {

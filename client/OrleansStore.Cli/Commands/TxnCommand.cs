@@ -68,7 +68,10 @@ internal sealed class TxnCommand : CliCommand
     private static ExitCode TellApplied(CliSession session, WriteReport report, Transaction transaction, WriteOutcome.Applied applied)
     {
         var operations = applied.Succeeded ? transaction.Operations : transaction.Otherwise;
-        var fates = operations.Select((operation, i) => (operation.Key, Fate: ChoiceOf<OperationOutcome>.WordOf(applied.Operations[i]), Result: applied.Results.IsEmpty ? default : applied.Results[i])).ToList();
+        var fates = operations
+            .Select((operation, i) =>
+                (operation.Key, Fate: ChoiceOf<OperationOutcome>.WordOf(applied.Operations[i]), Result: applied.Results.IsEmpty ? default : applied.Results[i]))
+            .ToList();
         if (!session.IsJson)
         {
             foreach (var (key, fate, result) in fates)

@@ -10,7 +10,10 @@ namespace OrleansStore.Cli.Commands;
 internal sealed class UndeleteCommand : CliCommand
 {
     private readonly Argument<string> _prefix = new("prefix") { Description = "What the keys begin with, percent-encoded." };
-    private readonly DefaultedOption<TimeSpan> _since = DurationOption.Create("--since", "How long ago the first of them was deleted. The store keeps changes for ten minutes, and less where much is written.", TimeSpan.FromMinutes(9), TimeSpan.FromSeconds(1), TimeSpan.FromDays(365));
+    private readonly DefaultedOption<TimeSpan> _since = DurationOption.Create(
+        "--since",
+        "How long ago the first of them was deleted. The store keeps changes for ten minutes, and less where much is written.",
+        TimeSpan.FromMinutes(9), TimeSpan.FromSeconds(1), TimeSpan.FromDays(365));
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only count." };
 
     public UndeleteCommand(CommandRunner runner)

@@ -10,7 +10,8 @@ namespace OrleansStore.Cli.Commands;
 internal sealed class UpgradeCommand : CliCommand
 {
     private readonly Argument<UpgradeAction> _action = ChoiceOf<UpgradeAction>.Argument(
-        "action", "status: tells which releases run, and whether the one before can come back. finalize: lets the data follow the new release now; the one before cannot open them any more.");
+        "action",
+        "status: tells which releases run, and whether the one before can come back. finalize: lets the data follow the new release now; the one before cannot open them any more.");
 
     public UpgradeCommand(CommandRunner runner)
         : base(
@@ -51,7 +52,8 @@ internal sealed class UpgradeCommand : CliCommand
         {
             output.WriteLine(version.CanGoBack ? "the release before can come back" : "the release before cannot come back");
             output.WriteLine(version.WaitsFor is { } reason ? $"waits: {TerminalText.Plain(reason)}"
-                : version.RisesAt is { } time ? $"finishes after {time.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture)} UTC, or with: ostore upgrade finalize"
+                : version.RisesAt is { } time
+                    ? $"finishes after {time.UtcDateTime.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture)} UTC, or with: ostore upgrade finalize"
                 : "finishes in a moment");
         }
 
@@ -59,7 +61,9 @@ internal sealed class UpgradeCommand : CliCommand
         var table = new TextTable("datacenter", "release", "#knows level", "#data need level");
         foreach (var datacenter in version.Datacenters)
         {
-            table.Add(datacenter.Name, datacenter.Release ?? (datacenter.KnownLevel is null ? "?" : "an older one"), $"{datacenter.KnownLevel}", $"{datacenter.DataLevel}");
+            table.Add(
+                datacenter.Name, datacenter.Release ?? (datacenter.KnownLevel is null ? "?" : "an older one"),
+                $"{datacenter.KnownLevel}", $"{datacenter.DataLevel}");
         }
 
         foreach (var line in table.Lines())

@@ -30,8 +30,12 @@ internal sealed class ValueSource
         {
             case (null, null):
                 // Jobs without a terminal often have an empty standard input, which counts as a missing value. To read an empty value from it, pass -.
-                var piped = session.Host.IsInputRedirected ? await Input.ReadAsync(session, Input.Standard, StoreLimits.MaxValueBytes, "value", cancellationToken) : default;
-                return !piped.IsEmpty ? piped : throw new UsageException("The value is missing: give it after the key, as - for standard input, or as --file PATH.");
+                var piped = session.Host.IsInputRedirected
+                    ? await Input.ReadAsync(session, Input.Standard, StoreLimits.MaxValueBytes, "value", cancellationToken)
+                    : default;
+                return !piped.IsEmpty
+                    ? piped
+                    : throw new UsageException("The value is missing: give it after the key, as - for standard input, or as --file PATH.");
             case (not null, not null):
                 throw new UsageException("The value is given twice, after the key and in --file; give only one.");
             case (Input.Standard, null):

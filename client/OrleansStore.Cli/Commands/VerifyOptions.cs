@@ -17,20 +17,39 @@ internal sealed class VerifyOptions
     private readonly DefaultedOption<TimeSpan> _duration = DurationOption.Create(
         "--duration", "How long clients work while faults come.", TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(1), TimeSpan.FromHours(24));
     private readonly Option<FaultKind[]?> _faults = FaultList.CreateOption();
-    private readonly DefaultedOption<int> _clients = CountOption.Create("--clients", "How many clients there are, each with one request at a time, dealt out to the datacenters in turn.", 64, 1, NemesisOptions.MaxClients);
-    private readonly DefaultedOption<int> _keys = CountOption.Create("--keys", "How many keys are in use at a time; they are replaced by others as they are used up.", 256, 1, 1_000_000);
+    private readonly DefaultedOption<int> _clients = CountOption.Create(
+        "--clients",
+        "How many clients there are, each with one request at a time, dealt out to the datacenters in turn.",
+        64, 1, NemesisOptions.MaxClients);
+    private readonly DefaultedOption<int> _keys = CountOption.Create(
+        "--keys", "How many keys are in use at a time; they are replaced by others as they are used up.", 256, 1, 1_000_000);
     private readonly Option<double?> _rate = new("--rate") { Description = "How many operations a second all clients begin together.", HelpName = "NUMBER" };
-    private readonly DefaultedOption<LoadKind> _load = ChoiceOf<LoadKind>.Option("--load", "Without --rate: half of what the clients can, which is measured first, or all of it.", LoadKind.Half);
-    private readonly Option<string?> _silo = new("--silo") { Description = "The server program to start. Default: the installed ostore-server, or the one built in this clone.", HelpName = "PATH" };
+    private readonly DefaultedOption<LoadKind> _load = ChoiceOf<LoadKind>.Option(
+        "--load", "Without --rate: half of what the clients can, which is measured first, or all of it.", LoadKind.Half);
+    private readonly Option<string?> _silo = new("--silo")
+    {
+        Description = "The server program to start. Default: the installed ostore-server, or the one built in this clone.",
+        HelpName = "PATH"
+    };
     private readonly DefaultedOption<int> _buckets = CountOption.Create("--buckets", "How many buckets its own cluster has; a power of two.", 64, 1, 65_536);
-    private readonly DefaultedOption<TimeSpan> _delay = DurationOption.Create("--delay", "How long its own datacenters are apart, one way: a round trip takes twice that.", TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromSeconds(10));
-    private readonly DefaultedOption<TimeSpan> _jitter = DurationOption.Create("--jitter", "How much longer, at most, drawn for each piece.", TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromSeconds(10));
-    private readonly Option<long?> _bandwidth = new("--bandwidth") { Description = "How many kilobytes a second one connection between its own datacenters carries in one direction. Default: no limit.", HelpName = "KB" };
+    private readonly DefaultedOption<TimeSpan> _delay = DurationOption.Create(
+        "--delay", "How long its own datacenters are apart, one way: a round trip takes twice that.", TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromSeconds(10));
+    private readonly DefaultedOption<TimeSpan> _jitter = DurationOption.Create(
+        "--jitter", "How much longer, at most, drawn for each piece.", TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromSeconds(10));
+    private readonly Option<long?> _bandwidth = new("--bandwidth")
+    {
+        Description = "How many kilobytes a second one connection between its own datacenters carries in one direction. Default: no limit.",
+        HelpName = "KB"
+    };
     private readonly DefaultedOption<TimeSpan> _recovery = DurationOption.Create(
         "--recovery", "How soon after a fault every datacenter must be ready and every client answered; also how long is waited for the cluster at first.",
         TimeSpan.FromSeconds(30), TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1));
     private readonly Option<string?> _report = new("--report") { Description = "Where to write a page for a browser about the run.", HelpName = "FILE" };
-    private readonly Option<ulong?> _seed = new("--seed") { Description = "What the choices of clients and faults follow from. Default: random; it is told.", HelpName = "NUMBER" };
+    private readonly Option<ulong?> _seed = new("--seed")
+    {
+        Description = "What the choices of clients and faults follow from. Default: random; it is told.",
+        HelpName = "NUMBER"
+    };
 
     public VerifyOptions(Command command)
     {
@@ -116,10 +135,14 @@ internal sealed class VerifyOptions
 
         if (arguments.GetValue(_rate) is { } rate && (_load.IsGiven(arguments) || !double.IsFinite(rate)))
         {
-            throw new UsageException(_load.IsGiven(arguments) ? "--rate and --load say the same thing in two ways; only one of them is taken." : $"--rate is {rate}; it must be a number above 0.");
+            throw new UsageException(_load.IsGiven(arguments)
+                ? "--rate and --load say the same thing in two ways; only one of them is taken."
+                : $"--rate is {rate}; it must be a number above 0.");
         }
 
-        if (isAttached && Array.Find<Option>([_silo, _buckets, _delay, _jitter, _bandwidth], option => arguments.GetResult(option) is OptionResult { Implicit: false }) is { } own)
+        if (isAttached
+            && Array.Find<Option>([_silo, _buckets, _delay, _jitter, _bandwidth],
+                option => arguments.GetResult(option) is OptionResult { Implicit: false }) is { } own)
         {
             throw new UsageException($"{own.Name} is for a cluster that this tool starts, but --endpoints names one that runs already; give only one of them.");
         }

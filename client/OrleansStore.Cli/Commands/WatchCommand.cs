@@ -13,10 +13,18 @@ internal sealed class WatchCommand : CliCommand
     private const int MaxShownBytes = 100;
 
     private readonly KeyArgument _key;
-    private readonly Option<string?> _prefix = new("--prefix", "-p") { Description = "All keys that begin with this, percent-encoded; an empty one for all keys.", HelpName = "KEY" };
+    private readonly Option<string?> _prefix = new("--prefix", "-p")
+    {
+        Description = "All keys that begin with this, percent-encoded; an empty one for all keys.",
+        HelpName = "KEY"
+    };
     private readonly Option<bool> _initial = new("--initial") { Description = "The records that are there first." };
     private readonly Option<bool> _previous = new("--previous") { Description = "With the record before each change." };
-    private readonly Option<string?> _from = new("--from") { Description = "Go on behind this token, which an event of an earlier watch had in its JSON.", HelpName = "TOKEN" };
+    private readonly Option<string?> _from = new("--from")
+    {
+        Description = "Go on behind this token, which an event of an earlier watch had in its JSON.",
+        HelpName = "TOKEN"
+    };
     private readonly Option<int?> _count = CountOption.CreateOptional("--count", "End after this many changes. Default: never.", 1, int.MaxValue);
 
     public WatchCommand(CommandRunner runner)
@@ -39,7 +47,12 @@ internal sealed class WatchCommand : CliCommand
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        var request = ReadRange(arguments) with { Initial = arguments.GetValue(_initial), IncludePrevious = arguments.GetValue(_previous), From = arguments.GetValue(_from) };
+        var request = ReadRange(arguments) with
+        {
+            Initial = arguments.GetValue(_initial),
+            IncludePrevious = arguments.GetValue(_previous),
+            From = arguments.GetValue(_from)
+        };
         var left = arguments.GetValue(_count) ?? int.MaxValue;
         var isInterrupted = false;
         await foreach (var told in session.Store.WatchAsync(request with { ReportOutages = true }, cancellationToken))
@@ -104,7 +117,8 @@ internal sealed class WatchCommand : CliCommand
     private static string Show(StoreRecord record)
     {
         var isCut = record.Value.Length > MaxShownBytes;
-        var text = Encoding.UTF8.GetString(isCut ? record.Value.Span[..MaxShownBytes] : record.Value.Span).Replace(Rune.ReplacementChar.ToString(), ".", StringComparison.Ordinal);
+        var text = Encoding.UTF8.GetString(isCut ? record.Value.Span[..MaxShownBytes] : record.Value.Span)
+            .Replace(Rune.ReplacementChar.ToString(), ".", StringComparison.Ordinal);
         return TerminalText.Plain(text) + (isCut ? "..." : "");
     }
 

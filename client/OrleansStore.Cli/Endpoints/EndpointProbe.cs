@@ -49,7 +49,8 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
             SocketError.ConnectionReset or SocketError.NotConnected => "broke the connection",
             var other => $"cannot be reached ({other})",
         },
-        HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } => "cannot be reached securely: " + (exception.InnerException ?? exception).Message,
+        HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
+            "cannot be reached securely: " + (exception.InnerException ?? exception).Message,
         _ => "broke the connection",
     };
 
@@ -65,7 +66,9 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
                 return new EndpointProbe(endpoint, EndpointState.Ready, null);
             }
 
-            var detail = response.StatusCode == HttpStatusCode.ServiceUnavailable ? DetailOf(await response.Content.ReadAsStringAsync(cancellationToken)) : null;
+            var detail = response.StatusCode == HttpStatusCode.ServiceUnavailable
+                ? DetailOf(await response.Content.ReadAsStringAsync(cancellationToken))
+                : null;
             return detail is null
                 ? new EndpointProbe(endpoint, EndpointState.Foreign, $"answers {(int)response.StatusCode}, as no store does")
                 : new EndpointProbe(endpoint, EndpointState.NotReady, $"is not ready: {detail.TrimEnd('.')}");

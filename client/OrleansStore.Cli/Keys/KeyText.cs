@@ -41,7 +41,8 @@ internal static class KeyText
             {
                 bytes[length] = source[0];
             }
-            else if (source.Length < EscapeLength || !byte.TryParse(source[1..EscapeLength], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out bytes[length]))
+            else if (source.Length < EscapeLength
+                || !byte.TryParse(source[1..EscapeLength], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out bytes[length]))
             {
                 throw new UsageException($"'{text}' has a % without two hexadecimal digits after it; a percent sign itself is written %25.");
             }
@@ -93,14 +94,16 @@ internal static class KeyText
     // Characters that are invisible, or change the direction of text, could make one key look like another.
     private static bool IsVisible(Rune character) => character.IsAscii
         ? character.Value is > ' ' and <= '~' and not '%'
-        : Rune.GetUnicodeCategory(character) is not (UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.Surrogate or UnicodeCategory.PrivateUse or UnicodeCategory.OtherNotAssigned
+        : Rune.GetUnicodeCategory(character) is not (UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.Surrogate
+            or UnicodeCategory.PrivateUse or UnicodeCategory.OtherNotAssigned
             or UnicodeCategory.SpaceSeparator or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator)
             && !IsIgnorable(character.Value);
 
     // The Unicode Default_Ignorable_Code_Point characters that the categories above let through (joiners, Hangul and Khmer fillers, variation selectors), and
     // the blank Braille pattern.
     private static bool IsIgnorable(int character) =>
-        character is 0x034F or 0x115F or 0x1160 or 0x17B4 or 0x17B5 or (>= 0x180B and <= 0x180F) or 0x2800 or 0x3164 or (>= 0xFE00 and <= 0xFE0F) or 0xFFA0 or (>= 0xE0000 and <= 0xE0FFF);
+        character is 0x034F or 0x115F or 0x1160 or 0x17B4 or 0x17B5 or (>= 0x180B and <= 0x180F) or 0x2800 or 0x3164
+            or (>= 0xFE00 and <= 0xFE0F) or 0xFFA0 or (>= 0xE0000 and <= 0xE0FFF);
 
     private static string Encode(ReadOnlySpan<byte> bytes, Func<byte, bool> isPlain)
     {

@@ -19,7 +19,8 @@ internal sealed class LeaseCommand : CliCommand
 
     private readonly Argument<string?> _lease = new("lease") { Description = "The id; for all but grant and list.", Arity = ArgumentArity.ZeroOrOne };
     private readonly DefaultedOption<TimeSpan> _timeToLive = DurationOption.Create(
-        "--ttl", "grant: how long the lease outlives the last keep-alive.", TimeSpan.FromMinutes(1), StoreLimits.MinLeaseTimeToLive, StoreLimits.MaxLeaseTimeToLive);
+        "--ttl", "grant: how long the lease outlives the last keep-alive.",
+        TimeSpan.FromMinutes(1), StoreLimits.MinLeaseTimeToLive, StoreLimits.MaxLeaseTimeToLive);
 
     private readonly Option<bool> _once = new("--once") { Description = "keep-alive: give one keep-alive and end." };
 
@@ -48,7 +49,9 @@ internal sealed class LeaseCommand : CliCommand
         arguments.Refuse("except with keep-alive", action == LeaseAction.KeepAlive ? [] : [_once]);
         if (action == LeaseAction.Grant)
         {
-            return text is null ? GrantAsync(session, _timeToLive.Read(arguments), cancellationToken) : throw new UsageException("grant makes a new lease; it takes no id.");
+            return text is null
+                ? GrantAsync(session, _timeToLive.Read(arguments), cancellationToken)
+                : throw new UsageException("grant makes a new lease; it takes no id.");
         }
 
         if (action == LeaseAction.List)
@@ -56,7 +59,9 @@ internal sealed class LeaseCommand : CliCommand
             return text is null ? ListAsync(session, cancellationToken) : throw new UsageException("list prints all leases; it takes no id.");
         }
 
-        var lease = LeaseId.TryParse(text, out var parsed) ? parsed : throw new UsageException("The id of the lease is missing, or none: it has 32 hexadecimal digits.");
+        var lease = LeaseId.TryParse(text, out var parsed)
+            ? parsed
+            : throw new UsageException("The id of the lease is missing, or none: it has 32 hexadecimal digits.");
         return action switch
         {
             LeaseAction.KeepAlive => KeepAsync(session, lease, arguments.GetValue(_once), cancellationToken),

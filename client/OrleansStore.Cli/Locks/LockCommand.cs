@@ -10,7 +10,12 @@ namespace OrleansStore.Cli.Locks;
 internal sealed class LockCommand : CliCommand
 {
     private readonly LockArguments _lock;
-    private readonly Option<int> _permits = new("--permits") { Description = "How many may hold the lock at a time; all callers name the same number.", HelpName = "N", DefaultValueFactory = static _ => 1 };
+    private readonly Option<int> _permits = new("--permits")
+    {
+        Description = "How many may hold the lock at a time; all callers name the same number.",
+        HelpName = "N",
+        DefaultValueFactory = static _ => 1
+    };
     private readonly Option<TimeSpan?> _wait = new("--wait")
     {
         Description = "How long to wait while others hold the lock, as 0s, 5s or 10m; without it for as long as it takes. Past it the exit code is 4.",

@@ -55,17 +55,19 @@ internal sealed class ProgressDisplay(CliHost host)
             return;
         }
 
-        await Terminal.On(host.Error).Progress().AutoClear(true).Columns(new ProgressBarColumn(), new PercentageColumn(), new TaskDescriptionColumn { Alignment = Justify.Left }).StartAsync(async context =>
-        {
-            // Spectre.Console rejects a task with an empty name.
-            var task = context.AddTask(Markup.Escape(phase().Title), maxValue: 1);
-            while (!work.IsCompleted)
+        await Terminal.On(host.Error).Progress().AutoClear(true)
+            .Columns(new ProgressBarColumn(), new PercentageColumn(), new TaskDescriptionColumn { Alignment = Justify.Left })
+            .StartAsync(async context =>
             {
-                var (title, share) = phase();
-                (task.Description, task.IsIndeterminate, task.Value) = (Markup.Escape(title), share is null, share ?? 0);
-                await Task.WhenAny(work, Task.Delay(Refresh, host.Time));
-            }
-        });
+                // Spectre.Console rejects a task with an empty name.
+                var task = context.AddTask(Markup.Escape(phase().Title), maxValue: 1);
+                while (!work.IsCompleted)
+                {
+                    var (title, share) = phase();
+                    (task.Description, task.IsIndeterminate, task.Value) = (Markup.Escape(title), share is null, share ?? 0);
+                    await Task.WhenAny(work, Task.Delay(Refresh, host.Time));
+                }
+            });
         await work;
     }
 

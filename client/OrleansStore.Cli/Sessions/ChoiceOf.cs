@@ -29,7 +29,8 @@ internal static class ChoiceOf<T>
 
     /// <summary>The word for a value.</summary>
     public static string WordOf(T value) =>
-        string.Concat(value.ToString().Select((letter, at) => char.IsUpper(letter) && at > 0 ? $"-{char.ToLowerInvariant(letter)}" : $"{char.ToLowerInvariant(letter)}"));
+        string.Concat(value.ToString()
+            .Select((letter, at) => char.IsUpper(letter) && at > 0 ? $"-{char.ToLowerInvariant(letter)}" : $"{char.ToLowerInvariant(letter)}"));
 
     private static T Parse(string name, ArgumentResult result)
     {

@@ -53,7 +53,15 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
     /// <summary>The store as a whole, whatever the keyspace and namespace. Connects when it is first used.</summary>
     /// <exception cref="ArgumentException">The client rejects the endpoints.</exception>
     public HttpStore Connection => _connection ??= new HttpStore(
-        new StoreClientOptions { Endpoints = [.. endpoints], LearnsEndpoints = false, Timeout = timeout, Headers = new Dictionary<string, string>(Proxy.Headers), ConfigureHandler = Proxy.Configure }, host.Time);
+        new StoreClientOptions
+        {
+            Endpoints = [.. endpoints],
+            LearnsEndpoints = false,
+            Timeout = timeout,
+            Headers = new Dictionary<string, string>(Proxy.Headers),
+            ConfigureHandler = Proxy.Configure
+        },
+        host.Time);
 
     /// <summary>Writes one JSON object and the end of its line.</summary>
     public void WriteJson(Action<Utf8JsonWriter> write)

@@ -8,7 +8,11 @@ namespace OrleansStore.Cli.Sessions;
 internal static class CountOption
 {
     public static DefaultedOption<int> Create(string name, string description, int byDefault, int min, int max) =>
-        new(name, description, byDefault, byDefault.ToString(CultureInfo.InvariantCulture)) { HelpName = "COUNT", CustomParser = result => Parse(result, name, min, max) };
+        new(name, description, byDefault, byDefault.ToString(CultureInfo.InvariantCulture))
+        {
+            HelpName = "COUNT",
+            CustomParser = result => Parse(result, name, min, max)
+        };
 
     /// <summary>An option without a default.</summary>
     public static Option<int?> CreateOptional(string name, string description, int min, int max) => new(name)

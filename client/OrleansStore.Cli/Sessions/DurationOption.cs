@@ -13,21 +13,22 @@ internal static class DurationOption
     /// <param name="byDefault">The default value.</param>
     /// <param name="min">The shortest value accepted.</param>
     /// <param name="max">The longest value accepted.</param>
-    public static DefaultedOption<TimeSpan> Create(string name, string description, TimeSpan byDefault, TimeSpan min, TimeSpan max) => new(name, description, byDefault, Show(byDefault))
-    {
-        HelpName = "TIME",
-        CustomParser = result =>
+    public static DefaultedOption<TimeSpan> Create(string name, string description, TimeSpan byDefault, TimeSpan min, TimeSpan max) =>
+        new(name, description, byDefault, Show(byDefault))
         {
-            var text = result.Tokens[0].Value;
-            if (TryParse(text, out var value) && value >= min && value <= max)
+            HelpName = "TIME",
+            CustomParser = result =>
             {
-                return value;
-            }
+                var text = result.Tokens[0].Value;
+                if (TryParse(text, out var value) && value >= min && value <= max)
+                {
+                    return value;
+                }
 
-            result.AddError($"{name} is '{text}'; it must be a time from {Show(min)} to {Show(max)}, as 500ms, 2.5s or 1m.");
-            return default;
-        },
-    };
+                result.AddError($"{name} is '{text}'; it must be a time from {Show(min)} to {Show(max)}, as 500ms, 2.5s or 1m.");
+                return default;
+            },
+        };
 
     /// <summary>Reads a length of time that is not negative.</summary>
     public static bool TryParse(string text, out TimeSpan value)

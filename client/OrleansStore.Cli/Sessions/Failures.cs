@@ -44,9 +44,11 @@ internal static class Failures
     public static ExitCode ExitOf(ErrorCode code) => code switch
     {
         ErrorCode.NotFound or ErrorCode.KeyspaceNotFound => ExitCode.NotFound,
-        ErrorCode.PreconditionFailed or ErrorCode.OutOfRange or ErrorCode.LockLost or ErrorCode.LockHeld or ErrorCode.LeaseEnded or ErrorCode.LeaseLimit or ErrorCode.CountDiffers or ErrorCode.KeyspaceDiffers => ExitCode.PreconditionFailed,
+        ErrorCode.PreconditionFailed or ErrorCode.OutOfRange or ErrorCode.LockLost or ErrorCode.LockHeld or ErrorCode.LeaseEnded
+            or ErrorCode.LeaseLimit or ErrorCode.CountDiffers or ErrorCode.KeyspaceDiffers => ExitCode.PreconditionFailed,
         ErrorCode.OutcomeUnknown => ExitCode.OutcomeUnknown,
-        ErrorCode.Unavailable or ErrorCode.Throttled or ErrorCode.DiskFull or ErrorCode.MemoryFull or ErrorCode.NotUpgraded or ErrorCode.QuotaExceeded => ExitCode.Unavailable,
+        ErrorCode.Unavailable or ErrorCode.Throttled or ErrorCode.DiskFull or ErrorCode.MemoryFull or ErrorCode.NotUpgraded or ErrorCode.QuotaExceeded
+            => ExitCode.Unavailable,
         ErrorCode.BadRequest or ErrorCode.CrossBucket or ErrorCode.KeyTooLarge or ErrorCode.ValueTooLarge or ErrorCode.RangeTooLarge => ExitCode.Usage,
         _ => ExitCode.Failed,
     };
@@ -66,11 +68,16 @@ internal static class Failures
             return failure with
             {
                 Message = "No datacenter can be reached: " + string.Join("; ", found.Select(probe => probe.Describe())) + ".",
-                Hint = "Is the store running? A store on this machine is started by `dotnet run --project silo`; others are named with --endpoints or " + GlobalOptions.EndpointsVariable + ".",
+                Hint = "Is the store running? A store on this machine is started by `dotnet run --project silo`; others are named with --endpoints or "
+                    + GlobalOptions.EndpointsVariable + ".",
             };
         }
 
-        return failure with { Hint = "Datacenters: " + string.Join("; ", found.Select(probe => probe.Describe())) + ". `ostore status` tells more; a longer --timeout outlasts a failover." };
+        return failure with
+        {
+            Hint = "Datacenters: " + string.Join("; ", found.Select(probe => probe.Describe()))
+                + ". `ostore status` tells more; a longer --timeout outlasts a failover."
+        };
     }
 
     private static string? HintOf(ErrorCode code) => code switch
@@ -81,12 +88,15 @@ internal static class Failures
         ErrorCode.KeyspaceNotFound => "`ostore keyspace list` shows those that there are, and `ostore keyspace create NAME` makes one.",
         ErrorCode.LockLost => "Somebody else may hold the lock now; nothing changed.",
         ErrorCode.ValueTooLarge => "A store takes values of up to 1 MiB unless it is configured otherwise.",
-        ErrorCode.IdempotencyMismatch => "Another write used this --idempotency-key. The same write under the same key is harmless; a new write needs a new key.",
-        ErrorCode.RequestExpired => "What became of the write under this id can no longer be told, or was settled as never applied. A new write needs a new --idempotency-key.",
+        ErrorCode.IdempotencyMismatch =>
+            "Another write used this --idempotency-key. The same write under the same key is harmless; a new write needs a new key.",
+        ErrorCode.RequestExpired =>
+            "What became of the write under this id can no longer be told, or was settled as never applied. A new write needs a new --idempotency-key.",
         ErrorCode.Compacted => "For a read, name a later time or revision. For a watch, start again with --initial and without --from.",
         ErrorCode.Throttled => "The store takes no more for now; nothing changed. Try again, more slowly, or with a longer --timeout.",
         ErrorCode.DiskFull => "A datacenter is short of disk space; nothing changed. Reads still work.",
-        ErrorCode.MemoryFull => "Delete records, or give the datacenters more memory (--memory-limit of the silo, or a larger machine). Reads and deletes still work.",
+        ErrorCode.MemoryFull =>
+            "Delete records, or give the datacenters more memory (--memory-limit of the silo, or a larger machine). Reads and deletes still work.",
         ErrorCode.QuotaExceeded => "ostore keyspace list NAME --usage tells what it holds; ostore keyspace set NAME --quota-bytes SIZE changes the quota.",
         ErrorCode.NotUpgraded => "A datacenter runs an older release, or may go back to it. Finish the upgrade, then try again.",
         _ => null,

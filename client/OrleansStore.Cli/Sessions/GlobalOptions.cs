@@ -23,10 +23,13 @@ internal sealed class GlobalOptions
         Recursive = true,
     };
 
-    public DefaultedOption<OutputFormat> Output { get; } = ChoiceOf<OutputFormat>.Option("--output", "How results look: for people, or one JSON object a line.", OutputFormat.Table);
+    public DefaultedOption<OutputFormat> Output { get; } = ChoiceOf<OutputFormat>.Option(
+        "--output", "How results look: for people, or one JSON object a line.", OutputFormat.Table);
 
     public DefaultedOption<TimeSpan> Timeout { get; } = DurationOption.Create(
-        "--timeout", "How long a request may take with all its retries, up to 60s. A page of a list has 15s unless this is given.", TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(60));
+        "--timeout",
+        "How long a request may take with all its retries, up to 60s. A page of a list has 15s unless this is given.",
+        TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(60));
 
     public Option<string?> Namespace { get; } = new("--namespace", "-n")
     {
@@ -50,8 +53,18 @@ internal sealed class GlobalOptions
         Arity = ArgumentArity.OneOrMore,
     };
 
-    private readonly Option<string?> _user = new("--user") { Description = $"Logs in at a proxy in front of the store. Else {UserVariable}, which other users of the machine do not see.", HelpName = "NAME:PASSWORD", Recursive = true };
-    private readonly Option<string?> _authorities = new("--ca") { Description = "Trust servers whose certificate these authorities sign, in PEM, and no others.", HelpName = "PATH", Recursive = true };
+    private readonly Option<string?> _user = new("--user")
+    {
+        Description = $"Logs in at a proxy in front of the store. Else {UserVariable}, which other users of the machine do not see.",
+        HelpName = "NAME:PASSWORD",
+        Recursive = true
+    };
+    private readonly Option<string?> _authorities = new("--ca")
+    {
+        Description = "Trust servers whose certificate these authorities sign, in PEM, and no others.",
+        HelpName = "PATH",
+        Recursive = true
+    };
     private readonly Option<string?> _certificate = new("--cert")
     {
         Description = "The client certificate in PEM, followed by its intermediate certificates. Its private key is in the same file or in --key.",
@@ -135,12 +148,15 @@ internal sealed class GlobalOptions
                 : throw new UsageException($"'{part}' in {source} is not an address; an address looks like http://127.0.0.1:5101."));
         }
 
-        return addresses.Count > 0 ? addresses : throw new UsageException($"{source} names no address; at least one datacenter is needed, as in http://127.0.0.1:5101.");
+        return addresses.Count > 0
+            ? addresses
+            : throw new UsageException($"{source} names no address; at least one datacenter is needed, as in http://127.0.0.1:5101.");
     }
 
     // Users often paste host:port, which would otherwise be parsed as a scheme and a path.
     private static string WithScheme(string address) =>
-        !address.Contains("://", StringComparison.Ordinal) && address.LastIndexOf(':') is > 0 and var colon && ushort.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _)
+        !address.Contains("://", StringComparison.Ordinal) && address.LastIndexOf(':') is > 0 and var colon
+            && ushort.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _)
             ? $"http://{address}"
             : address;
 }

@@ -10,7 +10,8 @@ namespace OrleansStore.Cli.Status;
 /// <param name="Links">Its links to others.</param>
 /// <param name="Buckets">The buckets.</param>
 internal sealed record DatacenterStatus(
-    string Datacenter, string? StoreId, ulong Epoch, IReadOnlyList<DatacenterName> Datacenters, IReadOnlyList<LinkView> Links, IReadOnlyList<BucketView> Buckets)
+    string Datacenter, string? StoreId, ulong Epoch, IReadOnlyList<DatacenterName> Datacenters, IReadOnlyList<LinkView> Links,
+    IReadOnlyList<BucketView> Buckets)
 {
     /// <summary>Whether the datacenter is ready for requests, or null if its release does not report that.</summary>
     public bool? Ready { get; init; }

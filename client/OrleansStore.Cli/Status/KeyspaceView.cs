@@ -1,7 +1,9 @@
 namespace OrleansStore.Cli.Status;
 
 /// <summary>A keyspace in the status of one datacenter.</summary>
-internal sealed record KeyspaceView(string Name, int Buckets, string Primary, string State, string Policy, int Led, int WithoutMajority, IReadOnlyList<string> Unreachable, bool FollowsCallers = false)
+internal sealed record KeyspaceView(
+    string Name, int Buckets, string Primary, string State, string Policy, int Led, int WithoutMajority, IReadOnlyList<string> Unreachable,
+    bool FollowsCallers = false)
 {
     /// <summary>A description of the keyspace's problem and its remedy, or null if it has none.</summary>
     public string? Trouble =>

@@ -33,7 +33,8 @@ internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeou
             using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(endpoint, keyspace is null ? "/v1/status" : $"/v1/keyspaces/{keyspace}/status"));
             proxy.AddTo(request.Headers);
             using var response = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-            return response.StatusCode == HttpStatusCode.OK && await response.Content.ReadFromJsonAsync(StatusJson.Default.DatacenterStatus, cancellationToken) is { } status
+            return response.StatusCode == HttpStatusCode.OK
+                && await response.Content.ReadFromJsonAsync(StatusJson.Default.DatacenterStatus, cancellationToken) is { } status
                 ? new EndpointStatus(endpoint, status, null)
                 : new EndpointStatus(endpoint, null, $"answers {(int)response.StatusCode}, as no store does");
         }

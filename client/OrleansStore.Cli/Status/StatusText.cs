@@ -20,8 +20,10 @@ internal static class StatusText
         }
 
         // The datacenter with the latest topology comes first, so its settings of a keyspace are the ones shown.
-        var keyspaces = known.OrderByDescending(status => status.Epoch).SelectMany(status => (status.Keyspaces ?? []).Select(view => (status.Datacenter, View: view))).ToList();
-        foreach (var same in keyspaces.Where(each => each.View.Trouble is not null).GroupBy(each => (each.View.Name, each.View.Trouble), each => each.Datacenter))
+        var keyspaces = known.OrderByDescending(status => status.Epoch)
+            .SelectMany(status => (status.Keyspaces ?? []).Select(view => (status.Datacenter, View: view))).ToList();
+        foreach (var same in keyspaces.Where(each => each.View.Trouble is not null)
+            .GroupBy(each => (each.View.Name, each.View.Trouble), each => each.Datacenter))
         {
             yield return $"keyspace {same.Key.Name}, seen from {string.Join(", ", same)}, {same.Key.Trouble}";
         }
@@ -78,8 +80,11 @@ internal static class StatusText
         var table = new TextTable("keyspace", "#buckets", "primary", "led by", "policy");
         foreach (var views in seen.GroupBy(each => each.View.Name))
         {
-            var (keyspace, leaders) = (views.First().View, views.Where(each => each.View.Led > 0).Select(each => $"{each.Datacenter} {each.View.Led}").DefaultIfEmpty("-"));
-            table.Add(keyspace.Name, $"{keyspace.Buckets}", KeyspaceView.Describe(keyspace.Primary, keyspace.FollowsCallers), string.Join(", ", leaders), keyspace.Policy);
+            var (keyspace, leaders) =
+                (views.First().View, views.Where(each => each.View.Led > 0).Select(each => $"{each.Datacenter} {each.View.Led}").DefaultIfEmpty("-"));
+            table.Add(
+                keyspace.Name, $"{keyspace.Buckets}", KeyspaceView.Describe(keyspace.Primary, keyspace.FollowsCallers),
+                string.Join(", ", leaders), keyspace.Policy);
         }
 
         return table;
@@ -92,7 +97,8 @@ internal static class StatusText
         {
             foreach (var link in status.Links)
             {
-                table.Add($"{status.Datacenter} to {link.Peer}", link.State, $"{link.RoundTripMs:F2}", $"{link.SkewMs:F2}", $"{link.QueuedBytes}", link.Reason ?? "");
+                table.Add(
+                    $"{status.Datacenter} to {link.Peer}", link.State, $"{link.RoundTripMs:F2}", $"{link.SkewMs:F2}", $"{link.QueuedBytes}", link.Reason ?? "");
             }
         }
 

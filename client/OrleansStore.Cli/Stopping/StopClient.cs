@@ -29,14 +29,18 @@ internal static class StopClient
         return answers;
     }
 
-    private static async Task<(Uri Endpoint, StopAnswer? Answer, string? Problem)> AskAsync(HttpClient client, Uri endpoint, CancellationToken cancellationToken)
+    private static async Task<(Uri Endpoint, StopAnswer? Answer, string? Problem)> AskAsync(
+        HttpClient client, Uri endpoint, CancellationToken cancellationToken)
     {
         try
         {
             using var response = await client.GetAsync(new Uri(endpoint, "/health/ok-to-stop"), cancellationToken);
-            return response.StatusCode is HttpStatusCode.OK or HttpStatusCode.ServiceUnavailable && await response.Content.ReadFromJsonAsync(StopJson.Default.StopAnswer, cancellationToken) is { } answer
+            return response.StatusCode is HttpStatusCode.OK or HttpStatusCode.ServiceUnavailable
+                && await response.Content.ReadFromJsonAsync(StopJson.Default.StopAnswer, cancellationToken) is { } answer
                 ? (endpoint, answer, null)
-                : (endpoint, null, response.StatusCode == HttpStatusCode.NotFound ? "runs an older release, which does not tell" : $"answers {(int)response.StatusCode}, as no store does");
+                : (endpoint, null, response.StatusCode == HttpStatusCode.NotFound
+                    ? "runs an older release, which does not tell"
+                    : $"answers {(int)response.StatusCode}, as no store does");
         }
         catch (JsonException)
         {

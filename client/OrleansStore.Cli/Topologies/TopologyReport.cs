@@ -27,11 +27,15 @@ internal static class TopologyReport
         var output = session.Output;
         if (topology.Copies is { } copies)
         {
-            output.WriteLine(isDryRun ? $"{copies} replicas of buckets would be copied; nothing was changed" : $"the datacenters have agreed; {copies} replicas of buckets are copied");
+            output.WriteLine(isDryRun
+                ? $"{copies} replicas of buckets would be copied; nothing was changed"
+                : $"the datacenters have agreed; {copies} replicas of buckets are copied");
         }
 
         var estimate = topology.RemainingSeconds is { } seconds ? $", for about {seconds} s more" : string.Empty;
-        output.WriteLine(topology.Done ? $"all {topology.Buckets} buckets are where they should be" : $"{topology.SettledBuckets} of {topology.Buckets} buckets are where they should be; the others are on their way{estimate}");
+        output.WriteLine(topology.Done
+            ? $"all {topology.Buckets} buckets are where they should be"
+            : $"{topology.SettledBuckets} of {topology.Buckets} buckets are where they should be; the others are on their way{estimate}");
         if (topology.Join is { } join)
         {
             output.WriteLine($"start {added} with an empty data folder, all datacenters in --peers (on Orleans the others in --remotes), and: --join {join}");

@@ -25,7 +25,9 @@ internal static partial class TransactionJson
                 return isPrefix ? Guard.CompareRange(key, op, ReadValue(element, place)) : Guard.Compare(key, op, ReadValue(element, place));
             case ["exists"] when op is CompareOperator.Equal or CompareOperator.NotEqual:
                 var demanded = ReadBoolean(element, "exists", place) == (op == CompareOperator.Equal);
-                return isPrefix ? Guard.CompareRange(key, CompareField.Count, demanded ? CompareOperator.Greater : CompareOperator.Equal, 0) : demanded ? Guard.Exists(key) : Guard.NotExists(key);
+                return isPrefix
+                    ? Guard.CompareRange(key, CompareField.Count, demanded ? CompareOperator.Greater : CompareOperator.Equal, 0)
+                    : demanded ? Guard.Exists(key) : Guard.NotExists(key);
             case ["lease"] when op is CompareOperator.Equal or CompareOperator.NotEqual:
                 var lease = element.GetProperty("lease").ValueKind == JsonValueKind.Null ? (LeaseId?)null
                     : LeaseId.TryParse(ReadText(element, "lease", place), out var id) ? id
@@ -35,7 +37,9 @@ internal static partial class TransactionJson
                 return Guard.CompareRange(key, CompareField.Count, op, ReadNumber(element, "count", place));
             case [("createRevision" or "revision" or "version") and var name]:
                 var field = name switch { "createRevision" => CompareField.CreateRevision, "revision" => CompareField.Revision, _ => CompareField.Version };
-                return isPrefix ? Guard.CompareRange(key, field, op, ReadNumber(element, name, place)) : Guard.Compare(key, field, op, ReadNumber(element, name, place));
+                return isPrefix
+                    ? Guard.CompareRange(key, field, op, ReadNumber(element, name, place))
+                    : Guard.Compare(key, field, op, ReadNumber(element, name, place));
             default:
                 throw Wrong(place, $"it compares one of {string.Join(", ", Compared)}; count goes with a prefix, and exists and lease go with = and !=");
         }
@@ -49,7 +53,10 @@ internal static partial class TransactionJson
             place = $"{place}.increment";
             CheckNames(increment, place, "key", "by", "min", "max", "keyspace");
             return Operation.Increment(
-                ReadKey(increment, place), ReadInteger(increment, "by", place, 1), ReadInteger(increment, "min", place, long.MinValue), ReadInteger(increment, "max", place, long.MaxValue));
+                ReadKey(increment, place),
+                ReadInteger(increment, "by", place, 1),
+                ReadInteger(increment, "min", place, long.MinValue),
+                ReadInteger(increment, "max", place, long.MaxValue));
         }
 
         if (!element.TryGetProperty("get", out var get))
@@ -70,18 +77,23 @@ internal static partial class TransactionJson
         };
     }
 
-    private static (StoreKey Key, bool IsPrefix) ReadPlace(JsonElement element, string place) => (element.TryGetProperty("key", out _), element.TryGetProperty("prefix", out _)) switch
-    {
-        (true, false) => (ReadKey(element, place), false),
-        (false, true) => (ReadKey(element, place, "prefix"), true),
-        _ => throw Wrong(place, "it has either a key or a prefix"),
-    };
+    private static (StoreKey Key, bool IsPrefix) ReadPlace(JsonElement element, string place) =>
+        (element.TryGetProperty("key", out _), element.TryGetProperty("prefix", out _)) switch
+        {
+            (true, false) => (ReadKey(element, place), false),
+            (false, true) => (ReadKey(element, place, "prefix"), true),
+            _ => throw Wrong(place, "it has either a key or a prefix"),
+        };
 
     private static bool ReadBoolean(JsonElement element, string name, string place) =>
-        element.GetProperty(name) is { ValueKind: JsonValueKind.True or JsonValueKind.False } value ? value.GetBoolean() : throw Wrong(place, $"{name} is neither true nor false");
+        element.GetProperty(name) is { ValueKind: JsonValueKind.True or JsonValueKind.False } value
+            ? value.GetBoolean()
+            : throw Wrong(place, $"{name} is neither true nor false");
 
     private static ulong ReadNumber(JsonElement element, string name, string place) =>
-        element.GetProperty(name) is { ValueKind: JsonValueKind.Number } value && value.TryGetUInt64(out var number) ? number : throw Wrong(place, $"{name} is no whole number");
+        element.GetProperty(name) is { ValueKind: JsonValueKind.Number } value && value.TryGetUInt64(out var number)
+            ? number
+            : throw Wrong(place, $"{name} is no whole number");
 
     private static long ReadInteger(JsonElement element, string name, string place, long absent) =>
         !element.TryGetProperty(name, out var value) ? absent

@@ -58,11 +58,13 @@ internal static partial class TransactionJson
         }
 
         var otherwise = root.TryGetProperty("else", out _) ? ReadOperations(root, "else") : default;
-        return new ParsedTransaction(new Transaction(guards.ToImmutable(), ReadOperations(root, "then"), otherwise, StoreLimits.MaxValueBytes), places.ToImmutable());
+        return new ParsedTransaction(
+            new Transaction(guards.ToImmutable(), ReadOperations(root, "then"), otherwise, StoreLimits.MaxValueBytes), places.ToImmutable());
     }
 
     private static ImmutableArray<Operation> ReadOperations(JsonElement root, string name) =>
-        [.. Elements(root, name).Select(step => ReadOperation(step.Element, $"{name}[{step.Index}]").In(ReadKeyspace(step.Element.EnumerateObject().Single().Value, $"{name}[{step.Index}]")))];
+        [.. Elements(root, name).Select(step => ReadOperation(step.Element, $"{name}[{step.Index}]")
+            .In(ReadKeyspace(step.Element.EnumerateObject().Single().Value, $"{name}[{step.Index}]")))];
 
     private static List<Guard> ReadGuard(JsonElement element, string place)
     {
@@ -146,7 +148,8 @@ internal static partial class TransactionJson
         }
     }
 
-    private static string? ReadKeyspace(JsonElement element, string place) => element.TryGetProperty("keyspace", out _) ? ReadText(element, "keyspace", place) : null;
+    private static string? ReadKeyspace(JsonElement element, string place) =>
+        element.TryGetProperty("keyspace", out _) ? ReadText(element, "keyspace", place) : null;
 
     private static RecordOwner? ReadLease(JsonElement put, string place) => !put.TryGetProperty("lease", out _) ? null
         : LeaseId.TryParse(ReadText(put, "lease", place), out var lease) ? lease.Owner
@@ -177,15 +180,21 @@ internal static partial class TransactionJson
     {
         if (element.TryGetProperty("text", out _))
         {
-            return element.TryGetProperty("value", out _) ? throw Wrong(place, "there is a value and a text") : Encoding.UTF8.GetBytes(ReadText(element, "text", place));
+            return element.TryGetProperty("value", out _)
+                ? throw Wrong(place, "there is a value and a text")
+                : Encoding.UTF8.GetBytes(ReadText(element, "text", place));
         }
 
         _ = ReadText(element, "value", place);
-        return element.GetProperty("value").TryGetBytesFromBase64(out var value) ? value : throw Wrong(place, "value is not base64; plain text stands in a member \"text\"");
+        return element.GetProperty("value").TryGetBytesFromBase64(out var value)
+            ? value
+            : throw Wrong(place, "value is not base64; plain text stands in a member \"text\"");
     }
 
     private static string ReadText(JsonElement element, string name, string place) =>
-        element.TryGetProperty(name, out var text) && text.ValueKind == JsonValueKind.String ? text.GetString()! : throw Wrong(place, $"{name} is missing, or no text");
+        element.TryGetProperty(name, out var text) && text.ValueKind == JsonValueKind.String
+            ? text.GetString()!
+            : throw Wrong(place, $"{name} is missing, or no text");
 
     private static void CheckNames(JsonElement element, string place, params ReadOnlySpan<string> names)
     {

@@ -34,7 +34,8 @@ internal sealed class RecordRemoval(IStore store, ReadOnlyMemory<byte> prefix, T
     /// </summary>
     /// <exception cref="StoreException">A request failed, or the outcome of a deletion is unknown. Running again completes the deletion.</exception>
     public Task RunAsync(CancellationToken cancellationToken) =>
-        Parallel.ForEachAsync(ScanAsync(cancellationToken), new ParallelOptions { MaxDegreeOfParallelism = Workers, CancellationToken = cancellationToken }, DeleteAsync);
+        Parallel.ForEachAsync(
+            ScanAsync(cancellationToken), new ParallelOptions { MaxDegreeOfParallelism = Workers, CancellationToken = cancellationToken }, DeleteAsync);
 
     private IAsyncEnumerable<StoreItem> ScanAsync(CancellationToken cancellationToken) =>
         store.ScanAsync(new ScanOptions { Timeout = pageTimeout, Prefix = prefix, IncludeValues = false, PageSize = ScanRequest.MaxLimit }, cancellationToken);

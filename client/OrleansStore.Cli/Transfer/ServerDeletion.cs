@@ -42,7 +42,8 @@ internal sealed class ServerDeletion(IStore store, ReadOnlyMemory<byte> prefix, 
     {
         try
         {
-            return await store.DeletePrefixAsync(prefix, new DeletePrefixOptions { ExpectedCount = expected, Progress = this, Timeout = timeout }, cancellationToken);
+            return await store.DeletePrefixAsync(
+                prefix, new DeletePrefixOptions { ExpectedCount = expected, Progress = this, Timeout = timeout }, cancellationToken);
         }
         catch (StoreException e) when (IsUnknownThere(e) && Deleted == 0)
         {

@@ -29,7 +29,8 @@ internal static class FaultList
                     return kinds;
                 }
 
-                result.AddError($"--faults is '{text}'; it must be some of {string.Join(", ", Words.Select(word => word.Word))} with commas between, or {All}, or {None}.");
+                result.AddError(
+                    $"--faults is '{text}'; it must be some of {string.Join(", ", Words.Select(word => word.Word))} with commas between, or {All}, or {None}.");
                 return null;
             },
         };

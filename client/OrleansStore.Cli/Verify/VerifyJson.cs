@@ -85,7 +85,9 @@ internal static class VerifyJson
         {
             json.WriteStartObject();
             json.WriteString("kind"u8, FaultList.WordOf(fault.Event.Kind));
-            json.WriteString("datacenter"u8, fault.Event.StrikesAll || fault.Event.Kind is FaultKind.SlowClients or FaultKind.Relocate ? null : $"dc{fault.Event.Victim + 1}");
+            json.WriteString(
+                "datacenter"u8,
+                fault.Event.StrikesAll || fault.Event.Kind is FaultKind.SlowClients or FaultKind.Relocate ? null : $"dc{fault.Event.Victim + 1}");
             WriteNumber(json, "injectedMs", fault.Injected.TotalMilliseconds);
             WriteNumber(json, "healedMs", fault.Healed.TotalMilliseconds);
             WriteNumber(json, "recoveredMs", fault.Recovered?.TotalMilliseconds);

@@ -11,4 +11,5 @@ namespace OrleansStore.Cli.Verify;
 /// <param name="Links">The network conditions between the datacenters of its own cluster.</param>
 /// <param name="ReportFile">The path of the HTML report, or null for none.</param>
 /// <param name="Command">The command line that repeats the run.</param>
-internal sealed record VerifyPlan(NemesisOptions Run, IReadOnlyList<Uri>? Endpoints, string? Silo, int Buckets, LinkConditions Links, string? ReportFile, string Command);
+internal sealed record VerifyPlan(
+    NemesisOptions Run, IReadOnlyList<Uri>? Endpoints, string? Silo, int Buckets, LinkConditions Links, string? ReportFile, string Command);

@@ -109,7 +109,8 @@ internal static class VerifyReport
         foreach (var row in report.Operations)
         {
             table.Add(
-                row.Name, $"{row.Answered:N0}", $"{row.Rejected:N0}", $"{row.Unknown:N0}", $"{row.Failed:N0}", Milliseconds(row.P50), Milliseconds(row.P99), Milliseconds(row.Max));
+                row.Name, $"{row.Answered:N0}", $"{row.Rejected:N0}", $"{row.Unknown:N0}", $"{row.Failed:N0}",
+                Milliseconds(row.P50), Milliseconds(row.P99), Milliseconds(row.Max));
         }
 
         table.WriteTo(output);

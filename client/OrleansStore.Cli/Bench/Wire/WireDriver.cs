@@ -22,7 +22,8 @@ internal sealed class WireDriver : IBenchDriver
     public async Task RunAsync(IReadOnlyList<ICallerScript> callers)
     {
         var connections = Enumerable.Range(0, Math.Min(_plan.Connections, callers.Count)).Select(index => Connect(index, callers)).ToList();
-        using var watch = _time.CreateTimer(_ => connections.ForEach(connection => connection.Watch(_plan.Timeout + Grace)), null, WatchInterval, WatchInterval);
+        using var watch = _time.CreateTimer(
+            _ => connections.ForEach(connection => connection.Watch(_plan.Timeout + Grace)), null, WatchInterval, WatchInterval);
         await Task.WhenAll(connections.Select(connection => connection.RunAsync()));
     }
 

@@ -28,7 +28,8 @@ internal sealed class WireRequests
         _getHead = Encoding.ASCII.GetBytes($"GET {path}");
         _putHead = Encoding.ASCII.GetBytes($"PUT {path}");
         var shared = string.Create(
-            CultureInfo.InvariantCulture, $" HTTP/1.1\r\nHost: {endpoint.Authority}\r\nOrleansStore-Timeout: {(int)Math.Max(plan.Timeout.TotalMilliseconds, 1)}\r\n");
+            CultureInfo.InvariantCulture,
+            $" HTTP/1.1\r\nHost: {endpoint.Authority}\r\nOrleansStore-Timeout: {(int)Math.Max(plan.Timeout.TotalMilliseconds, 1)}\r\n");
         _tail = Encoding.ASCII.GetBytes(shared + "\r\n");
         _putTail = Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{shared}Content-Length: {plan.ValueBytes}\r\n"));
         _value = new byte[plan.ValueBytes];

@@ -38,7 +38,9 @@ internal readonly record struct WireResponse(int Length, BenchReply Reply, bool 
             rest = rest[(lineEnd + 2)..];
             if (TryGetValue(line, "content-length"u8, out var value))
             {
-                length ??= Utf8Parser.TryParse(value, out int bytes, out var used) && used == value.Length ? bytes : throw new FormatException("A response has no length.");
+                length ??= Utf8Parser.TryParse(value, out int bytes, out var used) && used == value.Length
+                    ? bytes
+                    : throw new FormatException("A response has no length.");
             }
             else if (TryGetValue(line, "etag"u8, out value))
             {
