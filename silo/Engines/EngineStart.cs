@@ -4,16 +4,17 @@ using OrleansStore.Silo.Settings;
 
 namespace OrleansStore.Silo.Engines;
 
-/// <summary>Starts the engine that settings ask for.</summary>
+/// <summary>Starts the engine that the settings select.</summary>
 internal static class EngineStart
 {
-    /// <summary>Starts it.</summary>
-    /// <param name="settings">Of one datacenter; checked.</param>
-    /// <param name="callers">What callers may take; not owned.</param>
+    /// <summary>Starts the engine of one datacenter.</summary>
+    /// <param name="settings">The validated settings of the datacenter.</param>
+    /// <param name="callers">The resource limits for clients; not owned.</param>
     /// <param name="loggers">Where to log; not owned.</param>
     /// <param name="time">The clocks.</param>
-    /// <exception cref="Exception">Whatever <see cref="Failure"/> tells apart.</exception>
-    public static Task<IDatacenterEngine> RunAsync(DatacenterSettings settings, CallerLimits callers, ILoggerFactory loggers, TimeProvider time) => settings switch
+    /// <exception cref="Exception">Any exception that <see cref="Failure"/> classifies.</exception>
+    public static Task<IDatacenterEngine> RunAsync(
+        DatacenterSettings settings, CallerLimits callers, ILoggerFactory loggers, TimeProvider time) => settings switch
     {
         EmbeddedSettings embedded => EmbeddedEngine.StartAsync(embedded, loggers, time),
         OrleansSettings orleans => OrleansEngine.StartAsync(orleans, callers, loggers, time),

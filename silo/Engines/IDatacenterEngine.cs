@@ -3,7 +3,7 @@ using OrleansStore.Service.Replicas;
 
 namespace OrleansStore.Silo.Engines;
 
-/// <summary>What runs the buckets of one datacenter.</summary>
+/// <summary>The engine that runs the buckets of one datacenter.</summary>
 internal interface IDatacenterEngine : IAsyncDisposable
 {
     /// <summary>The name of the datacenter.</summary>
@@ -15,10 +15,10 @@ internal interface IDatacenterEngine : IAsyncDisposable
     /// <summary>What the buckets in this process are doing.</summary>
     BucketActivity Activity { get; }
 
-    /// <summary>Completes when the engine was stopped; fails where it cannot go on.</summary>
+    /// <summary>Completes when the engine has stopped. Fails if the engine cannot continue.</summary>
     Task Completion { get; }
 
-    /// <summary>Ends cleanly: leadership goes to other datacenters, and what they asked of this one is finished.</summary>
-    /// <param name="patience">How long to wait for what is in flight.</param>
+    /// <summary>Stops gracefully: transfers leadership to other datacenters and finishes their pending requests.</summary>
+    /// <param name="patience">How long to wait for requests in flight.</param>
     Task StopAsync(TimeSpan patience);
 }

@@ -11,7 +11,7 @@ namespace OrleansStore.Silo.Engines;
 /// <summary>The Orleans engine.</summary>
 internal sealed class OrleansEngine(OrleansDatacenter datacenter) : IDatacenterEngine
 {
-    // PostgreSQL's code for a table that is not there.
+    // PostgreSQL's error code for a table that does not exist.
     private const string UndefinedTable = "42P01";
 
     public string Name => datacenter.Name;
@@ -43,7 +43,7 @@ internal sealed class OrleansEngine(OrleansDatacenter datacenter) : IDatacenterE
         }
     }
 
-    // The options of the store say how long a stop waits; they have the same patience.
+    // The parameter is unused because the store options contain the same stop timeout.
     public Task StopAsync(TimeSpan patience) => datacenter.StopAsync();
 
     public ValueTask DisposeAsync() => datacenter.DisposeAsync();

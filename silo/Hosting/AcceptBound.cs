@@ -3,17 +3,19 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace OrleansStore.Silo.Hosting;
 
-/// <summary>How many accepted connections may be above a descriptor at a time, over all listeners of the process. Safe for concurrent use.</summary>
-/// <remarks>A few must pass: the bound on connections then has idle ones make room, counts, and tells.</remarks>
-/// <param name="highest">The descriptor.</param>
+/// <summary>
+/// Limits how many accepted connections, over all listeners of the process, may have a file descriptor above a threshold. Safe for concurrent use.
+/// </summary>
+/// <remarks>A few such connections must pass, so that the connection limit can close idle connections, count refusals and log them.</remarks>
+/// <param name="highest">The threshold.</param>
 internal sealed class AcceptBound(int highest)
 {
-    /// <summary>So many.</summary>
+    /// <summary>The maximum number of connections above the threshold.</summary>
     internal const int MostAbove = 8;
 
     private int _above;
 
-    /// <summary>Takes a connection in until it is closed, or refuses it.</summary>
+    /// <summary>Counts a connection until it is closed, or refuses it.</summary>
     public bool TryEnter(ConnectionContext connection)
     {
         if (connection.Features.Get<IConnectionSocketFeature>() is not { Socket: var socket } || socket.Handle <= highest)

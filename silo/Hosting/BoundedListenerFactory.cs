@@ -4,12 +4,15 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace OrleansStore.Silo.Hosting;
 
-/// <summary>Accepts connections only while the process has descriptors to spare. Others are closed before the next one is accepted.</summary>
-/// <remarks>The bound on connections looks at each after it was accepted, on the thread pool. A flood is accepted faster than that, and takes the last descriptor; without one the runtime cannot start a
-/// thread, and ends the process.</remarks>
-/// <param name="inner">Makes the sockets.</param>
+/// <summary>Accepts connections only while the process has spare file descriptors. An excess connection is closed before the next one is accepted.</summary>
+/// <remarks>
+/// The connection limit checks each connection on the thread pool, after it was accepted. A flood is accepted faster than that and would use up the file
+/// descriptors. The runtime then cannot start a thread and terminates the process.
+/// </remarks>
+/// <param name="inner">Creates the sockets.</param>
 /// <param name="bound">Which connections may pass.</param>
-internal sealed class BoundedListenerFactory(IConnectionListenerFactory inner, AcceptBound bound) : IConnectionListenerFactory, IConnectionListenerFactorySelector
+internal sealed class BoundedListenerFactory(IConnectionListenerFactory inner, AcceptBound bound)
+    : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {
     public bool CanBind(EndPoint endpoint) => inner is not IConnectionListenerFactorySelector selector || selector.CanBind(endpoint);
 
@@ -29,7 +32,7 @@ internal sealed class BoundedListenerFactory(IConnectionListenerFactory inner, A
                     return connection;
                 }
 
-                // The socket first: the rest of the connection ends on the thread pool, when that has time.
+                // Close the socket first, because the rest of the connection is cleaned up later, on the thread pool.
                 connection.Features.Get<IConnectionSocketFeature>()?.Socket.Dispose();
                 await connection.DisposeAsync();
             }

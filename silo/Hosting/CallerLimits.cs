@@ -5,13 +5,16 @@ using OrleansStore.Silo.Settings;
 
 namespace OrleansStore.Silo.Hosting;
 
-/// <summary>What callers may take of this process, over all its datacenters: the rest of its descriptors and memory is for log, snapshots, links and records.</summary>
+/// <summary>
+/// The file descriptors and memory that clients may use, over all datacenters of this process. The rest is reserved for the log, snapshots, links and records.
+/// </summary>
 internal sealed class CallerLimits : IDisposable
 {
-    // For the segments, snapshots and links that come after the start.
+    // Reserved for the segments, snapshots and links that are opened after startup.
     private const int LeastReserved = 48;
 
-    // What three datacenters have open at rest, eight connections, and files that come and go. With fewer the runtime finds no file of its own, or starts no thread, and calls that a missing assembly or missing memory.
+    // Enough for three idle datacenters, eight connections and short-lived files. With fewer, the runtime fails to open its own files or to start a thread, and
+    // reports that as a missing assembly or as lack of memory.
     private const int LeastDescriptors = 256;
     private const int LeastDescriptorsOnOrleans = 300;
 
@@ -29,34 +32,38 @@ internal sealed class CallerLimits : IDisposable
     /// <summary>The bound on HTTP connections.</summary>
     public ConnectionLimit Http { get; }
 
-    /// <summary>Which HTTP connections are accepted at all, before <see cref="Http"/> looks at them.</summary>
+    /// <summary>Decides which HTTP connections are accepted, before <see cref="Http"/> checks them.</summary>
     public AcceptBound Accepted { get; }
 
     /// <summary>The bound on connections to the gateways of the Orleans engine.</summary>
     public ConnectionLimit Gateways { get; }
 
-    /// <summary>Has idle connections make room where the process runs out of descriptors.</summary>
+    /// <summary>Closes idle connections when the process runs low on file descriptors.</summary>
     public DescriptorWatch Descriptors { get; }
 
     /// <summary>The bounds of each facade.</summary>
     public HttpFacadeOptions Facade { get; }
 
-    /// <summary>Reads what the process has, and divides it.</summary>
+    /// <summary>Reads the resource limits of the process and divides them.</summary>
     /// <param name="settings">The settings of the process.</param>
-    /// <param name="loggers">Where refusals are told.</param>
-    /// <param name="time">Says how long connections are idle.</param>
+    /// <param name="loggers">Where refusals are logged.</param>
+    /// <param name="time">Measures how long connections are idle.</param>
     /// <exception cref="ArgumentException">The process may open too few files to run.</exception>
     public static CallerLimits Create(SiloSettings settings, ILoggerFactory loggers, TimeProvider time)
     {
         var (descriptors, least) = (DescriptorLimit.Raise(), settings.Datacenters[0] is OrleansSettings ? LeastDescriptorsOnOrleans : LeastDescriptors);
         return descriptors >= least
             ? new CallerLimits(descriptors, settings, loggers, time)
-            : throw new ArgumentException($"This process may have {descriptors} files and connections open, and needs {least}, better 1,024 or more. Raise the limit (ulimit -n).");
+            : throw new ArgumentException(
+                $"This process may have {descriptors} files and connections open, and needs {least}, better 1,024 or more. Raise the limit (ulimit -n).");
     }
 
-    /// <summary>Divides descriptors: HTTP connections get five eighths at most, those to gateways one. Whatever else is open, an eighth is kept free of HTTP connections.</summary>
-    /// <param name="descriptors">How many there are.</param>
-    /// <returns>The most connections of each kind, and the highest descriptor that one of HTTP may have.</returns>
+    /// <summary>
+    /// Divides the file descriptors: at most five eighths for HTTP connections and one eighth for gateway connections. HTTP connections never use the highest
+    /// eighth, whatever else is open.
+    /// </summary>
+    /// <param name="descriptors">The file descriptor limit of the process.</param>
+    /// <returns>The maximum number of connections of each kind, and the highest descriptor that an HTTP connection may have.</returns>
     internal static (int Http, int Gateways, int Highest) Share(int descriptors)
     {
         var part = Math.Max(descriptors / 8, 1);

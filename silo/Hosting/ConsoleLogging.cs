@@ -11,10 +11,15 @@ internal static class ConsoleLogging
     private const string TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ";
 
     /// <summary>Creates the loggers.</summary>
-    /// <param name="level">The least level of the store's own events; those of the web server are shown from Warning on, or from this level where it is above.</param>
+    /// <param name="level">
+    /// The minimum level for the store's own events. Web server events are shown from Warning or from this level, whichever is higher.
+    /// </param>
     /// <param name="format">How events are written.</param>
-    /// <param name="isEnding">Whether the datacenters of the process end one after the other: then only errors are shown, for each of them warns of those that have gone.</param>
-    /// <returns>Owned by the caller; disposing of it writes what is queued.</returns>
+    /// <param name="isEnding">
+    /// Whether the datacenters of the process are shutting down one by one. Only errors are shown then, because each datacenter would warn about those that
+    /// have stopped.
+    /// </param>
+    /// <returns>The factory, which the caller owns. Disposing of it flushes the queued messages.</returns>
     public static ILoggerFactory Create(LogLevel level, LogFormat format, Func<bool> isEnding) => LoggerFactory.Create(logging =>
     {
         logging
@@ -33,7 +38,8 @@ internal static class ConsoleLogging
             // While a datacenter is away Orleans repeats its warnings; the links report that once.
             .AddFilter("Orleans.", level > LogLevel.Error ? level : LogLevel.Error)
 
-            // Orleans logs one error here at every clean stop of several datacenters: a client that has stopped does not reconnect to a cluster that stopped first.
+            // Orleans logs one error here at every clean stop of several datacenters: a client that has stopped does not reconnect to a cluster that stopped
+            // first.
             .AddFilter("Orleans.Messaging.ClientMessageCenter", LogLevel.Critical)
             .AddJsonConsole(console => (console.UseUtcTimestamp, console.TimestampFormat) = (true, TimestampFormat))
             .AddSimpleConsole(console =>

@@ -38,23 +38,24 @@ internal sealed class DatacenterHost : IAsyncDisposable
     /// <summary>The store, through this datacenter.</summary>
     public IStoreService Store => _engine.Store;
 
-    /// <summary>Where it serves HTTP, with the port that was given to it where 0 was asked for.</summary>
+    /// <summary>The HTTP address. If port 0 was requested, it contains the assigned port.</summary>
     public string Address => _application.Urls.First();
 
     /// <summary>What its buckets in this process are doing.</summary>
     public BucketActivity Activity => _engine.Activity;
 
-    /// <summary>Fails where the datacenter cannot go on.</summary>
+    /// <summary>Fails if the datacenter cannot continue.</summary>
     public Task Completion => _engine.Completion;
 
     /// <summary>Opens the data folder, the peer port and the HTTP port, in this order. The store forms in the background.</summary>
-    /// <param name="settings">Of this datacenter.</param>
+    /// <param name="settings">The settings of this datacenter.</param>
     /// <param name="shutdown">How long requests may take to finish once the application stops.</param>
-    /// <param name="callers">What callers may take; shared by all, not owned.</param>
+    /// <param name="callers">The resource limits for clients; shared by all datacenters, not owned.</param>
     /// <param name="loggers">Shared by all; not owned.</param>
     /// <param name="time">The clocks.</param>
-    /// <exception cref="Exception">Whatever <see cref="Failure"/> tells apart.</exception>
-    public static async Task<DatacenterHost> StartAsync(DatacenterSettings settings, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers, TimeProvider time)
+    /// <exception cref="Exception">Any exception that <see cref="Failure"/> classifies.</exception>
+    public static async Task<DatacenterHost> StartAsync(
+        DatacenterSettings settings, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers, TimeProvider time)
     {
         var engine = await EngineStart.RunAsync(settings, callers, loggers, time);
         var application = Build(settings.Http, shutdown, callers, loggers);
@@ -77,7 +78,9 @@ internal sealed class DatacenterHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the HTTP port: no new connections, requests under way are finished. Nobody is told any more that the others can do without one datacenter more.</summary>
+    /// <summary>
+    /// Closes the HTTP port and finishes the requests in flight. From now on, the datacenter does not report that another one is safe to stop.
+    /// </summary>
     public async Task StopRequestsAsync()
     {
         await _stopping.CancelAsync();
@@ -85,11 +88,11 @@ internal sealed class DatacenterHost : IAsyncDisposable
         await _application.StopAsync();
     }
 
-    /// <summary>Ends the engine cleanly: leadership goes to other datacenters, and what they asked of this one is finished.</summary>
-    /// <param name="patience">How long to wait for what is in flight.</param>
+    /// <summary>Stops the engine gracefully: transfers leadership to other datacenters and finishes their pending requests.</summary>
+    /// <param name="patience">How long to wait for requests in flight.</param>
     public Task StopEngineAsync(TimeSpan patience) => _engine.StopAsync(patience);
 
-    /// <summary>Ends at once whatever was not stopped.</summary>
+    /// <summary>Immediately stops everything that is still running.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
@@ -108,7 +111,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
             server.Listen(http);
         });
 
-        // The last one that is added is asked first.
+        // Kestrel tries the factory that was registered last first.
         builder.Services.AddSingleton<IConnectionListenerFactory>(services =>
             new BoundedListenerFactory(ActivatorUtilities.CreateInstance<SocketTransportFactory>(services), callers.Accepted));
 

@@ -9,8 +9,8 @@ internal static class DescriptorLimit
     private const int Linux = 7;
     private const int MacOS = 8;
 
-    /// <summary>Raises the limit to the highest that is allowed to this process.</summary>
-    /// <returns>The limit; <see cref="int.MaxValue"/> where there is none, or the system does not tell.</returns>
+    /// <summary>Raises the soft limit to the hard limit.</summary>
+    /// <returns>The limit, or <see cref="int.MaxValue"/> if there is none or it is unknown.</returns>
     public static int Raise()
     {
         var resource = OperatingSystem.IsLinux() ? Linux : MacOS;
@@ -31,7 +31,9 @@ internal static class DescriptorLimit
         return (int)Math.Min(limit.Current, int.MaxValue);
     }
 
-    /// <summary>Returns the descriptor that the next file or connection gets: the lowest that is free. Null where none is; 0 where that cannot be found out.</summary>
+    /// <summary>
+    /// Returns the lowest free descriptor, which the next file or connection will get. Returns null if none is free, and 0 if the check fails.
+    /// </summary>
     public static long? FindFree()
     {
         try

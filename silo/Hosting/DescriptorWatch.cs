@@ -1,13 +1,16 @@
 namespace OrleansStore.Silo.Hosting;
 
-/// <summary>Looks whether the process has descriptors left. Where few are, idle connections make room; where there is none for long, the process has to end.</summary>
-/// <remarks>Connections and files take them at any time: the log opens segments while leaked connections stay. Without a free one no connection is accepted, so new callers cannot be what makes old ones go.</remarks>
+/// <summary>Monitors the free file descriptors. If few are left, it closes idle connections. If none is free for a long time, it ends the process.</summary>
+/// <remarks>
+/// Descriptors can run out at any time, for example when the log opens segments while leaked connections stay open. No connection is accepted without a free
+/// descriptor, so the process cannot rely on new connections to evict old ones.
+/// </remarks>
 internal sealed class DescriptorWatch : IDisposable
 {
-    /// <summary>How often it looks.</summary>
+    /// <summary>The interval between checks.</summary>
     internal static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How long the process may be without a free descriptor. Then those that have them will not give them back.</summary>
+    /// <summary>How long the process may run without a free descriptor. After this time, the shortage is treated as permanent.</summary>
     internal static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private readonly int _limit;
@@ -20,22 +23,22 @@ internal sealed class DescriptorWatch : IDisposable
     private readonly ITimer? _timer;
     private long? _noneSince;
 
-    /// <summary>Looks from now on.</summary>
-    /// <param name="limit">How many descriptors the process may have; <see cref="int.MaxValue"/> where there is no limit, and nothing to look at.</param>
-    /// <param name="highestOfCallers">The highest that a connection of a caller may have: those above are for the store.</param>
+    /// <summary>Starts monitoring.</summary>
+    /// <param name="limit">The descriptor limit of the process. <see cref="int.MaxValue"/> means no limit and disables the checks.</param>
+    /// <param name="highestOfCallers">The highest descriptor that a client connection may have. Higher ones are reserved for the store.</param>
     /// <param name="findFree">Returns the lowest descriptor that is free, or null.</param>
     /// <param name="makeRoom">Closes some idle connections.</param>
-    /// <param name="time">Paces the looks.</param>
+    /// <param name="time">Schedules the checks.</param>
     public DescriptorWatch(int limit, int highestOfCallers, Func<long?> findFree, Action makeRoom, TimeProvider time)
     {
         (_limit, _findFree, _makeRoom, _time) = (limit, findFree, makeRoom, time);
 
-        // The store has taken half of what is kept for it.
+        // At this descriptor, the store has used half of its reserve.
         _highest = highestOfCallers + ((limit - highestOfCallers) / 2);
         _timer = limit == int.MaxValue ? null : time.CreateTimer(_ => Look(), null, Interval, Interval);
     }
 
-    /// <summary>Fails where the process cannot go on. Never completes otherwise.</summary>
+    /// <summary>Fails if the process cannot continue. Never completes otherwise.</summary>
     public Task Completion => _completion.Task;
 
     public void Dispose() => _timer?.Dispose();

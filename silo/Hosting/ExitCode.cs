@@ -1,15 +1,15 @@
 namespace OrleansStore.Silo.Hosting;
 
-/// <summary>What the end of the process says to those who started it. Others script against the values: append only.</summary>
+/// <summary>The exit codes of the process. Scripts depend on the values, so only append new ones.</summary>
 internal enum ExitCode
 {
-    /// <summary>Stopped on request, everything in flight finished or was answered.</summary>
+    /// <summary>The process stopped on request. Every request in flight was finished or answered.</summary>
     Stopped = 0,
 
-    /// <summary>The environment failed: a port is taken, the disk failed, or a fault of ours. A later start may succeed.</summary>
+    /// <summary>A port is in use, the disk failed, or the program has a bug. A later start may succeed.</summary>
     Failed = 1,
 
-    /// <summary>The settings are wrong, or contradict what the store was created with. No later start will succeed with them.</summary>
+    /// <summary>The settings are invalid or contradict those that the store was created with. Starting again with them will fail too.</summary>
     BadSettings = 2,
 
     /// <summary>Another process holds the data folder.</summary>

@@ -1,13 +1,13 @@
 namespace OrleansStore.Silo.Hosting;
 
-/// <summary>What is told, and returned, of an exception that ends the process.</summary>
+/// <summary>The exit code and message for an exception that ends the process.</summary>
 /// <param name="Code">The exit code.</param>
 /// <param name="Message">One paragraph for the operator.</param>
 internal readonly record struct Failure(ExitCode Code, string Message)
 {
-    /// <summary>Says what an exception means for whoever started the process.</summary>
-    /// <param name="exception">What ended a datacenter or kept it from starting.</param>
-    /// <param name="isStarting">Whether it kept one from starting: then a refused argument came from the settings. Later it is a fault of the program.</param>
+    /// <summary>Classifies an exception for the operator.</summary>
+    /// <param name="exception">The exception that stopped a datacenter or prevented its start.</param>
+    /// <param name="isStarting">Whether it occurred at startup. An invalid argument comes from the settings at startup, and is a bug later.</param>
     public static Failure Of(Exception exception, bool isStarting) => exception switch
     {
         AggregateException { InnerExceptions.Count: 1 } aggregate => Of(aggregate.InnerException!, isStarting),

@@ -2,7 +2,10 @@ using OrleansStore.Service.Replicas;
 
 namespace OrleansStore.Silo.Hosting;
 
-/// <summary>Gives memory back to the operating system when the process has come to rest: a runtime that allocates nothing collects nothing, and keeps what its last busy hour took.</summary>
+/// <summary>
+/// Returns memory to the operating system when the process becomes idle. A runtime that allocates nothing never collects, so it would keep the memory of its
+/// last busy period.
+/// </summary>
 internal sealed class IdleMemory : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
@@ -11,8 +14,8 @@ internal sealed class IdleMemory : IDisposable
     private readonly Func<IEnumerable<BucketActivity>> _activity;
     private readonly ITimer _timer;
 
-    /// <param name="activity">What the buckets of the process are doing, by datacenter.</param>
-    /// <param name="time">Paces the looks.</param>
+    /// <param name="activity">Returns the bucket activity of each datacenter in the process.</param>
+    /// <param name="time">Schedules the checks.</param>
     public IdleMemory(Func<IEnumerable<BucketActivity>> activity, TimeProvider time)
     {
         _activity = activity;

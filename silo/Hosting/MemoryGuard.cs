@@ -2,9 +2,13 @@ using System.Runtime.InteropServices;
 
 namespace OrleansStore.Silo.Hosting;
 
-/// <summary>Ends the process where memory has run out, whoever met it: a bucket's turn, the log, a request or work in the background. Half of a process would go on, say that it is ready and serve some buckets; whoever
-/// supervises it can only start one that has ended.</summary>
-/// <remarks>Nothing is lost by the suddenness: what was acknowledged is durable. The words are prepared, for there is no memory to find any.</remarks>
+/// <summary>
+/// Ends the process when any part of it runs out of memory: a bucket, the log, a request or a background task. Otherwise a partly working process would report
+/// that it is ready and serve only some buckets. A supervisor can restart only a process that has exited.
+/// </summary>
+/// <remarks>
+/// The abrupt exit loses nothing, because acknowledged writes are durable. The message is encoded in advance, because allocation may fail later.
+/// </remarks>
 internal sealed class MemoryGuard : IDisposable
 {
     private static readonly byte[] Words =
@@ -13,7 +17,7 @@ internal sealed class MemoryGuard : IDisposable
     private readonly Stream _errors = Console.OpenStandardError();
     private int _isEnding;
 
-    /// <summary>Watches from now on.</summary>
+    /// <summary>Starts watching for the exception.</summary>
     public MemoryGuard() => AppDomain.CurrentDomain.FirstChanceException += OnException;
 
     /// <summary>Stops watching.</summary>
@@ -40,7 +44,7 @@ internal sealed class MemoryGuard : IDisposable
         EndNow((int)ExitCode.OutOfMemory);
     }
 
-    // void _exit(int status): unistd.h. Unlike exit it runs nothing of this process any more, which would want memory or wait for what does.
+    // void _exit(int status): unistd.h. Unlike exit, it runs no handlers, which could need memory or wait for code that does.
     [DllImport("libc", EntryPoint = "_exit")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern void EndNow(int code);

@@ -5,12 +5,12 @@ using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Silo.Hosting;
 
-/// <summary>Says when a datacenter is ready, and what it waits for where that takes long.</summary>
-/// <param name="output">Takes one line per datacenter.</param>
-/// <param name="loggers">Takes the reasons for waiting.</param>
+/// <summary>Prints a line when a datacenter is ready. If that takes long, it logs what the datacenter is waiting for.</summary>
+/// <param name="output">Receives one line per datacenter.</param>
+/// <param name="loggers">Where the reasons for waiting are logged.</param>
 /// <param name="time">The clock.</param>
 /// <param name="count">How many datacenters the process has.</param>
-/// <param name="dataDirectory">Where their data are; null for databases.</param>
+/// <param name="dataDirectory">The data directory, or null if the data is in databases.</param>
 internal sealed partial class ReadyAnnouncer(TextWriter output, ILoggerFactory loggers, TimeProvider time, int count, string? dataDirectory)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(20);
@@ -21,9 +21,9 @@ internal sealed partial class ReadyAnnouncer(TextWriter output, ILoggerFactory l
     private readonly ConcurrentDictionary<DatacenterHost, bool> _announced = new();
     private int _announcedCount;
 
-    /// <summary>Waits until a datacenter serves, and says so once. The predicate is that of its <c>/health/ready</c>.</summary>
+    /// <summary>Waits until a datacenter is ready, and announces it once. It uses the same condition as <c>/health/ready</c>.</summary>
     /// <param name="host">The datacenter.</param>
-    /// <param name="stop">Ends the waiting without a word.</param>
+    /// <param name="stop">Ends the wait without an announcement.</param>
     public async Task AnnounceAsync(DatacenterHost host, CancellationToken stop)
     {
         if (_announced.ContainsKey(host))
@@ -42,7 +42,7 @@ internal sealed partial class ReadyAnnouncer(TextWriter output, ILoggerFactory l
 
             if (time.GetElapsedTime(_start) is var elapsed && elapsed >= nextReminder)
             {
-                // From now, not from the last one that was due: the engine may have taken long to start.
+                // Count from now rather than from the last due time, because the engine may have taken long to start.
                 LogWaits(host.Name, reason);
                 nextReminder = elapsed + ReminderInterval;
             }

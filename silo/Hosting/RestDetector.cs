@@ -2,19 +2,24 @@ using OrleansStore.Service.Replicas;
 
 namespace OrleansStore.Silo.Hosting;
 
-/// <summary>Tells when a process has come to rest after it was busy. Pure.</summary>
+/// <summary>Detects that a process has become idle after a busy period. Pure.</summary>
 internal sealed class RestDetector
 {
-    /// <summary>So many looks in a row must find it asleep: what buckets let go of when they fall asleep is to be collected too.</summary>
+    /// <summary>
+    /// How many consecutive checks must find all buckets asleep. The delay lets the collection include what buckets release when they fall asleep.
+    /// </summary>
     public const int LooksAsleep = 2;
 
-    /// <summary>More than this between two looks is work, although every bucket sleeps: reads of the local replica, or of buckets that are awake elsewhere.</summary>
+    /// <summary>
+    /// A process that allocates more than this between two checks is busy, even if every bucket sleeps. It may be serving reads of the local replica, or of
+    /// buckets that are awake elsewhere.
+    /// </summary>
     public const long QuietBytes = 8L << 20;
 
-    /// <summary>What must have been allocated since the last collection to make one worth its pause, unless replicas have left memory.</summary>
+    /// <summary>The allocation since the last collection that justifies another pause. It is not required if replicas have been unloaded.</summary>
     public const long BusyBytes = 64L << 20;
 
-    /// <summary>A larger heap would stand still for so long that its links might be given up.</summary>
+    /// <summary>Collecting a larger heap would pause the process for so long that its links might time out.</summary>
     public const long MaxHeapBytes = 2L << 30;
 
     private long _seen;
@@ -24,11 +29,11 @@ internal sealed class RestDetector
     private int _mostInMemory;
     private int _looksAsleep;
 
-    /// <summary>Looks again.</summary>
-    /// <param name="buckets">What the buckets of the process are doing. While none is awake a pause has no leader missed.</param>
+    /// <summary>Performs one check.</summary>
+    /// <param name="buckets">The bucket activity of the process. While no bucket is awake, a pause cannot cause an election.</param>
     /// <param name="allocated">The bytes allocated since the process began.</param>
     /// <param name="heap">The bytes of the heap.</param>
-    /// <returns>Whether a collection is due; taken as done.</returns>
+    /// <returns>Whether a collection is due. If so, the detector assumes that the caller performs it.</returns>
     public bool IsCollectionDue(BucketActivity buckets, long allocated, long heap)
     {
         var isQuiet = allocated - _seen <= QuietBytes;

@@ -3,7 +3,7 @@ using OrleansStore.Silo.Settings;
 
 namespace OrleansStore.Silo.Hosting;
 
-/// <summary>The life of the process: starts its datacenters, says when they are ready, waits for a signal or a failure, and stops them in the order that loses nothing.</summary>
+/// <summary>Runs the process: starts its datacenters, announces when they are ready, waits for a signal or a failure, and stops them in a safe order.</summary>
 internal static class SiloProcess
 {
     // Together below the 10 s that service managers commonly grant between SIGTERM and SIGKILL.
@@ -12,8 +12,8 @@ internal static class SiloProcess
 
     /// <summary>Runs until a signal asks the process to stop or a datacenter cannot go on.</summary>
     /// <param name="settings">What to run.</param>
-    /// <param name="output">Takes the ready lines.</param>
-    /// <param name="errors">Takes the reason of a failure.</param>
+    /// <param name="output">Receives the ready lines.</param>
+    /// <param name="errors">Receives the reason for a failure.</param>
     public static async Task<ExitCode> RunAsync(SiloSettings settings, TextWriter output, TextWriter errors)
     {
         using var signals = new StopSignals();
@@ -33,7 +33,7 @@ internal static class SiloProcess
             using var memory = new IdleMemory(() => hosts.OfType<DatacenterHost>().Select(static host => host.Activity), time);
             while (await ServeAsync([.. hosts.OfType<DatacenterHost>()], signals.Requested, callers.Descriptors.Completion, announcer) is { } outdated)
             {
-                // It was put back to an earlier time. The others go on; this one starts anew, which is how it takes on another identity.
+                // This datacenter's data was restored to an earlier time. It restarts to get a new identity, while the others keep running.
                 var i = Array.IndexOf(hosts, outdated);
                 hosts[i] = null;
                 await outdated.DisposeAsync();
@@ -60,8 +60,8 @@ internal static class SiloProcess
     }
 
     /// <summary>Waits for all datacenters, which start at the same time.</summary>
-    /// <param name="starts">Their starts, in order.</param>
-    /// <param name="hosts">Takes those that have started, also where another one fails: they are to be stopped.</param>
+    /// <param name="starts">The start tasks, in order.</param>
+    /// <param name="hosts">Receives the datacenters that started, even if another one failed, so that the caller can stop them.</param>
     private static async Task StartAsync(IEnumerable<Task<DatacenterHost?>> starts, DatacenterHost?[] hosts)
     {
         var all = starts.ToArray();
@@ -74,7 +74,7 @@ internal static class SiloProcess
         await Task.WhenAll(all);
     }
 
-    /// <returns>A datacenter that has to start anew; null where a signal asked the process to stop.</returns>
+    /// <returns>A datacenter that must restart, or null if a signal asked the process to stop.</returns>
     private static async Task<DatacenterHost?> ServeAsync(DatacenterHost[] hosts, Task stopRequested, Task descriptors, ReadyAnnouncer announcer)
     {
         using var stop = new CancellationTokenSource();

@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace OrleansStore.Silo.Hosting;
 
-/// <summary>Ctrl-C and SIGTERM, and where there are others that ask a process to end, those. The first asks for a clean stop; the second is left to the system, which ends the process.</summary>
+/// <summary>
+/// Handles SIGINT (Ctrl-C), SIGTERM and SIGQUIT. The first signal requests a graceful stop. The second gets the default handling, which ends the process.
+/// </summary>
 internal sealed class StopSignals : IDisposable
 {
     private static readonly PosixSignal[] Signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGQUIT];
@@ -10,7 +12,7 @@ internal sealed class StopSignals : IDisposable
     private readonly TaskCompletionSource _requested = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<PosixSignalRegistration> _registrations;
 
-    /// <summary>Listens from now on.</summary>
+    /// <summary>Registers the signal handlers.</summary>
     public StopSignals() => _registrations = [.. Signals.Select(signal => PosixSignalRegistration.Create(signal, OnSignal))];
 
     /// <summary>Completes at the first signal.</summary>

@@ -3,9 +3,9 @@ namespace OrleansStore.Silo.Settings;
 /// <summary>How the silos of one datacenter find each other.</summary>
 internal enum ClusteringKind
 {
-    /// <summary>There is one.</summary>
+    /// <summary>The datacenter has a single silo.</summary>
     Localhost = 1,
 
-    /// <summary>By the tables of Orleans in the PostgreSQL database of the datacenter.</summary>
+    /// <summary>The silos use Orleans' clustering tables in the PostgreSQL database of the datacenter.</summary>
     Postgres = 2,
 }

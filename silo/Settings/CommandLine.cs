@@ -1,10 +1,10 @@
 namespace OrleansStore.Silo.Settings;
 
-/// <summary>Flags: <c>--name value</c>, <c>--name=value</c>, and <c>--name</c> alone for switches. Whatever else stands there is a mistake.</summary>
-/// <remarks>A parser of our own, since every mistake is to be told at once and in the same words as those of the other sources.</remarks>
+/// <summary>Parses flags: <c>--name value</c>, <c>--name=value</c>, and <c>--name</c> alone for switches. Any other argument is an error.</summary>
+/// <remarks>A custom parser lets the program report all errors at once, in the same words as for the other sources.</remarks>
 internal static class CommandLine
 {
-    /// <summary>Whether help is asked for; nothing else counts then.</summary>
+    /// <summary>Whether help is requested. If so, all other arguments are ignored.</summary>
     public static bool AsksForHelp(IEnumerable<string> arguments) => arguments.Any(argument => argument is "--help" or "-h" or "-?");
 
     /// <summary>Whether the version is asked for.</summary>

@@ -2,12 +2,12 @@ using System.Net;
 
 namespace OrleansStore.Silo.Settings;
 
-/// <summary>What one datacenter of the process runs with: the engine's options, checked, and where it serves.</summary>
+/// <summary>The settings of one datacenter in the process: the validated engine options and the HTTP endpoint.</summary>
 /// <param name="Datacenter">Its name.</param>
 /// <param name="Http">Where it serves HTTP.</param>
 internal abstract record DatacenterSettings(string Datacenter, IPEndPoint Http)
 {
-    /// <summary>Where clients reach it; null for <see cref="Http"/>, unless that stands for every address.</summary>
+    /// <summary>The address at which clients reach it. Null means <see cref="Http"/>, unless that is a wildcard address.</summary>
     public Uri? PublicHttp { get; init; }
 
     /// <summary>The engine's name, as <c>--engine</c> takes it.</summary>

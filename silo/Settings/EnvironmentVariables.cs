@@ -2,12 +2,15 @@ using System.Collections;
 
 namespace OrleansStore.Silo.Settings;
 
-/// <summary>Variables whose names start with <see cref="SettingDefinition.EnvironmentPrefix"/>, in any case. One that is no setting is a mistake, and so is the name of a setting with other underscores.</summary>
+/// <summary>
+/// Reads the variables whose names start with <see cref="SettingDefinition.EnvironmentPrefix"/>, ignoring case. An unknown name is an error, and so is the name
+/// of a setting with the wrong underscores.
+/// </summary>
 internal static class EnvironmentVariables
 {
     private const string Product = "ORLEANSSTORE";
 
-    /// <summary>Reads them.</summary>
+    /// <summary>Reads the variables.</summary>
     public static void Read(IDictionary variables, RawSettings settings)
     {
         var named = variables.Cast<DictionaryEntry>()
@@ -20,7 +23,8 @@ internal static class EnvironmentVariables
             {
                 settings.Add(definition, new SettingValue(text, name));
             }
-            else if (SettingDefinitions.All.FirstOrDefault(candidate => Letters(candidate.Variable).Equals(Letters(name), StringComparison.OrdinalIgnoreCase)) is { } meant)
+            else if (SettingDefinitions.All.FirstOrDefault(candidate => Letters(candidate.Variable).Equals(Letters(name), StringComparison.OrdinalIgnoreCase))
+                is { } meant)
             {
                 settings.Mistakes.Add($"The environment variable {name} is not a setting of this program; {meant.Variable} is, with two underscores.");
             }

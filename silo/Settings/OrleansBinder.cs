@@ -6,9 +6,9 @@ using OrleansStore.Storage.Postgres;
 
 namespace OrleansStore.Silo.Settings;
 
-/// <summary>Turns texts into the settings of the Orleans engine.</summary>
-/// <param name="raw">The texts; takes the mistakes.</param>
-/// <param name="facts">What all datacenters share.</param>
+/// <summary>Converts raw values into the settings of the Orleans engine.</summary>
+/// <param name="raw">The raw values. Errors are added to this object.</param>
+/// <param name="facts">The settings that all datacenters share.</param>
 internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
 {
     private const int DefaultSiloPort = 5301;
@@ -17,7 +17,7 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
 
     private readonly ValueReader _values = new(raw);
 
-    /// <summary>Clusters of one silo each, all in this process, on loopback.</summary>
+    /// <summary>Creates the settings for several single-silo clusters in this process, on loopback.</summary>
     /// <param name="names">Their names, in the order of their ports.</param>
     /// <param name="firstHttp">The first HTTP port; 0 for any free ones.</param>
     public List<DatacenterSettings> BindAll(IReadOnlyList<string> names, int firstHttp)
@@ -39,7 +39,7 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
         ];
     }
 
-    /// <summary>One silo of one cluster.</summary>
+    /// <summary>Creates the settings for one silo of one cluster.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="http">Where it serves HTTP.</param>
     public DatacenterSettings BindOne(string name, IPEndPoint http)
@@ -51,14 +51,17 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
         var clustering = _values.OneOf<ClusteringKind>(SettingDefinitions.Clustering) ?? ClusteringKind.Localhost;
         if (clustering == ClusteringKind.Postgres && facts.Postgres is null)
         {
-            raw.Mistakes.Add($"{raw.Find(SettingDefinitions.Clustering)} needs {SettingDefinitions.Storage.Flag} postgres: files belong to one silo, several share a database.");
+            raw.Mistakes.Add(
+                $"{raw.Find(SettingDefinitions.Clustering)} needs {SettingDefinitions.Storage.Flag} postgres: files belong to one silo, several share a database.");
         }
 
-        return Create(name, http, _values.IpAddress(SettingDefinitions.Advertise) ?? IPAddress.Loopback, silo, gateway, _values.Gateways(SettingDefinitions.Remotes), clustering);
+        return Create(
+            name, http, _values.IpAddress(SettingDefinitions.Advertise) ?? IPAddress.Loopback, silo, gateway, _values.Gateways(SettingDefinitions.Remotes), clustering);
     }
 
     private OrleansSettings Create(
-        string name, IPEndPoint http, IPAddress address, int silo, int gateway, IReadOnlyDictionary<string, IReadOnlyList<PeerEndpoint>> remotes, ClusteringKind clustering)
+        string name, IPEndPoint http, IPAddress address, int silo, int gateway,
+        IReadOnlyDictionary<string, IReadOnlyList<PeerEndpoint>> remotes, ClusteringKind clustering)
     {
         var options = new OrleansDatacenterOptions
         {
@@ -90,11 +93,12 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
         return new OrleansSettings(options, http);
     }
 
-    private Action<ISiloBuilder>? ClusteringOf(string name, ClusteringKind clustering) => clustering == ClusteringKind.Localhost || facts.Postgres is not { } postgres ? null : silo =>
+    private Action<ISiloBuilder>? ClusteringOf(string name, ClusteringKind clustering) =>
+        clustering == ClusteringKind.Localhost || facts.Postgres is not { } postgres ? null : silo =>
         silo.UseAdoNetClustering((AdoNetClusteringSiloOptions options) =>
             (options.Invariant, options.ConnectionString) = ("Npgsql", PostgresConnectionText.For(postgres, name)));
 
-    // Nobody else uses this port, so it moves where another setting asks for it.
+    // No client depends on this port, so its default moves if it collides with another port.
     private static int SiloPortBeside(int http, int gateway, int count)
     {
         var port = DefaultSiloPort;

@@ -1,6 +1,6 @@
 namespace OrleansStore.Silo.Settings;
 
-/// <summary>The values that were given, each from the source that counts, and the mistakes seen so far.</summary>
+/// <summary>The given values, each from the source with the highest precedence, and the errors found so far.</summary>
 internal sealed class RawSettings
 {
     private readonly Dictionary<string, SettingValue> _values = [];
@@ -8,7 +8,7 @@ internal sealed class RawSettings
     /// <summary>One sentence per mistake, in the order they were seen.</summary>
     public List<string> Mistakes { get; } = [];
 
-    /// <summary>Takes a value unless a source that counts more gave one: sources are read from the strongest to the weakest.</summary>
+    /// <summary>Adds a value unless the setting already has one. Sources are read in descending order of precedence.</summary>
     public void Add(SettingDefinition definition, SettingValue value) => _values.TryAdd(definition.Name, value);
 
     /// <summary>The value of a setting; null if it was not given.</summary>

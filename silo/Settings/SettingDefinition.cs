@@ -4,11 +4,11 @@ namespace OrleansStore.Silo.Settings;
 
 /// <summary>One setting, under its three names.</summary>
 /// <param name="Name">As in <c>appsettings.json</c>, such as <c>HttpPort</c>.</param>
-/// <param name="Placeholder">What stands for the value in the help; empty for a switch, which is given without a value.</param>
+/// <param name="Placeholder">The placeholder for the value in the help text. It is empty for a switch, which takes no value.</param>
 /// <param name="Description">One sentence for the help.</param>
 internal sealed record SettingDefinition(string Name, string Placeholder, string Description)
 {
-    /// <summary>What the names of environment variables start with.</summary>
+    /// <summary>The prefix of the environment variable names.</summary>
     public const string EnvironmentPrefix = "ORLEANSSTORE__";
 
     /// <summary>As a flag, such as <c>--http-port</c>.</summary>

@@ -9,7 +9,7 @@ using OrleansStore.Storage.Postgres;
 
 namespace OrleansStore.Silo.Settings;
 
-/// <summary>Turns texts into options, and collects every mistake on the way.</summary>
+/// <summary>Converts raw values into options and collects all errors.</summary>
 internal sealed class SettingsBinder
 {
     private const string DefaultData = "data";
@@ -18,7 +18,8 @@ internal sealed class SettingsBinder
     private static readonly string[] DefaultNames = ["dc1", "dc2", "dc3"];
 
     private static readonly SettingDefinition[] OnlyForOne =
-        [SettingDefinitions.Http, SettingDefinitions.PublicHttp, SettingDefinitions.Peer, SettingDefinitions.Peers, SettingDefinitions.Join, SettingDefinitions.Advertise, SettingDefinitions.Remotes, SettingDefinitions.Clustering];
+        [SettingDefinitions.Http, SettingDefinitions.PublicHttp, SettingDefinitions.Peer, SettingDefinitions.Peers,
+        SettingDefinitions.Join, SettingDefinitions.Advertise, SettingDefinitions.Remotes, SettingDefinitions.Clustering];
 
     private static readonly SettingDefinition[] OnlyForThree = [SettingDefinitions.HttpPort, SettingDefinitions.PeerPort];
     private static readonly SettingDefinition[] OnlyForEmbedded = [SettingDefinitions.Peer, SettingDefinitions.Peers, SettingDefinitions.PeerPort];
@@ -30,8 +31,8 @@ internal sealed class SettingsBinder
     private readonly ValueReader _values;
     private readonly StoreFacts _facts;
 
-    /// <summary>Reads what all datacenters of the process share.</summary>
-    /// <param name="raw">The texts; takes the mistakes.</param>
+    /// <summary>Reads the settings that all datacenters of the process share.</summary>
+    /// <param name="raw">The raw values. Errors are added to this object.</param>
     public SettingsBinder(RawSettings raw)
     {
         _raw = raw;
@@ -49,17 +50,23 @@ internal sealed class SettingsBinder
             },
             ReadPostgres(),
             _values.Reserve(SettingDefinitions.DiskReserve) ?? new StorageOptions(),
-            new SiloOptions { MemoryLimitBytes = _values.Size(SettingDefinitions.MemoryLimit), CopyBytesPerSecond = _values.Size(SettingDefinitions.CopyRate) });
+            new SiloOptions
+            {
+                MemoryLimitBytes = _values.Size(SettingDefinitions.MemoryLimit),
+                CopyBytesPerSecond = _values.Size(SettingDefinitions.CopyRate)
+            });
     }
 
-    /// <summary>Reads the rest.</summary>
+    /// <summary>Reads the remaining settings.</summary>
     /// <returns>To be used only if no mistakes were added.</returns>
     public SiloSettings Bind()
     {
         var isOrleans = IsOrleans();
         var level = _values.OneOf<LogLevel>(SettingDefinitions.LogLevel) ?? LogLevel.Information;
         var format = _values.OneOf<LogFormat>(SettingDefinitions.LogFormat) ?? LogFormat.Text;
-        Refuse(isOrleans ? OnlyForEmbedded : OnlyForOrleans, $"belongs to the {(isOrleans ? "embedded" : "Orleans")} engine, but the engine is {(isOrleans ? "orleans" : "embedded")}");
+        Refuse(
+            isOrleans ? OnlyForEmbedded : OnlyForOrleans,
+            $"belongs to the {(isOrleans ? "embedded" : "Orleans")} engine, but the engine is {(isOrleans ? "orleans" : "embedded")}");
         var datacenters = _raw.Find(SettingDefinitions.Datacenter) is { } name ? BindOne(name, isOrleans) : BindThree(isOrleans);
         if (datacenters[0] is EmbeddedSettings embedded)
         {
@@ -86,14 +93,17 @@ internal sealed class SettingsBinder
         }
         else if (!isPostgres && text is not null)
         {
-            // Not the value: there may be a password in it.
+            // Do not print the value, because it may contain a password.
             _raw.Mistakes.Add($"{_raw.Find(SettingDefinitions.Postgres)?.Source} belongs to {SettingDefinitions.Storage.Flag} postgres, which is not given.");
         }
 
         return isPostgres ? text : null;
     }
 
-    /// <summary>Which engine is wanted. Without a word on it three datacenters run on Orleans, and one on the engine whose addresses are given; settings of one engine choose it.</summary>
+    /// <summary>
+    /// Selects the engine. Without <c>--engine</c>, a setting that belongs to one engine selects that engine. If there is no such setting, three datacenters
+    /// run on Orleans and a single one runs on the embedded engine.
+    /// </summary>
     private bool IsOrleans()
     {
         if (_raw.Find(SettingDefinitions.Engine) is not { } value)
@@ -115,7 +125,8 @@ internal sealed class SettingsBinder
     {
         if (_facts.Postgres is { } postgres && !postgres.Contains(PostgresConnectionText.DatacenterPlaceholder, StringComparison.Ordinal))
         {
-            _raw.Mistakes.Add($"Three datacenters in one process need a database each: {SettingDefinitions.Postgres.Flag} must hold {PostgresConnectionText.DatacenterPlaceholder}, which stands for dc1, dc2 and dc3.");
+            _raw.Mistakes.Add(
+                $"Three datacenters in one process need a database each: {SettingDefinitions.Postgres.Flag} must hold {PostgresConnectionText.DatacenterPlaceholder}, which stands for dc1, dc2 and dc3.");
         }
 
         Refuse(OnlyForOne, $"belongs to {SettingDefinitions.Datacenter.Flag}, which is not given");

@@ -3,14 +3,17 @@ using System.Text.Json;
 
 namespace OrleansStore.Silo.Settings;
 
-/// <summary>The section <c>OrleansStore</c> of a JSON file: strings, numbers, booleans, and for the peers an object of name and endpoint. Comments are allowed; other sections are not looked at.</summary>
+/// <summary>
+/// Reads the <c>OrleansStore</c> section of a JSON file. Values are strings, numbers or booleans; the peers may be an object that maps names to endpoints.
+/// Comments are allowed, and other sections are ignored.
+/// </summary>
 internal static class SettingsFile
 {
     private const string Section = "OrleansStore";
 
     private static readonly JsonDocumentOptions Lenient = new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
 
-    /// <summary>Reads the file that a setting names; it must be there.</summary>
+    /// <summary>Reads the file that a setting names. The file must exist.</summary>
     public static void Read(SettingValue named, RawSettings settings)
     {
         if (!File.Exists(named.Text))
@@ -21,7 +24,7 @@ internal static class SettingsFile
         Read(named.Text, settings);
     }
 
-    /// <summary>Reads the file; one that is not there says nothing.</summary>
+    /// <summary>Reads the file if it exists.</summary>
     public static void Read(string path, RawSettings settings)
     {
         if (!File.Exists(path))
@@ -62,7 +65,8 @@ internal static class SettingsFile
 
         foreach (var property in section.EnumerateObject())
         {
-            if (SettingDefinitions.All.FirstOrDefault(candidate => candidate.Name.Equals(property.Name, StringComparison.OrdinalIgnoreCase)) is not { } definition)
+            if (SettingDefinitions.All.FirstOrDefault(candidate => candidate.Name.Equals(property.Name, StringComparison.OrdinalIgnoreCase))
+                is not { } definition)
             {
                 settings.Mistakes.Add($"{path}: {Section}:{property.Name} is not a setting of this program.");
             }

@@ -3,7 +3,7 @@ using System.Reflection;
 
 namespace OrleansStore.Silo.Settings;
 
-/// <summary>Reads the settings: a flag counts more than a variable, a variable more than a file.</summary>
+/// <summary>Reads the settings. A flag overrides an environment variable, and a variable overrides a file.</summary>
 internal static class SettingsReader
 {
     /// <summary>Reads and checks all settings.</summary>

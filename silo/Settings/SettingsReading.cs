@@ -1,7 +1,7 @@
 namespace OrleansStore.Silo.Settings;
 
-/// <summary>What came of reading the settings: exactly one of the three.</summary>
-/// <param name="Settings">What to run with.</param>
+/// <summary>The result of reading the settings. Exactly one of the three members is set.</summary>
+/// <param name="Settings">The validated settings.</param>
 /// <param name="Complaint">All mistakes in one message.</param>
-/// <param name="Information">What was asked for instead of a run: help or version.</param>
+/// <param name="Information">The help or version text, if it was requested.</param>
 internal sealed record SettingsReading(SiloSettings? Settings, string? Complaint, string? Information);

@@ -2,10 +2,10 @@ using Microsoft.Extensions.Logging;
 
 namespace OrleansStore.Silo.Settings;
 
-/// <summary>What the process runs with. All of it was checked, alone and together.</summary>
+/// <summary>The settings of the process, validated individually and in combination.</summary>
 /// <param name="Datacenters">The datacenters of this process; at least one.</param>
-/// <param name="LogLevel">The least level logged.</param>
-/// <param name="MemoryLimitBytes">What the process may use; null for what the system grants.</param>
+/// <param name="LogLevel">The minimum log level.</param>
+/// <param name="MemoryLimitBytes">The memory limit of the process, or null to use the limit of the system.</param>
 internal sealed record SiloSettings(IReadOnlyList<DatacenterSettings> Datacenters, LogLevel LogLevel, long? MemoryLimitBytes = null)
 {
     /// <summary>How the log is written.</summary>

@@ -6,8 +6,8 @@ using OrleansStore.Storage;
 
 namespace OrleansStore.Silo.Settings;
 
-/// <summary>Reads single values. One that cannot be read is noted as a mistake, with its source and text, and counts as not given.</summary>
-/// <param name="raw">The texts; takes the mistakes.</param>
+/// <summary>Parses single values. An invalid value is recorded as an error, with its source and text, and is treated as absent.</summary>
+/// <param name="raw">The raw values. Errors are added to this object.</param>
 internal sealed class ValueReader(RawSettings raw)
 {
     private const int MaxReservePercent = 50;
@@ -16,9 +16,10 @@ internal sealed class ValueReader(RawSettings raw)
     public string? Text(SettingDefinition definition) => Read(definition, "must not be empty", text => text.Length > 0 ? text : null);
 
     /// <summary>A whole number.</summary>
-    public int? Number(SettingDefinition definition) => Read(definition, "must be a whole number", text => TryNumber(text, out var number) ? number : (int?)null);
+    public int? Number(SettingDefinition definition) =>
+        Read(definition, "must be a whole number", text => TryNumber(text, out var number) ? number : (int?)null);
 
-    /// <summary>What of a volume is kept free: a size, or a part of it. Never more than half.</summary>
+    /// <summary>The free space to reserve on a volume, as a size or a percentage. The reserve never exceeds half of the volume.</summary>
     public StorageOptions? Reserve(SettingDefinition definition) => Read(
         definition,
         "must be a size such as 500MB or 2GiB, or a part of the volume from 0% to 50%",
@@ -39,8 +40,9 @@ internal sealed class ValueReader(RawSettings raw)
         return Read(definition, $"must be a port in [{min}, {max}]", text => TryNumber(text, out var port) && port >= min && port <= max ? port : (int?)null);
     }
 
-    /// <summary>True or false; false where not given.</summary>
-    public bool Switch(SettingDefinition definition) => Read(definition, "must be true or false", text => bool.TryParse(text, out var value) ? value : (bool?)null) ?? false;
+    /// <summary>True or false; false if absent.</summary>
+    public bool Switch(SettingDefinition definition) =>
+        Read(definition, "must be true or false", text => bool.TryParse(text, out var value) ? value : (bool?)null) ?? false;
 
     /// <summary>One of the names of an enumeration, in any case.</summary>
     public T? OneOf<T>(SettingDefinition definition)
@@ -57,7 +59,8 @@ internal sealed class ValueReader(RawSettings raw)
     public Uri? Origin(SettingDefinition definition) => Read(
         definition,
         "must be an http or https address without path, such as https://dc1.example.com",
-        text => Uri.TryCreate(text, UriKind.Absolute, out var address) && (address.Scheme == Uri.UriSchemeHttp || address.Scheme == Uri.UriSchemeHttps) && address.Host.Length is > 0 and <= 255
+        text => Uri.TryCreate(text, UriKind.Absolute, out var address) && (address.Scheme == Uri.UriSchemeHttp || address.Scheme == Uri.UriSchemeHttps)
+            && address.Host.Length is > 0 and <= 255
             && address.PathAndQuery == "/" && address.Fragment.Length == 0 && address.UserInfo.Length == 0 ? address : null);
 
     /// <summary>The origins of web pages, separated by commas.</summary>
@@ -109,7 +112,10 @@ internal sealed class ValueReader(RawSettings raw)
 
     /// <summary>An address of this machine.</summary>
     public IPAddress? IpAddress(SettingDefinition definition) =>
-        Read(definition, "must be an IP address of this machine, such as 10.0.1.1", text => IPAddress.TryParse(text, out var address) && !IPAddress.Any.Equals(address) && !IPAddress.IPv6Any.Equals(address) ? address : null);
+        Read(
+            definition,
+            "must be an IP address of this machine, such as 10.0.1.1",
+            text => IPAddress.TryParse(text, out var address) && !IPAddress.Any.Equals(address) && !IPAddress.IPv6Any.Equals(address) ? address : null);
 
     private IEnumerable<KeyValuePair<string, PeerEndpoint>> Pairs(SettingDefinition definition)
     {
