@@ -7,21 +7,23 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Topologies;
 
-/// <summary>Adds, drains and removes datacenters while the store runs, and tells how far that is. The same for every engine.</summary>
+/// <summary>Adds, drains and removes datacenters while the store runs, and reports the progress. Both engines use it.</summary>
 internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplink, DatacenterAddresses addresses, TimeProvider time)
 {
-    // A few rounds between datacenters, each with a write to disk; more where one that proposes is cut off.
+    // Allows for a few round trips between datacenters, each with a disk write, and for more if a proposer is cut off.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
-    // Working it out takes a tenth of a second where there are many buckets.
+    // Cached, because computing the placement takes about 100 ms for a store with many buckets.
     private volatile PlacementMap? _last;
 
-    /// <summary>Tells the topology and how far the buckets have followed it.</summary>
+    /// <summary>Returns the topology and the progress of the bucket moves.</summary>
     public async ValueTask<TopologyStatus> ReadAsync() => Describe(MapOf(uplink.Topology), await uplink.ListEpochsAsync());
 
-    /// <summary>Changes the topology, unless it is as wished.</summary>
-    /// <exception cref="StoreException"><see cref="ErrorCode.BadRequest"/> or <see cref="ErrorCode.Unsafe"/>: it is refused, and nothing changed; <see cref="ErrorCode.NotUpgraded"/>: older releases take part;
-    /// <see cref="ErrorCode.OutcomeUnknown"/>: too few datacenters have answered in time.</exception>
+    /// <summary>Changes the topology, unless the change is already in effect.</summary>
+    /// <exception cref="StoreException">
+    /// <see cref="ErrorCode.BadRequest"/> or <see cref="ErrorCode.Unsafe"/>: the change was refused, and nothing changed. <see cref="ErrorCode.NotUpgraded"/>:
+    /// some datacenters run an older release. <see cref="ErrorCode.OutcomeUnknown"/>: too few datacenters answered in time.
+    /// </exception>
     public async ValueTask<TopologyStatus> ChangeAsync(DatacenterChange change, CancellationToken cancellationToken)
     {
         var (before, epochs) = (MapOf(uplink.Topology), await uplink.ListEpochsAsync());
@@ -51,7 +53,10 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new StoreException(ErrorCode.OutcomeUnknown, "Too few datacenters have agreed in time. The change may take effect all the same: look at the topology, and ask again.", isTransient: true);
+            throw new StoreException(
+                ErrorCode.OutcomeUnknown,
+                "Too few datacenters have agreed in time. The change may take effect all the same: look at the topology, and ask again.",
+                isTransient: true);
         }
 
         Topology Grant(Topology topology)
@@ -90,17 +95,23 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
 
         var topology = map.Topology;
 
-        // A leader that did not know that it is being drained could take it in again after this look. Whoever is drained as well leads nothing any more once all buckets have moved: so several that are lost can be removed.
-        var behind = topology.Datacenters.Where(datacenter => datacenter.Name != name && !datacenter.IsDraining && epochs.GetValueOrDefault(datacenter.Id) != topology.Epoch).Select(static datacenter => datacenter.Name).ToArray();
+        // A leader that does not know about the drain could add the datacenter to its group again after this check. Other draining datacenters are exempt,
+        // because they lead nothing once all buckets have moved. This allows several lost datacenters to be removed.
+        var behind = topology.Datacenters
+            .Where(datacenter => datacenter.Name != name && !datacenter.IsDraining && epochs.GetValueOrDefault(datacenter.Id) != topology.Epoch)
+            .Select(static datacenter => datacenter.Name)
+            .ToArray();
         if (behind.Length > 0)
         {
-            throw new StoreException(ErrorCode.Unsafe, $"{string.Join(", ", behind)} must be there, and know that {name} is being drained, before that is removed.");
+            throw new StoreException(
+                ErrorCode.Unsafe, $"{string.Join(", ", behind)} must be there, and know that {name} is being drained, before that is removed.");
         }
 
         if (silo.Moves is not { IsComplete: true } moves || moves.Epoch != topology.Epoch)
         {
             throw new StoreException(
-                ErrorCode.Unsafe, $"{(silo.Moves is { } under ? under.Total - under.Settled : map.AllBuckets.Length)} of {map.AllBuckets.Length} buckets have not moved yet: {name} can be removed when all have.");
+                ErrorCode.Unsafe,
+                $"{(silo.Moves is { } under ? under.Total - under.Settled : map.AllBuckets.Length)} of {map.AllBuckets.Length} buckets have not moved yet: {name} can be removed when all have.");
         }
     }
 
@@ -125,6 +136,9 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
                 Address = addresses.Describe(each),
             }),
         ];
-        return new TopologyStatus(topology.Epoch, datacenters, settled, map.AllBuckets.Length) { Remaining = silo.Moves is { } pace && pace.Epoch == topology.Epoch ? pace.Remaining : null };
+        return new TopologyStatus(topology.Epoch, datacenters, settled, map.AllBuckets.Length)
+        {
+            Remaining = silo.Moves is { } pace && pace.Epoch == topology.Epoch ? pace.Remaining : null
+        };
     }
 }

@@ -3,8 +3,8 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Topologies;
 
-/// <summary>The topology that is in force here, for whoever follows it.</summary>
-/// <param name="first">The one to begin with.</param>
+/// <summary>Holds the current topology of this process and notifies subscribers of changes.</summary>
+/// <param name="first">The initial topology.</param>
 internal sealed class FollowedTopology(Topology first) : ITopologySource
 {
     private readonly Lock _gate = new();
@@ -24,7 +24,7 @@ internal sealed class FollowedTopology(Topology first) : ITopologySource
         return subscription;
     }
 
-    /// <summary>Goes over to a later topology; any other is ignored (invariant "epochs only rise").</summary>
+    /// <summary>Adopts a topology with a later epoch and ignores any other (invariant "epochs only rise").</summary>
     public void Change(Topology next)
     {
         lock (_gate)
@@ -34,7 +34,7 @@ internal sealed class FollowedTopology(Topology first) : ITopologySource
                 return;
             }
 
-            // Under the lock: once a subscription is disposed of, nothing follows.
+            // Notify under the lock, so that no notification arrives after a subscription is disposed of.
             Current = next;
             foreach (var subscription in _subscriptions)
             {

@@ -5,11 +5,13 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Topologies;
 
-/// <summary>Creates, changes and deletes keyspaces while the store runs. The same for every engine.</summary>
+/// <summary>Creates, changes and deletes keyspaces while the store runs. Both engines use it.</summary>
 /// <remarks>
-/// <para>A change is done when the buckets of a majority of the datacenters go by it. Whoever does not know a keyspace asks a majority before it says so: the two share a datacenter.</para>
-/// <para>Deleting takes two epochs. In the first the keyspace is closed: whoever has gone over takes nothing for its buckets any more. Once so many have that no majority of voters is left among the others, no bucket
-/// can commit, nor renew the lease of its leader; and when that has run out nothing is read. So nobody is told of a change that is gone, and no later keyspace of that name can be taken for this one. Then it is removed.</para>
+/// <para>A change is complete when the buckets of a majority of the datacenters have adopted it. A datacenter queries a majority before it reports that a
+/// keyspace does not exist, and the two majorities intersect.</para>
+/// <para>A deletion takes two epochs. The first closes the keyspace: a datacenter that adopts this epoch refuses requests for its buckets. Once the remaining
+/// datacenters hold no majority of voters, no bucket can commit or renew its leader lease. After the lease expires, no bucket serves reads. So no caller sees a
+/// write that is then lost, and a later keyspace of the same name cannot be confused with this one. The second epoch removes the keyspace.</para>
 /// </remarks>
 internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink, TimeProvider time)
 {
@@ -21,7 +23,9 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
     public Task<KeyspaceStatus> PutAsync(KeyspaceWish wish, CancellationToken cancellationToken) => InTimeAsync(async token =>
     {
         var isNew = false;
-        wish = wish.Primary == KeyspaceWish.Here && !uplink.Topology.Datacenters.Any(static each => each.Name == KeyspaceWish.Here) ? wish with { Primary = uplink.Local.Name } : wish;
+        wish = wish.Primary == KeyspaceWish.Here && !uplink.Topology.Datacenters.Any(static each => each.Name == KeyspaceWish.Here)
+            ? wish with { Primary = uplink.Local.Name }
+            : wish;
         var next = await ChangeAsync(topology =>
         {
             var granted = KeyspacePlan.Put(topology, wish, new MemberDirectory(uplink).Current);
@@ -41,7 +45,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         var others = await UntilAsync(closed.Epoch, holders => closed.Datacenters.Length - holders <= FewestReplicas(closed, keyspace) / 2, token);
         if (others > 0)
         {
-            // One of them may lead, and read without a round while its lease lasts.
+            // One of the other datacenters may be a leader, and can serve reads without a quorum round until its lease expires.
             await Task.Delay(silo.Options.Raft.LeaseDuration, time, token);
         }
 
@@ -58,7 +62,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
             : throw new StoreException(ErrorCode.Unavailable, "Too few datacenters have answered to know all keyspaces.", isTransient: true);
     }
 
-    /// <summary>Has the datacenters agree on another topology, after whatever change is under way here.</summary>
+    /// <summary>Makes the datacenters agree on a new topology. Waits for any change that is already in progress here.</summary>
     private async Task<Topology> ChangeAsync(Func<Topology, Topology> apply, CancellationToken cancellationToken)
     {
         while (true)
@@ -74,8 +78,8 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         }
     }
 
-    /// <summary>Waits until enough datacenters go by a topology.</summary>
-    /// <returns>How many do not, or have not answered.</returns>
+    /// <summary>Waits until enough datacenters have adopted an epoch.</summary>
+    /// <returns>The number of datacenters that have not adopted it or have not answered.</returns>
     private async Task<int> UntilAsync(Epoch epoch, Func<int, bool> areEnough, CancellationToken cancellationToken)
     {
         while (true)
@@ -90,7 +94,9 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         }
     }
 
-    /// <summary>Gives the other datacenters that answer a moment, too: one of them may lead the bucket of the caller's next write, which should meet the new policy.</summary>
+    /// <summary>
+    /// Waits briefly for the other reachable datacenters. One of them may lead the bucket of the caller's next write, which should see the new policy.
+    /// </summary>
     private async Task AwaitReachableAsync(Epoch epoch, CancellationToken cancellationToken)
     {
         for (var since = time.GetTimestamp(); time.GetElapsedTime(since) < StragglerPatience && (await silo.AskEpochsAsync()).Values.Any(held => held < epoch);)
@@ -101,9 +107,11 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
 
     private static bool IsMajority(Topology topology, int datacenters) => datacenters > topology.Datacenters.Length / 2;
 
-    /// <summary>The fewest voters that a group may have, also one that has not followed the topology yet.</summary>
+    /// <summary>The smallest number of voters that a group can have, including groups that still follow an earlier topology.</summary>
     private static int FewestReplicas(Topology topology, Keyspace keyspace) =>
-        Math.Min(topology.PastGoals.Add(topology.Goal).Min(static goal => goal.ReplicasPerBucket), keyspace.FewestVoters > 0 ? keyspace.FewestVoters : int.MaxValue);
+        Math.Min(
+            topology.PastGoals.Add(topology.Goal).Min(static goal => goal.ReplicasPerBucket),
+            keyspace.FewestVoters > 0 ? keyspace.FewestVoters : int.MaxValue);
 
     private async Task<T> InTimeAsync<T>(Func<CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
@@ -115,7 +123,8 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new StoreException(ErrorCode.OutcomeUnknown, "Too few datacenters have answered in time. The change may take effect all the same: ask again.", isTransient: true);
+            throw new StoreException(
+                ErrorCode.OutcomeUnknown, "Too few datacenters have answered in time. The change may take effect all the same: ask again.", isTransient: true);
         }
     }
 }

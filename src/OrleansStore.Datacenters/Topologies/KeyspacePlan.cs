@@ -3,14 +3,16 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Topologies;
 
-/// <summary>What a wish for a keyspace makes of a topology. Pure; a wish that is granted already gives the same topology.</summary>
+/// <summary>
+/// Computes the topology that results from a keyspace spec (<c>KeyspaceWish</c>). A spec that is already in effect returns the same topology. Pure.
+/// </summary>
 internal static class KeyspacePlan
 {
     /// <summary>Creates a keyspace, or changes it.</summary>
     /// <param name="topology">The topology.</param>
-    /// <param name="wish">The wish.</param>
-    /// <param name="replicaOf">The present replica of a datacenter.</param>
-    /// <exception cref="StoreException">The wish cannot be granted, with the code that <see cref="Service.IStoreService.PutKeyspaceAsync"/> names.</exception>
+    /// <param name="wish">The requested state of the keyspace.</param>
+    /// <param name="replicaOf">Returns the current replica of a datacenter.</param>
+    /// <exception cref="StoreException">The spec is refused. <see cref="Service.IStoreService.PutKeyspaceAsync"/> lists the codes.</exception>
     public static Topology Put(Topology topology, KeyspaceWish wish, Func<DatacenterId, ReplicaId> replicaOf)
     {
         var found = FindServing(topology, wish.Name);
@@ -29,7 +31,9 @@ internal static class KeyspacePlan
 
         if (wish.Name == Keyspace.DefaultName)
         {
-            return wish.Primary is null && wish.Policy == new KeyspacePolicy() ? topology : throw Refuse($"The keyspace {Keyspace.DefaultName} has no policy, and its primary datacenter is fixed when the store is created: create another keyspace.");
+            return wish.Primary is null && wish.Policy == new KeyspacePolicy()
+                ? topology
+                : throw Refuse($"The keyspace {Keyspace.DefaultName} has no policy, and its primary datacenter is fixed when the store is created: create another keyspace.");
         }
 
         try
@@ -38,19 +42,21 @@ internal static class KeyspacePlan
         }
         catch (ArgumentException reason)
         {
-            // A bound was reached, the name is none, or the policy contradicts itself. The name of our parameter means nothing to the caller.
+            // A limit was reached, the name is invalid, or the policy contradicts itself. The parameter name means nothing to the caller.
             throw Refuse(reason.Message.Replace($" (Parameter '{reason.ParamName}')", string.Empty, StringComparison.Ordinal));
         }
     }
 
     /// <summary>Closes a keyspace, as the first step of deleting it.</summary>
     /// <exception cref="StoreException">There is no such keyspace, or it is the default one.</exception>
-    public static Topology Close(Topology topology, string name) => Find(topology, name) is { State: KeyspaceState.Deleting } ? topology : topology.CloseKeyspace(name);
+    public static Topology Close(Topology topology, string name) =>
+        Find(topology, name) is { State: KeyspaceState.Deleting } ? topology : topology.CloseKeyspace(name);
 
     /// <summary>Removes a closed keyspace.</summary>
     /// <param name="topology">The topology.</param>
     /// <param name="closed">The keyspace as it was when it was closed: another one may have its name by now.</param>
-    public static Topology Remove(Topology topology, Keyspace closed) => topology.Keyspaces.Any(keyspace => keyspace.Id == closed.Id) ? topology.RemoveKeyspace(closed.Name) : topology;
+    public static Topology Remove(Topology topology, Keyspace closed) =>
+        topology.Keyspaces.Any(keyspace => keyspace.Id == closed.Id) ? topology.RemoveKeyspace(closed.Name) : topology;
 
     /// <summary>Finds a keyspace that can be deleted.</summary>
     /// <exception cref="StoreException">There is none of that name, or it is the default one.</exception>
@@ -66,7 +72,9 @@ internal static class KeyspacePlan
     {
         if ((wish.MustExist && !isThere) || (wish.Expected is { } expected && expected != (isThere ? changed : Epoch.None)))
         {
-            throw new StoreException(ErrorCode.PreconditionFailed, isThere ? $"The keyspace {wish.Name} was changed by the topology of epoch {changed}." : $"There is no keyspace {wish.Name} yet.");
+            throw new StoreException(
+                ErrorCode.PreconditionFailed,
+                isThere ? $"The keyspace {wish.Name} was changed by the topology of epoch {changed}." : $"There is no keyspace {wish.Name} yet.");
         }
     }
 
@@ -84,8 +92,10 @@ internal static class KeyspacePlan
         var rules = PolicyPlan.Apply(found?.Rules ?? KeyspaceRules.None, wish.Policy);
         rules = wish.Primary is null || wish.KeepsFollowing ? rules : rules with { FollowsCallers = wish.Primary == KeyspaceWish.FollowCallers };
 
-        // A primary that the callers have chosen must not stand in an operator's way.
-        var present = found is null || (rules.FollowsCallers && !layout.IsRing && !layout.Synchronous.Contains(found.Primary)) ? DatacenterId.None : found.Primary;
+        // A primary that was chosen automatically to follow the callers must not block a layout change by an operator.
+        var present = found is null || (rules.FollowsCallers && !layout.IsRing && !layout.Synchronous.Contains(found.Primary))
+            ? DatacenterId.None
+            : found.Primary;
         var primary = FindPrimary(topology, wish.Primary) ?? present;
         return found is null ? topology.AddKeyspace(wish.Name, new BucketCount(wish.Buckets ?? BucketCount.Default.Value), replicaOf, primary, layout, rules)
             : (found.Primary, found.Layout, found.Rules) == (primary, layout, rules) ? topology

@@ -3,7 +3,7 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Topologies;
 
-/// <summary>Turns a change of a policy, as users say it, into what the topology holds. Pure.</summary>
+/// <summary>Converts a policy change, as the user wrote it, into the layout and rules that the topology stores. Pure.</summary>
 internal static class PolicyPlan
 {
     /// <exception cref="StoreException">A name is neither a datacenter nor a region.</exception>
@@ -27,12 +27,14 @@ internal static class PolicyPlan
 
         if (change.History is { Ticks: not 0 } history && (history < KeyspacePolicy.MinHistory || history > KeyspacePolicy.MaxHistory))
         {
-            throw Refuse($"The history is from {Durations.Format(KeyspacePolicy.MinHistory)} to {Durations.Format(KeyspacePolicy.MaxHistory)} long, not {Durations.Format(history)}.");
+            throw Refuse(
+                $"The history is from {Durations.Format(KeyspacePolicy.MinHistory)} to {Durations.Format(KeyspacePolicy.MaxHistory)} long, not {Durations.Format(history)}.");
         }
 
         if (change.HistoryBytes is not (null or 0 or (>= KeyspacePolicy.MinHistoryBytes and <= KeyspacePolicy.MaxHistoryBytes)))
         {
-            throw Refuse($"The history of a bucket has from {KeyspacePolicy.MinHistoryBytes} to {KeyspacePolicy.MaxHistoryBytes} bytes, not {change.HistoryBytes}.");
+            throw Refuse(
+                $"The history of a bucket has from {KeyspacePolicy.MinHistoryBytes} to {KeyspacePolicy.MaxHistoryBytes} bytes, not {change.HistoryBytes}.");
         }
 
         return present with

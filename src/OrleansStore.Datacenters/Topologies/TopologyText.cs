@@ -9,8 +9,8 @@ internal static class TopologyText
     /// <summary>Writes a topology.</summary>
     public static string Write(Topology topology) => Base64Url.EncodeToString(topology.Encode());
 
-    /// <summary>Reads what <see cref="Write"/> gave.</summary>
-    /// <returns>Null where the text is none.</returns>
+    /// <summary>Parses the output of <see cref="Write"/>.</summary>
+    /// <returns>The topology, or null if the text is invalid.</returns>
     public static Topology? Read(string text)
     {
         try

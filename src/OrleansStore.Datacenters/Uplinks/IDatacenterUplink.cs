@@ -9,7 +9,7 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Uplinks;
 
-/// <summary>The links of this process to other datacenters, own or shared with other silos, and the store that they formed.</summary>
+/// <summary>The links of this process to other datacenters, and the store that these datacenters formed. The links may be shared with other silos.</summary>
 internal interface IDatacenterUplink : IMemberDirectory, IAsyncDisposable
 {
     /// <summary>The datacenter of this process.</summary>
@@ -18,83 +18,94 @@ internal interface IDatacenterUplink : IMemberDirectory, IAsyncDisposable
     /// <summary>The topology of the store; before it is formed, the one that the settings propose.</summary>
     Topology Topology { get; }
 
-    /// <summary>Raised after <see cref="Topology"/> has changed; the change is durable, and the links know its datacenters.</summary>
+    /// <summary>Raised after <see cref="Topology"/> has changed. By then the change is durable, and the links know its datacenters.</summary>
     event EventHandler? TopologyChanged;
 
     /// <summary>Whether this datacenter knows that it was removed from the store. Once true, it stays true.</summary>
     bool IsRemoved { get; }
 
-    /// <summary>Whether the engine can take in another datacenter while it runs.</summary>
+    /// <summary>Whether the engine can add a datacenter while it runs.</summary>
     bool CanGrow { get; }
 
-    /// <summary>The datacenters that can be reached, this one included, and the topology that each has on its disk.</summary>
+    /// <summary>Lists the reachable datacenters, including this one, with the topology epoch that each has on disk.</summary>
     ValueTask<IReadOnlyDictionary<DatacenterId, Epoch>> ListEpochsAsync();
 
-    /// <summary>Has the datacenters agree on another topology.</summary>
-    /// <param name="apply">Gives the topology that is to follow another one; that one itself where it is as wished. It may be asked again, of a later one, and throws a <see cref="StoreException"/> where the wish cannot be
-    /// granted.</param>
-    /// <param name="change">The same in words, for another process that holds the links; null where this process can work the next topology out itself.</param>
-    /// <param name="cancellationToken">Gives the wish up; it may come true all the same.</param>
-    /// <returns>The topology that is as wished; a majority of those that choose the next one have it.</returns>
-    /// <exception cref="StoreException">It was not granted, or this engine cannot change it.</exception>
+    /// <summary>Makes the datacenters agree on a new topology.</summary>
+    /// <param name="apply">
+    /// Returns the successor of a topology, or the same topology if the change is already in effect. It may be called again with a later topology. It throws a
+    /// <see cref="StoreException"/> to refuse the change.
+    /// </param>
+    /// <param name="change">
+    /// The same change as data, to send to another process that holds the links. Null if this process can compute the next topology itself.
+    /// </param>
+    /// <param name="cancellationToken">Abandons the change, which may still take effect.</param>
+    /// <returns>The topology with the change. A majority of the datacenters that choose the next topology have it.</returns>
+    /// <exception cref="StoreException">The change was refused, or this engine cannot change the topology.</exception>
     Task<Topology> ChangeTopologyAsync(Func<Topology, Topology> apply, DatacenterChange? change, CancellationToken cancellationToken);
 
     /// <summary>The store; <see cref="StoreId.None"/> before there is one.</summary>
     StoreId StoreId { get; }
 
-    /// <summary>Completes when there is a store and the home is set up for it. Fails where there never will be one.</summary>
+    /// <summary>Completes when the store is formed and the local storage is set up for it. Fails if the store can never be formed.</summary>
     Task<PeerIdentity> Formed { get; }
 
-    /// <summary>What the formation waits for, in words; empty once there is a store.</summary>
+    /// <summary>Describes what the cluster bootstrap is waiting for. Empty once the store is formed.</summary>
     string WaitsFor { get; }
 
     /// <summary>The links.</summary>
     IPeerLinks Links { get; }
 
-    /// <summary>Completes when the uplink was disposed of; fails where it cannot go on.</summary>
+    /// <summary>Completes when the uplink is disposed of. Fails if the uplink cannot continue.</summary>
     Task Completion { get; }
 
     /// <summary>Begins to connect.</summary>
-    /// <param name="buckets">Take what arrives.</param>
+    /// <param name="buckets">The buckets that receive incoming messages.</param>
     void Start(BucketSilo buckets);
 
-    /// <summary>Whether the home was empty when the others had a store, and no process of this datacenter has found all its replicas to vote yet.</summary>
+    /// <summary>
+    /// Whether this datacenter started with empty storage in an existing store, and none of its processes has yet seen all its replicas become voters.
+    /// </summary>
     bool IsJoining { get; }
 
-    /// <summary>How far the joining is, as of the last call of <see cref="TryCompleteJoinAsync"/>.</summary>
+    /// <summary>The progress of the join at the last call of <see cref="TryCompleteJoinAsync"/>.</summary>
     JoinProgress Progress { get; }
 
-    /// <summary>Ends the joining, once all replicas of the datacenter vote.</summary>
+    /// <summary>Completes the join if all replicas of the datacenter are voters.</summary>
     /// <param name="own">The buckets of this process.</param>
-    /// <returns>Whether this call ended it; else ask again while <see cref="IsJoining"/>.</returns>
+    /// <returns>Whether this call completed the join. If not, call again while <see cref="IsJoining"/> is true.</returns>
     Task<bool> TryCompleteJoinAsync(BucketSilo own);
 
-    /// <summary>Notes that there were writes, so that the others can tell these data from an earlier copy of them. Where another process holds the links it is told.</summary>
+    /// <summary>
+    /// Records a restore marker after writes, so that other datacenters can distinguish this data from an earlier copy. If another process holds the links, the
+    /// request is forwarded to it.
+    /// </summary>
     void Mark();
 
-    /// <summary>Since when the data are to follow the release of this process, in words; null where they have, or are about to.</summary>
+    /// <summary>
+    /// Describes since when the data has been waiting for an upgrade to the release of this process. Null if the upgrade is done or imminent.
+    /// </summary>
     string? PendingUpgrade { get; }
 
     /// <summary>As <see cref="IStoreService.GetVersionAsync"/>.</summary>
     ValueTask<StoreVersion> GetVersionAsync();
 
-    /// <summary>Has the feature level of the data rise now, if all datacenters are ready for it.</summary>
+    /// <summary>Raises the feature level of the data now, if all datacenters are ready for it.</summary>
     void RaiseFloors();
 
-    /// <summary>Looks whether it is time for the feature level of the data to rise. Without effect where another process holds the links.</summary>
+    /// <summary>Checks whether it is time to raise the feature level of the data. Has no effect if another process holds the links.</summary>
     void CheckFloors();
 
-    /// <summary>Tells that the home lacks what was durable in it: the datacenter has to join anew.</summary>
+    /// <summary>Reports that the local storage has lost durable data, so the datacenter must join again.</summary>
     void ReportForgotten(StoreException reason);
 
-    /// <summary>Tells that a replica of another datacenter lacks what it had acknowledged.</summary>
+    /// <summary>Reports that a replica in another datacenter has lost data that it had acknowledged.</summary>
     void ReportForgetful(ReplicaId member);
 
-    /// <summary>Finds out what the processes of the datacenter know of its replicas, as <see cref="IStoreStatusSource.FindReplicasAsync"/>.</summary>
+    /// <summary>Collects the status of the replicas from all processes of the datacenter, as <see cref="IStoreStatusSource.FindReplicasAsync"/>.</summary>
     /// <param name="own">The buckets of this process.</param>
     ValueTask<Func<BucketId, LocalReplicaStatus?>> FindReplicasAsync(BucketSilo own);
 
-    /// <summary>The same as a list, as <see cref="SiloEnvironment.ListReplicasAsync"/>.</summary>
+    /// <summary>Lists the replicas of all processes of the datacenter, as <see cref="SiloEnvironment.ListReplicasAsync"/>.</summary>
     /// <param name="own">The buckets of this process.</param>
     ValueTask<IEnumerable<SeenReplica>> ListReplicasAsync(BucketSilo own);
 }

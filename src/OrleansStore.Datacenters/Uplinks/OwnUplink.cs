@@ -10,7 +10,7 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Datacenters.Uplinks;
 
-/// <summary>The uplink of a datacenter in the process that forms the store and holds the links: its only one, or one of several.</summary>
+/// <summary>The uplink in the process that forms the store and holds the links of its datacenter. The datacenter may have other processes.</summary>
 internal sealed class OwnUplink : IDatacenterUplink
 {
     private readonly StoreFormation _formation;
@@ -56,7 +56,7 @@ internal sealed class OwnUplink : IDatacenterUplink
 
     public JoinProgress Progress { get; private set; } = new(0, 0);
 
-    /// <summary>Whether it cannot write any more what it learns; only a new uplink can.</summary>
+    /// <summary>Whether the uplink can no longer persist its state. Only a new uplink can recover.</summary>
     public bool HasFailed => _formation.HasFailed;
 
     public Task Completion => _links.Completion;
@@ -69,12 +69,15 @@ internal sealed class OwnUplink : IDatacenterUplink
 
     IPeerLinks IDatacenterUplink.Links => _links;
 
-    /// <summary>Reads what the home is, and opens the transport.</summary>
-    /// <exception cref="StoreException">The home belongs to another datacenter, or its store was created with other facts; or it cannot be reached.</exception>
-    /// <exception cref="CorruptionException">It is damaged.</exception>
-    /// <exception cref="IOException">It cannot be used, or the transport not opened.</exception>
+    /// <summary>Reads the identity of the local storage and opens the transport.</summary>
+    /// <exception cref="StoreException">
+    /// The storage is unreachable, belongs to another datacenter, or holds a store that was created with other settings.
+    /// </exception>
+    /// <exception cref="CorruptionException">The storage is damaged.</exception>
+    /// <exception cref="IOException">The storage cannot be used, or the transport cannot be opened.</exception>
     public static async Task<OwnUplink> OpenAsync(
-        IFormationHome home, Topology topology, Datacenter local, Func<DatacenterMap, Task<IPeerTransport>> listen, LinkOptions options, DatacenterEnvironment environment)
+        IFormationHome home, Topology topology, Datacenter local, Func<DatacenterMap, Task<IPeerTransport>> listen,
+        LinkOptions options, DatacenterEnvironment environment)
     {
         var formation = await StoreFormation.OpenAsync(home, topology, local.Id, environment.Random, environment.Logger, environment.Time, environment.Program);
         var transport = await listen(new DatacenterMap(local, [.. topology.Datacenters.Where(peer => peer.Id != local.Id)]));
@@ -98,9 +101,9 @@ internal sealed class OwnUplink : IDatacenterUplink
         return true;
     }
 
-    /// <summary>Tells that all replicas of the datacenter have been taken in.</summary>
+    /// <summary>Records that all replicas of the datacenter have become voters.</summary>
     public Task CompleteJoinAsync() =>
-        // Awaited on this scheduler: the formation ends its tasks asynchronously, and what waits for them without an await goes on on the thread pool.
+        // Await on this scheduler. The formation completes its tasks asynchronously, so a continuation without an await would run on the thread pool.
         Task.Factory.StartNew(async () => await _formation.CompleteJoinAsync(), CancellationToken.None, TaskCreationOptions.None, _scheduler).Unwrap();
 
     public void Mark() => Run(_formation.Mark);
@@ -109,7 +112,7 @@ internal sealed class OwnUplink : IDatacenterUplink
 
     public string? PendingUpgrade => _formation.PendingUpgrade;
 
-    // Awaited on this scheduler, like the end of joining.
+    // Await on this scheduler, as in CompleteJoinAsync.
     public async ValueTask<StoreVersion> GetVersionAsync() =>
         await Task.Factory.StartNew(_formation.DescribeVersion, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _scheduler);
 
@@ -150,7 +153,7 @@ internal sealed class OwnUplink : IDatacenterUplink
 
     private void OnTopologyChanged(object? sender, EventArgs arguments)
     {
-        // The links first: buckets ask them for every datacenter of the topology.
+        // Update the links first, because the buckets look up a link for every datacenter of the topology.
         _links.ChangePeers([.. Topology.Datacenters.Where(peer => peer.Id != Local.Id).Select(peer => (new PeerName(peer.Id, peer.Name), peer.Address))]);
         TopologyChanged?.Invoke(this, arguments);
     }

@@ -3,10 +3,10 @@ using OrleansStore.Datacenters.Silos;
 
 namespace OrleansStore.Datacenters.Uplinks;
 
-/// <content>What this silo, or another one, has noticed of the data: the silo that holds the links writes it down, and tells the other datacenters.</content>
+/// <content>Notices about the data, from this silo or another. The silo that holds the links persists them and informs the other datacenters.</content>
 internal sealed partial class SharedUplink
 {
-    // How long a silo whose storage is of no use any more stays to tell why.
+    // How long a silo with unusable storage keeps running to report the reason.
     private static readonly TimeSpan TellPatience = TimeSpan.FromSeconds(5);
 
     private readonly Lock _noticing = new();
@@ -15,7 +15,8 @@ internal sealed partial class SharedUplink
 
     public void Mark() => Note(SiloNotice.None with { IsMarkDue = true });
 
-    public void ReportForgetful(ReplicaId member) => Note(SiloNotice.None with { Forgetful = [new Founder(new DatacenterId(member.Datacenter), member.Incarnation)] });
+    public void ReportForgetful(ReplicaId member) =>
+        Note(SiloNotice.None with { Forgetful = [new Founder(new DatacenterId(member.Datacenter), member.Incarnation)] });
 
     public void ReportForgotten(StoreException reason) => _ = EndAsync(reason);
 
@@ -27,7 +28,7 @@ internal sealed partial class SharedUplink
         }
     }
 
-    /// <summary>Called with each round. What cannot be told now is told in a later one.</summary>
+    /// <summary>Sends the pending notice. It is called in each round, and a notice that cannot be delivered is retried in a later round.</summary>
     private void TellNotice()
     {
         if (!_telling.IsCompleted)
@@ -52,7 +53,7 @@ internal sealed partial class SharedUplink
         }
         else
         {
-            // Beside the rounds: a silo that does not answer must not keep this one from taking the links over.
+            // Do not await: an unresponsive silo must not prevent this one from taking over the links.
             _telling = TellAsync(notice);
         }
     }
@@ -82,7 +83,7 @@ internal sealed partial class SharedUplink
         }
     }
 
-    /// <summary>Ends this silo, whose storage is of no use any more, as soon as the silo that holds the links has written down why, or was told.</summary>
+    /// <summary>Stops this silo because its storage is unusable, as soon as the silo that holds the links has recorded or received the reason.</summary>
     private async Task EndAsync(StoreException reason)
     {
         var notice = SiloNotice.None with { Forgotten = reason.Message };

@@ -3,12 +3,12 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Uplinks;
 
-/// <content>Topologies that a silo without the links has worked out. The silo that holds them proposes one only if it follows the present one.</content>
+/// <content>Topologies computed by a silo that does not hold the links. The holder proposes one only if it succeeds the current topology.</content>
 internal sealed partial class SharedUplink
 {
     private async Task<Topology> ProposeAsync(SiloName holder, Func<Topology, Topology> apply, CancellationToken cancellationToken)
     {
-        // The one known here may be a second old, and refuse what the present one grants. Proposing it changes nothing, and brings the present one.
+        // The local topology may be a second old and refuse a change that the current one allows. Proposing it changes nothing and returns the current one.
         var present = await ExchangeAsync(Topology);
         for (var next = apply(present); !ReferenceEquals(next, present); next = apply(present))
         {

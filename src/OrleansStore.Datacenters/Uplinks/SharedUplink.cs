@@ -14,12 +14,16 @@ using OrleansStore.Storage.Databases;
 
 namespace OrleansStore.Datacenters.Uplinks;
 
-/// <summary>The uplink of a datacenter in one of several silos that share a database. At any time one of them holds the links and forms the store; the others read in the database what it formed, and
-/// send through it.</summary>
+/// <summary>
+/// The uplink in one of several silos that share a database. At any time, one silo holds the links and forms the store. The others read the result from the
+/// database and send their messages through that silo.
+/// </summary>
 /// <remarks>
-/// <para>The database says who holds the links: whoever takes that row while nobody has it. It goes with the silo's claim, so it is free as soon as the silo stops, or its claim has run out.</para>
-/// <para>A silo that cannot reach the database keeps the links: it may have lost them without knowing, and then there are two for a while. That is harmless. The peers keep the newest session; each
-/// bucket asks its own claim before it speaks; the formation record is replaced under the claim alone. The older one steps down when it hears of the newer, or reaches the database again.</para>
+/// <para>A database row determines which silo holds the links, and any silo may take the row while it is free. The row is tied to the silo's ownership lease
+/// (its claim), so it becomes free when the silo stops or the lease expires.</para>
+/// <para>A silo that cannot reach the database keeps the links. It may have lost the row without knowing, so there can be two holders for a while. That is
+/// harmless: peers keep the newest session, each bucket checks its own lease before it sends, and the formation record is replaced only under the lease. The
+/// older holder steps down when it learns of the newer one or reaches the database again.</para>
 /// </remarks>
 internal sealed partial class SharedUplink : IDatacenterUplink
 {
@@ -49,12 +53,17 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
     /// <summary>Creates an uplink that does nothing before <see cref="Start"/>.</summary>
     public SharedUplink(
-        PostgresDatacenterHome home, Topology topology, Datacenter local, Func<DatacenterMap, Task<IPeerTransport>> listen, ISiloCluster cluster, LinkOptions options, DatacenterEnvironment environment)
+        PostgresDatacenterHome home, Topology topology, Datacenter local, Func<DatacenterMap, Task<IPeerTransport>> listen, ISiloCluster cluster,
+        LinkOptions options, DatacenterEnvironment environment)
     {
         (_home, _listen, _cluster, _options) = (home, listen, cluster, options);
         (_environment, _time, _logger) = (environment, environment.Time, environment.Logger);
         (_topology, Local) = (topology, local);
-        _switch = new SiloSwitch(cluster, local.Id, PlacementMap.Create(topology), _time, _logger) { Supported = environment.Program.Supported, Noticed = Note };
+        _switch = new SiloSwitch(cluster, local.Id, PlacementMap.Create(topology), _time, _logger)
+        {
+            Supported = environment.Program.Supported,
+            Noticed = Note
+        };
     }
 
     public event EventHandler? MembersChanged;
@@ -75,7 +84,8 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
     public Task<PeerIdentity> Formed => _formed.Task;
 
-    public string WaitsFor => _formed.Task.IsCompletedSuccessfully ? string.Empty : _sole?.WaitsFor is { Length: > 0 } reason ? reason : "another silo of this datacenter forms it";
+    public string WaitsFor =>
+        _formed.Task.IsCompletedSuccessfully ? string.Empty : _sole?.WaitsFor is { Length: > 0 } reason ? reason : "another silo of this datacenter forms it";
 
     public IPeerLinks Links => _switch;
 
@@ -98,9 +108,11 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         _running = Task.Factory.StartNew(RunAsync, CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default).Unwrap();
     }
 
-    // What the others hold only the silo with the links knows; it is also the one that changes something by it.
+    // Only the silo that holds the links knows the epochs of the other datacenters. It is also the only silo that acts on them.
     public ValueTask<IReadOnlyDictionary<DatacenterId, Epoch>> ListEpochsAsync() => _sole is { } sole ? sole.ListEpochsAsync() : new(
-        Topology.Datacenters.Where(datacenter => datacenter.Id == Local.Id || _switch.StateOf(datacenter.Id) == LinkState.Up).ToDictionary(static datacenter => datacenter.Id, _ => Topology.Epoch));
+        Topology.Datacenters
+            .Where(datacenter => datacenter.Id == Local.Id || _switch.StateOf(datacenter.Id) == LinkState.Up)
+            .ToDictionary(static datacenter => datacenter.Id, _ => Topology.Epoch));
 
     public async Task<Topology> ChangeTopologyAsync(Func<Topology, Topology> apply, DatacenterChange? change, CancellationToken cancellationToken)
     {
@@ -151,10 +163,14 @@ internal sealed partial class SharedUplink : IDatacenterUplink
             return await sole.GetVersionAsync();
         }
 
-        // What the silo with the links knows of the others' programs this one does not; it knows what they can read.
+        // Unlike the holder of the links, this silo does not know the releases of the peers. It knows only their feature levels.
         var record = _record ?? throw new StoreException(ErrorCode.Unavailable, "The store is not formed.");
         return VersionReport.Create(
-            record, _environment.Program, _switch.Supported, peer => StateOf(peer) == LinkState.Up ? PeerRelease.Of(_switch.FeatureLevelOf(peer), record.Floors) : null, _time.GetUtcNow());
+            record,
+            _environment.Program,
+            _switch.Supported,
+            peer => StateOf(peer) == LinkState.Up ? PeerRelease.Of(_switch.FeatureLevelOf(peer), record.Floors) : null,
+            _time.GetUtcNow());
 
         LinkState StateOf(DatacenterId peer) => _switch.StateOf(peer);
     }
@@ -185,8 +201,12 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         _stop.Dispose();
     }
 
-    /// <summary>Whether buckets have moved, or were founded with a former home: then only who has had one in memory knows that this datacenter votes in it.</summary>
-    private bool HasInheritedBuckets => _topology.HasChanged || _topology.Keyspaces.Any(keyspace => keyspace.FounderOf(Local.Id).Incarnation != _record?.Incarnation);
+    /// <summary>
+    /// Whether buckets have moved or were founded with an earlier incarnation of the storage. In that case, only a silo that has loaded a bucket knows that
+    /// this datacenter votes in it.
+    /// </summary>
+    private bool HasInheritedBuckets =>
+        _topology.HasChanged || _topology.Keyspaces.Any(keyspace => keyspace.FounderOf(Local.Id).Incarnation != _record?.Incarnation);
 
     private async Task RunAsync()
     {
@@ -205,7 +225,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
                     await TryAsync(ReadAsync);
                 }
 
-                // Buckets that slept in a silo that is gone are woken by the silo that holds the links, others by the silo in which they sleep.
+                // The holder of the links wakes the buckets that slept in a departed silo. Other buckets are woken by their own silo.
                 var isMissing = members.Except(_cluster.Members).Any();
                 if (_sole is not null && (isNew || isMissing || _time.GetTimestamp() >= nextDue))
                 {
@@ -213,7 +233,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
                     await TryAsync(RefreshAsync);
                     if (IsJoining || ((isNew || isMissing) && HasInheritedBuckets))
                     {
-                        // What a silo that is gone had seen of its buckets is seen anew where they wake.
+                        // Waking the buckets rebuilds the knowledge about them that was lost with the departed silo.
                         _buckets!.OnMembersChanged();
                     }
                 }
@@ -223,7 +243,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
                     await TryAsync(sweep.RunIfDueAsync);
                 }
 
-                // The floor of the data rises only when no silo is left that could not open them.
+                // The minimum version of the data is raised only when every silo supports it.
                 _sole?.ReportSupport(_switch.FindCommonSupport());
                 if (_switch.TakeAskedForRise())
                 {
@@ -240,7 +260,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         }
         catch (Exception reason)
         {
-            // The edge of a driver task: the record is not this datacenter's, or damaged.
+            // The top of a driver task. The record is damaged or belongs to another datacenter.
             _formed.TrySetException(reason);
             _completion.TrySetException(reason);
         }
@@ -248,14 +268,15 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
     private long In(TimeSpan interval) => _time.GetTimestamp() + (long)(interval.TotalSeconds * _time.TimestampFrequency);
 
-    /// <summary>Does one thing, which the next round repeats where the database cannot be reached or the claim was lost meanwhile.</summary>
+    /// <summary>Runs one step. If the database is unreachable or the ownership lease was lost, it returns false and the next round retries.</summary>
     private async Task<bool> TryAsync(Func<Task<bool>> step)
     {
         try
         {
             return await step();
         }
-        catch (Exception reason) when (reason is IOException or StoreException { IsTransient: true } or StoreException { Code: ErrorCode.WriterFenced or ErrorCode.Closed })
+        catch (Exception reason) when (reason is IOException or StoreException { IsTransient: true }
+            or StoreException { Code: ErrorCode.WriterFenced or ErrorCode.Closed })
         {
             if (!_isAway && !_stop.IsCancellationRequested)
             {
@@ -267,7 +288,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         }
     }
 
-    /// <returns>Whether this silo has just come to hold the links.</returns>
+    /// <returns>Whether this silo has just acquired the links.</returns>
     private async Task<bool> KeepHoldingAsync()
     {
         if (_sole is { } sole)
@@ -292,7 +313,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
             return false;
         }
 
-        // The silo that held them before may have changed the topology since this one has looked.
+        // The previous holder may have changed the topology since this silo last read it.
         if (await _home.Formation.ReadAsync() is { } record)
         {
             Follow(record.Topology);
@@ -317,14 +338,16 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         }
     }
 
-    /// <summary>Takes in what the silo that holds the links has written.</summary>
+    /// <summary>Loads the state that the holder of the links has written.</summary>
     private async Task<bool> ReadAsync()
     {
         var record = await _home.Formation.ReadAsync();
         _isAway = false;
         if (_record is { } last && last.Incarnation != record?.Incarnation)
         {
-            throw new StoreException(ErrorCode.DataOutdated, $"The database of {Local.Name} was emptied, because it had been put back to an earlier time: this silo has to start anew.");
+            throw new StoreException(
+                ErrorCode.DataOutdated,
+                $"The database of {Local.Name} was emptied, because it had been put back to an earlier time: this silo has to start anew.");
         }
 
         if (record is not null)
@@ -342,7 +365,8 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         {
             // No silo may open these data until they are deleted, and silos that have them open end.
             return _formed.Task.IsCompleted
-                ? throw new StoreException(ErrorCode.DataOutdated, $"The database of {Local.Name} was put back to an earlier time: this silo has to start anew.")
+                ? throw new StoreException(
+                    ErrorCode.DataOutdated, $"The database of {Local.Name} was put back to an earlier time: this silo has to start anew.")
                 : false;
         }
 
@@ -351,7 +375,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
             return false;
         }
 
-        // The phase is a part of what the book says of this datacenter: its buckets compare what they hold once it has joined.
+        // The member book includes the phase of this datacenter, because its buckets compare their state once it has joined.
         var isChanged = _record is not { } before || before.Phase != record.Phase || !before.Known.AsSpan().SequenceEqual(record.Known.AsSpan());
         _record = record;
         if (isChanged)
@@ -367,7 +391,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
     /// <summary>Whether the silo that holds the links has yet to decide if the database may be used. No silo opens it until then.</summary>
     private async Task<bool> IsInDoubtAsync() => _sole is { } sole ? !sole.Formed.IsCompletedSuccessfully : await _home.Formation.FindDoubtAsync() is not null;
 
-    /// <summary>Goes over to a topology that the silo with the links has written, unless it is known here.</summary>
+    /// <summary>Adopts a topology that the holder of the links has written, unless it is already known here.</summary>
     private void Follow(Topology next)
     {
         lock (_stop)
