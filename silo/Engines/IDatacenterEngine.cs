@@ -12,7 +12,7 @@ internal interface IDatacenterEngine : IAsyncDisposable
     /// <summary>The store, through this datacenter.</summary>
     IStoreService Store { get; }
 
-    /// <summary>What the buckets in this process are doing.</summary>
+    /// <summary>The activity of the buckets in this process.</summary>
     BucketActivity Activity { get; }
 
     /// <summary>Completes when the engine has stopped. Fails if the engine cannot continue.</summary>

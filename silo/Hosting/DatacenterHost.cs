@@ -41,7 +41,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
     /// <summary>The HTTP address. If port 0 was requested, it contains the assigned port.</summary>
     public string Address => _application.Urls.First();
 
-    /// <summary>What its buckets in this process are doing.</summary>
+    /// <summary>The activity of its buckets in this process.</summary>
     public BucketActivity Activity => _engine.Activity;
 
     /// <summary>Fails if the datacenter cannot continue.</summary>

@@ -11,7 +11,7 @@ internal static class SiloProcess
     private static readonly TimeSpan EnginePatience = TimeSpan.FromSeconds(2);
 
     /// <summary>Runs until a signal asks the process to stop or a datacenter cannot go on.</summary>
-    /// <param name="settings">What to run.</param>
+    /// <param name="settings">The settings of the process.</param>
     /// <param name="output">Receives the ready lines.</param>
     /// <param name="errors">Receives the reason for a failure.</param>
     public static async Task<ExitCode> RunAsync(SiloSettings settings, TextWriter output, TextWriter errors)

@@ -56,7 +56,13 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
         }
 
         return Create(
-            name, http, _values.IpAddress(SettingDefinitions.Advertise) ?? IPAddress.Loopback, silo, gateway, _values.Gateways(SettingDefinitions.Remotes), clustering);
+            name,
+            http,
+            _values.IpAddress(SettingDefinitions.Advertise) ?? IPAddress.Loopback,
+            silo,
+            gateway,
+            _values.Gateways(SettingDefinitions.Remotes),
+            clustering);
     }
 
     private OrleansSettings Create(
