@@ -7,10 +7,10 @@ using OrleansStore.Service;
 
 namespace OrleansStore.Http;
 
-/// <summary>One request and its answer on their way through the facade.</summary>
+/// <summary>The state of one request and its response in the facade.</summary>
 /// <param name="http">The server's view of the request. Valid until the answer is finished.</param>
 /// <param name="target">The request target as it was sent.</param>
-/// <param name="route">What is asked for.</param>
+/// <param name="route">The requested resource.</param>
 /// <param name="facade">The facade that answers.</param>
 internal sealed class Exchange(HttpContext http, RequestTarget target, Route route, FacadeContext facade)
 {
@@ -38,7 +38,7 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Route rou
 
     public bool IsHead => HttpMethods.IsHead(Method);
 
-    /// <summary>The bytes that the request holds of <see cref="FacadeContext.Bodies"/>; given back when it is finished.</summary>
+    /// <summary>The request's share of <see cref="FacadeContext.Bodies"/>. It is released when the request ends.</summary>
     public BodyLease Body { get; } = new(facade.Bodies);
 
     /// <summary>How long the caller waits, counted from the arrival of the request.</summary>
@@ -47,13 +47,13 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Route rou
     /// <summary>The caller's own id of a write; the default if there is none.</summary>
     public RequestIdentity Identity { get; set; }
 
-    /// <summary>What the caller has seen of the store; answers add to it.</summary>
+    /// <summary>The position in the store that the caller has seen. Responses advance it.</summary>
     public StorePosition Seen { get; private set; } = new();
 
-    /// <summary>Whether a write was handed to the store: from then on only the store knows what became of it.</summary>
+    /// <summary>Whether a write was handed to the store. From then on, only the store knows its outcome.</summary>
     public bool IsProposed { get; private set; }
 
-    /// <summary>What the answer names as the id of the request: the store's, the caller's, or one of the server that serves only to find the request in logs.</summary>
+    /// <summary>The request id in the response: the store's, the caller's, or the server's trace id, which serves only to find the request in logs.</summary>
     public string RequestId =>
         _requestId ??= Identity.Id.Form != RequestIdForm.None ? Identity.Id.ToString() : Http.TraceIdentifier;
 
@@ -62,13 +62,13 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Route rou
 
     public TimeSpan Elapsed => Facade.Time.GetElapsedTime(_started);
 
-    /// <summary>What is left of <see cref="Timeout"/>; not above zero where nothing is.</summary>
+    /// <summary>The remaining part of <see cref="Timeout"/>; zero or negative after the deadline.</summary>
     public TimeSpan Remaining => Timeout - Elapsed;
 
-    /// <summary>Takes in what a read may miss, and what it must show.</summary>
+    /// <summary>Applies the staleness bound and the minimum position of a read.</summary>
     public void Use(in ReadLevel level) => (Seen, _maxStaleness) = (level.Seen ?? Seen, level.MaxStaleness);
 
-    /// <summary>What goes to the store with the request. Marks a write as handed over.</summary>
+    /// <summary>Takes an admission slot and returns the context for a call to the store. Marks a write as handed over.</summary>
     /// <param name="isWrite">Whether the request may change something.</param>
     /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>: the store works on too many requests.</exception>
     public RequestContext Enter(bool isWrite)
@@ -83,7 +83,7 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Route rou
         return new RequestContext(Max(Remaining, TimeSpan.FromMilliseconds(1)), Principal) { Seen = Seen, MaxStaleness = _maxStaleness };
     }
 
-    /// <summary>Says that the store has answered: from here on the request waits for its caller alone.</summary>
+    /// <summary>Releases the admission slot once the store has answered. From then on, the request waits only for its client.</summary>
     public void Leave()
     {
         if (_isInStore)
@@ -93,7 +93,7 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Route rou
         }
     }
 
-    /// <summary>Names bucket and request id in the answer.</summary>
+    /// <summary>Sets the bucket and the request id of the response.</summary>
     /// <param name="bucket">The bucket of the request's keys.</param>
     /// <param name="requestId">The store's id of the request.</param>
     public void Identify(BucketId bucket, RequestId requestId)
@@ -106,8 +106,8 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Route rou
         Response.Headers[HeaderNames.Bucket] = Texts.OfBucket(bucket);
     }
 
-    /// <summary>Who asks.</summary>
-    /// <remarks>HttpContext.User makes a principal where nobody authenticated the caller; the feature tells without making one.</remarks>
+    /// <summary>The identity of the caller.</summary>
+    /// <remarks>HttpContext.User allocates a principal for an unauthenticated caller. Reading the feature avoids that.</remarks>
     public ClaimsPrincipal Principal => Http.Features.Get<IHttpAuthenticationFeature>()?.User ?? Facade.Anonymous;
 
     private static TimeSpan Max(TimeSpan left, TimeSpan right) => left > right ? left : right;

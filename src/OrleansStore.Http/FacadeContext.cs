@@ -7,28 +7,28 @@ using OrleansStore.Service;
 
 namespace OrleansStore.Http;
 
-/// <summary>What all requests of one facade share.</summary>
+/// <summary>The state that all requests of one facade share.</summary>
 /// <param name="Store">The store that is served.</param>
 /// <param name="Options">The bounds; validated.</param>
 /// <param name="Time">The clock of deadlines and durations.</param>
-/// <param name="Log">Where faults of this process go.</param>
+/// <param name="Log">The logger for internal errors.</param>
 internal sealed record FacadeContext(IStoreService Store, HttpFacadeOptions Options, TimeProvider Time, ILogger Log)
 {
     /// <summary>The memory for request bodies.</summary>
     public BodyBudget Bodies { get; } = new(Options.MaxBufferedBodyBytes, Time);
 
-    /// <summary>The memory for answers that were not taken yet.</summary>
+    /// <summary>The memory for responses that clients have not read yet.</summary>
     public AnswerBudget Answers { get; } = new(Options.MaxBufferedAnswerBytes, Time);
 
     /// <summary>Which pages of other origins may call the store; null if none may.</summary>
     public CrossOriginPolicy? Cors { get; } = Options.CorsOrigins.Count > 0 ? new(Options.CorsOrigins) : null;
 
-    /// <summary>The places for requests in the store.</summary>
+    /// <summary>The admission slots for requests to the store.</summary>
     public RequestGate Requests { get; } = new(Options.MaxConcurrentRequests);
 
     /// <summary>The buffers in which small JSON answers are written.</summary>
     public JsonReplyPool Replies { get; } = new();
 
-    /// <summary>The principal of callers whom nobody authenticated.</summary>
+    /// <summary>The principal of unauthenticated callers.</summary>
     public ClaimsPrincipal Anonymous { get; } = new(new ClaimsIdentity());
 }

@@ -11,7 +11,7 @@ internal static class HeaderNames
     public const string Position = "OrleansStore-Position";
     public const string Expires = "OrleansStore-Expires";
 
-    /// <summary>The lease that a record belongs to; only where it does.</summary>
+    /// <summary>The lease that a record belongs to. Absent if it has none.</summary>
     public const string Lease = "OrleansStore-Lease";
 
     /// <summary>The flags of a record, in decimal. Absent if they are 0.</summary>

@@ -1,64 +1,91 @@
 namespace OrleansStore.Http;
 
-/// <summary>The bounds of the REST facade. Immutable; the defaults serve as they are.</summary>
+/// <summary>The limits of the REST facade. Immutable. The defaults need no adjustment.</summary>
 public sealed record HttpFacadeOptions
 {
-    /// <summary>The hard bound of <see cref="MaxTimeout"/>: what the interface promises to callers.</summary>
+    /// <summary>The upper limit of <see cref="MaxTimeout"/>, as the API documents it for callers.</summary>
     public static readonly TimeSpan LongestTimeout = TimeSpan.FromSeconds(60);
 
     private const int Mebibyte = 1024 * 1024;
 
-    /// <summary>What runs the buckets, as the status names it: <c>orleans</c> or <c>embedded</c>; null where the program does not say.</summary>
+    /// <summary>The engine name in the status: <c>orleans</c> or <c>embedded</c>. Null if the program does not set it.</summary>
     public string? Engine { get; init; }
 
-    /// <summary>The longest value taken, in bytes; in [1, <see cref="StoreLimits.MaxValueBytes"/>]. A longer one is answered 413. Default 1 MiB.</summary>
+    /// <summary>
+    /// The maximum length of a value in bytes, in [1, <see cref="StoreLimits.MaxValueBytes"/>]. A longer value gets status 413. Default 1 MiB.
+    /// </summary>
     public int MaxValueBytes { get; init; } = StoreLimits.DefaultMaxValueBytes;
 
-    /// <summary>The longest JSON body taken, in bytes; in [64 KiB, 64 MiB], and enough for one value of <see cref="MaxValueBytes"/> in base64. Default 16 MiB: the
-    /// largest transaction fits.</summary>
+    /// <summary>
+    /// The maximum length of a JSON body in bytes, in [64 KiB, 64 MiB]. It must fit one value of <see cref="MaxValueBytes"/> in base64. Default 16 MiB, which
+    /// fits the largest transaction.
+    /// </summary>
     public int MaxJsonBodyBytes { get; init; } = 16 * Mebibyte;
 
-    /// <summary>The bytes of request bodies held at one time, over all requests; past it the slowest body that is still arriving is answered <c>throttled</c>, or else the one
-    /// that needs more. Room is taken as bytes arrive. At least the longest single body. Default 256 MiB.</summary>
+    /// <summary>
+    /// The maximum memory for the bodies of all requests, in bytes. Memory is reserved as bytes arrive. At the limit, the slowest incomplete body is refused as
+    /// <c>throttled</c>, or else the body that needs more memory. Must fit the longest single body. Default 256 MiB.
+    /// </summary>
     public long MaxBufferedBodyBytes { get; init; } = 256 * Mebibyte;
 
-    /// <summary>The bytes of values and pages held at one time for callers that have not taken them yet, over all requests; past it pages are shorter, then the answer is <c>throttled</c>. At least
-    /// <see cref="MaxValueBytes"/> and 192 KiB. Default 256 MiB.</summary>
-    /// <remarks>Values of up to 32 KiB are not counted: they lie in the server's output buffer, 64 KiB for each connection.</remarks>
+    /// <summary>
+    /// The maximum memory for values and pages that clients have not read yet, in bytes, over all requests. At the limit, pages get shorter, and then requests
+    /// are <c>throttled</c>. At least <see cref="MaxValueBytes"/> and 192 KiB. Default 256 MiB.
+    /// </summary>
+    /// <remarks>Values of up to 32 KiB are not counted, because they fit in the server's output buffer of 64 KiB per connection.</remarks>
     public long MaxBufferedAnswerBytes { get; init; } = 256 * Mebibyte;
 
-    /// <summary>How long a caller may take nothing of its answer; then its connection is cut. Counted for each 32 KiB of a long answer. In [1 s, 1 h]. Default 60 s.</summary>
+    /// <summary>
+    /// How long a client may stop reading its response before the connection is aborted. It applies to each 32 KiB of a long response. In [1 s, 1 h]. Default
+    /// 60 s.
+    /// </summary>
     public TimeSpan StalledAnswerTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>The requests for keys, transactions and outcomes that the store works on at one time; past it the answer is <c>throttled</c>. In [1, 1,000,000]. Default 4,096.</summary>
-    /// <remarks>Health, metrics, status and the OpenAPI document are answered however busy the rest is. A request whose body is still on its way, or whose answer is, does not count.</remarks>
+    /// <summary>
+    /// The maximum number of concurrent requests to the store for keys, transactions and outcomes. Further requests are <c>throttled</c>. In [1, 1,000,000].
+    /// Default 4,096.
+    /// </summary>
+    /// <remarks>
+    /// Health, metrics, status and the OpenAPI document are exempt. A request does not count while its body or its response is being transferred.
+    /// </remarks>
     public int MaxConcurrentRequests { get; init; } = 4096;
 
-    /// <summary>The deadline of a request that names none. In [1 ms, <see cref="MaxTimeout"/>]. Default 5 s.</summary>
+    /// <summary>The timeout of a request that specifies none. In [1 ms, <see cref="MaxTimeout"/>]. Default 5 s.</summary>
     public TimeSpan DefaultTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The longest deadline that a request may name; past it the answer is 400. In [1 ms, <see cref="LongestTimeout"/>]. Default 60 s.</summary>
+    /// <summary>The longest timeout that a request may specify. A longer one gets status 400. In [1 ms, <see cref="LongestTimeout"/>]. Default 60 s.</summary>
     public TimeSpan MaxTimeout { get; init; } = LongestTimeout;
 
-    /// <summary>How much of a body that is not wanted is read after a 413 so that the connection can be kept, in bytes; in [0, 64 MiB]. A longer rest closes the connection. Default 2 MiB.</summary>
+    /// <summary>
+    /// How many bytes of a body are discarded after a 413 in order to keep the connection, in [0, 64 MiB]. If more remain, the connection is closed. Default 2
+    /// MiB.
+    /// </summary>
     public int DrainLimitBytes { get; init; } = 2 * Mebibyte;
 
-    /// <summary>How long an unwanted body is read, be it to keep the connection or to close it only after the caller had its answer. In [0, 1 min]. Default 2 s.</summary>
+    /// <summary>
+    /// How long an unneeded body is read, either to keep the connection or to let the client receive the response before the connection closes. In [0, 1 min].
+    /// Default 2 s.
+    /// </summary>
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>What <c>Retry-After</c> says where the store has no advice; sent in whole seconds. In [1 s, 1 h]. Default 1 s.</summary>
+    /// <summary>The value of <c>Retry-After</c> if the store suggests no delay. It is sent in whole seconds. In [1 s, 1 h]. Default 1 s.</summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The label combinations shown of one metric; what exceeds them is counted in one series with the label <c>overflow</c>. In [1, 100,000]. Default 1,000.</summary>
+    /// <summary>
+    /// The maximum number of label combinations per metric. Further ones are counted in one series with the label <c>overflow</c>. In [1, 100,000]. Default
+    /// 1,000.
+    /// </summary>
     public int MaxSeriesPerMetric { get; init; } = 1000;
 
     /// <summary>The origins whose pages may read and write from a browser, such as <c>https://app.example.com</c>, or <c>*</c>. Default: none.</summary>
     public IReadOnlyList<string> CorsOrigins { get; init; } = [];
 
-    /// <summary>The defaults, with less room for bodies and answers where the process has little memory.</summary>
-    /// <param name="memoryBytes">What the process may use, such as <see cref="GCMemoryInfo.TotalAvailableMemoryBytes"/>.</param>
+    /// <summary>Returns the defaults, with less memory for bodies and responses if the process has little memory.</summary>
+    /// <param name="memoryBytes">The memory limit of the process, such as <see cref="GCMemoryInfo.TotalAvailableMemoryBytes"/>.</param>
     /// <param name="facades">How many facades share it.</param>
-    /// <returns>Options with which the bodies of all facades take at most an eighth of the memory, and answers a sixth, but each facade at least 20 MiB of either.</returns>
+    /// <returns>
+    /// Options that limit the bodies of all facades to an eighth of the memory and the responses to a sixth. Each facade gets at least 20 MiB for either.
+    /// </returns>
     /// <exception cref="ArgumentOutOfRangeException">A number is below 1.</exception>
     public static HttpFacadeOptions ForMemory(long memoryBytes, int facades)
     {
@@ -90,7 +117,7 @@ public sealed record HttpFacadeOptions
         errors.AddRange(CorsOrigins.Where(static origin => !CrossOriginPolicy.IsOrigin(origin)).Select(static origin =>
             $"{nameof(CorsOrigins)} has '{origin}'; an origin is * or an http or https address without a path, such as https://app.example.com."));
 
-        // A limit that no request can use up to its end is a mistake of the configuration.
+        // A limit that no request can reach because of another limit is a configuration error.
         var smallestJson = (4L * MaxValueBytes / 3) + (16 * 1024);
         CheckNumber(nameof(MaxJsonBodyBytes), MaxJsonBodyBytes, smallestJson, long.MaxValue);
         CheckNumber(nameof(MaxBufferedBodyBytes), MaxBufferedBodyBytes, Math.Max(MaxValueBytes, MaxJsonBodyBytes), long.MaxValue);

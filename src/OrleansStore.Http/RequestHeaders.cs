@@ -9,7 +9,7 @@ namespace OrleansStore.Http;
 internal static class RequestHeaders
 {
     /// <summary>Reads the deadline into the exchange.</summary>
-    /// <returns>What is wrong; null if nothing is.</returns>
+    /// <returns>The problem, or null if there is none.</returns>
     public static Problem? ReadTimeout(Exchange exchange)
     {
         var header = exchange.Headers[HeaderNames.Timeout];
@@ -29,8 +29,8 @@ internal static class RequestHeaders
         return null;
     }
 
-    /// <summary>Reads the caller's id of a write into the exchange: an idempotency key, or a place in a session.</summary>
-    /// <returns>What is wrong; null if nothing is.</returns>
+    /// <summary>Reads the caller's id of a write into the exchange: an idempotency key, or a session and sequence number.</summary>
+    /// <returns>The problem, or null if there is none.</returns>
     public static Problem? ReadIdentity(Exchange exchange)
     {
         var key = exchange.Headers[HeaderNames.IdempotencyKey];
@@ -74,13 +74,13 @@ internal static class RequestHeaders
         return null;
     }
 
-    /// <summary>Refuses a part of a value: it must not replace the whole (RFC 9110, section 14.5).</summary>
-    /// <returns>What is wrong; null if nothing is.</returns>
+    /// <summary>Refuses a partial PUT, which must not replace the whole value (RFC 9110, section 14.5).</summary>
+    /// <returns>The problem, or null if there is none.</returns>
     public static Problem? RefuseParts(Exchange exchange) =>
         exchange.Headers.ContentRange.Count == 0 ? null : Problem.BadRequest("Content-Range is for a part of a value, but a PUT replaces the whole value.");
 
-    /// <summary>Refuses bodies in an encoding: nobody would decode them again for those who read the value.</summary>
-    /// <returns>What is wrong; null if nothing is.</returns>
+    /// <summary>Refuses encoded bodies, because the store would not decode them for readers of the value.</summary>
+    /// <returns>The problem, or null if there is none.</returns>
     public static Problem? RefuseEncodings(Exchange exchange)
     {
         foreach (var line in exchange.Headers.ContentEncoding)
@@ -90,7 +90,9 @@ internal static class RequestHeaders
                 var coding = line.AsSpan()[range].Trim(" \t");
                 if (!coding.IsEmpty && !coding.Equals("identity", StringComparison.OrdinalIgnoreCase))
                 {
-                    return new Problem(ProblemTypes.UnsupportedEncoding, "The body has a Content-Encoding. Send it as it is; a Content-Type may say how the value is packed.");
+                    return new Problem(
+                        ProblemTypes.UnsupportedEncoding,
+                        "The body has a Content-Encoding. Send it as it is; a Content-Type may say how the value is packed.");
                 }
             }
         }
@@ -101,7 +103,7 @@ internal static class RequestHeaders
     /// <summary>Reads the content type of a value.</summary>
     /// <param name="exchange">The request.</param>
     /// <param name="contentType">The content type; null for none.</param>
-    /// <returns>What is wrong; null if nothing is.</returns>
+    /// <returns>The problem, or null if there is none.</returns>
     public static Problem? ReadContentType(Exchange exchange, out string? contentType)
     {
         StringValues header = exchange.Headers.ContentType;
@@ -111,8 +113,8 @@ internal static class RequestHeaders
             : null;
     }
 
-    /// <summary>Refuses changes that a page of another site makes its visitor's browser send: the caller's place in the network is not the page's.</summary>
-    /// <returns>What is wrong; null if nothing is. Only browsers send the header.</returns>
+    /// <summary>Refuses cross-site writes from a browser. A foreign page must not be able to use its visitor's network access to the store.</summary>
+    /// <returns>The problem, or null if there is none. Only browsers send the header.</returns>
     public static Problem? RefuseOtherSites(Exchange exchange)
     {
         if (HttpMethods.IsGet(exchange.Method) || exchange.IsHead)
@@ -126,7 +128,9 @@ internal static class RequestHeaders
             : new Problem(ProblemTypes.Forbidden, "A page of another site may not change anything here, unless --cors-origins names it.");
     }
 
-    /// <summary>Takes one pair of enclosing quotes off an idempotency key: they are how a structured header writes a string (RFC 9651, section 3.3.3), not part of it.</summary>
+    /// <summary>
+    /// Removes one pair of enclosing quotes from an idempotency key. They are structured header syntax (RFC 9651, section 3.3.3), not part of the key.
+    /// </summary>
     public static string Unquote(string text) => text.Length >= 2 && text[0] == '"' && text[^1] == '"' ? text[1..^1] : text;
 
     /// <summary>Whether a text can be an idempotency key.</summary>

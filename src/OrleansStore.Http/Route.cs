@@ -10,28 +10,28 @@ namespace OrleansStore.Http;
 /// <param name="IsGuarded">Whether it takes part in admission: it uses the store and may be throttled.</param>
 internal sealed record Route(RouteId Id, string Template, string Methods, bool IsGuarded)
 {
-    /// <summary>What stands before the key in a path.</summary>
+    /// <summary>The path prefix before a key.</summary>
     public const string KeyPrefix = "/v1/kv/";
 
-    /// <summary>What stands before the name of a lock in a path.</summary>
+    /// <summary>The path prefix before a lock name.</summary>
     public const string LockPrefix = "/v1/locks/";
 
-    /// <summary>What stands behind it in the path for keep-alives. A name that ends so has its slash escaped.</summary>
+    /// <summary>The path suffix for keep-alives. A lock name with this ending must have its slash escaped.</summary>
     public const string KeepAliveSuffix = "/keep-alive";
 
-    /// <summary>What stands before the id of a lease in a path.</summary>
+    /// <summary>The path prefix before a lease id.</summary>
     public const string LeasePrefix = "/v1/leases/";
 
-    /// <summary>Where keep-alives of many leases go.</summary>
+    /// <summary>The path for the keep-alives of many leases.</summary>
     private const string KeepAlivesPath = LeasePrefix + "keep-alive";
 
-    /// <summary>The parameter with what the keys of a range begin with.</summary>
+    /// <summary>The query parameter for a key prefix.</summary>
     public const string PrefixParameter = "prefix";
 
-    /// <summary>What stands before the name of a datacenter in a path.</summary>
+    /// <summary>The path prefix before a datacenter name.</summary>
     public const string DatacenterPrefix = "/v1/datacenters/";
 
-    /// <summary>What stands before the name of a keyspace in a path.</summary>
+    /// <summary>The path prefix before a keyspace name.</summary>
     public const string KeyspacePrefix = "/v1/keyspaces/";
 
     private const string ReadMethods = "GET, HEAD";
@@ -67,11 +67,18 @@ internal sealed record Route(RouteId Id, string Template, string Methods, bool I
     private static readonly Route Root = new(RouteId.Root, "/", ReadMethods, IsGuarded: false);
 
     /// <summary>All resources.</summary>
-    public static IReadOnlyList<Route> All { get; } = [Key, Scan, Transaction, Outcomes, Locks, Lock, LockKeepAlive, Leases, Lease, LeaseKeepAlive, LeasesKeepAlive, Watch, Status, Endpoints, Version, FinalizeVersion, Topology, DatacenterChange, Operation, Keyspaces, Keyspace, AdvanceRevisions, Live, Ready, OkToStop, Metrics, OpenApi, Root];
+    public static IReadOnlyList<Route> All { get; } =
+    [
+        Key, Scan, Transaction, Outcomes, Locks, Lock, LockKeepAlive, Leases, Lease, LeaseKeepAlive, LeasesKeepAlive, Watch, Status, Endpoints,
+        Version, FinalizeVersion, Topology, DatacenterChange, Operation, Keyspaces, Keyspace, AdvanceRevisions, Live, Ready, OkToStop, Metrics, OpenApi, Root
+    ];
 
     /// <summary>Finds the resource that a target names. Paths are compared as they were sent, byte by byte.</summary>
     /// <param name="target">The target.</param>
-    /// <param name="method">The method. Without a key in its query the collection is scanned, and with a prefix deleted from; every other use of it lacks its key.</param>
+    /// <param name="method">
+    /// The method. Without a key in the query, GET scans the collection and DELETE with a prefix deletes from it. Other writes go to the key route, which
+    /// reports the missing key.
+    /// </param>
     public static Route Of(RequestTarget target, string method)
     {
         var path = target.Path;
@@ -92,7 +99,9 @@ internal sealed record Route(RouteId Id, string Template, string Methods, bool I
 
         if (path.StartsWith(LeasePrefix, StringComparison.Ordinal))
         {
-            return path.EndsWith(KeepAliveSuffix, StringComparison.Ordinal) && path.Length > LeasePrefix.Length + KeepAliveSuffix.Length ? LeaseKeepAlive : Lease;
+            return path.EndsWith(KeepAliveSuffix, StringComparison.Ordinal) && path.Length > LeasePrefix.Length + KeepAliveSuffix.Length
+                ? LeaseKeepAlive
+                : Lease;
         }
 
         if (path.StartsWith(DatacenterPrefix, StringComparison.Ordinal))
@@ -112,7 +121,9 @@ internal sealed record Route(RouteId Id, string Template, string Methods, bool I
 
         return path switch
         {
-            "/v1/kv" => QueryParameters.Has(target.Query, KeyRequest.Base64Parameter) || method is "PUT" or "PATCH" || (method == "DELETE" && !QueryParameters.Has(target.Query, PrefixParameter)) ? Key : Scan,
+            "/v1/kv" => QueryParameters.Has(target.Query, KeyRequest.Base64Parameter)
+                || method is "PUT" or "PATCH"
+                || (method == "DELETE" && !QueryParameters.Has(target.Query, PrefixParameter)) ? Key : Scan,
             "/v1/txn" => Transaction,
             "/v1/outcomes" => Outcomes,
             "/v1/locks" => Locks,

@@ -18,10 +18,10 @@ internal enum RouteId
     /// <summary>Outcomes of writes.</summary>
     Outcomes = 4,
 
-    /// <summary>What the datacenter knows of the store.</summary>
+    /// <summary>The datacenter's view of the store.</summary>
     Status = 5,
 
-    /// <summary>Whether the process lives.</summary>
+    /// <summary>Whether the process is alive.</summary>
     Live = 6,
 
     /// <summary>Whether the store can serve.</summary>
@@ -36,7 +36,7 @@ internal enum RouteId
     /// <summary>Whether the datacenter may be stopped.</summary>
     OkToStop = 10,
 
-    /// <summary>Where everything else is.</summary>
+    /// <summary>Links to the other resources.</summary>
     Root = 11,
 
     /// <summary>A lock.</summary>
@@ -45,13 +45,13 @@ internal enum RouteId
     /// <summary>Keep-alives of a lock's holder.</summary>
     LockKeepAlive = 13,
 
-    /// <summary>What changes.</summary>
+    /// <summary>A stream of changes.</summary>
     Watch = 14,
 
-    /// <summary>Which releases run the store, and what its data need.</summary>
+    /// <summary>The releases that run the store, and the feature level of its data.</summary>
     Version = 15,
 
-    /// <summary>The end of an upgrade.</summary>
+    /// <summary>Finalizes an upgrade.</summary>
     FinalizeVersion = 16,
 
     /// <summary>New leases.</summary>
@@ -60,19 +60,19 @@ internal enum RouteId
     /// <summary>A lease.</summary>
     Lease = 18,
 
-    /// <summary>Signs of life of a lease's owner.</summary>
+    /// <summary>Keep-alives of one lease.</summary>
     LeaseKeepAlive = 19,
 
-    /// <summary>The datacenters, and how far the buckets have followed them.</summary>
+    /// <summary>The datacenters, and the progress of the bucket moves.</summary>
     Topology = 20,
 
-    /// <summary>What is to become of a datacenter.</summary>
+    /// <summary>A change of a datacenter.</summary>
     DatacenterChange = 21,
 
     /// <summary>A change of the datacenters that was accepted.</summary>
     Operation = 22,
 
-    /// <summary>Signs of life of the owner of many leases.</summary>
+    /// <summary>Keep-alives of many leases.</summary>
     LeasesKeepAlive = 23,
 
     /// <summary>Where clients reach the datacenters.</summary>

@@ -21,7 +21,9 @@ using OrleansStore.Http.Watches;
 
 namespace OrleansStore.Http;
 
-/// <summary>The REST facade of one datacenter: routes by the raw target, admits, and turns every failure into the answer it has.</summary>
+/// <summary>
+/// The REST facade of one datacenter. It routes requests by their raw target, applies admission control, and maps every failure to a response.
+/// </summary>
 internal sealed partial class StoreFacade : IDisposable
 {
     private readonly FacadeContext _context;
@@ -45,12 +47,14 @@ internal sealed partial class StoreFacade : IDisposable
         _metrics = new RequestMetrics(context, () => Volatile.Read(ref _inFlight));
     }
 
-    /// <summary>Answers a request, or passes it on where another endpoint of the same server has its path.</summary>
+    /// <summary>Handles a request, or passes it on if another endpoint of the same server has its path.</summary>
     public Task HandleAsync(HttpContext http, RequestDelegate next)
     {
         var target = RequestTarget.Parse(http.Features.Get<IHttpRequestFeature>()!.RawTarget);
         var route = Route.Of(target, http.Request.Method);
-        return route.Id is RouteId.Unknown or RouteId.Root && http.GetEndpoint() is not null ? PassAsync(http, next) : ServeAsync(new Exchange(http, target, route, _context));
+        return route.Id is RouteId.Unknown or RouteId.Root && http.GetEndpoint() is not null
+            ? PassAsync(http, next)
+            : ServeAsync(new Exchange(http, target, route, _context));
     }
 
     public void Dispose()
@@ -94,7 +98,7 @@ internal sealed partial class StoreFacade : IDisposable
         }
         catch (Exception e) when (e is OperationCanceledException or IOException && exchange.IsAbandoned)
         {
-            // The caller went away: nobody waits for an answer. A write under way goes on to its fate.
+            // The client disconnected, so no response is needed. A write in progress continues.
         }
         finally
         {
@@ -125,7 +129,7 @@ internal sealed partial class StoreFacade : IDisposable
         }
         catch (Exception e) when (!exchange.Response.HasStarted && !exchange.IsAbandoned)
         {
-            // The edge of the process: whatever happened gets the answer that claims least.
+            // The outermost handler: every exception gets the response that promises least about the outcome.
             problem = ProblemOf(exchange, e);
         }
 
@@ -146,7 +150,7 @@ internal sealed partial class StoreFacade : IDisposable
 
         if (!HttpMethods.IsPut(exchange.Method) && !HttpMethods.IsPost(exchange.Method))
         {
-            // A body without a use is settled first: the answer must say whether the connection goes on.
+            // Handle an unneeded body first, because the response must say whether the connection stays open.
             var leaving = UnreadBody.LeaveAsync(exchange, _context.Options.DrainLimitBytes);
             if (!leaving.IsCompletedSuccessfully)
             {

@@ -19,9 +19,11 @@ public static class StoreFacadeExtensions
     public static void ConfigureOrleansStore(this KestrelServerOptions server) =>
         server.ConfigureOrleansStore(new ConnectionLimit("http", int.MaxValue, TimeProvider.System, NullLoggerFactory.Instance));
 
-    /// <summary>Sets the server up for the facade: no <c>Server</c> header, request lines long enough for every key and range, body limits left to the facade, and connections that are counted and end in
-    /// order. Other limits stay as they are.</summary>
-    /// <remarks>To be called before endpoints are added. It takes the place of <see cref="KestrelServerOptions.ConfigureEndpointDefaults"/>.</remarks>
+    /// <summary>
+    /// Configures the server for the facade. It removes the <c>Server</c> header, allows request lines long enough for every key and range, and leaves body
+    /// limits to the facade. Connections are counted and closed gracefully. Other limits are unchanged.
+    /// </summary>
+    /// <remarks>Call this before adding endpoints. It replaces any earlier call of <see cref="KestrelServerOptions.ConfigureEndpointDefaults"/>.</remarks>
     /// <param name="server">The options of the server.</param>
     /// <param name="connections">The bound on connections; servers may share one. Not owned.</param>
     public static void ConfigureOrleansStore(this KestrelServerOptions server, ConnectionLimit connections)
@@ -31,17 +33,21 @@ public static class StoreFacadeExtensions
         server.AddServerHeader = false;
         server.Limits.MaxRequestBodySize = null;
 
-        // The deadline of a request covers its body: a line that is thin, or stands still for a while, is no mistake of the caller.
+        // The request deadline already covers the body. A slow or briefly stalled connection is not a client error.
         server.Limits.MinRequestBodyDataRate = null;
         server.Limits.MaxRequestLineSize = Math.Max(server.Limits.MaxRequestLineSize, MaxRequestLineBytes);
         server.ConfigureEndpointDefaults(endpoint => endpoint.Use(next => connection => connections.ServeAsync(connection, next)));
     }
 
-    /// <summary>Serves a store under <c>/v1</c>, <c>/health</c>, <c>/metrics</c> and <c>/openapi</c>, and links to them under <c>/</c>. Every path that neither the facade nor another endpoint has is answered 404.</summary>
+    /// <summary>
+    /// Serves a store under <c>/v1</c>, <c>/health</c>, <c>/metrics</c> and <c>/openapi</c>, with links to them at <c>/</c>. A path that belongs to neither the
+    /// facade nor another endpoint gets status 404.
+    /// </summary>
     /// <remarks>
-    /// Middleware that authenticates callers comes before this call; the store is asked with the user it found. The server must not limit bodies by itself
-    /// (<see cref="ConfigureOrleansStore(KestrelServerOptions)"/>). When the application stops, requests under way are finished within its shutdown timeout, and <c>/health/ready</c> turns 503 at once.
-    /// What the facade holds is freed when the application has stopped: one that was started is to be stopped before it is disposed.
+    /// <para>Add authentication middleware before this call. The facade passes the authenticated user to the store. The server must not limit request bodies
+    /// itself (see <see cref="ConfigureOrleansStore(KestrelServerOptions)"/>).</para>
+    /// <para>When the application stops, <c>/health/ready</c> returns 503 immediately, and requests in flight finish within the shutdown timeout. The facade
+    /// frees its resources when the application has stopped, so stop a started application before you dispose of it.</para>
     /// </remarks>
     /// <param name="app">The application; not started.</param>
     /// <param name="store">The store; not owned.</param>

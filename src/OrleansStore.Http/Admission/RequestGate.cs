@@ -1,11 +1,11 @@
 namespace OrleansStore.Http.Admission;
 
-/// <summary>Bounds the requests that the store works on at one time. Safe for concurrent use.</summary>
-/// <remarks>A request that still waits for its body, or for its caller to take the answer, holds no place: callers on slow lines keep nobody out.</remarks>
-/// <param name="capacity">The most requests.</param>
+/// <summary>Limits the number of requests that the store works on concurrently. Safe for concurrent use.</summary>
+/// <remarks>A request holds no slot while it waits for its body or for the client to read the response, so slow clients cannot block others.</remarks>
+/// <param name="capacity">The maximum number of requests.</param>
 internal sealed class RequestGate(int capacity)
 {
-    /// <summary>What a refused caller is told.</summary>
+    /// <summary>The message for a refused request.</summary>
     public const string Refusal = "Too many requests are under way.";
 
     private int _count;
@@ -14,11 +14,11 @@ internal sealed class RequestGate(int capacity)
     /// <summary>The requests that were refused.</summary>
     public long Refused => Volatile.Read(ref _refused);
 
-    /// <summary>Whether a request that arrives now would be refused. It can be told so before its body is read.</summary>
+    /// <summary>Whether a request that arrives now would be refused. This allows a refusal before the body is read.</summary>
     public bool IsFull => Volatile.Read(ref _count) >= capacity;
 
-    /// <summary>Takes a place, to be given back with <see cref="Exit"/>.</summary>
-    /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>: there is none.</exception>
+    /// <summary>Takes a slot, which must be released with <see cref="Exit"/>.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>: no slot is free.</exception>
     public void Enter()
     {
         if (Interlocked.Increment(ref _count) > capacity)
@@ -29,7 +29,7 @@ internal sealed class RequestGate(int capacity)
         }
     }
 
-    /// <summary>Gives a place back.</summary>
+    /// <summary>Releases a slot.</summary>
     public void Exit() => Interlocked.Decrement(ref _count);
 
     /// <summary>Counts a request that was refused on its arrival.</summary>

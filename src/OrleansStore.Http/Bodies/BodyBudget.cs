@@ -2,12 +2,12 @@ namespace OrleansStore.Http.Bodies;
 
 /// <summary>The memory for request bodies, in bytes. Safe for concurrent use.</summary>
 /// <remarks>
-/// <para>Room is taken as bytes arrive. Where there is none left, the slowest body that is still arriving makes room for a faster one: callers on slow lines, however many, keep nobody out. What has
-/// arrived whole is not touched: it is on its way to the store.</para>
-/// <para>Of bodies that are about as slow as each other the one that has come least far goes first, so that the others get to their end.</para>
+/// <para>Memory is reserved as bytes arrive. If none is left, the slowest incomplete body is evicted in favor of a faster one, so slow clients cannot block
+/// others. A complete body is never evicted, because it is on its way to the store.</para>
+/// <para>Among bodies of similar speed, the one with the fewest bytes is evicted first, so that the others can finish.</para>
 /// </remarks>
 /// <param name="capacity">The bound, in bytes.</param>
-/// <param name="time">Measures the pace of bodies.</param>
+/// <param name="time">Measures the speed of bodies.</param>
 internal sealed class BodyBudget(long capacity, TimeProvider time)
 {
     /// <summary>A body is given this time before it counts as slow.</summary>
@@ -21,13 +21,13 @@ internal sealed class BodyBudget(long capacity, TimeProvider time)
     /// <summary>The bytes held now.</summary>
     public long Used => Volatile.Read(ref _used);
 
-    /// <summary>The bodies that had to make room for faster ones.</summary>
+    /// <summary>The number of bodies that were evicted in favor of faster ones.</summary>
     public long GivenUp => Volatile.Read(ref _givenUp);
 
-    /// <summary>Takes bytes of the budget.</summary>
+    /// <summary>Reserves bytes from the budget.</summary>
     /// <param name="taker">The body that needs them.</param>
-    /// <param name="bytes">How many.</param>
-    /// <returns>False, and nothing is taken, where they would exceed it and no slower body can make room.</returns>
+    /// <param name="bytes">The number of bytes.</param>
+    /// <returns>False if the bytes exceed the budget and evicting slower bodies would not free enough. Nothing is reserved then.</returns>
     public bool TryTake(BodyLease taker, long bytes)
     {
         while (Interlocked.Add(ref _used, bytes) > capacity)
@@ -48,7 +48,7 @@ internal sealed class BodyBudget(long capacity, TimeProvider time)
     /// <summary>Gives bytes back.</summary>
     public void Return(long bytes) => Interlocked.Add(ref _used, -bytes);
 
-    /// <summary>Notes that a body has to be waited for, until <see cref="Leave"/>.</summary>
+    /// <summary>Registers a body that is still arriving, until <see cref="Leave"/> is called.</summary>
     public void Await(BodyLease body)
     {
         lock (_lock)
@@ -57,7 +57,7 @@ internal sealed class BodyBudget(long capacity, TimeProvider time)
         }
     }
 
-    /// <summary>Notes that a body is no longer waited for.</summary>
+    /// <summary>Unregisters a body that is no longer arriving.</summary>
     public void Leave(BodyLease body)
     {
         lock (_lock)
@@ -66,7 +66,7 @@ internal sealed class BodyBudget(long capacity, TimeProvider time)
         }
     }
 
-    /// <summary>Finds the slowest bodies that make room for enough bytes together; none where all that are slower than the taker do not.</summary>
+    /// <summary>Finds the slowest bodies that together free enough bytes. Returns none if all bodies slower than the taker would not free enough.</summary>
     private List<BodyLease> FindSlower(BodyLease taker, long missing)
     {
         var now = time.GetTimestamp();
@@ -75,7 +75,9 @@ internal sealed class BodyBudget(long capacity, TimeProvider time)
         {
             var pace = _arriving.Contains(taker) ? StandingOf(taker, now) : Fast;
             foreach (var (body, _) in _arriving.Where(body => body != taker && body.Taken > 0)
-                .Select(body => (Body: body, Standing: StandingOf(body, now))).Where(each => each.Standing.CompareTo(pace) < 0).OrderBy(static each => each.Standing))
+                .Select(body => (Body: body, Standing: StandingOf(body, now)))
+                .Where(each => each.Standing.CompareTo(pace) < 0)
+                .OrderBy(static each => each.Standing))
             {
                 if (missing <= 0)
                 {
@@ -88,11 +90,11 @@ internal sealed class BodyBudget(long capacity, TimeProvider time)
 
             if (missing > 0)
             {
-                // Ending them would help nobody.
+                // Evicting them would not free enough.
                 return [];
             }
 
-            // Taken off the list here: each body makes room once.
+            // Remove them here, so that each body is evicted only once.
             _arriving.ExceptWith(found);
             _givenUp += found.Count;
         }
@@ -102,7 +104,7 @@ internal sealed class BodyBudget(long capacity, TimeProvider time)
 
     private static (int Pace, long Bytes) Fast => (int.MaxValue, 0);
 
-    // The pace counts in powers of two: nobody is slower for a packet's difference.
+    // Speeds are compared in powers of two, so that a difference of one packet does not make a body slower.
     private (int Pace, long Bytes) StandingOf(BodyLease body, long now)
     {
         var elapsed = time.GetElapsedTime(body.AwaitedSince, now);

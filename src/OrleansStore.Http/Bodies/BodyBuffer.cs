@@ -2,9 +2,9 @@ using System.Buffers;
 
 namespace OrleansStore.Http.Bodies;
 
-/// <summary>Gathers the pieces of a body in memory that grows with what has come: at most four times as much, so that a body which is announced and does not come costs nothing.</summary>
-/// <param name="lease">Where room is taken.</param>
-/// <param name="maxBytes">The length of the body where it is known, else the longest one allowed.</param>
+/// <summary>Collects a body in a buffer that grows to at most four times the bytes received. A body that is announced but never sent uses no memory.</summary>
+/// <param name="lease">The lease that reserves the memory.</param>
+/// <param name="maxBytes">The length of the body if it is known, otherwise the maximum length.</param>
 internal sealed class BodyBuffer(BodyLease lease, int maxBytes) : IDisposable
 {
     private const int Growth = 4;
@@ -16,8 +16,8 @@ internal sealed class BodyBuffer(BodyLease lease, int maxBytes) : IDisposable
     /// <summary>The bytes gathered.</summary>
     public int Length { get; private set; }
 
-    /// <summary>Adds a piece; the caller has checked that it fits into the longest body.</summary>
-    /// <returns>False where there is no room for it.</returns>
+    /// <summary>Appends a piece. The caller has checked that the body stays within the maximum length.</summary>
+    /// <returns>False if no memory is available for it.</returns>
     public bool TryAppend(in ReadOnlySequence<byte> piece)
     {
         var needed = Length + (int)piece.Length;
@@ -31,12 +31,12 @@ internal sealed class BodyBuffer(BodyLease lease, int maxBytes) : IDisposable
         return true;
     }
 
-    /// <summary>Gives the body out, in an array of its own. Ends the gathering.</summary>
+    /// <summary>Returns the body in an array that the caller owns. Nothing may be appended afterwards.</summary>
     public byte[] Take() => _isRented || Length < _bytes.Length ? _bytes[..Length] : _bytes;
 
     public void Dispose() => Replace([], isRented: false);
 
-    // What may be the last array is made to measure, and given out as it is.
+    // The largest possible buffer is allocated with the exact size instead of rented, so that it can be returned without a copy.
     private bool TryGrow(int needed)
     {
         var capacity = (int)Math.Min((long)Growth * needed, maxBytes);

@@ -2,7 +2,7 @@ using System.IO.Pipelines;
 
 namespace OrleansStore.Http.Bodies;
 
-/// <summary>What one request holds of the budget, and how far its body was read. Used by one request at a time; <see cref="GiveUp"/> may be called by others.</summary>
+/// <summary>One request's share of the body budget, and how far its body was read. One request uses it, but others may call <see cref="GiveUp"/>.</summary>
 /// <param name="budget">The budget.</param>
 internal sealed class BodyLease(BodyBudget budget)
 {
@@ -13,28 +13,28 @@ internal sealed class BodyLease(BodyBudget budget)
     /// <summary>The bytes of the body that were read.</summary>
     public long BytesRead { get; set; }
 
-    /// <summary>Whether reading has begun: until then a caller that sent <c>Expect: 100-continue</c> was not told to go on.</summary>
+    /// <summary>Whether reading has begun. Until then, a client that sent <c>Expect: 100-continue</c> has not received 100 Continue.</summary>
     public bool IsStarted { get; set; }
 
     /// <summary>Whether the body was read to its end.</summary>
     public bool IsCompleted { get; set; }
 
-    /// <summary>Whether it was decided what becomes of a body that is not wanted.</summary>
+    /// <summary>Whether the facade has decided to drain an unneeded body or to close the connection.</summary>
     public bool IsSettled { get; set; }
 
-    /// <summary>Whether the connection ends with the answer.</summary>
+    /// <summary>Whether the connection closes after the response.</summary>
     public bool EndsConnection { get; set; }
 
-    /// <summary>When the body first had to be waited for, by the budget's clock.</summary>
+    /// <summary>When the reader first had to wait for the body, by the budget's clock.</summary>
     public long AwaitedSince { get; private set; }
 
-    /// <summary>Whether the body had to make room for a faster one: nothing more of it is wanted.</summary>
+    /// <summary>Whether the body was evicted in favor of a faster one. The rest of it is not needed.</summary>
     public bool IsGivenUp => _isGivenUp;
 
     /// <summary>The part of the budget that it holds, in bytes.</summary>
     public long Taken => Volatile.Read(ref _taken);
 
-    /// <summary>Takes more bytes of the budget.</summary>
+    /// <summary>Reserves more bytes from the budget.</summary>
     public bool TryTake(long bytes)
     {
         if (_isGivenUp || !budget.TryTake(this, bytes))
@@ -46,8 +46,8 @@ internal sealed class BodyLease(BodyBudget budget)
         return true;
     }
 
-    /// <summary>Says that the next piece has to be waited for.</summary>
-    /// <param name="reader">What is waited on; its pending read is cancelled where the body has to make room.</param>
+    /// <summary>Records that the request is waiting for the next piece.</summary>
+    /// <param name="reader">The reader of the body. Its pending read is cancelled if the body is evicted.</param>
     /// <param name="now">The time by the budget's clock.</param>
     public void Await(PipeReader reader, long now)
     {
@@ -59,7 +59,7 @@ internal sealed class BodyLease(BodyBudget budget)
         }
     }
 
-    /// <summary>Says that nothing more is waited for.</summary>
+    /// <summary>Records that the request is no longer waiting.</summary>
     public void Arrive()
     {
         if (_reader is not null)
@@ -69,7 +69,7 @@ internal sealed class BodyLease(BodyBudget budget)
         }
     }
 
-    /// <summary>Gives everything back at once and ends the waiting. What was read is dropped by its reader a moment later.</summary>
+    /// <summary>Releases all reserved bytes immediately and cancels the wait. The reader drops the buffered bytes shortly afterwards.</summary>
     public void GiveUp()
     {
         var reader = _reader;
@@ -81,6 +81,6 @@ internal sealed class BodyLease(BodyBudget budget)
         }
     }
 
-    /// <summary>Gives everything back.</summary>
+    /// <summary>Releases all reserved bytes.</summary>
     public void Release() => budget.Return(Interlocked.Exchange(ref _taken, 0));
 }

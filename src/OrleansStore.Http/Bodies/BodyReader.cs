@@ -8,7 +8,7 @@ internal static class BodyReader
     /// <summary>Reads the whole body.</summary>
     /// <param name="exchange">The request.</param>
     /// <param name="maxBytes">The longest body allowed.</param>
-    /// <returns>The bytes, or why there are none. The array belongs to the caller.</returns>
+    /// <returns>The bytes, or the problem that prevented reading them. The caller owns the array.</returns>
     public static ValueTask<BodyResult> ReadAsync(Exchange exchange, int maxBytes)
     {
         var declared = exchange.Http.Request.ContentLength;
@@ -23,7 +23,7 @@ internal static class BodyReader
             : ReadAsync(exchange, (int?)declared, maxBytes);
     }
 
-    // Where the length is known, reading stops with the last byte; else at the end, or at the first byte too many.
+    // If the length is known, reading stops at the last byte. Otherwise it stops at the end of the body or when the limit is exceeded.
     private static async ValueTask<BodyResult> ReadAsync(Exchange exchange, int? declared, int maxBytes)
     {
         using var buffer = new BodyBuffer(exchange.Body, declared ?? maxBytes);
@@ -57,7 +57,7 @@ internal static class BodyReader
         }
     }
 
-    // The buffer goes with the end of the reading; its room need not wait for the end of the answer.
+    // The buffer is freed when reading ends, so its budget can be released before the response is sent.
     private static BodyResult Refused(Exchange exchange, Problem problem)
     {
         exchange.Body.Release();

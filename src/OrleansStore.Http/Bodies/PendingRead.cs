@@ -2,11 +2,13 @@ using System.IO.Pipelines;
 
 namespace OrleansStore.Http.Bodies;
 
-/// <summary>Ends the wait for a piece of a body, from outside the request.</summary>
+/// <summary>Cancels a pending read of a body from outside the request.</summary>
 internal static class PendingRead
 {
-    /// <summary>Cancels the pending read of a reader, or the next one. Without effect where the request is over or its connection gone.</summary>
-    /// <remarks>The caller runs beside the request: in a timer, or in the request of another caller. The server's reader throws what its connection ended with, and that is nobody's there.</remarks>
+    /// <summary>Cancels the pending read of a reader, or its next read. Has no effect if the request has ended or its connection is closed.</summary>
+    /// <remarks>
+    /// The caller is a timer or another request. The server's reader throws the exception that ended its connection, which must not reach that caller.
+    /// </remarks>
     public static void Cancel(PipeReader reader)
     {
         try
@@ -15,7 +17,7 @@ internal static class PendingRead
         }
         catch (Exception reason) when (reason is IOException or InvalidOperationException or OperationCanceledException)
         {
-            // Nobody waits any more. An ObjectDisposedException is an InvalidOperationException.
+            // No read is pending any more. ObjectDisposedException derives from InvalidOperationException.
         }
     }
 }

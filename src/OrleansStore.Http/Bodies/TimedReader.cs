@@ -5,8 +5,10 @@ using PipeRead = System.IO.Pipelines.ReadResult;
 
 namespace OrleansStore.Http.Bodies;
 
-/// <summary>Reads the pieces of a body until a deadline. A timer is started only where a piece has to be waited for.</summary>
-/// <remarks>The end of the time cancels the pending read and not a token: a read that ends by its token leaves the server's reader unusable.</remarks>
+/// <summary>Reads the pieces of a body until a deadline. A timer is started only if a read has to wait.</summary>
+/// <remarks>
+/// The deadline cancels the pending read rather than a token, because a read that is cancelled by its token leaves the server's reader unusable.
+/// </remarks>
 /// <param name="exchange">The request.</param>
 /// <param name="limit">How long reading may take; null for the rest of the request's time.</param>
 internal sealed class TimedReader(Exchange exchange, TimeSpan? limit = null) : IDisposable
@@ -16,16 +18,17 @@ internal sealed class TimedReader(Exchange exchange, TimeSpan? limit = null) : I
     private readonly bool _isDraining = limit is not null;
     private ITimer? _timer;
 
-    /// <summary>Why there is no next piece. Nothing was proposed, and the rest of the body may come any time: the connection ends.</summary>
+    /// <summary>The reason why no piece was read. Nothing was proposed. The connection closes, because the rest of the body may still arrive.</summary>
     public Problem Failure => exchange.Body.IsGivenUp
-        ? Problem.Throttled("Too many bytes of request bodies are under way, and this one came too slowly. Nothing was proposed.") with { ClosesConnection = true }
+        ? Problem.Throttled("Too many bytes of request bodies are under way, and this one came too slowly. Nothing was proposed.")
+            with { ClosesConnection = true }
         : TooSlow() with { ClosesConnection = true };
 
     /// <summary>The answer to a body that came too late for its deadline.</summary>
     public static Problem TooSlow() => new(ProblemTypes.Unavailable, "The body did not arrive before the deadline. Nothing was proposed.");
 
     /// <summary>Reads the next piece.</summary>
-    /// <returns>The piece, to be given back with <see cref="AdvanceTo"/>; null where <see cref="Failure"/> says why there is none.</returns>
+    /// <returns>The piece, which must be passed to <see cref="AdvanceTo"/>, or null for the reason in <see cref="Failure"/>.</returns>
     public async ValueTask<PipeRead?> ReadAsync()
     {
         exchange.Body.IsStarted = true;
@@ -38,7 +41,7 @@ internal sealed class TimedReader(Exchange exchange, TimeSpan? limit = null) : I
         {
             if (result.IsCanceled)
             {
-                // A timer that fired too late for the request before may have hit this one.
+                // A late timer of the previous request may have cancelled this read.
                 _reader.AdvanceTo(result.Buffer.Start, result.Buffer.Start);
             }
 
@@ -58,7 +61,7 @@ internal sealed class TimedReader(Exchange exchange, TimeSpan? limit = null) : I
         }
     }
 
-    /// <summary>Gives a piece back; all of it was used.</summary>
+    /// <summary>Marks a whole piece as consumed.</summary>
     public void AdvanceTo(ReadOnlySequence<byte> piece)
     {
         exchange.Body.BytesRead += piece.Length;
@@ -74,7 +77,8 @@ internal sealed class TimedReader(Exchange exchange, TimeSpan? limit = null) : I
     private void Arm(TimeSpan left)
     {
         // Timers count whole milliseconds and may fire early.
-        _timer ??= exchange.Facade.Time.CreateTimer(static reader => PendingRead.Cancel((PipeReader)reader!), _reader, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer ??= exchange.Facade.Time.CreateTimer(
+            static reader => PendingRead.Cancel((PipeReader)reader!), _reader, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _timer.Change(left + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
     }
 }

@@ -4,12 +4,13 @@ using OrleansStore.Http.Listening;
 
 namespace OrleansStore.Http.Bodies;
 
-/// <summary>Decides what becomes of a body that the answer does not need, and so whether the connection can be kept.</summary>
+/// <summary>Handles a request body that the response does not need, and decides whether the connection can be reused.</summary>
 /// <remarks>
-/// <para>In HTTP/1.1 the next request begins where the body ends. So the rest of it is read and thrown away where that costs little; where it does not, the connection
-/// is closed: after the answer, and after reading on for a while, because a close with unread data would make the caller's system drop the answer.</para>
-/// <para>A caller that waits for 100 Continue is told by the answer that it need not send the body. It may have begun to, after waiting a while (RFC 9110, section 10.1.1), and nobody can tell
-/// a body that comes late from a next request: the connection ends.</para>
+/// <para>In HTTP/1.1, the next request begins where the body ends. So the rest of the body is read and discarded if that is cheap. Otherwise the connection is
+/// closed after the response. The server first keeps reading for a while, because closing with unread data would make the client's operating system drop the
+/// response.</para>
+/// <para>A final response tells a client that waits for 100 Continue not to send the body. But the client may already have begun to send it (RFC 9110, section
+/// 10.1.1). The server cannot distinguish a late body from the next request, so it closes the connection.</para>
 /// </remarks>
 internal static class UnreadBody
 {
@@ -17,9 +18,9 @@ internal static class UnreadBody
     public static bool CanExist(Exchange exchange) =>
         exchange.Http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody ?? exchange.Http.Request.ContentLength is > 0;
 
-    /// <summary>To be called before an answer that leaves the body unread: keeps or ends the connection.</summary>
+    /// <summary>Decides whether to keep the connection. Call it before sending a response that leaves the body unread.</summary>
     /// <param name="exchange">The request; its answer has not begun.</param>
-    /// <param name="maxBytes">How much of the body may be read for the sake of the connection.</param>
+    /// <param name="maxBytes">The maximum number of bytes to discard in order to keep the connection.</param>
     public static ValueTask LeaveAsync(Exchange exchange, long maxBytes)
     {
         var body = exchange.Body;
@@ -38,7 +39,7 @@ internal static class UnreadBody
 
         if (declared is { } length)
         {
-            // What is declared and short, the server itself reads after the answer.
+            // The server itself drains a short body of declared length after the response.
             if (length - body.BytesRead > maxBytes)
             {
                 Close(exchange);
@@ -57,7 +58,7 @@ internal static class UnreadBody
         exchange.Body.EndsConnection = IsHttp1(exchange);
     }
 
-    /// <summary>To be called after the answer. Where the connection ends, reads on until the caller has had time to see the answer.</summary>
+    /// <summary>Call this after the response. If the connection is closing, it keeps reading until the client has had time to receive the response.</summary>
     public static ValueTask FinishAsync(Exchange exchange) =>
         exchange.Body is { EndsConnection: true, IsCompleted: false } && CanExist(exchange) ? EndAsync(exchange) : default;
 
@@ -70,7 +71,7 @@ internal static class UnreadBody
         }
     }
 
-    // The length is not known, so whether the connection can be kept shows only by reading.
+    // The length is unknown, so only reading shows whether the connection can be kept.
     private static async ValueTask DrainChunkedAsync(Exchange exchange, long maxBytes)
     {
         if (!await ReadAwayAsync(exchange, maxBytes))
@@ -104,13 +105,14 @@ internal static class UnreadBody
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
-            // The caller went away or sent nonsense; either way nothing can follow on this connection.
+            // The client disconnected or sent a malformed body. In both cases, the connection cannot be reused.
         }
 
         return false;
     }
 
-    private static bool IsHttp1(Exchange exchange) => HttpProtocol.IsHttp11(exchange.Http.Request.Protocol) || HttpProtocol.IsHttp10(exchange.Http.Request.Protocol);
+    private static bool IsHttp1(Exchange exchange) =>
+        HttpProtocol.IsHttp11(exchange.Http.Request.Protocol) || HttpProtocol.IsHttp10(exchange.Http.Request.Protocol);
 
     private static bool ExpectsContinue(Exchange exchange) =>
         string.Equals(exchange.Headers.Expect, "100-continue", StringComparison.OrdinalIgnoreCase);

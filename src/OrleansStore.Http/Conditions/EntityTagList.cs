@@ -19,7 +19,7 @@ internal readonly struct EntityTagList
         Revisions = revisions;
     }
 
-    /// <summary>Whether the header is there.</summary>
+    /// <summary>Whether the header is present.</summary>
     public bool IsGiven { get; }
 
     /// <summary>Whether it is <c>*</c>.</summary>
@@ -28,7 +28,7 @@ internal readonly struct EntityTagList
     /// <summary>Whether it is <c>"0"</c>, the revision of a key without a record.</summary>
     public bool IsNone { get; }
 
-    /// <summary>The revisions listed; default where there is no header.</summary>
+    /// <summary>The listed revisions; default if the header is absent.</summary>
     public ImmutableArray<Revision> Revisions { get; }
 
     /// <summary>Whether a record of this revision is matched.</summary>
@@ -38,7 +38,7 @@ internal readonly struct EntityTagList
     /// <param name="header">The header's lines.</param>
     /// <param name="comparesWeakly">Whether <c>W/"1"</c> matches revision 1 (RFC 9110, section 8.8.3.2). A compressing proxy makes tags weak.</param>
     /// <param name="list">The list, if the result is true.</param>
-    /// <returns>False where the syntax is broken, the list is empty, or it names more than <see cref="StoreLimits.MaxGuardRevisions"/> revisions.</returns>
+    /// <returns>False if the syntax is invalid, the list is empty, or it names more than <see cref="StoreLimits.MaxGuardRevisions"/> revisions.</returns>
     public static bool TryRead(StringValues header, bool comparesWeakly, out EntityTagList list)
     {
         list = default;
@@ -120,7 +120,7 @@ internal readonly struct EntityTagList
         return true;
     }
 
-    // Tags are compared character by character, so only the text that we write ourselves is ours: "07" is not "7".
+    // Tags are compared character by character, so only the canonical form matches a revision: "07" is not "7".
     private static Revision? RevisionOf(ReadOnlySpan<char> opaque) =>
         !opaque.IsEmpty && opaque[0] != '0' && ulong.TryParse(opaque, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? new Revision(number)

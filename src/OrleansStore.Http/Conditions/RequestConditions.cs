@@ -13,7 +13,7 @@ internal readonly record struct RequestConditions(EntityTagList IfMatch, EntityT
     /// <summary>Reads both headers.</summary>
     /// <param name="headers">The headers of the request.</param>
     /// <param name="conditions">The conditions, if the result is true.</param>
-    /// <param name="problem">What is wrong, if the result is false.</param>
+    /// <param name="problem">The problem, if the result is false.</param>
     public static bool TryRead(IHeaderDictionary headers, out RequestConditions conditions, [NotNullWhen(false)] out Problem? problem)
     {
         conditions = default;
@@ -45,7 +45,7 @@ internal readonly record struct RequestConditions(EntityTagList IfMatch, EntityT
         var guards = ImmutableArray.CreateBuilder<Guard>(2);
         if (IfMatch.IsGiven)
         {
-            // A list of tags that cannot be ours must still fail, and be remembered as failed: no record has revision 0.
+            // A list without any valid revision must still fail, and the store must remember the failure. No record has revision 0.
             guards.Add(IfMatch.IsAny ? Guard.Exists(key)
                 : IfMatch.IsNone ? Guard.NotExists(key)
                 : IfMatch.Revisions.IsEmpty ? Guard.RevisionIn(key, Revision.None)
@@ -64,7 +64,7 @@ internal readonly record struct RequestConditions(EntityTagList IfMatch, EntityT
         return guards.DrainToImmutable();
     }
 
-    /// <summary>What a read of a record that exists answers: 200, 304 or 412. Of one that does not exist the conditions are not looked at (section 13.2.1).</summary>
+    /// <summary>Returns the status for a read of an existing record: 200, 304 or 412. Conditions are ignored for a missing record (section 13.2.1).</summary>
     public int StatusOfRead(Revision revision) =>
         IfMatch.IsGiven && !IfMatch.Matches(revision) ? StatusCodes.Status412PreconditionFailed
         : IfNoneMatch.IsGiven && IfNoneMatch.Matches(revision) ? StatusCodes.Status304NotModified

@@ -42,15 +42,21 @@ internal static class PrefixDeletionHandler
     private static Problem ProblemOf(PrefixDeletion request, PrefixDeletionResult result, string? shortage) => result.Status switch
     {
         WriteStatus.PreconditionFailed => new Problem(
-            ProblemTypes.CountDiffers, string.Create(CultureInfo.InvariantCulture, $"There were not {request.Expected} records, as expected; now there are {result.Count}. Nothing was deleted.")) { Count = result.Count },
-        WriteStatus.OutcomeUnknown => new Problem(ProblemTypes.OutcomeUnknown, "Some records may be gone. The same request with the same Idempotency-Key tells, and goes on."),
+            ProblemTypes.CountDiffers,
+            string.Create(CultureInfo.InvariantCulture, $"There were not {request.Expected} records, as expected; now there are {result.Count}. Nothing was deleted."))
+            {
+                Count = result.Count
+            },
+        WriteStatus.OutcomeUnknown => new Problem(
+            ProblemTypes.OutcomeUnknown, "Some records may be gone. The same request with the same Idempotency-Key tells, and goes on."),
         _ => ProblemDetails.Of(new WriteResult(result.Status, Revision.None) { RetryAfter = result.RetryAfter }, shortage),
     };
 
     private static bool TryRead(Exchange exchange, [NotNullWhen(true)] out PrefixDeletion? request, [NotNullWhen(false)] out Problem? problem)
     {
         request = null;
-        if (!QueryParameters.TryRead(exchange.Target.Query, Names, out var parameters, out problem) || !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem))
+        if (!QueryParameters.TryRead(exchange.Target.Query, Names, out var parameters, out problem)
+            || !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem))
         {
             return false;
         }
@@ -65,7 +71,8 @@ internal static class PrefixDeletionHandler
 
         var id = exchange.Identity.Id;
         problem = prefix.Length == 0 ? Problem.BadRequest("prefix is empty: every key begins so. A deletion names what the keys begin with.")
-            : conditions.IfMatch.IsGiven || conditions.IfNoneMatch.IsGiven ? Problem.BadRequest("If-Match and If-None-Match are conditions on one record. A deletion by prefix takes expect.")
+            : conditions.IfMatch.IsGiven || conditions.IfNoneMatch.IsGiven
+                ? Problem.BadRequest("If-Match and If-None-Match are conditions on one record. A deletion by prefix takes expect.")
             : id.Form == RequestIdForm.Session ? Problem.BadRequest($"A deletion by prefix is many writes: name it with {HeaderNames.IdempotencyKey}.")
             : parameters[1] is not (null or "true" or "false") ? Problem.BadRequest("dry-run must be true or false.")
             : !TryReadCount(parameters[2], out expected) ? Problem.BadRequest("expect must be a whole number of records.")

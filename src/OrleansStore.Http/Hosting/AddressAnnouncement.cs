@@ -8,7 +8,9 @@ internal static class AddressAnnouncement
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
-    /// <summary>Returns the address to announce: the public one if it is set, else the bound one. Null if that is a wildcard, which no client can call.</summary>
+    /// <summary>
+    /// Returns the address to announce: the public one if it is set, else the bound one. Null if that is a wildcard, which no client can call.
+    /// </summary>
     public static Uri? Choose(Uri? publicAddress, IPAddress listening, string bound) =>
         publicAddress ?? (listening.Equals(IPAddress.Any) || listening.Equals(IPAddress.IPv6Any) ? null : new Uri(bound));
 

@@ -10,7 +10,8 @@ namespace OrleansStore.Http.Hosting;
 
 /// <summary>The web server of a store that runs inside the user's application.</summary>
 /// <remarks>It starts after all hosted services and stops before them, so the store is running whichever of the two was registered first.</remarks>
-internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServiceProvider services, ILoggerFactory loggers) : IHostedLifecycleService, IAsyncDisposable, IDisposable
+internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServiceProvider services, ILoggerFactory loggers)
+    : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
     private WebApplication? _application;
     private IStoreService? _store;

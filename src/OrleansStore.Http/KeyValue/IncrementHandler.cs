@@ -17,7 +17,8 @@ internal static class IncrementHandler
 
     public static async Task HandleAsync(Exchange exchange)
     {
-        if (!TryRead(exchange.Target, out var increment, out var held, out var problem) || !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem))
+        if (!TryRead(exchange.Target, out var increment, out var held, out var problem)
+            || !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem))
         {
             await Reply.ProblemAsync(exchange, problem);
             return;
@@ -56,7 +57,8 @@ internal static class IncrementHandler
     {
         increment = null;
         held = [];
-        if (!QueryParameters.TryRead(target.Query, Names, out var parameters, out problem) || !KeyRequest.TryReadKey(target.Path, parameters[0], out var key, out problem))
+        if (!QueryParameters.TryRead(target.Query, Names, out var parameters, out problem)
+            || !KeyRequest.TryReadKey(target.Path, parameters[0], out var key, out problem))
         {
             return false;
         }
@@ -65,7 +67,9 @@ internal static class IncrementHandler
         {
             problem = Problem.BadRequest("A PATCH needs increment=N, the number to add to the record.");
         }
-        else if (!TryReadNumber(parameters[1], 0, out var by) || !TryReadNumber(parameters[2], long.MinValue, out var min) || !TryReadNumber(parameters[3], long.MaxValue, out var max))
+        else if (!TryReadNumber(parameters[1], 0, out var by)
+            || !TryReadNumber(parameters[2], long.MinValue, out var min)
+            || !TryReadNumber(parameters[3], long.MaxValue, out var max))
         {
             problem = Problem.BadRequest("increment, min and max are whole numbers of 64 bits.");
         }

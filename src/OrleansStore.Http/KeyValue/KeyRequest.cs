@@ -7,33 +7,34 @@ using OrleansStore.Http.Targets;
 
 namespace OrleansStore.Http.KeyValue;
 
-/// <summary>What a request for one key names in its target.</summary>
+/// <summary>The key and the query parameters of a request for one key.</summary>
 /// <param name="Key">The key.</param>
-/// <param name="Consistency">What a read may miss.</param>
-/// <param name="Expiry">When the record of a put ends.</param>
+/// <param name="Consistency">The consistency level of a read.</param>
+/// <param name="Expiry">When the record of a put expires.</param>
 /// <param name="Locks">The locks that protect a change.</param>
 /// <param name="Lease">The lease that the record of a put belongs to; null for none.</param>
 internal readonly record struct KeyRequest(StoreKey Key, ReadConsistency Consistency, Expiry Expiry, ImmutableArray<LockToken> Locks, LeaseId? Lease)
 {
-    /// <summary>The moment that a read shows.</summary>
+    /// <summary>The point in time or revision that a read shows.</summary>
     public ReadMoment Moment { get; private init; }
 
-    /// <summary>What a read may miss, and what it must show.</summary>
+    /// <summary>The consistency level, staleness bound and minimum position of a read.</summary>
     public ReadLevel Level { get; private init; }
 
     public const string Base64Parameter = "key64";
 
     private const string TimeToLiveParameter = "ttl";
 
-    private static readonly string[] ReadNames = [Base64Parameter, ConsistencyText.Parameter, MomentText.RevisionParameter, ReadLevel.SeenParameter, ReadLevel.StalenessParameter];
+    private static readonly string[] ReadNames =
+        [Base64Parameter, ConsistencyText.Parameter, MomentText.RevisionParameter, ReadLevel.SeenParameter, ReadLevel.StalenessParameter];
     private static readonly string[] PutNames = [Base64Parameter, LockTarget.TokenParameter, TimeToLiveParameter, LeaseTarget.Parameter];
     private static readonly string[] DeleteNames = [Base64Parameter, LockTarget.TokenParameter];
 
     /// <summary>Reads the target of a request.</summary>
     /// <param name="target">The target.</param>
-    /// <param name="kind">What the request does with the key; null for reading it.</param>
-    /// <param name="request">What it names, if the result is true.</param>
-    /// <param name="problem">What is wrong, if the result is false.</param>
+    /// <param name="kind">The operation on the key, or null for a read.</param>
+    /// <param name="request">The parsed request, if the result is true.</param>
+    /// <param name="problem">The problem, if the result is false.</param>
     public static bool TryRead(RequestTarget target, OperationKind? kind, out KeyRequest request, [NotNullWhen(false)] out Problem? problem)
     {
         request = default;
@@ -46,7 +47,8 @@ internal readonly record struct KeyRequest(StoreKey Key, ReadConsistency Consist
         var moment = default(ReadMoment);
         var level = new ReadLevel(ReadConsistency.Linearizable, Seen: null, TimeSpan.Zero);
         if (kind is null &&
-            (!MomentText.TryRead(parameters[2], time: null, deleted: null, out moment, out problem) || !ReadLevel.TryRead(parameters[1], parameters[3], parameters[4], moment.IsNow, out level, out problem)))
+            (!MomentText.TryRead(parameters[2], time: null, deleted: null, out moment, out problem)
+                || !ReadLevel.TryRead(parameters[1], parameters[3], parameters[4], moment.IsNow, out level, out problem)))
         {
             return false;
         }
@@ -99,7 +101,7 @@ internal readonly record struct KeyRequest(StoreKey Key, ReadConsistency Consist
 
         problem = base64 is null ? Problem.BadRequest("The key is missing: give it in the path, or as base64url in key64.") : null;
 
-        // Escapes, because many clients write the padding as %3D.
+        // Unescape first, because many clients write the padding as %3D.
         return problem is null && KeyText.TryReadBase64(Uri.UnescapeDataString(base64!), out key, out problem);
     }
 }

@@ -3,10 +3,10 @@ using OrleansStore.Http.Replies;
 
 namespace OrleansStore.Http.KeyValue;
 
-/// <summary>What answers to writes of one key share.</summary>
+/// <summary>Response handling that all writes of a single key share.</summary>
 internal static class KeyedWrites
 {
-    /// <summary>Names the revision of the record that was written.</summary>
+    /// <summary>Sets the ETag to the revision of the written record.</summary>
     /// <remarks>A write under a lock of another bucket has none if its bucket fails after voting. The tag "0" would mean that there is no record.</remarks>
     public static void Tag(Exchange exchange, WriteResult result)
     {
@@ -16,7 +16,7 @@ internal static class KeyedWrites
         }
     }
 
-    /// <summary>Says why nothing changed, with the tag of the record that is there where a condition failed.</summary>
+    /// <summary>Responds with the reason why nothing changed. If a condition failed, the response has the ETag of the current record.</summary>
     public static async Task RefuseAsync(Exchange exchange, StoreKey key, WriteResult result)
     {
         if (result.Status == WriteStatus.PreconditionFailed && await PresentRecord.FindRevisionAsync(exchange, key) is { Value: > 0 } present)

@@ -1,20 +1,23 @@
 namespace OrleansStore.Http.KeyValue;
 
-/// <summary>Finds what is there after a condition failed, so that the caller need not ask before it tries again.</summary>
+/// <summary>Reads the current record after a failed condition, so that the caller can retry without a separate read.</summary>
 internal static class PresentRecord
 {
-    // The refusal is known: it is not to wait for a bucket that has just lost its leader.
+    // The refusal is already known, so it should not wait for a bucket that has just lost its leader.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The revision of a key's record; <see cref="Revision.None"/> where there is no record, null where nobody can tell in time, or may not tell this caller.</summary>
-    public static async ValueTask<Revision?> FindRevisionAsync(Exchange exchange, StoreKey key, string? keyspace = null) => await FindAsync(exchange, key, keyspace) switch
+    /// <summary>
+    /// Returns the revision of a key's record, or <see cref="Revision.None"/> if there is no record. Returns null if the read times out or is not authorized.
+    /// </summary>
+    public static async ValueTask<Revision?> FindRevisionAsync(
+        Exchange exchange, StoreKey key, string? keyspace = null) => await FindAsync(exchange, key, keyspace) switch
     {
         { Status: ReadStatus.Found } found => found.Record!.ModifyRevision,
         { Status: ReadStatus.NotFound } => Revision.None,
         _ => null,
     };
 
-    /// <summary>What a key's record is; null where nobody can tell in time, or may not tell this caller.</summary>
+    /// <summary>Reads a key's record. The result is null or has a failure status if the read times out or is not authorized.</summary>
     public static async ValueTask<ReadResult?> FindAsync(Exchange exchange, StoreKey key, string? keyspace = null)
     {
         if (exchange.Remaining <= TimeSpan.Zero)

@@ -43,7 +43,7 @@ internal static class ReadHandler
         }
     }
 
-    /// <summary>Answers with the record as it was: as a page of this one key.</summary>
+    /// <summary>Responds with a past version of the record, which it reads with a scan of this one key.</summary>
     private static async Task AnswerPastAsync(Exchange exchange, KeyRequest request, RequestConditions conditions)
     {
         var key = KeyRange.Of(request.Key);
@@ -63,7 +63,7 @@ internal static class ReadHandler
             return Reply.ProblemAsync(exchange, new Problem(ProblemTypes.PreconditionFailed, "The record is none of those that If-Match lists."));
         }
 
-        // A cache may keep a value, and must ask each time whether it is still the one.
+        // A cache may store the value, but must revalidate it on each use.
         headers.CacheControl = "no-cache";
         headers.ETag = Texts.EntityTag(record.ModifyRevision);
         if (record.ExpiresAt is { } end)
@@ -87,7 +87,7 @@ internal static class ReadHandler
             return Task.CompletedTask;
         }
 
-        // A value must not run as a page of this origin, or everybody who may write one could run scripts here.
+        // A value must not run as a page of this origin, or anyone with write access could run scripts here.
         headers.XContentTypeOptions = "nosniff";
         if (!IsInert(record.ContentType))
         {

@@ -3,10 +3,10 @@ using System.Text;
 
 namespace OrleansStore.Http.KeyValue;
 
-/// <summary>Random bits that are the same in all copies of a request, for they are part of what it asks for.</summary>
+/// <summary>Random bits that become part of a request's content, and must therefore be the same in every attempt.</summary>
 internal static class RequestBits
 {
-    /// <summary>16 bytes that the id of a request gives; random ones where it has none.</summary>
+    /// <summary>Returns 16 bytes derived from the request id, or random bytes if the request has no id.</summary>
     public static byte[] Of(RequestId id) => id.Form == RequestIdForm.None
         ? RandomNumberGenerator.GetBytes(16)
         : SHA256.HashData(Encoding.ASCII.GetBytes(id.ToString()))[..16];

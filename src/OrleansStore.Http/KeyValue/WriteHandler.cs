@@ -11,7 +11,7 @@ internal static class WriteHandler
 {
     public static async Task PutAsync(Exchange exchange)
     {
-        // What is wrong with the head of the request is told before its body is asked for.
+        // Report errors in the target and the headers before reading the body.
         string? contentType = null;
         if (!KeyRequest.TryRead(exchange.Target, kind: OperationKind.Put, out var request, out var problem) ||
             !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem))

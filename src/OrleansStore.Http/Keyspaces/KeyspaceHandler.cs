@@ -9,7 +9,7 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Http.Keyspaces;
 
-/// <summary>Listing, creating, changing and deleting keyspaces. Repeating any of it changes nothing more, so it needs no id.</summary>
+/// <summary>Lists, creates, changes and deletes keyspaces. These requests are idempotent, so they need no id.</summary>
 internal static class KeyspaceHandler
 {
     private const int MaxBodyBytes = 4096;
@@ -23,7 +23,8 @@ internal static class KeyspaceHandler
             return;
         }
 
-        await Reply.JsonAsync(exchange, StatusCodes.Status200OK, await exchange.Store.ListKeyspacesAsync(exchange.Http.RequestAborted), static (reply, keyspaces) =>
+        await Reply.JsonAsync(exchange, StatusCodes.Status200OK, await exchange.Store.ListKeyspacesAsync(exchange.Http.RequestAborted),
+        static (reply, keyspaces) =>
         {
             reply.Writer.WriteStartObject();
             reply.Writer.WriteStartArray("keyspaces"u8);
@@ -37,7 +38,7 @@ internal static class KeyspaceHandler
         });
     }
 
-    /// <summary>GET and HEAD of one.</summary>
+    /// <summary>GET and HEAD of one keyspace.</summary>
     public static async Task ReadAsync(Exchange exchange)
     {
         if (ReadSwitch(exchange, "usage", out var wantsUsage) is { } problem)
@@ -49,13 +50,15 @@ internal static class KeyspaceHandler
         var name = NameOf(exchange);
         var found = (await exchange.Store.ListKeyspacesAsync(exchange.Http.RequestAborted)).FirstOrDefault(keyspace => keyspace.Name == name);
         var aborted = exchange.Http.RequestAborted;
-        KeyspaceUsage? usage = wantsUsage && found is { IsDeleting: false } ? await (await exchange.Store.OpenKeyspaceAsync(name, aborted)).GetUsageAsync(aborted) : null;
+        KeyspaceUsage? usage = wantsUsage && found is { IsDeleting: false }
+            ? await (await exchange.Store.OpenKeyspaceAsync(name, aborted)).GetUsageAsync(aborted)
+            : null;
         await (found is null
             ? Reply.ProblemAsync(exchange, new Problem(ProblemTypes.KeyspaceNotFound, $"The store has no keyspace '{name}'."))
             : AnswerAsync(exchange, StatusCodes.Status200OK, found, usage));
     }
 
-    /// <summary>PUT of one: creates it, or changes what can change.</summary>
+    /// <summary>PUT of one keyspace: creates it, or changes its mutable settings.</summary>
     public static async Task PutAsync(Exchange exchange)
     {
         var body = QueryParameters.TryRead(exchange.Target.Query, [], out _, out var problem) && (problem = RequestHeaders.RefuseEncodings(exchange)) is null
@@ -78,7 +81,9 @@ internal static class KeyspaceHandler
             return;
         }
 
-        if (conditions.IfMatch is { IsGiven: true, IsAny: false, Revisions.Length: not 1 } || conditions.IfNoneMatch is { IsGiven: true, IsAny: false } || conditions is { IfMatch.IsGiven: true, IfNoneMatch.IsGiven: true })
+        if (conditions.IfMatch is { IsGiven: true, IsAny: false, Revisions.Length: not 1 }
+            || conditions.IfNoneMatch is { IsGiven: true, IsAny: false }
+            || conditions is { IfMatch.IsGiven: true, IfNoneMatch.IsGiven: true })
         {
             await Reply.ProblemAsync(exchange, Problem.BadRequest("A keyspace takes If-Match with one entity tag or *, or If-None-Match: *."));
             return;
@@ -87,13 +92,15 @@ internal static class KeyspaceHandler
         wish = wish with
         {
             MustExist = conditions.IfMatch.IsAny,
-            Expected = conditions.IfNoneMatch.IsGiven ? Epoch.None : conditions.IfMatch is { IsGiven: true, IsAny: false } match ? new Epoch(match.Revisions[0].Value) : null,
+            Expected = conditions.IfNoneMatch.IsGiven ? Epoch.None
+                : conditions.IfMatch is { IsGiven: true, IsAny: false } match ? new Epoch(match.Revisions[0].Value)
+                : null,
         };
         var keyspace = await exchange.Store.PutKeyspaceAsync(wish, exchange.Http.RequestAborted);
         await AnswerAsync(exchange, keyspace.IsNew ? StatusCodes.Status201Created : StatusCodes.Status200OK, keyspace);
     }
 
-    /// <summary>DELETE of one, with everything in it.</summary>
+    /// <summary>DELETE of one keyspace and all its data.</summary>
     public static async Task DeleteAsync(Exchange exchange)
     {
         if (ReadSwitch(exchange, "force", out var isForced) is { } problem)
@@ -118,7 +125,8 @@ internal static class KeyspaceHandler
     private static Task AnswerAsync(Exchange exchange, int status, KeyspaceStatus keyspace, KeyspaceUsage? usage = null)
     {
         exchange.Response.Headers.ETag = $"\"{keyspace.Changed}\"";
-        return Reply.JsonAsync(exchange, status, (keyspace, usage), static (reply, content) => KeyspaceJson.Write(reply.Writer, content.keyspace, content.usage));
+        return Reply.JsonAsync(
+            exchange, status, (keyspace, usage), static (reply, content) => KeyspaceJson.Write(reply.Writer, content.keyspace, content.usage));
     }
 
     /// <summary>Reads a query that has at most one parameter, which is true or false.</summary>

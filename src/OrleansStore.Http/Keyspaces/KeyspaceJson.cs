@@ -6,14 +6,18 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Http.Keyspaces;
 
-/// <summary>Keyspaces and their policies in requests and answers. In a request a member that is missing stays as it is, and null takes it back.</summary>
+/// <summary>The JSON form of keyspaces and their policies. In a request, a missing member keeps its value, and null resets it.</summary>
 internal static class KeyspaceJson
 {
     private const int MaxNames = 64;
 
-    private static readonly string[] Names = ["buckets", "primary", "synchronous", "asynchronous", "witness", "acknowledge", "defaultTtl", "history", "historyBytes", "quotaBytes", "quotaRequests"];
+    private static readonly string[] Names =
+    [
+        "buckets", "primary", "synchronous", "asynchronous", "witness", "acknowledge",
+        "defaultTtl", "history", "historyBytes", "quotaBytes", "quotaRequests"
+    ];
 
-    /// <exception cref="MalformedJsonException">The body is no policy of a keyspace.</exception>
+    /// <exception cref="MalformedJsonException">The body is not a valid keyspace policy.</exception>
     public static KeyspaceWish Read(KeyspaceWish wish, ReadOnlySpan<byte> body)
     {
         if (body.IsEmpty)
@@ -27,7 +31,10 @@ internal static class KeyspaceJson
         {
             wish = name switch
             {
-                "buckets" => wish with { Buckets = json.ReadNumber() is <= int.MaxValue and var count ? (int)count : throw json.Error("There cannot be so many buckets.") },
+                "buckets" => wish with
+                {
+                    Buckets = json.ReadNumber() is <= int.MaxValue and var count ? (int)count : throw json.Error("There cannot be so many buckets.")
+                },
                 "primary" => wish with { Primary = json.ReadText() },
                 _ => wish with { Policy = Read(ref json, name, wish.Policy) },
             };
@@ -51,7 +58,7 @@ internal static class KeyspaceJson
         writer.WriteEndObject();
     }
 
-    /// <summary>The member <c>keyspaces</c> of the status, where there are any.</summary>
+    /// <summary>Writes the <c>keyspaces</c> member of the status, if there are any keyspaces.</summary>
     public static void WriteHealth(Utf8JsonWriter writer, ImmutableArray<KeyspaceHealth> keyspaces)
     {
         if (keyspaces.IsEmpty)
@@ -130,9 +137,13 @@ internal static class KeyspaceJson
     };
 
     private static TimeSpan ReadLength(ref StrictJson json) =>
-        DurationText.TryRead(json.ReadText(), StoreLimits.MaxTimeToLive, out var length) ? length : throw json.Error("A time is expected, as 30s, 10m, 24h or 7d; or null for the default.");
+        DurationText.TryRead(json.ReadText(), StoreLimits.MaxTimeToLive, out var length)
+            ? length
+            : throw json.Error("A time is expected, as 30s, 10m, 24h or 7d; or null for the default.");
 
-    // Some would read 0 as "nothing", others as "no limit".
+    // Zero is refused because it is ambiguous: it could mean "nothing" or "no limit".
     private static long ReadLimit(ref StrictJson json, long max) =>
-        json.ReadNumber() is var number and > 0 && number <= (ulong)max ? (long)number : throw json.Error($"A number from 1 to {max} is expected; or null for the default.");
+        json.ReadNumber() is var number and > 0 && number <= (ulong)max
+            ? (long)number
+            : throw json.Error($"A number from 1 to {max} is expected; or null for the default.");
 }

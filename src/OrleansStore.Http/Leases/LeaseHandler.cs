@@ -10,7 +10,7 @@ using OrleansStore.Http.Transactions;
 
 namespace OrleansStore.Http.Leases;
 
-/// <summary>Making a lease, keeping it, looking at it and ending it.</summary>
+/// <summary>Grants, keeps alive, shows and revokes a lease.</summary>
 internal static class LeaseHandler
 {
     private const int MaxBodyBytes = 1024;
@@ -40,7 +40,11 @@ internal static class LeaseHandler
         }
 
         var lease = new LeaseId(BinaryPrimitives.ReadUInt128BigEndian(RequestBits.Of(exchange.Identity.Id)));
-        var reply = await exchange.Store.WriteAsync(Transaction.Of(Operation.Grant(lease, timeToLive), Guard.NotExists(lease.Key)), exchange.Identity, exchange.Enter(isWrite: true), exchange.Http.RequestAborted);
+        var reply = await exchange.Store.WriteAsync(
+            Transaction.Of(Operation.Grant(lease, timeToLive), Guard.NotExists(lease.Key)),
+            exchange.Identity,
+            exchange.Enter(isWrite: true),
+            exchange.Http.RequestAborted);
         exchange.Identify(reply.Bucket, reply.RequestId);
         await (reply.Result.Status == WriteStatus.Applied
             ? Reply.JsonAsync(exchange, StatusCodes.Status201Created, (lease, timeToLive), static (json, made) =>
@@ -53,7 +57,7 @@ internal static class LeaseHandler
             : Reply.ProblemAsync(exchange, ProblemDetails.Of(reply.Result, exchange.Store.Shortage)));
     }
 
-    /// <summary>A keep-alive of who made the lease. That it has ended is an answer, and no error.</summary>
+    /// <summary>Handles a keep-alive from the owner of a lease. An ended lease is a normal response, not an error.</summary>
     public static async Task KeepAliveAsync(Exchange exchange)
     {
         await UnreadBody.LeaveAsync(exchange, exchange.Facade.Options.DrainLimitBytes);
@@ -71,10 +75,11 @@ internal static class LeaseHandler
         }
 
         var timeToLive = result.Record is { } record ? LeaseState.TimeToLiveOf(record.Value.Span) : TimeSpan.Zero;
-        await Reply.JsonAsync(exchange, StatusCodes.Status200OK, (lease, timeToLive), static (json, kept) => WriteKept(json.Writer, kept.lease, kept.timeToLive));
+        await Reply.JsonAsync(
+            exchange, StatusCodes.Status200OK, (lease, timeToLive), static (json, kept) => WriteKept(json.Writer, kept.lease, kept.timeToLive));
     }
 
-    /// <summary>What belongs to a lease. No keep-alive of anybody.</summary>
+    /// <summary>Shows a lease and its keys. This does not count as a keep-alive.</summary>
     public static async Task ShowAsync(Exchange exchange)
     {
         if (!LeaseTarget.TryRead(exchange.Target, out var lease, out var problem))
@@ -113,7 +118,8 @@ internal static class LeaseHandler
             return;
         }
 
-        var reply = await exchange.Store.WriteAsync(Transaction.Of(Operation.Delete(lease.Key)), exchange.Identity, exchange.Enter(isWrite: true), exchange.Http.RequestAborted);
+        var reply = await exchange.Store.WriteAsync(
+            Transaction.Of(Operation.Delete(lease.Key)), exchange.Identity, exchange.Enter(isWrite: true), exchange.Http.RequestAborted);
         exchange.Identify(reply.Bucket, reply.RequestId);
         if (reply.Result.Status == WriteStatus.Applied)
         {
@@ -131,10 +137,10 @@ internal static class LeaseHandler
         return reply.Result;
     }
 
-    /// <summary>Writes what a keep-alive has come to.</summary>
-    /// <param name="json">Where to.</param>
+    /// <summary>Writes the result of a keep-alive.</summary>
+    /// <param name="json">The writer.</param>
     /// <param name="lease">The lease.</param>
-    /// <param name="timeToLive">The time that it has again; zero where it has ended, null where nobody can say now.</param>
+    /// <param name="timeToLive">The renewed time to live; zero if the lease has ended, null if its state is unknown.</param>
     public static void WriteKept(Utf8JsonWriter json, LeaseId lease, TimeSpan? timeToLive)
     {
         json.WriteStartObject();
@@ -156,7 +162,7 @@ internal static class LeaseHandler
         }
     }
 
-    /// <exception cref="MalformedJsonException">The body is no request for a lease.</exception>
+    /// <exception cref="MalformedJsonException">The body is not a valid lease request.</exception>
     private static TimeSpan ReadTimeToLive(ReadOnlySpan<byte> body)
     {
         var json = new StrictJson(body);
@@ -166,7 +172,8 @@ internal static class LeaseHandler
         {
             timeToLive = DurationText.TryRead(json.ReadText(), StoreLimits.MaxLeaseTimeToLive, out var time) && time >= StoreLimits.MinLeaseTimeToLive
                 ? time
-                : throw json.Error($"A time from {Durations.Format(StoreLimits.MinLeaseTimeToLive)} to {Durations.Format(StoreLimits.MaxLeaseTimeToLive)} is expected, as 30s or 10m.");
+                : throw json.Error(
+                    $"A time from {Durations.Format(StoreLimits.MinLeaseTimeToLive)} to {Durations.Format(StoreLimits.MaxLeaseTimeToLive)} is expected, as 30s or 10m.");
         }
 
         json.End();

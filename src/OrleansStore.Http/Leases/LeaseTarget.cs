@@ -4,7 +4,7 @@ using OrleansStore.Http.Targets;
 
 namespace OrleansStore.Http.Leases;
 
-/// <summary>What the target of a request for a lease names.</summary>
+/// <summary>Parses the target of a lease request.</summary>
 internal static class LeaseTarget
 {
     /// <summary>Names the lease that a record is to belong to.</summary>

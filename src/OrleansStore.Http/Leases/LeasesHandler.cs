@@ -8,7 +8,7 @@ using OrleansStore.Http.Transactions;
 
 namespace OrleansStore.Http.Leases;
 
-/// <summary>Keep-alives of many leases in one request: what a process with many of them sends.</summary>
+/// <summary>Handles the keep-alives of many leases in one request, for processes that own many leases.</summary>
 internal static class LeasesHandler
 {
     // An id takes 35 bytes with its quotes and comma; the rest is for spaces.
@@ -69,7 +69,8 @@ internal static class LeasesHandler
             json.StartArray();
             while (json.TryReadElement(leases.Count, StoreLimits.MaxKeptLeases))
             {
-                leases.Add(LeaseId.TryParse(json.ReadText(), out var lease) ? lease : throw json.Error("The id of a lease is expected: 32 hexadecimal digits."));
+                leases.Add(
+                    LeaseId.TryParse(json.ReadText(), out var lease) ? lease : throw json.Error("The id of a lease is expected: 32 hexadecimal digits."));
             }
         }
 

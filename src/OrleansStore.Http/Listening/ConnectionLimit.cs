@@ -4,17 +4,18 @@ using Microsoft.Extensions.Logging;
 
 namespace OrleansStore.Http.Listening;
 
-/// <summary>Bounds the connections that come to the listeners of a process, so that descriptors are left for everything else. Safe for concurrent use.</summary>
+/// <summary>Limits the incoming connections of a process, so that file descriptors remain for other uses. Safe for concurrent use.</summary>
 /// <remarks>
-/// <para>Where the bound is reached, connections without a request make room: first those on which there never was one, then those that have been idle longest. Where there are none, the new connection is
-/// closed at once, and the log says so at most once a minute.</para>
-/// <para>The server waits for the rest of a request whose head has begun to arrive. So one that was asked to close is ended after a second, and only a sixteenth may be leaving at a time: callers that send
-/// half a head get no more connections than others.</para>
-/// <para>Metrics: <c>orleansstore.connections</c>, <c>….limit</c>, <c>….refused</c> and <c>….closed_idle</c>, for the whole process, with the tag <c>listener</c>.</para>
+/// <para>At the limit, idle connections are closed: first those that never had a request, then those that have been idle longest. If none is idle, the new
+/// connection is closed immediately, which is logged at most once a minute.</para>
+/// <para>The server does not close a connection while request headers are still arriving. So a connection that was asked to close is aborted after a second,
+/// and only a sixteenth of the connections may be closing at a time. Clients that send incomplete headers therefore get no more connections than others.</para>
+/// <para>Metrics: <c>orleansstore.connections</c>, <c>….limit</c>, <c>….refused</c> and <c>….closed_idle</c>, for the whole process, with the tag
+/// <c>listener</c>.</para>
 /// </remarks>
 public sealed partial class ConnectionLimit : IDisposable
 {
-    /// <summary>A new connection is given this time for its first request before it may have to go.</summary>
+    /// <summary>How long a new connection may wait before its first request without being evicted.</summary>
     internal static readonly TimeSpan FirstRequestGrace = TimeSpan.FromSeconds(1);
 
     /// <summary>A connection is kept this long between two requests, however many others come.</summary>
@@ -22,13 +23,15 @@ public sealed partial class ConnectionLimit : IDisposable
 
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
-    /// <summary>So many connections are served whatever their descriptors are: a process that needs nearly all it may have for itself must still be of use.</summary>
+    /// <summary>
+    /// This many connections are served regardless of their descriptors, so that a process that needs nearly all descriptors itself remains usable.
+    /// </summary>
     internal const int AlwaysServed = 8;
 
-    /// <summary>A connection without a request is given this time to close in order.</summary>
+    /// <summary>How long an idle connection gets to close gracefully.</summary>
     internal static readonly TimeSpan LeaveGrace = TimeSpan.FromSeconds(1);
 
-    // Where all connections are in use, looking for idle ones again at once would be work for nothing.
+    // If all connections are busy, searching again for idle ones immediately would be wasted work.
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly string _listener;
@@ -39,7 +42,7 @@ public sealed partial class ConnectionLimit : IDisposable
     private readonly HashSet<ConnectionEntry> _entries = [];
     private int _leaving;
 
-    // How many connections may still come in spite of the number of their descriptors, because others were closed for them.
+    // How many connections may still be admitted despite a high descriptor number, because others were closed for them.
     private int _vacated;
     private long _refused;
     private long _closedIdle;
@@ -47,11 +50,11 @@ public sealed partial class ConnectionLimit : IDisposable
     private long? _looked;
     private long? _logged;
 
-    /// <summary>Creates the bound. To be disposed after the servers that it is for.</summary>
-    /// <param name="listener">What log and metrics call the listeners, such as <c>http</c>.</param>
-    /// <param name="capacity">The most connections; at least 1. <see cref="int.MaxValue"/> for no bound, and no metrics.</param>
-    /// <param name="time">Says how long connections are idle.</param>
-    /// <param name="loggers">Where refusals are told.</param>
+    /// <summary>Creates the limit. Dispose of it after the servers that use it.</summary>
+    /// <param name="listener">The name of the listeners in logs and metrics, such as <c>http</c>.</param>
+    /// <param name="capacity">The maximum number of connections; at least 1. <see cref="int.MaxValue"/> disables the limit and the metrics.</param>
+    /// <param name="time">Measures how long connections are idle.</param>
+    /// <param name="loggers">Where refusals are logged.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="capacity"/> is below 1.</exception>
     public ConnectionLimit(string listener, int capacity, TimeProvider time, ILoggerFactory loggers)
     {
@@ -69,20 +72,25 @@ public sealed partial class ConnectionLimit : IDisposable
         }
 
         _meter = new Meter("OrleansStore.Connections", version: null, tags: [new("listener", listener)]);
-        _ = _meter.CreateObservableUpDownCounter("orleansstore.connections", () => Count, "{connection}", "Connections that came to the listeners of this process.");
+        _ = _meter.CreateObservableUpDownCounter(
+            "orleansstore.connections", () => Count, "{connection}", "Connections that came to the listeners of this process.");
         _ = _meter.CreateObservableGauge("orleansstore.connections.limit", () => Capacity, "{connection}", "The most connections that are served.");
-        _ = _meter.CreateObservableCounter("orleansstore.connections.refused", () => Refused, "{connection}", "Connections closed at once because there were too many.");
-        _ = _meter.CreateObservableCounter("orleansstore.connections.closed_idle", () => ClosedIdle, "{connection}", "Idle connections closed to make room for others.");
+        _ = _meter.CreateObservableCounter(
+            "orleansstore.connections.refused", () => Refused, "{connection}", "Connections closed at once because there were too many.");
+        _ = _meter.CreateObservableCounter(
+            "orleansstore.connections.closed_idle", () => ClosedIdle, "{connection}", "Idle connections closed to make room for others.");
     }
 
-    /// <summary>The most connections.</summary>
+    /// <summary>The maximum number of connections.</summary>
     public int Capacity { get; }
 
-    /// <summary>The highest number that the descriptor of a connection may have. Others count as too many, unless there are fewer than eight connections: what the process itself has open varies, and it needs some
-    /// more for log and snapshots. Default: no bound.</summary>
+    /// <summary>
+    /// The highest file descriptor that a connection may have. A connection above it counts as over the limit, unless there are fewer than eight connections.
+    /// This leaves descriptors for the log and snapshots, however many files the process has open. Default: no limit.
+    /// </summary>
     public int HighestDescriptor { get; init; } = int.MaxValue;
 
-    /// <summary>The connections there are.</summary>
+    /// <summary>The number of open connections.</summary>
     public int Count
     {
         get
@@ -94,17 +102,17 @@ public sealed partial class ConnectionLimit : IDisposable
         }
     }
 
-    /// <summary>The connections that were closed at once, since the start.</summary>
+    /// <summary>The total number of connections that were refused.</summary>
     public long Refused => Volatile.Read(ref _refused);
 
-    /// <summary>The idle connections that had to make room, since the start.</summary>
+    /// <summary>The total number of idle connections that were evicted.</summary>
     public long ClosedIdle => Volatile.Read(ref _closedIdle);
 
     /// <inheritdoc/>
     public void Dispose() => _meter?.Dispose();
 
-    /// <summary>Closes some idle connections, if there are any: the process needs their descriptors for something else.</summary>
-    /// <remarks>New connections cannot be waited for to find that out: without a free descriptor none is accepted.</remarks>
+    /// <summary>Closes some idle connections, if there are any, to free their file descriptors.</summary>
+    /// <remarks>The process cannot rely on new connections to trigger this, because none is accepted without a free descriptor.</remarks>
     public void MakeRoom()
     {
         List<ConnectionEntry> idle, stuck;
@@ -116,7 +124,7 @@ public sealed partial class ConnectionLimit : IDisposable
         Close(idle, stuck);
     }
 
-    /// <summary>Bounds the connections of a listener that speaks no HTTP. Nobody can tell which of them are idle, so none has to make room.</summary>
+    /// <summary>Limits the connections of a listener that does not use HTTP. They are never evicted, because it is unknown which of them are idle.</summary>
     /// <param name="listener">The listener.</param>
     public void Bound(IConnectionBuilder listener)
     {
@@ -141,7 +149,7 @@ public sealed partial class ConnectionLimit : IDisposable
 
     /// <summary>Serves a connection, or closes it at once.</summary>
     /// <param name="connection">The connection.</param>
-    /// <param name="next">What serves it.</param>
+    /// <param name="next">The delegate that serves it.</param>
     internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         var entry = new ConnectionEntry(connection, _time);
@@ -218,7 +226,7 @@ public sealed partial class ConnectionLimit : IDisposable
         return false;
     }
 
-    /// <returns>Those that are to leave now, and those that were to leave before and have not.</returns>
+    /// <returns>The connections to close now, and those that were asked to close earlier and are still open.</returns>
     private (List<ConnectionEntry> Idle, List<ConnectionEntry> Stuck) TakeIdle()
     {
         // Several at a time, so that a flood of connections does not search the list for each of them.
@@ -236,14 +244,14 @@ public sealed partial class ConnectionLimit : IDisposable
         return (idle, stuck);
     }
 
-    // Outside of the lock: what they end runs at once.
+    // Called outside the lock, because closing a connection runs its callbacks synchronously.
     private static void Close(List<ConnectionEntry> idle, List<ConnectionEntry> stuck)
     {
         idle.ForEach(static each => each.CloseWhenIdle());
         stuck.ForEach(static each => each.Abort());
     }
 
-    /// <returns>How many were refused since the log last told; 0 where it need not tell yet.</returns>
+    /// <returns>The number of refusals since the last log message, or 0 if no message is due.</returns>
     private long CountRefused()
     {
         _refused++;
@@ -259,6 +267,9 @@ public sealed partial class ConnectionLimit : IDisposable
         return count;
     }
 
-    [LoggerMessage(EventId = 5002, Level = LogLevel.Warning, Message = "{Count} new connections ({Listener}) were closed at once: there are {Open}, and more would leave no file descriptors for the store. Look for clients that leak connections, or raise the limit of open files (ulimit -n).")]
+    [LoggerMessage(
+        EventId = 5002,
+        Level = LogLevel.Warning,
+        Message = "{Count} new connections ({Listener}) were closed at once: there are {Open}, and more would leave no file descriptors for the store. Look for clients that leak connections, or raise the limit of open files (ulimit -n).")]
     private static partial void LogRefused(ILogger logger, long count, string listener, int open);
 }

@@ -6,14 +6,15 @@ using OrleansStore.Http.Replies;
 
 namespace OrleansStore.Http.Locks;
 
-/// <summary>Keeping a lock, looking at it and giving it back.</summary>
+/// <summary>Keeps alive, shows and releases a lock.</summary>
 internal static class HeldLockHandler
 {
     /// <summary>A keep-alive. A holder gets 200. A waiter gets 202 after a moment, or as soon as its turn comes, and must ask again.</summary>
     public static async Task KeepAliveAsync(Exchange exchange)
     {
         await UnreadBody.LeaveAsync(exchange, exchange.Facade.Options.DrainLimitBytes);
-        if (!LockTarget.TryRead(exchange.Target, [LockTarget.TokenParameter], out var target, out var problem) || (problem = target.Token is null ? Problem.BadRequest(LockTarget.Mistake) : null) is not null)
+        if (!LockTarget.TryRead(exchange.Target, [LockTarget.TokenParameter], out var target, out var problem)
+            || (problem = target.Token is null ? Problem.BadRequest(LockTarget.Mistake) : null) is not null)
         {
             await Reply.ProblemAsync(exchange, problem);
             return;
@@ -24,11 +25,12 @@ internal static class HeldLockHandler
         exchange.Identify(reply.Bucket, reply.RequestId);
         var result = reply.Result;
         await (result.Record is { } record
-            ? LockHandler.AnswerAsync(exchange, result.RetryAfter is null ? StatusCodes.Status200OK : StatusCodes.Status202Accepted, token, LockState.Of(record).TimeToLive)
+            ? LockHandler.AnswerAsync(
+                exchange, result.RetryAfter is null ? StatusCodes.Status200OK : StatusCodes.Status202Accepted, token, LockState.Of(record).TimeToLive)
             : Reply.ProblemAsync(exchange, result.Status == ReadStatus.NotFound ? Lost() : ProblemDetails.Of(result.Status, result.RetryAfter)));
     }
 
-    /// <summary>Who holds a lock. Reading it keeps nobody's lock.</summary>
+    /// <summary>Shows the holder of a lock. This does not count as a keep-alive.</summary>
     public static async Task ShowAsync(Exchange exchange)
     {
         if (!LockTarget.TryRead(exchange.Target, [], out var target, out var problem))
@@ -37,7 +39,8 @@ internal static class HeldLockHandler
             return;
         }
 
-        var reply = await exchange.Store.ReadAsync(LockToken.KeyOf(target.Name), ReadConsistency.Linearizable, exchange.Enter(isWrite: false), exchange.Http.RequestAborted);
+        var reply = await exchange.Store.ReadAsync(
+            LockToken.KeyOf(target.Name), ReadConsistency.Linearizable, exchange.Enter(isWrite: false), exchange.Http.RequestAborted);
         exchange.Identify(reply.Bucket, reply.RequestId);
         if (reply.Result.Record is not { } record)
         {
@@ -64,8 +67,10 @@ internal static class HeldLockHandler
 
     public static async Task ReleaseAsync(Exchange exchange)
     {
-        if (!LockTarget.TryRead(exchange.Target, [LockTarget.TokenParameter, LockTarget.ForceParameter, LockTarget.FenceParameter], out var target, out var problem)
-            || (problem = (target.Token is null) == target.IsForced ? null : Problem.BadRequest("Give either lock=TOKEN with the holder's token, or force=true.")) is not null
+        if (!LockTarget.TryRead(
+            exchange.Target, [LockTarget.TokenParameter, LockTarget.ForceParameter, LockTarget.FenceParameter], out var target, out var problem)
+            || (problem = (target.Token is null) == target.IsForced
+                ? null : Problem.BadRequest("Give either lock=TOKEN with the holder's token, or force=true.")) is not null
             || (problem = RequestHeaders.ReadIdentity(exchange)) is not null)
         {
             await Reply.ProblemAsync(exchange, problem);
@@ -79,25 +84,28 @@ internal static class HeldLockHandler
         }
         else
         {
-            // Exactly the one that was found loses the lock, never who comes after.
-            var found = await exchange.Store.ReadAsync(LockToken.KeyOf(target.Name), ReadConsistency.Linearizable, exchange.Enter(isWrite: false), exchange.Http.RequestAborted);
+            // Release exactly the holder that this read finds, never its successor.
+            var found = await exchange.Store.ReadAsync(
+                LockToken.KeyOf(target.Name), ReadConsistency.Linearizable, exchange.Enter(isWrite: false), exchange.Http.RequestAborted);
             if (found.Result.Record is not { } holder)
             {
                 await Reply.ProblemAsync(exchange, NoState(found.Result));
                 return;
             }
 
-            // Whoever repeats the request names whom it meant, so that the next holder keeps the lock.
+            // A repeated request names the fencing token of the intended holder, so that the next holder keeps the lock.
             if (target.Fence is { } fence && fence != LockState.Of(holder).First.Fence)
             {
-                await Reply.ProblemAsync(exchange, new Problem(ProblemTypes.LockLost, $"The holder with fence {fence} does not hold the lock any more; nothing changed."));
+                await Reply.ProblemAsync(
+                    exchange, new Problem(ProblemTypes.LockLost, $"The holder with fence {fence} does not hold the lock any more; nothing changed."));
                 return;
             }
 
             place = holder.Key;
         }
 
-        var reply = await exchange.Store.WriteAsync(Transaction.Of(Operation.Delete(place)), exchange.Identity, exchange.Enter(isWrite: true), exchange.Http.RequestAborted);
+        var reply = await exchange.Store.WriteAsync(
+            Transaction.Of(Operation.Delete(place)), exchange.Identity, exchange.Enter(isWrite: true), exchange.Http.RequestAborted);
         exchange.Identify(reply.Bucket, reply.RequestId);
         if (reply.Result.Status == WriteStatus.Applied || (reply.Result.Status == WriteStatus.NotFound && target.IsForced))
         {

@@ -9,7 +9,7 @@ using OrleansStore.Service;
 
 namespace OrleansStore.Http.Locks;
 
-/// <summary>Taking a lock, and waiting for it.</summary>
+/// <summary>Acquires a lock, and waits for it if necessary.</summary>
 internal static class LockHandler
 {
     public static async Task TakeAsync(Exchange exchange)
@@ -51,10 +51,11 @@ internal static class LockHandler
         var token = new LockToken(name, reply.Result.Revision, nonce);
         var isHeld = reply.Result.Operations is [OperationOutcome.Created];
 
-        // A repeated request gets the answer of the first one, and the lock may be over since. Asking is a keep-alive, too.
+        // A repeated request gets the result of the first one, but the lock may have been lost since. This read is also a keep-alive.
         if (isHeld && exchange.Headers.ContainsKey(HeaderNames.IdempotencyKey))
         {
-            var standing = (await exchange.Store.ReadAsync(token.Key, ReadConsistency.Linearizable, exchange.Enter(isWrite: true), exchange.Http.RequestAborted)).Result;
+            var standing = (await exchange.Store.ReadAsync(
+                token.Key, ReadConsistency.Linearizable, exchange.Enter(isWrite: true), exchange.Http.RequestAborted)).Result;
             if (standing.Status != ReadStatus.Found)
             {
                 await Reply.ProblemAsync(exchange, standing.Status == ReadStatus.NotFound
@@ -73,13 +74,13 @@ internal static class LockHandler
         await AnswerAsync(exchange, isHeld || !request.IsQueued ? StatusCodes.Status201Created : StatusCodes.Status202Accepted, token, request.TimeToLive);
     }
 
-    /// <summary>Takes the lock or a place in its queue, and returns the nonce of the queue entry.</summary>
+    /// <summary>Acquires the lock or joins its wait queue, and returns the nonce of the queue entry.</summary>
     private static async Task<(ulong Nonce, StoreReply<WriteResult> Reply)> JoinAsync(Exchange exchange, StoreKey name, LockRequest request)
     {
         var bits = BinaryPrimitives.ReadUInt64BigEndian(RequestBits.Of(exchange.Identity.Id));
         var joined = await WriteAsync(LockNonce.Create(exchange.Target.Keyspace ?? Placement.Keyspace.DefaultName, bits));
 
-        // During an upgrade, a datacenter of the previous release may have served the first copy. It used the bits as the nonce.
+        // During an upgrade, a datacenter of the previous release may have served the first attempt. It used the bits as the nonce.
         return joined.Reply.Result.Status == WriteStatus.IdempotencyMismatch ? await WriteAsync(bits) : joined;
 
         async Task<(ulong Nonce, StoreReply<WriteResult> Reply)> WriteAsync(ulong nonce)
@@ -109,7 +110,7 @@ internal static class LockHandler
         }
     }
 
-    /// <summary>Tells the token: 201 or 200 where the lock is held, 202 where others hold it.</summary>
+    /// <summary>Responds with the token: status 201 or 200 if the caller holds the lock, 202 if it is waiting.</summary>
     public static Task AnswerAsync(Exchange exchange, int status, LockToken token, TimeSpan timeToLive) =>
         Reply.JsonAsync(exchange, status, (token, timeToLive), static (json, content) =>
         {

@@ -4,12 +4,12 @@ using OrleansStore.Http.Transactions;
 
 namespace OrleansStore.Http.Locks;
 
-/// <summary>What the body of a request for a lock says.</summary>
+/// <summary>The body of a lock request.</summary>
 /// <param name="TimeToLive">How long the lock outlives its holder's last keep-alive.</param>
 /// <param name="Wait">How long this request waits while others hold it.</param>
-/// <param name="IsQueued">Whether the caller waits by itself: it is answered at once, with its place in the line.</param>
-/// <param name="Permits">How many may hold the lock at a time.</param>
-/// <param name="Value">What the holder says of itself.</param>
+/// <param name="IsQueued">Whether the caller polls instead of waiting in this request. It then gets its queue entry immediately.</param>
+/// <param name="Permits">The maximum number of concurrent holders.</param>
+/// <param name="Value">Data that describes the holder.</param>
 internal sealed record LockRequest(TimeSpan TimeToLive, TimeSpan Wait, bool IsQueued, int Permits, byte[] Value)
 {
     public const int MaxBodyBytes = 16 * 1024;
@@ -17,13 +17,13 @@ internal sealed record LockRequest(TimeSpan TimeToLive, TimeSpan Wait, bool IsQu
     private static readonly TimeSpan DefaultTimeToLive = TimeSpan.FromSeconds(30);
     private static readonly string[] Names = ["ttl", "wait", "queue", "permits", "value", "text"];
 
-    /// <summary>Whether the request stands in line.</summary>
+    /// <summary>Whether the request joins the wait queue.</summary>
     public bool Waits => IsQueued || Wait > TimeSpan.Zero;
 
-    /// <summary>Reads a body; none is a request with the defaults.</summary>
+    /// <summary>Parses a body. An empty body selects the defaults.</summary>
     /// <param name="body">The body.</param>
     /// <param name="maxWait">The longest wait allowed.</param>
-    /// <exception cref="MalformedJsonException">The body is no request for a lock.</exception>
+    /// <exception cref="MalformedJsonException">The body is not a valid lock request.</exception>
     public static LockRequest Read(ReadOnlySpan<byte> body, TimeSpan maxWait)
     {
         var request = new LockRequest(DefaultTimeToLive, TimeSpan.Zero, IsQueued: false, Permits: 1, []);
@@ -53,7 +53,9 @@ internal sealed record LockRequest(TimeSpan TimeToLive, TimeSpan Wait, bool IsQu
     private static TimeSpan ReadTime(ref StrictJson json, TimeSpan min, TimeSpan max)
     {
         var text = json.ReadText();
-        var time = DurationText.TryReadTimeToLive(text, out var expiry) ? TimeSpan.FromMilliseconds(expiry.Milliseconds) : text is "0" or "0s" or "0ms" ? TimeSpan.Zero : (TimeSpan?)null;
+        var time = DurationText.TryReadTimeToLive(text, out var expiry) ? TimeSpan.FromMilliseconds(expiry.Milliseconds)
+            : text is "0" or "0s" or "0ms" ? TimeSpan.Zero
+            : (TimeSpan?)null;
         return time >= min && time <= max
             ? time.Value
             : throw json.Error($"A time from {min.TotalSeconds:0}s to {max.TotalSeconds:0}s is expected, as 500ms, 30s or 10m.");

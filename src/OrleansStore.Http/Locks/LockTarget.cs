@@ -5,11 +5,11 @@ using OrleansStore.Http.Targets;
 
 namespace OrleansStore.Http.Locks;
 
-/// <summary>What the target of a request for a lock names.</summary>
+/// <summary>The name and the query parameters of a lock request.</summary>
 /// <param name="Name">The lock's name.</param>
-/// <param name="Token">The holder's token; null where none was given.</param>
-/// <param name="IsForced">Whether the lock is taken away from whoever holds it.</param>
-/// <param name="Fence">Which holder loses it then; null for whichever there is.</param>
+/// <param name="Token">The holder's token, or null if none was given.</param>
+/// <param name="IsForced">Whether the lock is taken away from its current holder.</param>
+/// <param name="Fence">The fencing token of the holder that a forced release applies to; null for any holder.</param>
 internal readonly record struct LockTarget(StoreKey Name, LockToken? Token, bool IsForced, Revision? Fence)
 {
     public const string TokenParameter = QueryParameters.LockList;
@@ -22,8 +22,8 @@ internal readonly record struct LockTarget(StoreKey Name, LockToken? Token, bool
     /// <summary>Reads the target of a request.</summary>
     /// <param name="target">The target.</param>
     /// <param name="names">The parameters that may be given; each is a token, force or fence, in this order.</param>
-    /// <param name="request">What it names, if the result is true.</param>
-    /// <param name="problem">What is wrong, if the result is false.</param>
+    /// <param name="request">The parsed request, if the result is true.</param>
+    /// <param name="problem">The problem, if the result is false.</param>
     public static bool TryRead(RequestTarget target, ReadOnlySpan<string> names, out LockTarget request, [NotNullWhen(false)] out Problem? problem)
     {
         request = default;
@@ -56,7 +56,9 @@ internal readonly record struct LockTarget(StoreKey Name, LockToken? Token, bool
         if (names.Length > 2 && parameters[2] is { } number)
         {
             fence = ulong.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? new Revision(value) : Revision.None;
-            problem ??= fence != Revision.None && force == "true" ? null : Problem.BadRequest("fence must be the number of a holder, and goes with force=true.");
+            problem ??= fence != Revision.None && force == "true"
+                ? null
+                : Problem.BadRequest("fence must be the number of a holder, and goes with force=true.");
         }
 
         request = new LockTarget(name, token, force == "true", fence == Revision.None ? null : fence);

@@ -1,11 +1,11 @@
 namespace OrleansStore.Http.Metrics;
 
-/// <summary>Leads the measurements of one instrument to their series. Safe for concurrent use.</summary>
-/// <remarks>A measurement whose tags came before costs a hash of them and no allocation.</remarks>
+/// <summary>Routes the measurements of one instrument to their series. Safe for concurrent use.</summary>
+/// <remarks>A measurement with known tags costs one hash computation and no allocation.</remarks>
 /// <param name="family">The metric.</param>
 /// <param name="meterTags">The tags of the instrument's meter.</param>
 /// <param name="isObserved">Whether the instrument is read at each scrape.</param>
-/// <param name="maxEntries">The most sets of tags remembered; others are looked up by their labels each time.</param>
+/// <param name="maxEntries">The maximum number of cached tag sets. Others are looked up by their labels each time.</param>
 internal sealed class InstrumentBinding(MetricFamily family, KeyValuePair<string, object?>[] meterTags, bool isObserved, int maxEntries)
 {
     private readonly Lock _lock = new();

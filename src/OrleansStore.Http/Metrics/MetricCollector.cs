@@ -4,7 +4,9 @@ using System.Diagnostics.Metrics;
 namespace OrleansStore.Http.Metrics;
 
 /// <summary>Collects the instruments of all meters of this product for one datacenter. Safe for concurrent use, one scrape at a time.</summary>
-/// <remarks>Several datacenters may live in one process: a meter, or a measurement, with the tag <c>datacenter</c> belongs to that one, without it to all.</remarks>
+/// <remarks>
+/// A process may host several datacenters. A meter or measurement with the tag <c>datacenter</c> belongs to that datacenter, and one without it belongs to all.
+/// </remarks>
 internal sealed class MetricCollector : IDisposable
 {
     private const string MeterPrefix = "OrleansStore";
@@ -40,9 +42,9 @@ internal sealed class MetricCollector : IDisposable
     /// <summary>Instruments that could not be read or shown, since the start.</summary>
     public long Failures => Volatile.Read(ref _failures);
 
-    /// <summary>Reads what is observed, and hands out all metrics, ordered by name, while nobody else does.</summary>
+    /// <summary>Reads the observable instruments and passes all metrics, ordered by name, to a callback. Only one scrape runs at a time.</summary>
     /// <param name="write">Writes them.</param>
-    /// <param name="cancellationToken">Ends the waiting for a scrape under way.</param>
+    /// <param name="cancellationToken">Cancels the wait for a running scrape.</param>
     public async Task ScrapeAsync(Action<IEnumerable<MetricFamily>> write, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
@@ -90,7 +92,7 @@ internal sealed class MetricCollector : IDisposable
         }
         catch (AggregateException e)
         {
-            // The callbacks belong to others; one that throws must not hide the metrics of the rest.
+            // The callbacks belong to other components. One that throws must not hide the remaining metrics.
             Interlocked.Add(ref _failures, e.InnerExceptions.Count);
         }
     }
@@ -105,7 +107,8 @@ internal sealed class MetricCollector : IDisposable
         var name = MetricName.Of(instrument, kind);
         var family = _families.GetOrAdd(
             name,
-            key => new MetricFamily(key, kind, instrument.Description ?? string.Empty, kind == MetricKind.Histogram ? MetricName.BoundsOf(instrument) : [], _maxSeries));
+            key => new MetricFamily(
+                key, kind, instrument.Description ?? string.Empty, kind == MetricKind.Histogram ? MetricName.BoundsOf(instrument) : [], _maxSeries));
         if (family.Kind != kind)
         {
             // Two types under one name cannot be shown.
@@ -141,7 +144,8 @@ internal sealed class MetricCollector : IDisposable
         return true;
     }
 
-    private static bool IsAdded(Instrument instrument) => GenericOf(instrument) == typeof(UpDownCounter<>) || GenericOf(instrument) == typeof(ObservableUpDownCounter<>);
+    private static bool IsAdded(Instrument instrument) =>
+        GenericOf(instrument) == typeof(UpDownCounter<>) || GenericOf(instrument) == typeof(ObservableUpDownCounter<>);
 
     private static MetricKind? KindOf(Instrument instrument)
     {

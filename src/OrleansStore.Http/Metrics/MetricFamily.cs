@@ -5,9 +5,9 @@ namespace OrleansStore.Http.Metrics;
 /// <summary>One metric of the text format: all series of one name. Instruments with equal names share it. Safe for concurrent use.</summary>
 /// <param name="name">The name.</param>
 /// <param name="kind">The type.</param>
-/// <param name="help">What it measures.</param>
+/// <param name="help">The description of the metric.</param>
 /// <param name="bounds">The bounds of a histogram's buckets; empty for other kinds.</param>
-/// <param name="maxSeries">The most series; what exceeds them falls into one.</param>
+/// <param name="maxSeries">The maximum number of series. Further label sets share one overflow series.</param>
 internal sealed class MetricFamily(string name, MetricKind kind, string help, double[] bounds, int maxSeries)
 {
     private const string OverflowLabels = "overflow=\"true\"";

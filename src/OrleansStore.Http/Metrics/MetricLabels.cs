@@ -9,7 +9,7 @@ internal static class MetricLabels
     /// <summary>The longest value of a label, in characters; the rest is cut.</summary>
     public const int MaxValueLength = 128;
 
-    /// <summary>Writes labels, ordered by name; of tags that come to the same name the first counts.</summary>
+    /// <summary>Formats labels, ordered by name. If several tags map to the same name, the first one wins.</summary>
     /// <param name="meterTags">The tags of the meter.</param>
     /// <param name="tags">The tags of the measurement; they take precedence.</param>
     public static string Of(IEnumerable<KeyValuePair<string, object?>> meterTags, ReadOnlySpan<KeyValuePair<string, object?>> tags)
@@ -34,7 +34,7 @@ internal static class MetricLabels
         return text.ToString();
     }
 
-    /// <summary>Escapes what would end a label's value or the line.</summary>
+    /// <summary>Escapes the characters that would end a label value or the line.</summary>
     public static string Escape(string value) =>
         value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
 

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace OrleansStore.Http.Metrics;
 
-/// <summary>How an instrument is called in the text format: <c>orleansstore.log.append.duration</c> in <c>s</c> becomes <c>orleansstore_log_append_duration_seconds</c>.</summary>
+/// <summary>
+/// Converts instrument names for the text format: <c>orleansstore.log.append.duration</c> in <c>s</c> becomes <c>orleansstore_log_append_duration_seconds</c>.
+/// </summary>
 internal static class MetricName
 {
     private const string CounterSuffix = "_total";
@@ -30,7 +32,7 @@ internal static class MetricName
         return name.ToString();
     }
 
-    /// <summary>A name of which every character may stand in a metric or label name; others become underscores.</summary>
+    /// <summary>Replaces the characters that are invalid in a metric or label name with underscores.</summary>
     public static string Sanitize(string text)
     {
         var name = new StringBuilder(text.Length);
@@ -69,7 +71,7 @@ internal static class MetricName
     private static bool EndsWith(StringBuilder name, string suffix) =>
         name.Length > suffix.Length && name.ToString().EndsWith("_" + suffix, StringComparison.Ordinal);
 
-    // An annotation in braces says what is counted, which the name does already.
+    // An annotation in braces names the counted thing, which the metric name already does.
     private static string? UnitOf(string? unit) => unit switch
     {
         null or "" or "1" => null,

@@ -5,7 +5,7 @@ namespace OrleansStore.Http.Metrics;
 /// <param name="bounds">The bounds of a histogram's buckets, ascending; empty for other kinds.</param>
 internal sealed class MetricSeries(string labels, double[] bounds)
 {
-    // One more than bounds: what lies above the last. Not used by other kinds.
+    // The extra bucket counts values above the last bound. Only histograms use the buckets.
     private readonly long[] _buckets = new long[bounds.Length + 1];
     private double _value;
     private bool _isSet;
@@ -19,7 +19,7 @@ internal sealed class MetricSeries(string labels, double[] bounds)
     /// <summary>The sum of a counter or histogram, the last value of a gauge.</summary>
     public double Value => Volatile.Read(ref _value);
 
-    /// <summary>Whether there is a value. One that is observed at each scrape has none where the last scrape brought none.</summary>
+    /// <summary>Whether the series has a value. An observable series has none if the last scrape reported none.</summary>
     public bool IsSet => Volatile.Read(ref _isSet);
 
     /// <summary>Forgets an observed value, before the next observation.</summary>
@@ -57,7 +57,7 @@ internal sealed class MetricSeries(string labels, double[] bounds)
     /// <summary>Counts a value of a histogram.</summary>
     public void Record(double value)
     {
-        // A value that is no number would make the sum none for good.
+        // NaN or infinity would corrupt the sum permanently.
         if (!double.IsFinite(value))
         {
             return;

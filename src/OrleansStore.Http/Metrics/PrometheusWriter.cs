@@ -10,7 +10,7 @@ internal sealed class PrometheusWriter
 
     private readonly StringBuilder _text = new();
 
-    /// <summary>Writes a metric with all its series; nothing where no series has a value.</summary>
+    /// <summary>Writes a metric with all its series, or nothing if no series has a value.</summary>
     public void Write(MetricFamily family)
     {
         var isFirst = true;
@@ -60,7 +60,7 @@ internal sealed class PrometheusWriter
         }).Append('\n');
     }
 
-    // The count is the sum of the buckets that were read, so that a scrape agrees with itself while values come in.
+    // The count is the sum of the buckets that were read, so that a scrape is consistent while new values arrive.
     private void WriteHistogram(string name, MetricSeries series)
     {
         var separator = series.Labels.Length == 0 ? string.Empty : ",";

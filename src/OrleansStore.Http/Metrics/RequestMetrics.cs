@@ -11,7 +11,7 @@ internal sealed class RequestMetrics : IDisposable
 
     private const string OtherMethod = "OTHER";
 
-    // Not a status that anybody is sent: the caller had gone.
+    // Recorded when the client has disconnected. This status is never sent.
     private const int AbandonedStatus = 499;
     private const int StatusCount = 600;
 
@@ -30,13 +30,19 @@ internal sealed class RequestMetrics : IDisposable
         _requests = _meter.CreateCounter<long>("orleansstore.http.requests", "{request}", "Requests answered, by route, method and status.");
         _durations = _meter.CreateHistogram<double>("orleansstore.http.request.duration", "s", "Time from the head of a request to its answer.");
         _ = _meter.CreateObservableUpDownCounter("orleansstore.http.in_flight", inFlight, "{request}", "Requests under way.");
-        _ = _meter.CreateObservableCounter("orleansstore.http.throttled", () => requests.Refused, "{request}", "Requests refused because the store worked on too many.");
+        _ = _meter.CreateObservableCounter(
+            "orleansstore.http.throttled", () => requests.Refused, "{request}", "Requests refused because the store worked on too many.");
         _ = _meter.CreateObservableUpDownCounter("orleansstore.http.body", () => bodies.Used, "By", "Bytes of request bodies held.");
-        _ = _meter.CreateObservableCounter("orleansstore.http.body.given_up", () => bodies.GivenUp, "{request}", "Bodies refused while they arrived, to make room for faster ones.");
-        _ = _meter.CreateObservableUpDownCounter("orleansstore.http.answer", () => answers.Used, "By", "Bytes of values and pages held that callers have not taken yet.");
-        _ = _meter.CreateObservableCounter("orleansstore.http.answer.refused", () => answers.Refused, "{request}", "Answers refused because there was no memory for them.");
-        _ = _meter.CreateObservableCounter("orleansstore.http.answer.shortened", () => answers.Shortened, "{request}", "Pages that ended early because their callers took them slowly.");
-        _ = _meter.CreateObservableCounter("orleansstore.http.answer.stalled", () => answers.Stalled, "{request}", "Callers cut off because they took nothing of their answer.");
+        _ = _meter.CreateObservableCounter(
+            "orleansstore.http.body.given_up", () => bodies.GivenUp, "{request}", "Bodies refused while they arrived, to make room for faster ones.");
+        _ = _meter.CreateObservableUpDownCounter(
+            "orleansstore.http.answer", () => answers.Used, "By", "Bytes of values and pages held that callers have not taken yet.");
+        _ = _meter.CreateObservableCounter(
+            "orleansstore.http.answer.refused", () => answers.Refused, "{request}", "Answers refused because there was no memory for them.");
+        _ = _meter.CreateObservableCounter(
+            "orleansstore.http.answer.shortened", () => answers.Shortened, "{request}", "Pages that ended early because their callers took them slowly.");
+        _ = _meter.CreateObservableCounter(
+            "orleansstore.http.answer.stalled", () => answers.Stalled, "{request}", "Callers cut off because they took nothing of their answer.");
     }
 
     /// <summary>Counts an answer.</summary>
@@ -51,7 +57,7 @@ internal sealed class RequestMetrics : IDisposable
 
     public void Dispose() => _meter.Dispose();
 
-    // Callers invent methods; a label must not let them invent series.
+    // Clients can send arbitrary methods, which must not create arbitrary series.
     private static string MethodOf(string method) =>
         HttpMethods.IsGet(method) ? HttpMethods.Get
         : HttpMethods.IsPut(method) ? HttpMethods.Put

@@ -6,7 +6,7 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Http.Observation;
 
-/// <summary>Where clients reach the datacenters, as far as these have said so.</summary>
+/// <summary>Lists the client addresses that the datacenters have announced.</summary>
 internal static class EndpointsHandler
 {
     /// <summary>GET and HEAD.</summary>

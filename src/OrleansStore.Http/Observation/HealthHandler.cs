@@ -6,14 +6,14 @@ using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Http.Observation;
 
-/// <summary>GET and HEAD of the health of this process. Wakes no bucket. Parameters are ignored: probes like to add some.</summary>
+/// <summary>GET and HEAD of the health of this process. Wakes no bucket. Parameters are ignored, because probes often add some.</summary>
 /// <param name="stopping">Set when the process begins to stop.</param>
 internal sealed class HealthHandler(CancellationToken stopping)
 {
     private static readonly byte[] LiveAnswer = "{\"status\":\"live\"}\n"u8.ToArray();
     private static readonly Readiness Stopping = new([new ReadinessReason(ReadinessCodes.Stopping, "The process is stopping.", IsBlocking: true)]);
 
-    /// <summary>The process answers requests: that is all this says.</summary>
+    /// <summary>Reports only that the process answers requests.</summary>
     public static Task LiveAsync(Exchange exchange) => Reply.BytesAsync(exchange, StatusCodes.Status200OK, Texts.Json, LiveAnswer);
 
     /// <summary>Whether this datacenter should get requests.</summary>

@@ -4,7 +4,7 @@ using OrleansStore.Http.Replies;
 
 namespace OrleansStore.Http.Observation;
 
-/// <summary>GET and HEAD of the description of the interface (OpenAPI 3.1), written by hand: the routes are too.</summary>
+/// <summary>GET and HEAD of the API description (OpenAPI 3.1). Like the routes, the document is not generated.</summary>
 internal static class OpenApiHandler
 {
     private static readonly byte[] Document = Load();

@@ -3,7 +3,7 @@ using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Http.Observation;
 
-/// <summary>The reasons of a datacenter's readiness, as all answers write them.</summary>
+/// <summary>Writes the readiness reasons of a datacenter in the format that all responses share.</summary>
 internal static class ReadinessJson
 {
     /// <summary>Writes the member <c>reasons</c>.</summary>

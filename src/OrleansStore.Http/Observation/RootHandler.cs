@@ -3,7 +3,7 @@ using OrleansStore.Http.Replies;
 
 namespace OrleansStore.Http.Observation;
 
-/// <summary>GET and HEAD of the root: what this is, and where the rest of the interface is. Parameters are ignored.</summary>
+/// <summary>GET and HEAD of the root, which names the service and links to the rest of the API. Parameters are ignored.</summary>
 internal static class RootHandler
 {
     public static Task HandleAsync(Exchange exchange) =>

@@ -8,7 +8,7 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Http.Observation;
 
-/// <summary>GET and HEAD of what this datacenter knows of the store. Wakes no bucket.</summary>
+/// <summary>GET and HEAD of this datacenter's view of the store. Wakes no bucket.</summary>
 internal static class StatusHandler
 {
     public static async Task HandleAsync(Exchange exchange)

@@ -7,7 +7,9 @@ using OrleansStore.Service.Availability;
 
 namespace OrleansStore.Http.Observation;
 
-/// <summary>GET and HEAD of whether this datacenter may be stopped, or replaced by an empty one, now. Wakes no bucket. Parameters are ignored, as those of the other probes.</summary>
+/// <summary>
+/// GET and HEAD of whether this datacenter can now be stopped or replaced by an empty one. Wakes no bucket. Parameters are ignored, as in the other probes.
+/// </summary>
 internal static class StopHandler
 {
     public static async Task HandleAsync(Exchange exchange)
@@ -30,7 +32,7 @@ internal static class StopHandler
         });
     }
 
-    /// <summary>Writes what an answer says of a datacenter, whatever its status.</summary>
+    /// <summary>Writes the members that both the safe and the unsafe response contain.</summary>
     public static void Write(Utf8JsonWriter writer, string datacenter, StopAdvice advice)
     {
         writer.WriteString("datacenter"u8, datacenter);

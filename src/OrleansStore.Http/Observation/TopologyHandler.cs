@@ -10,13 +10,13 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Http.Observation;
 
-/// <summary>The datacenters of the store, and what becomes of them while it runs. Wakes no bucket by itself; those that move are woken.</summary>
+/// <summary>Shows and changes the datacenters of the store. It wakes no bucket itself, but buckets that have to move are woken.</summary>
 internal static class TopologyHandler
 {
     private const string OperationPrefix = "/v1/operations/";
     private const int MaxBodyBytes = 4096;
 
-    /// <summary>GET and HEAD of the topology and of how far the buckets have followed it.</summary>
+    /// <summary>GET and HEAD of the topology and the progress of the bucket moves.</summary>
     public static async Task ReadAsync(Exchange exchange)
     {
         if (!QueryParameters.TryRead(exchange.Target.Query, [], out _, out var problem))
@@ -25,10 +25,11 @@ internal static class TopologyHandler
             return;
         }
 
-        await Reply.JsonAsync(exchange, StatusCodes.Status200OK, await exchange.Facade.Store.GetTopologyAsync(), static (reply, status) => Write(reply.Writer, status));
+        await Reply.JsonAsync(
+            exchange, StatusCodes.Status200OK, await exchange.Facade.Store.GetTopologyAsync(), static (reply, status) => Write(reply.Writer, status));
     }
 
-    /// <summary>GET and HEAD of one change, which is named by the epoch that it made.</summary>
+    /// <summary>GET and HEAD of one change, identified by the epoch that it created.</summary>
     public static async Task ReadOperationAsync(Exchange exchange)
     {
         if (!QueryParameters.TryRead(exchange.Target.Query, [], out _, out var problem))
@@ -38,17 +39,18 @@ internal static class TopologyHandler
         }
 
         var status = await exchange.Facade.Store.GetTopologyAsync();
-        if (!ulong.TryParse(exchange.Target.Path[OperationPrefix.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out var epoch) || epoch < 2 || epoch > status.Epoch.Value)
+        if (!ulong.TryParse(exchange.Target.Path[OperationPrefix.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out var epoch)
+            || epoch < 2 || epoch > status.Epoch.Value)
         {
             await Reply.ProblemAsync(exchange, new Problem(ProblemTypes.NotFound, "This datacenter knows of no such operation."));
             return;
         }
 
-        // Whatever was changed since: the buckets go straight to where the latest topology wants them.
+        // Report the latest topology even if it has changed again, because the buckets move directly to their latest placement.
         await Reply.JsonAsync(exchange, StatusCodes.Status200OK, status, static (reply, status) => Write(reply.Writer, status));
     }
 
-    /// <summary>POST of a change. Repeated it changes nothing more, so it needs no id.</summary>
+    /// <summary>POST of a change. It is idempotent, so it needs no id.</summary>
     public static async Task ChangeAsync(Exchange exchange)
     {
         if (!TryReadChange(exchange, out var change, out var problem) || (problem = await RefuseUnusedInputAsync(exchange)) is not null)
@@ -63,7 +65,8 @@ internal static class TopologyHandler
             exchange.Response.Headers.Location = $"{OperationPrefix}{status.Epoch}";
         }
 
-        await Reply.JsonAsync(exchange, change.IsDryRun ? StatusCodes.Status200OK : StatusCodes.Status202Accepted, status, static (reply, status) => Write(reply.Writer, status));
+        await Reply.JsonAsync(
+            exchange, change.IsDryRun ? StatusCodes.Status200OK : StatusCodes.Status202Accepted, status, static (reply, status) => Write(reply.Writer, status));
     }
 
     /// <summary>Refuses a body or a condition, which a change would otherwise ignore. An empty JSON object counts as no body.</summary>
@@ -101,12 +104,15 @@ internal static class TopologyHandler
             }
             : null;
         var weight = 0;
-        problem = kind is null ? new Problem(ProblemTypes.NotFound, "A datacenter can be added, set, drained, resumed and removed: /v1/datacenters/{name}/add, and so on.")
+        problem = kind is null
+            ? new Problem(ProblemTypes.NotFound, "A datacenter can be added, set, drained, resumed and removed: /v1/datacenters/{name}/add, and so on.")
             : parameters[0] is not (null or "true" or "false") ? Problem.BadRequest("dry-run is true or false.")
-            : kind != DatacenterChangeKind.Add && (parameters[1] ?? parameters[3]) is not null ? Problem.BadRequest("Only a datacenter that is added has an address, and takes the place of another.")
+            : kind != DatacenterChangeKind.Add && (parameters[1] ?? parameters[3]) is not null
+                ? Problem.BadRequest("Only a datacenter that is added has an address, and takes the place of another.")
             : kind != DatacenterChangeKind.Add && (parameters[2] ?? parameters[4]) is null == (kind == DatacenterChangeKind.Set)
                 ? Problem.BadRequest("weight and region go with add and set, and set needs one of them.")
-            : parameters[2] is { } text && !(int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out weight) && weight > 0) ? Problem.BadRequest("weight is a number above 0.")
+            : parameters[2] is { } text && !(int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out weight) && weight > 0)
+                ? Problem.BadRequest("weight is a number above 0.")
             : null;
         if (problem is not null)
         {

@@ -6,14 +6,15 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Http.Observation;
 
-/// <summary>Which releases run the store and what its data need; and the end of an upgrade. Wakes no bucket.</summary>
+/// <summary>Reports the releases that run the store and the feature level of its data, and finalizes an upgrade. Wakes no bucket.</summary>
 internal static class VersionHandler
 {
     /// <summary>GET and HEAD.</summary>
     public static Task ReadAsync(Exchange exchange) => AnswerAsync(exchange, exchange.Facade.Store.GetVersionAsync);
 
-    /// <summary>POST: the data rise to the newest level now. Repeated it changes nothing more, so it needs no id.</summary>
-    public static Task FinalizeAsync(Exchange exchange) => AnswerAsync(exchange, () => exchange.Facade.Store.FinalizeUpgradeAsync(exchange.Http.RequestAborted));
+    /// <summary>POST: raises the data to the newest feature level now. It is idempotent, so it needs no id.</summary>
+    public static Task FinalizeAsync(Exchange exchange) =>
+        AnswerAsync(exchange, () => exchange.Facade.Store.FinalizeUpgradeAsync(exchange.Http.RequestAborted));
 
     private static async Task AnswerAsync(Exchange exchange, Func<ValueTask<StoreVersion>> ask)
     {

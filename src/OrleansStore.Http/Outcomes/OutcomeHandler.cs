@@ -8,7 +8,9 @@ using OrleansStore.Service;
 
 namespace OrleansStore.Http.Outcomes;
 
-/// <summary>POST of the question what became of a write. It settles the answer: it can no longer change afterwards (invariant "unknown is not failed").</summary>
+/// <summary>
+/// POST of a query for the outcome of a write. The query settles the outcome, which cannot change afterwards (invariant "unknown is not failed").
+/// </summary>
 internal static class OutcomeHandler
 {
     private const int MaxBodyBytes = 16 * 1024;
@@ -40,7 +42,7 @@ internal static class OutcomeHandler
             return;
         }
 
-        // The query itself may be repeated at will, so a lost answer to it is no unknown write.
+        // The query is safe to repeat, so a lost response to it does not count as a write with an unknown outcome.
         var reply = await exchange.Store.GetOutcomeAsync(key, requestId, firstSent, exchange.Enter(isWrite: false), exchange.Http.RequestAborted);
         exchange.Identify(reply.Bucket, requestId);
         await (ProblemTypes.Of(reply.Result.Status) is null
@@ -78,10 +80,11 @@ internal static class OutcomeHandler
         requestId = readId ?? throw json.Error("The requestId is missing.");
     }
 
-    // A caller that never saw an answer knows only the key it sent. What looks like an id is taken as one, never as a key that happens to look so.
+    // A caller that never got a response knows only its idempotency key. Text in the format of a request id is always treated as an id, never as a key.
     private static RequestId? IdOf(string text) =>
         RequestId.TryParse(text, out var id) ? id
-        : !text.StartsWith("s:", StringComparison.Ordinal) && RequestHeaders.IsIdempotencyKey(RequestHeaders.Unquote(text)) ? RequestId.ForKey(RequestHeaders.Unquote(text))
+        : !text.StartsWith("s:", StringComparison.Ordinal) && RequestHeaders.IsIdempotencyKey(RequestHeaders.Unquote(text))
+            ? RequestId.ForKey(RequestHeaders.Unquote(text))
         : null;
 
     private static Task AnswerAsync(Exchange exchange, StoreKey key, StoreReply<OutcomeResult> reply) =>

@@ -3,27 +3,29 @@ using OrleansStore.Service;
 
 namespace OrleansStore.Http.Problems;
 
-/// <summary>What the statuses of the store mean to a caller, in a sentence.</summary>
+/// <summary>Converts the statuses of the store into problems with a message for the caller.</summary>
 internal static class ProblemDetails
 {
-    private static readonly string Kept = $"by default it has the last {Durations.Format(StoreLimits.MaxHistoryAge)} of changes, and less where much is written";
+    private static readonly string Kept =
+        $"by default it has the last {Durations.Format(StoreLimits.MaxHistoryAge)} of changes, and less where much is written";
 
     /// <summary>The problem of a write that did not succeed.</summary>
     /// <param name="result">Its answer; not <see cref="WriteStatus.Applied"/>.</param>
-    /// <param name="shortage">What the datacenter that answers lacks, as <see cref="IStoreService.Shortage"/>.</param>
+    /// <param name="shortage">The resource that this datacenter lacks, as <see cref="IStoreService.Shortage"/>.</param>
     public static Problem Of(WriteResult result, string? shortage) =>
         new(ProblemTypes.Of(result.Status)!, Describe(result, shortage)) { RetryAfter = result.RetryAfter };
 
     /// <summary>The problem of a read that found no record or was not served.</summary>
     /// <param name="status">Its status; not <see cref="ReadStatus.Found"/>.</param>
-    /// <param name="retryAfter">The store's advice.</param>
-    /// <param name="consistency">What the read was allowed to miss.</param>
+    /// <param name="retryAfter">The retry delay that the store suggests.</param>
+    /// <param name="consistency">The consistency level of the read.</param>
     public static Problem Of(ReadStatus status, TimeSpan? retryAfter, ReadConsistency consistency = ReadConsistency.Linearizable) =>
         new(ProblemTypes.Of(status)!, status switch
         {
             ReadStatus.NotFound => "The key has no record.",
             ReadStatus.Throttled => "A bound was reached, or a transaction keeps a key locked; retry after a delay. If it lasts, see /health/ready.",
-            _ when consistency == ReadConsistency.Bounded => "No leader could be asked in time, and the replicas that can be reached may be older than max-stale allows. consistency=eventual shows what they have.",
+            _ when consistency == ReadConsistency.Bounded =>
+                "No leader could be asked in time, and the replicas that can be reached may be older than max-stale allows. consistency=eventual shows what they have.",
             _ => "No replica that may answer could be reached in time.",
         })
         {
@@ -32,12 +34,17 @@ internal static class ProblemDetails
 
     /// <summary>The problem of a list that was not served.</summary>
     /// <param name="reply">The answer; not <see cref="ReadStatus.Found"/>.</param>
-    /// <param name="moment">The moment that was asked for.</param>
-    /// <param name="consistency">What the list was allowed to miss.</param>
+    /// <param name="moment">The requested point in time or revision.</param>
+    /// <param name="consistency">The consistency level of the scan.</param>
     public static Problem Of(ScanReply reply, ReadMoment moment, ReadConsistency consistency = ReadConsistency.Linearizable) => reply.Status switch
     {
-        ReadStatus.Compacted when moment.Time is not null => new Problem(ProblemTypes.Compacted, $"The history reaches back to {reply.Oldest.Time} only: {Kept}.") { OldestTime = reply.Oldest.Time },
-        ReadStatus.Compacted => new Problem(ProblemTypes.Compacted, $"The history reaches back to revision {reply.Oldest.Revision} only: {Kept}.") { Oldest = reply.Oldest.Revision },
+        ReadStatus.Compacted when moment.Time is not null =>
+            new Problem(ProblemTypes.Compacted, $"The history reaches back to {reply.Oldest.Time} only: {Kept}.") { OldestTime = reply.Oldest.Time },
+        ReadStatus.Compacted =>
+            new Problem(ProblemTypes.Compacted, $"The history reaches back to revision {reply.Oldest.Revision} only: {Kept}.")
+            {
+                Oldest = reply.Oldest.Revision
+            },
         ReadStatus.NotReached => Problem.BadRequest("The revision is still to come."),
         _ => Of(reply.Status, reply.RetryAfter, consistency),
     };
@@ -52,7 +59,7 @@ internal static class ProblemDetails
             _ => "The query got no answer in time. Asking again is harmless.",
         });
 
-    /// <summary>What an exception of the store means.</summary>
+    /// <summary>The problem for an exception of the store.</summary>
     /// <param name="exception">The exception.</param>
     /// <param name="isWrite">Whether the request may have changed something.</param>
     public static Problem Of(StoreException exception, bool isWrite) =>
@@ -60,13 +67,16 @@ internal static class ProblemDetails
             ? new Problem(type, exception.Message)
             : isWrite ? FateUnknown() : new Problem(ProblemTypes.Unavailable, "This process cannot serve requests now.");
 
-    /// <summary>A write was handed to the store and no answer came back: nobody may call that a failure (invariant "unknown is not failed").</summary>
+    /// <summary>
+    /// The problem for a write that was handed to the store and got no answer. It must not be reported as a failure (invariant "unknown is not failed").
+    /// </summary>
     public static Problem FateUnknown() =>
         new(ProblemTypes.OutcomeUnknown, "The write was handed on and its answer was lost. Retry only with the same Idempotency-Key, or ask /v1/outcomes.");
 
     private static string Describe(WriteResult result, string? shortage) =>
         result.Memory is { } memory ? Describe(memory)
-        : result.Status == WriteStatus.DiskFull && shortage is not null ? $"No datacenter has room for it: {shortage}. The write was not proposed; deletes are still taken."
+        : result.Status == WriteStatus.DiskFull && shortage is not null
+            ? $"No datacenter has room for it: {shortage}. The write was not proposed; deletes are still taken."
         : result.FailedStep is { } step ? $"{Describe(result.Status)} It is step {step} of the branch that the compares chose."
         : Describe(result.Status);
 
@@ -84,12 +94,14 @@ internal static class ProblemDetails
         WriteStatus.LockLost => "The caller no longer holds the lock that protects this write. Stop, and take the lock again.",
         WriteStatus.LockHeld => "Others hold the lock, and the request does not wait, or too many do.",
         WriteStatus.LeaseEnded => "The lease that the record is to belong to has ended, or was never made.",
-        WriteStatus.LeaseLimit => $"A lease has at most {StoreLimits.MaxLeaseRecords} records in a bucket, and a bucket at most {StoreLimits.MaxLeases} leases.",
+        WriteStatus.LeaseLimit =>
+            $"A lease has at most {StoreLimits.MaxLeaseRecords} records in a bucket, and a bucket at most {StoreLimits.MaxLeases} leases.",
         WriteStatus.QuotaExceeded => "The keyspace has used up its quota of bytes. Delete records, or raise the quota.",
         WriteStatus.KeyspaceDeleting => "Somebody has begun to delete a keyspace of this transaction, so it takes no transactions with other keyspaces.",
         WriteStatus.NotLeader or WriteStatus.Unavailable => "No leader with a quorum could be reached. The write was not proposed.",
         WriteStatus.NotFound => "The key has no record; there was nothing to delete.",
-        WriteStatus.RequestExpired => "The request id lies outside of what the store remembers. This copy changed nothing; whether an earlier one did can no longer be told.",
+        WriteStatus.RequestExpired =>
+            "The request id lies outside of what the store remembers. This copy changed nothing; whether an earlier one did can no longer be told.",
         WriteStatus.NeverApplied => "An outcome query settled that this request never happens. Nothing changed; use a new id.",
         WriteStatus.IdempotencyMismatch => "The Idempotency-Key was used before for a request with another content.",
         WriteStatus.Throttled => "A bound was reached, or a transaction keeps a key locked. The write was not proposed; retry with the same id after a delay.",

@@ -1,6 +1,6 @@
 namespace OrleansStore.Http.Problems;
 
-/// <summary>A kind of error, as callers script against it.</summary>
+/// <summary>A kind of error. Clients depend on its code and status.</summary>
 /// <param name="Code">The stable code.</param>
 /// <param name="Status">The HTTP status.</param>
 /// <param name="Title">A short sentence that is the same for every occurrence.</param>

@@ -4,7 +4,8 @@ namespace OrleansStore.Http.Problems;
 
 /// <summary>Every error of the facade, and the one place where the statuses of the store are mapped to them.</summary>
 /// <remarks>
-/// The kinds of 503 say that a write was provably not proposed. What is not known to have failed is 504 <c>outcome-unknown</c>, never one of them (invariant "unknown is not failed").
+/// Status 503 means that a write was provably not proposed. A write that is not known to have failed always gets 504 <c>outcome-unknown</c>
+/// (invariant "unknown is not failed").
 /// </remarks>
 internal static class ProblemTypes
 {
@@ -43,12 +44,15 @@ internal static class ProblemTypes
 
     public static readonly ImmutableArray<ProblemType> All =
     [
-        BadRequest, CrossBucket, RangeTooLarge, KeyTooLarge, Forbidden, NotFound, MethodNotAllowed, LockHeld, LeaseLimit, NotANumber, Unsafe, RequestExpired, Compacted, PreconditionFailed, CountDiffers, LockLost, LeaseEnded, OutOfRange,
+        BadRequest, CrossBucket, RangeTooLarge, KeyTooLarge, Forbidden, NotFound, MethodNotAllowed, LockHeld, LeaseLimit, NotANumber, Unsafe,
+        RequestExpired, Compacted, PreconditionFailed, CountDiffers, LockLost, LeaseEnded, OutOfRange,
         KeyspaceNotFound, KeyspaceDiffers, KeyspaceDeleting, QuotaExceeded, ValueTooLarge, UnsupportedEncoding, IdempotencyMismatch,
         Internal, Unavailable, Throttled, DiskFull, MemoryFull, NotUpgraded, OutcomeUnknown,
     ];
 
-    /// <summary>The problem of a write; null for <see cref="WriteStatus.Applied"/>. A status of a later version counts as unknown: it promises nothing.</summary>
+    /// <summary>
+    /// The problem of a write; null for <see cref="WriteStatus.Applied"/>. A status from a later version maps to an unknown outcome, which promises nothing.
+    /// </summary>
     public static ProblemType? Of(WriteStatus status) => status switch
     {
         WriteStatus.Applied => null,
@@ -84,7 +88,7 @@ internal static class ProblemTypes
         _ => Unavailable,
     };
 
-    /// <summary>The problem of an outcome query; null where it was answered. Without an answer the fate of the write asked for is as unknown as before.</summary>
+    /// <summary>The problem of an outcome query, or null if it was answered. Without an answer, the outcome of the write remains unknown.</summary>
     public static ProblemType? Of(OutcomeStatus status) => status switch
     {
         OutcomeStatus.Applied or OutcomeStatus.Rejected or OutcomeStatus.NeverApplied or OutcomeStatus.Expired => null,
@@ -93,7 +97,7 @@ internal static class ProblemTypes
         _ => OutcomeUnknown,
     };
 
-    /// <summary>The problem of an exception's code; null for the codes of the environment, which say nothing about what became of a request.</summary>
+    /// <summary>The problem for an error code. Null for environment errors, which say nothing about the outcome of a request.</summary>
     public static ProblemType? Of(ErrorCode code) => code switch
     {
         ErrorCode.BadRequest => BadRequest,

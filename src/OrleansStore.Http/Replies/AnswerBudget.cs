@@ -1,10 +1,10 @@
 namespace OrleansStore.Http.Replies;
 
-/// <summary>The memory for values and pages whose callers have not taken them yet, in bytes. Safe for concurrent use.</summary>
+/// <summary>The memory budget, in bytes, for values and pages that clients have not read yet. Safe for concurrent use.</summary>
 /// <remarks>
-/// <para>A request that needs more than is free gets a shorter page, down to a useful minimum, then nothing. Before that, pages that are being taken slowly end early: their callers go on with the
-/// cursor, and meanwhile cost the server's output buffer alone.</para>
-/// <para>Values cannot end early, so a caller on a slow line keeps its room until it has the value; the next one is refused.</para>
+/// <para>If a request needs more than is free, pages that are being read slowly are ended early first. Their clients continue with the cursor, and meanwhile
+/// use only the server's output buffer. If that is not enough, the request gets a shorter page, down to a useful minimum, or is refused.</para>
+/// <para>A value cannot end early, so a slow client keeps its reservation until it has read the value. The next request is refused instead.</para>
 /// </remarks>
 /// <param name="capacity">The bound, in bytes.</param>
 /// <param name="time">Measures how long pages take.</param>
@@ -28,19 +28,19 @@ internal sealed class AnswerBudget(long capacity, TimeProvider time)
     /// <summary>The pages that had to end early.</summary>
     public long Shortened => Volatile.Read(ref _shortened);
 
-    /// <summary>The answers for which there was no room.</summary>
+    /// <summary>The number of responses that were refused for lack of memory.</summary>
     public long Refused => Volatile.Read(ref _refused);
 
-    /// <summary>The callers that were cut off because they took nothing.</summary>
+    /// <summary>The number of clients that were disconnected because they stopped reading.</summary>
     public long Stalled => Volatile.Read(ref _stalled);
 
-    /// <summary>Takes room for an answer.</summary>
-    /// <param name="least">The least that makes sense, above 0.</param>
-    /// <param name="wanted">The most that can be used.</param>
-    /// <returns>What was taken, to be given back with <see cref="Return"/>; 0 where there is not enough.</returns>
+    /// <summary>Reserves memory for a response.</summary>
+    /// <param name="least">The smallest useful number of bytes; above 0.</param>
+    /// <param name="wanted">The largest useful number of bytes.</param>
+    /// <returns>The reserved bytes, which must be released with <see cref="Return"/>, or 0 if too little is free.</returns>
     public long Take(long least, long wanted)
     {
-        // Where memory is small, a page that took all of it would leave nothing for the next caller.
+        // With a small budget, one page could otherwise take all of it and leave nothing for the next request.
         wanted = Math.Max(least, Math.Min(wanted, capacity / 4 * 3));
         lock (_lock)
         {
@@ -48,7 +48,7 @@ internal sealed class AnswerBudget(long capacity, TimeProvider time)
             {
             }
 
-            // Where much is taken already, half of what is left: those who come next are to get something, too.
+            // If more than a quarter is in use, take only half of the rest, so that later requests get a share.
             var free = capacity - Used;
             var taken = Math.Min(wanted, free >= capacity / 4 * 3 ? free : Math.Max(free / 2, least));
             if (taken < least || taken > free)
@@ -62,13 +62,13 @@ internal sealed class AnswerBudget(long capacity, TimeProvider time)
         }
     }
 
-    /// <summary>Gives room back. A negative number takes some without asking: for a record that is larger than its page.</summary>
+    /// <summary>Releases memory. A negative number reserves memory without a check, for a record that is larger than its page.</summary>
     public void Return(long bytes) => Interlocked.Add(ref _used, -bytes);
 
     /// <summary>Counts a caller that was cut off.</summary>
     public void CountStalled() => Interlocked.Increment(ref _stalled);
 
-    /// <summary>Notes a page that may have to end early, until <see cref="Remove"/>.</summary>
+    /// <summary>Registers a page that may be ended early, until <see cref="Remove"/> is called.</summary>
     public LinkedListNode<PendingPage> Add(PendingPage page)
     {
         lock (_lock)
@@ -77,7 +77,7 @@ internal sealed class AnswerBudget(long capacity, TimeProvider time)
         }
     }
 
-    /// <summary>Forgets a page.</summary>
+    /// <summary>Unregisters a page.</summary>
     public void Remove(LinkedListNode<PendingPage> page)
     {
         lock (_lock)

@@ -4,10 +4,10 @@ using System.Text.Json;
 
 namespace OrleansStore.Http.Replies;
 
-/// <summary>A buffer for one small JSON answer. It belongs to whoever took it from the pool.</summary>
+/// <summary>A buffer for one small JSON response. The code that took it from the pool owns it.</summary>
 internal sealed class JsonReply : IDisposable
 {
-    /// <summary>How answers are written. They are JSON and said to be JSON, so only what JSON demands is escaped.</summary>
+    /// <summary>The writer options for responses. Responses declare a JSON content type, so only the escaping that JSON requires is applied.</summary>
     public static readonly JsonWriterOptions WriterOptions = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private const int InitialBytes = 512;
@@ -21,7 +21,7 @@ internal sealed class JsonReply : IDisposable
     /// <summary>Whether the buffer is small enough to be kept.</summary>
     public bool IsSmall => _buffer.Capacity <= 16 * 1024;
 
-    /// <summary>What was written, and a line feed for those who read answers in a terminal.</summary>
+    /// <summary>Returns the written bytes, followed by a line feed for display in a terminal.</summary>
     public ReadOnlyMemory<byte> Finish()
     {
         Writer.Flush();

@@ -9,10 +9,10 @@ internal sealed class JsonReplyPool
 
     private readonly ConcurrentQueue<JsonReply> _kept = new();
 
-    /// <summary>Gives an empty buffer; to be given back with <see cref="Return"/>.</summary>
+    /// <summary>Returns an empty buffer, which must be passed to <see cref="Return"/> after use.</summary>
     public JsonReply Take() => _kept.TryDequeue(out var reply) ? reply : new JsonReply();
 
-    /// <summary>Takes a buffer back; nobody may use it, or what it finished, afterwards.</summary>
+    /// <summary>Returns a buffer to the pool. Neither the buffer nor its content may be used afterwards.</summary>
     public void Return(JsonReply reply)
     {
         if (!reply.IsSmall || _kept.Count >= MaxKept)

@@ -7,7 +7,7 @@ namespace OrleansStore.Http.Replies;
 /// <param name="exchange">The request; the headers of its answer are set.</param>
 internal sealed class JsonStream(Exchange exchange)
 {
-    // A multiple of three bytes is base64 without padding; it makes a piece.
+    // A multiple of three bytes encodes to base64 without padding. This many bytes encode to exactly one piece.
     private const int SegmentBytes = PacedOutput.PieceBytes / 4 * 3;
 
     private readonly PacedOutput _output = new(exchange);
@@ -36,7 +36,7 @@ internal sealed class JsonStream(Exchange exchange)
         }
     }
 
-    /// <summary>Sends what was written, and waits while the caller is slower than we are.</summary>
+    /// <summary>Sends the written bytes, and waits if the client reads slowly.</summary>
     public ValueTask FlushAsync()
     {
         Writer.Flush();
@@ -44,7 +44,7 @@ internal sealed class JsonStream(Exchange exchange)
         return _output.FlushAsync();
     }
 
-    /// <summary>Sends the end, and a line feed for those who read answers in a terminal.</summary>
+    /// <summary>Sends the remaining bytes, followed by a line feed for display in a terminal.</summary>
     public async ValueTask CompleteAsync()
     {
         Writer.Flush();

@@ -3,7 +3,7 @@ using OrleansStore.Http.Targets;
 
 namespace OrleansStore.Http.Replies;
 
-/// <summary>What several answers have in common.</summary>
+/// <summary>Writes the JSON members that several responses share.</summary>
 internal static class JsonText
 {
     /// <summary>Writes a member with a percent-encoded key.</summary>
@@ -20,7 +20,7 @@ internal static class JsonText
         writer.WriteStringValue(text[..PercentEncoding.Encode(key.Bytes.Span, text)]);
     }
 
-    /// <summary>Writes what a list says of a record, but for its value.</summary>
+    /// <summary>Writes the members that describe a record in a listing, except its value.</summary>
     public static void WriteRecord(Utf8JsonWriter writer, StoreRecord record)
     {
         WriteKey(writer, "key"u8, record.Key);
@@ -30,7 +30,7 @@ internal static class JsonText
         WriteTies(writer, record);
     }
 
-    /// <summary>Writes with what a record ends, and its flags: each where there is something to say.</summary>
+    /// <summary>Writes the expiry time, the lease and the flags of a record, each only if it is set.</summary>
     public static void WriteTies(Utf8JsonWriter writer, StoreRecord record)
     {
         WriteEnd(writer, record.ExpiresAt);
@@ -45,7 +45,7 @@ internal static class JsonText
         }
     }
 
-    /// <summary>Writes what every answer to a write says.</summary>
+    /// <summary>Writes the members that every response to a write contains.</summary>
     public static void WriteFate(Utf8JsonWriter writer, WriteResult result, BucketId bucket, string requestId)
     {
         writer.WriteNumber("revision"u8, result.Revision.Value);
@@ -54,7 +54,7 @@ internal static class JsonText
         writer.WriteString("requestId"u8, requestId);
     }
 
-    /// <summary>Writes when a record ends, where it does.</summary>
+    /// <summary>Writes the expiry time of a record, if it has one.</summary>
     public static void WriteEnd(Utf8JsonWriter writer, WallTime? expiresAt)
     {
         if (expiresAt is { } end)

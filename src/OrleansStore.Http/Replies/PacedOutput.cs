@@ -3,8 +3,10 @@ using System.IO.Pipelines;
 
 namespace OrleansStore.Http.Replies;
 
-/// <summary>Sends an answer at the pace of its caller: no more than a piece beyond what the server's output buffer holds is written before the caller has taken some.</summary>
-/// <remarks>A caller that does not take a piece within <see cref="HttpFacadeOptions.StalledAnswerTimeout"/> is cut off.</remarks>
+/// <summary>
+/// Sends a response at the speed of the client. It writes at most one piece beyond the server's output buffer before it waits for the client to read.
+/// </summary>
+/// <remarks>A client that does not read a piece within <see cref="HttpFacadeOptions.StalledAnswerTimeout"/> is disconnected.</remarks>
 /// <param name="exchange">The request; the headers of its answer are set.</param>
 internal sealed class PacedOutput(Exchange exchange)
 {
@@ -23,7 +25,7 @@ internal sealed class PacedOutput(Exchange exchange)
         }
     }
 
-    /// <summary>Sends what was written, and waits while the caller is slower than we are.</summary>
+    /// <summary>Sends the written bytes, and waits if the client reads slowly.</summary>
     /// <exception cref="OperationCanceledException">The caller went away, or was cut off.</exception>
     public ValueTask FlushAsync()
     {
@@ -37,7 +39,7 @@ internal sealed class PacedOutput(Exchange exchange)
         return default;
     }
 
-    // The timer is waited for: were it to fire late, it would cut off the next request of the connection.
+    // Await the disposal of the timer. If it fired late, it would abort the next request on the connection.
     private async ValueTask AwaitAsync(ValueTask<FlushResult> flush)
     {
         var facade = exchange.Facade;

@@ -2,22 +2,25 @@ using OrleansStore.Service;
 
 namespace OrleansStore.Http.Replies;
 
-/// <summary>A page on its way to its caller. It lets go of each record as the next one is taken, and may have to end early. Used by one request; <see cref="TryEndEarly"/> is called by others.</summary>
+/// <summary>
+/// A page that is being sent. It releases each record when the next one is taken, and may be ended early. One request uses it, but other requests call
+/// <see cref="TryEndEarly"/>.
+/// </summary>
 internal sealed class PendingPage : IDisposable
 {
     private readonly AnswerBudget _budget;
     private readonly LinkedListNode<PendingPage> _place;
     private readonly Lock _lock = new();
 
-    // Invariant: those in [_taken, _end) are still to be sent; all others are null, but for the one that is being sent.
+    // Invariant: the records in [_taken, _end) are still to be sent. All others are null, except the one that is being sent.
     private readonly StoreRecord?[] _records;
     private int _taken;
     private int _end;
 
-    /// <summary>Takes a page over.</summary>
-    /// <param name="budget">Where its room was taken.</param>
+    /// <summary>Takes ownership of a page.</summary>
+    /// <param name="budget">The budget in which its memory was reserved.</param>
     /// <param name="page">The page; its sender keeps no reference to it.</param>
-    /// <param name="room">How much was taken for it; what it does not need is given back.</param>
+    /// <param name="room">The reserved bytes. The unused part is released.</param>
     /// <param name="now">The time by the budget's clock.</param>
     public PendingPage(AnswerBudget budget, ScanReply page, long room, long now)
     {
@@ -64,8 +67,10 @@ internal sealed class PendingPage : IDisposable
         }
     }
 
-    /// <summary>Drops the records that are not being sent yet: the next page begins with them. One record is sent in any case, so that a scan always gets further.</summary>
-    /// <returns>False where there was nothing to drop.</returns>
+    /// <summary>
+    /// Drops the records that are not being sent yet, so that the next page begins with them. At least one record is sent, so a scan always makes progress.
+    /// </summary>
+    /// <returns>False if there was nothing to drop.</returns>
     public bool TryEndEarly()
     {
         lock (_lock)

@@ -10,10 +10,10 @@ namespace OrleansStore.Http.Replies;
 internal static class Reply
 {
     /// <summary>Sends a JSON answer of known length.</summary>
-    /// <typeparam name="T">What the content is made of.</typeparam>
+    /// <typeparam name="T">The type of the data.</typeparam>
     /// <param name="exchange">The request.</param>
     /// <param name="status">The HTTP status.</param>
-    /// <param name="content">What the content is made of.</param>
+    /// <param name="content">The data to write.</param>
     /// <param name="write">Writes it.</param>
     /// <param name="contentType">The content type.</param>
     public static async Task JsonAsync<T>(Exchange exchange, int status, T content, Action<JsonReply, T> write, string contentType = Texts.Json)
@@ -30,7 +30,7 @@ internal static class Reply
         }
     }
 
-    /// <summary>Sends an answer of known length; to HEAD without its content.</summary>
+    /// <summary>Sends a response of known length. For HEAD, it omits the content.</summary>
     public static async Task BytesAsync(Exchange exchange, int status, string contentType, ReadOnlyMemory<byte> content)
     {
         var response = Start(exchange, status);
@@ -73,7 +73,7 @@ internal static class Reply
         }
     }
 
-    /// <summary>Begins an answer: its status, and the headers that all have.</summary>
+    /// <summary>Starts a response by setting its status and the common headers.</summary>
     public static HttpResponse Start(Exchange exchange, int status)
     {
         exchange.Leave();
@@ -85,7 +85,7 @@ internal static class Reply
             response.Headers[HeaderNames.Position] = position;
         }
 
-        // Without a word a cache in front keeps answers for as long as it likes.
+        // Without this header, a cache may keep the response indefinitely.
         if (response.Headers.CacheControl.Count == 0)
         {
             response.Headers.CacheControl = "no-store";
@@ -127,7 +127,9 @@ internal static class Reply
             headers.Allow = problem.Allow;
         }
 
-        await JsonAsync(exchange, problem.Type.Status, (problem, exchange.RequestId), static (reply, content) => Write(reply, content.problem, content.RequestId), Texts.ProblemJson);
+        await JsonAsync(
+            exchange, problem.Type.Status, (problem, exchange.RequestId),
+            static (reply, content) => Write(reply, content.problem, content.RequestId), Texts.ProblemJson);
     }
 
     private static void Write(JsonReply reply, Problem problem, string requestId)
@@ -194,7 +196,7 @@ internal static class Reply
     private static string RetrySeconds(TimeSpan delay) =>
         Math.Max(1, (long)Math.Ceiling(delay.TotalSeconds)).ToString(CultureInfo.InvariantCulture);
 
-    // After a 413 only the drain limit counts; after another error a body that would have been taken is read away.
+    // After a 413, only the drain limit applies. After any other error, a body of acceptable size is drained as well.
     private static long DrainableBytes(Exchange exchange, Problem problem)
     {
         var options = exchange.Facade.Options;

@@ -5,10 +5,12 @@ using System.Text;
 
 namespace OrleansStore.Http.Scans;
 
-/// <summary>Where a scan goes on, as an opaque text. It holds the whole position; the server keeps nothing.</summary>
+/// <summary>The position at which a scan continues, as opaque text. It contains the whole position, so the server keeps no state.</summary>
 /// <remarks>
-/// base64url of <c>version 1 (1 byte) | hash of the range (8 bytes) | first key of the next page (1..1,025 bytes)</c>. The hash is of prefix, start and end, each behind its length
-/// (2 bytes, big-endian), and of the moment where an earlier one is shown, as a text: the first 8 bytes of its SHA-256. It tells a cursor of another query, and is no protection: what a cursor could point to, a query could ask for as well.
+/// <para>base64url of <c>version 1 (1 byte) | hash of the range (8 bytes) | first key of the next page (1..1,025 bytes)</c>.</para>
+/// <para>The hash is the first 8 bytes of a SHA-256. Its input is prefix, start and end, each after its length (2 bytes, big-endian), followed by the moment as
+/// text if the scan reads the past. The hash detects a cursor from another query. It is not a security measure, because a query can request anything that a
+/// cursor can point to.</para>
 /// </remarks>
 internal static class ScanCursor
 {
@@ -35,7 +37,7 @@ internal static class ScanCursor
     /// <param name="range">The range of the query that it comes with.</param>
     /// <param name="moment">The moment that the query shows.</param>
     /// <param name="position">The first key of the next page, if the result is true.</param>
-    /// <returns>False where the text is no cursor, or the cursor is of another query.</returns>
+    /// <returns>False if the text is not a cursor or belongs to another query.</returns>
     public static bool TryRead(ReadOnlySpan<char> text, ScanRange range, ReadMoment moment, out byte[] position)
     {
         position = [];

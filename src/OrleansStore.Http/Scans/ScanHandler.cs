@@ -8,7 +8,7 @@ namespace OrleansStore.Http.Scans;
 /// <summary>GET and HEAD of a range of keys.</summary>
 internal static class ScanHandler
 {
-    // While the store gathers a page it holds up to about three times as much: what buckets sent, and what is chosen of it.
+    // While the store assembles a page, it holds up to about three times the page size: the replies of the buckets and the selected records.
     private const int GatheringFactor = 3;
     private const int LeastPageBytes = 64 * 1024;
 
@@ -24,7 +24,9 @@ internal static class ScanHandler
 
         // Without values a page is small, whatever the values are.
         var answers = exchange.Facade.Answers;
-        var mostBytes = query.IncludeValues && !exchange.IsHead ? ScanRequest.MaxPageBytes : query.Limit * (StoreLimits.MaxKeyBytes + StoreLimits.MaxContentTypeBytes);
+        var mostBytes = query.IncludeValues && !exchange.IsHead
+            ? ScanRequest.MaxPageBytes
+            : query.Limit * (StoreLimits.MaxKeyBytes + StoreLimits.MaxContentTypeBytes);
         var room = answers.Take(GatheringFactor * Math.Min(LeastPageBytes, mostBytes), GatheringFactor * Math.Min(ScanRequest.MaxPageBytes, mostBytes));
         if (room == 0)
         {
@@ -39,7 +41,7 @@ internal static class ScanHandler
         }
     }
 
-    // A method of its own, so that nothing refers to the page as the store gave it while the caller takes it.
+    // This is a separate method so that no reference to the store's reply stays alive while the client reads the page.
     private static async Task<(PendingPage? Page, Problem? Problem)> ReadAsync(Exchange exchange, ScanQuery query, long room)
     {
         var answers = exchange.Facade.Answers;

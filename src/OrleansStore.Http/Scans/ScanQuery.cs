@@ -7,24 +7,28 @@ namespace OrleansStore.Http.Scans;
 
 /// <summary>The query of a scan.</summary>
 /// <param name="Range">The keys asked for.</param>
-/// <param name="Position">Where to go on; empty for the beginning of the range.</param>
+/// <param name="Position">The key at which to continue; empty for the start of the range.</param>
 /// <param name="Limit">The most records of a page.</param>
 /// <param name="IncludeValues">Whether values are wanted.</param>
-/// <param name="Level">What the page may miss.</param>
+/// <param name="Level">The consistency level of the page.</param>
 /// <param name="Moment">The moment that it shows.</param>
 internal readonly record struct ScanQuery(ScanRange Range, byte[] Position, int Limit, bool IncludeValues, ReadLevel Level, ReadMoment Moment)
 {
     private const int DefaultLimit = 100;
 
-    // A bound may be what follows the longest key.
+    // A bound may be the successor of the longest key, which is one byte longer.
     private const int MaxBoundBytes = StoreLimits.MaxKeyBytes + 1;
 
-    private static readonly string[] Names = ["prefix", "start", "end", "limit", "cursor", "values", ConsistencyText.Parameter, MomentText.RevisionParameter, MomentText.TimeParameter, MomentText.DeletedParameter, ReadLevel.SeenParameter, ReadLevel.StalenessParameter];
+    private static readonly string[] Names =
+    [
+        "prefix", "start", "end", "limit", "cursor", "values", ConsistencyText.Parameter,
+        MomentText.RevisionParameter, MomentText.TimeParameter, MomentText.DeletedParameter, ReadLevel.SeenParameter, ReadLevel.StalenessParameter
+    ];
 
     /// <summary>Reads a query. A parameter with an empty value counts as not given.</summary>
     /// <param name="query">The query.</param>
-    /// <param name="scan">What it asks for, if the result is true.</param>
-    /// <param name="problem">What is wrong, if the result is false.</param>
+    /// <param name="scan">The parsed query, if the result is true.</param>
+    /// <param name="problem">The problem, if the result is false.</param>
     public static bool TryRead(ReadOnlySpan<char> query, out ScanQuery scan, [NotNullWhen(false)] out Problem? problem)
     {
         scan = default;

@@ -1,13 +1,13 @@
 namespace OrleansStore.Http.Targets;
 
-/// <summary>What a read may miss, as the query of a read or scan says it.</summary>
+/// <summary>Parses the consistency parameter of a read or scan.</summary>
 internal static class ConsistencyText
 {
     public const string Parameter = "consistency";
 
     public const string Mistake = "consistency must be linearizable, bounded, eventual or uncommitted.";
 
-    /// <summary>Reads the parameter; null for a value that it cannot have.</summary>
+    /// <summary>Parses the parameter. Returns null for an invalid value.</summary>
     public static ReadConsistency? Read(string? text) => text switch
     {
         null or "linearizable" => ReadConsistency.Linearizable,

@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace OrleansStore.Http.Targets;
 
-/// <summary>Lengths of time as the interface writes them: a whole number and its unit, <c>500ms</c>, <c>30s</c>, <c>10m</c>, <c>24h</c>, <c>7d</c>.</summary>
+/// <summary>Parses the durations of the API: a whole number and a unit, such as <c>500ms</c>, <c>30s</c>, <c>10m</c>, <c>24h</c> or <c>7d</c>.</summary>
 internal static class DurationText
 {
-    /// <summary>Reads a time to live: a length of time, or <c>never</c> for <see cref="Expiry.Permanent"/>.</summary>
+    /// <summary>Parses a time to live: a duration, or <c>never</c> for <see cref="Expiry.Permanent"/>.</summary>
     /// <param name="text">The text.</param>
-    /// <param name="expiry">What it says, if the result is true.</param>
-    /// <returns>False where the text is no length of time in [1 ms, <see cref="StoreLimits.MaxTimeToLive"/>].</returns>
+    /// <param name="expiry">The expiry, if the result is true.</param>
+    /// <returns>False if the text is not a duration in [1 ms, <see cref="StoreLimits.MaxTimeToLive"/>].</returns>
     public static bool TryReadTimeToLive(string text, out Expiry expiry)
     {
         if (text == "never")
@@ -22,8 +22,8 @@ internal static class DurationText
         return isRead;
     }
 
-    /// <summary>Reads a length of time.</summary>
-    /// <returns>False where the text is none in [1 ms, <paramref name="longest"/>].</returns>
+    /// <summary>Parses a duration.</summary>
+    /// <returns>False if the text is not a duration in [1 ms, <paramref name="longest"/>].</returns>
     public static bool TryRead(string text, TimeSpan longest, out TimeSpan length)
     {
         foreach (var (unit, one) in Durations.Units)

@@ -4,13 +4,13 @@ using OrleansStore.Http.Problems;
 
 namespace OrleansStore.Http.Targets;
 
-/// <summary>Reads keys from the texts they come in.</summary>
+/// <summary>Parses keys from percent-encoded or base64url text.</summary>
 internal static class KeyText
 {
     /// <summary>Reads a percent-encoded key of the default namespace.</summary>
     /// <param name="text">The text.</param>
     /// <param name="key">The key, if the result is true.</param>
-    /// <param name="problem">What is wrong, if the result is false.</param>
+    /// <param name="problem">The problem, if the result is false.</param>
     public static bool TryRead(ReadOnlySpan<char> text, out StoreKey key, [NotNullWhen(false)] out Problem? problem)
     {
         problem = TryReadBytes(text, "key", StoreLimits.MaxKeyBytes, out var bytes);
@@ -41,10 +41,10 @@ internal static class KeyText
 
     /// <summary>Reads percent-encoded bytes that bound a range of keys.</summary>
     /// <param name="text">The text; may be empty.</param>
-    /// <param name="name">What the text is called in a problem.</param>
+    /// <param name="name">The name of the text in error messages.</param>
     /// <param name="maxBytes">The most bytes allowed.</param>
-    /// <param name="bytes">The bytes; empty where there is a problem.</param>
-    /// <returns>What is wrong; null if nothing is.</returns>
+    /// <param name="bytes">The bytes; empty if there is a problem.</param>
+    /// <returns>The problem, or null if there is none.</returns>
     public static Problem? TryReadBytes(ReadOnlySpan<char> text, string name, int maxBytes, out byte[] bytes) =>
         PercentEncoding.Decode(text, maxBytes, out bytes) switch
         {

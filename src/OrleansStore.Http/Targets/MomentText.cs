@@ -4,19 +4,19 @@ using OrleansStore.Http.Problems;
 
 namespace OrleansStore.Http.Targets;
 
-/// <summary>The moment that a read shows, as the query of a read or scan says it.</summary>
+/// <summary>Parses the query parameters that select a past revision or time for a read or scan.</summary>
 internal static class MomentText
 {
     public const string RevisionParameter = "revision";
     public const string TimeParameter = "at";
     public const string DeletedParameter = "deleted";
 
-    /// <summary>Reads the parameters; each null where it was not given.</summary>
+    /// <summary>Parses the parameters. Each is null if it was not given.</summary>
     /// <param name="revision">A revision of the bucket.</param>
     /// <param name="time">A time; percent-encoded.</param>
-    /// <param name="deleted">Whether what was deleted since that time is wanted.</param>
+    /// <param name="deleted">Whether to return the records that were deleted since that time.</param>
     /// <param name="moment">The moment, if the result is true.</param>
-    /// <param name="problem">What is wrong, if the result is false.</param>
+    /// <param name="problem">The problem, if the result is false.</param>
     public static bool TryRead(string? revision, string? time, string? deleted, out ReadMoment moment, [NotNullWhen(false)] out Problem? problem)
     {
         moment = default;

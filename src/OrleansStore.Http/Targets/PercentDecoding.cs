@@ -1,6 +1,6 @@
 namespace OrleansStore.Http.Targets;
 
-/// <summary>What came of decoding a percent-encoded text.</summary>
+/// <summary>The result of decoding percent-encoded text.</summary>
 internal enum PercentDecoding
 {
     /// <summary>The text was decoded.</summary>
@@ -12,6 +12,6 @@ internal enum PercentDecoding
     /// <summary>A character must be escaped.</summary>
     BadCharacter = 3,
 
-    /// <summary>The bytes are more than allowed.</summary>
+    /// <summary>The decoded bytes exceed the limit.</summary>
     TooLong = 4,
 }

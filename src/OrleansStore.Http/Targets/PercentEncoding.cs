@@ -6,8 +6,8 @@ namespace OrleansStore.Http.Targets;
 
 /// <summary>The text of a key in paths, queries and JSON: each escape is one byte, every other character stands for itself.</summary>
 /// <remarks>
-/// Read are all printable ASCII characters except <c>?</c>, <c>#</c> and the space, which end a path. Written unescaped are the unreserved characters of RFC 3986 and the slash,
-/// so that the text can be used in a path and in a query as it is.
+/// Decoding accepts all printable ASCII characters except <c>?</c>, <c>#</c> and the space, which end a path. Encoding escapes everything except the slash and
+/// the unreserved characters of RFC 3986, so the text can be used unchanged in a path or a query.
 /// </remarks>
 internal static class PercentEncoding
 {
@@ -22,7 +22,7 @@ internal static class PercentEncoding
     /// <summary>Decodes a text.</summary>
     /// <param name="text">The text.</param>
     /// <param name="maxBytes">The most bytes to decode.</param>
-    /// <param name="bytes">An array of its own with what the text says, if the result is <see cref="PercentDecoding.Decoded"/>.</param>
+    /// <param name="bytes">A new array with the decoded bytes, if the result is <see cref="PercentDecoding.Decoded"/>.</param>
     public static PercentDecoding Decode(ReadOnlySpan<char> text, int maxBytes, out byte[] bytes)
     {
         bytes = [];

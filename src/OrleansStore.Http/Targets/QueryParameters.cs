@@ -3,7 +3,7 @@ using OrleansStore.Http.Problems;
 
 namespace OrleansStore.Http.Targets;
 
-/// <summary>The parameters of a query, in the order of the names that were asked for. Values are still percent-encoded; a plus sign is a plus sign.</summary>
+/// <summary>The parameters of a query, in the order of the requested names. Values are still percent-encoded, and a plus sign does not mean a space.</summary>
 internal readonly struct QueryParameters
 {
     /// <summary>The parameter for lock tokens. It is the only one that may be repeated; its values are then joined with commas.</summary>
@@ -13,14 +13,14 @@ internal readonly struct QueryParameters
 
     private QueryParameters(string?[] values) => _values = values;
 
-    /// <summary>The value of the name at a position; null where it was not given.</summary>
+    /// <summary>The value of the name at a position, or null if it was not given.</summary>
     public string? this[int position] => _values?[position];
 
     /// <summary>Reads a query.</summary>
     /// <param name="query">The query without its question mark.</param>
     /// <param name="names">The names that may be given, each once.</param>
     /// <param name="parameters">The values, if the result is true.</param>
-    /// <param name="problem">What is wrong, if the result is false.</param>
+    /// <param name="problem">The problem, if the result is false.</param>
     public static bool TryRead(ReadOnlySpan<char> query, ReadOnlySpan<string> names, out QueryParameters parameters, [NotNullWhen(false)] out Problem? problem)
     {
         parameters = default;

@@ -3,25 +3,25 @@ using OrleansStore.Http.Problems;
 
 namespace OrleansStore.Http.Targets;
 
-/// <summary>What a read may miss, as the query of a read or scan says it.</summary>
+/// <summary>The consistency requirements in the query of a read or scan.</summary>
 /// <param name="Consistency">The level.</param>
-/// <param name="Seen">What the caller has seen, which the answer must show; null where the query does not say.</param>
+/// <param name="Seen">The position that the caller has seen, which the response must include. Null if the query has none.</param>
 /// <param name="MaxStaleness">How old a bounded read may be.</param>
 internal readonly record struct ReadLevel(ReadConsistency Consistency, StorePosition? Seen, TimeSpan MaxStaleness)
 {
     public const string SeenParameter = "after";
     public const string StalenessParameter = "max-stale";
 
-    // Without a parameter that says so.
+    // Applies if the query has no max-stale parameter.
     private static readonly TimeSpan DefaultStaleness = TimeSpan.FromSeconds(5);
 
     /// <summary>Reads the parameters, each of which may be missing.</summary>
-    /// <param name="consistency">The level; by default linearizable, and eventual for a caller who says what it has seen.</param>
+    /// <param name="consistency">The level. The default is linearizable, or bounded with a staleness, or eventual with a position token.</param>
     /// <param name="seen">The position tokens.</param>
     /// <param name="staleness">How old a bounded read may be.</param>
-    /// <param name="isNow">Whether the records are shown as they are; earlier moments are read linearizably only.</param>
-    /// <param name="level">What they say, if the result is true.</param>
-    /// <param name="problem">What is wrong, if the result is false.</param>
+    /// <param name="isNow">Whether the read shows the current records. A position token implies an eventual read only in that case.</param>
+    /// <param name="level">The parsed level, if the result is true.</param>
+    /// <param name="problem">The problem, if the result is false.</param>
     public static bool TryRead(string? consistency, string? seen, string? staleness, bool isNow, out ReadLevel level, [NotNullWhen(false)] out Problem? problem)
     {
         level = default;

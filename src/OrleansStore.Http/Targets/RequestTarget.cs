@@ -1,10 +1,10 @@
 namespace OrleansStore.Http.Targets;
 
 /// <summary>Path and query of a request line as they were sent: nothing is decoded, collapsed or normalised.</summary>
-/// <remarks>The server's own <c>Path</c> has decoded escapes and removed dot segments, which would make different keys one.</remarks>
+/// <remarks>The server's <c>Path</c> has escapes decoded and dot segments removed, which would map different keys to the same path.</remarks>
 internal readonly struct RequestTarget
 {
-    // What a keyspace has of its own. Everything else is the store's.
+    // The resources that exist per keyspace. All others belong to the whole store.
     private static readonly string[] InKeyspace = ["kv", "txn", "watch", "locks", "leases", "outcomes", "status", "revisions"];
 
     private readonly string _raw;
@@ -18,13 +18,15 @@ internal readonly struct RequestTarget
         _pathEnd = pathEnd;
     }
 
-    /// <summary>The keyspace that the target names; null where it names none. The path is then that of the same thing in the default one.</summary>
+    /// <summary>
+    /// The keyspace that the target names, or null. If it names one, the path is rewritten to that of the same resource in the default keyspace.
+    /// </summary>
     public string? Keyspace { get; private init; }
 
-    /// <summary>From the first slash to the question mark or the end; empty where the target has no path.</summary>
+    /// <summary>The text from the first slash to the question mark or the end; empty if the target has no path.</summary>
     public ReadOnlySpan<char> Path => _raw.AsSpan(_pathStart, _pathEnd - _pathStart);
 
-    /// <summary>What follows the first question mark; empty where there is none.</summary>
+    /// <summary>The text after the first question mark; empty if there is none.</summary>
     public ReadOnlySpan<char> Query => _pathEnd < _raw.Length ? _raw.AsSpan(_pathEnd + 1) : default;
 
     /// <summary>Finds path and query in origin form (<c>/path?query</c>) and absolute form (<c>http://host/path?query</c>); other forms have no path.</summary>

@@ -3,13 +3,13 @@ using OrleansStore.Http.Problems;
 
 namespace OrleansStore.Http.Transactions;
 
-/// <summary>A JSON body is not what is expected. It never leaves the handler that reads the body.</summary>
-/// <param name="pointer">The place, as a JSON pointer.</param>
-/// <param name="message">What is wrong there.</param>
+/// <summary>Thrown for an invalid JSON body. The handler that reads the body always catches it.</summary>
+/// <param name="pointer">The location of the error, as a JSON pointer.</param>
+/// <param name="message">The description of the error.</param>
 [SuppressMessage("Design", "CA1032:Implement standard exception constructors", Justification = "Thrown and caught inside of the facade, always with a place.")]
 internal sealed class MalformedJsonException(string pointer, string message) : Exception(message)
 {
-    /// <summary>What the caller is answered, where that is not a plain 400.</summary>
+    /// <summary>The problem type of the response. The default is a plain 400.</summary>
     public ProblemType Type { get; init; } = ProblemTypes.BadRequest;
 
     /// <summary>The answer.</summary>

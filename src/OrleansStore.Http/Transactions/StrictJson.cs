@@ -3,8 +3,8 @@ using System.Text.Unicode;
 
 namespace OrleansStore.Http.Transactions;
 
-/// <summary>Reads JSON that must be exactly what is expected, and knows where it is. Each method throws <see cref="MalformedJsonException"/> where it is not.</summary>
-/// <remarks>No comments, trailing commas, unknown or repeated members, nor anything behind the value.</remarks>
+/// <summary>A strict JSON reader that tracks its location. Each method throws <see cref="MalformedJsonException"/> for unexpected input.</summary>
+/// <remarks>It rejects comments, trailing commas, unknown or repeated members, and anything after the value.</remarks>
 internal ref struct StrictJson
 {
     private const int MaxDepth = 8;
@@ -36,20 +36,20 @@ internal ref struct StrictJson
         Advance();
     }
 
-    // Byte-order marks. Editors and shells of Windows write them, and a parser may ignore that of UTF-8 (RFC 8259, section 8.1).
+    // Byte-order marks. Windows editors and shells write them, and a parser may ignore the UTF-8 mark (RFC 8259, section 8.1).
     private static ReadOnlySpan<byte> Utf8Mark => [0xEF, 0xBB, 0xBF];
 
     private static ReadOnlySpan<byte> Utf16LittleEndian => [0xFF, 0xFE];
 
     private static ReadOnlySpan<byte> Utf16BigEndian => [0xFE, 0xFF];
 
-    /// <summary>The place of the current value, as a JSON pointer.</summary>
+    /// <summary>The location of the current value, as a JSON pointer.</summary>
     public readonly string Pointer => _path.Count == 0 ? string.Empty : "/" + string.Join('/', _path);
 
     /// <summary>The type of the current value.</summary>
     public readonly JsonTokenType TokenType => _reader.TokenType;
 
-    /// <summary>Fails at the current place.</summary>
+    /// <summary>Creates an exception for the current location.</summary>
     public readonly MalformedJsonException Error(string message) => new(Pointer, message);
 
     /// <summary>Enters an object.</summary>
@@ -98,7 +98,7 @@ internal ref struct StrictJson
     }
 
     /// <summary>Goes to the next element of an array; it is then the current value.</summary>
-    /// <param name="index">The element's place.</param>
+    /// <param name="index">The index of the element.</param>
     /// <param name="max">The most elements allowed.</param>
     /// <returns>False at the end of the array.</returns>
     public bool TryReadElement(int index, int max)
@@ -128,7 +128,7 @@ internal ref struct StrictJson
         }
         catch (InvalidOperationException)
         {
-            // The reader's word for an escaped half of a surrogate pair.
+            // The reader throws this for an escaped unpaired surrogate.
             throw Error("The string has an escape that is no character.");
         }
     }

@@ -4,10 +4,10 @@ using OrleansStore.Service;
 
 namespace OrleansStore.Http.Transactions;
 
-/// <summary>The answer to a transaction that was performed: which branch, and what each of its steps gave.</summary>
+/// <summary>Writes the response to an executed transaction: the branch that ran, and the result of each step.</summary>
 internal static class TransactionAnswer
 {
-    // What lies in the server's buffers anyway.
+    // This much fits in the server's buffers, so it is not counted against the budget.
     private const int FreeBytes = 32 * 1024;
 
     public static async Task WriteAsync(Exchange exchange, StoreReply<WriteResult> reply, ParsedTransaction parsed)
@@ -17,7 +17,7 @@ internal static class TransactionAnswer
         var room = bytes <= FreeBytes ? 0 : answers.Take(bytes, bytes);
         try
         {
-            // The transaction was performed, so it is no failure that there is no room for all it read.
+            // The transaction has been executed, so a lack of memory for its read results must not be reported as a failure.
             await WriteAsync(exchange, reply, parsed, hasRoom: bytes <= FreeBytes || room > 0);
         }
         finally

@@ -49,7 +49,7 @@ internal static class TransactionHandler
         var reply = await exchange.Store.WriteAsync(transaction, exchange.Identity, exchange.Enter(isWrite: true), exchange.Http.RequestAborted);
         exchange.Identify(reply.Bucket, reply.RequestId);
 
-        // Deletes that found nothing are no failure here: each operation's outcome says so.
+        // A delete that found nothing is not a failure here. The outcome of each operation reports it.
         if (reply.Result.Status is not (WriteStatus.Applied or WriteStatus.NotFound))
         {
             await Reply.ProblemAsync(exchange, await ExplainAsync(exchange, ProblemDetails.Of(reply.Result, exchange.Store.Shortage), reply.Result, parsed));

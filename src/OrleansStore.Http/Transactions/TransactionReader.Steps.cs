@@ -9,7 +9,8 @@ internal sealed partial class TransactionReader
 {
     private const int DefaultLimit = 100;
 
-    private static readonly string[] CompareNames = ["key", "prefix", "createRevision", "revision", "version", "value", "text", "exists", "count", "lease", "op", "keyspace"];
+    private static readonly string[] CompareNames =
+        ["key", "prefix", "createRevision", "revision", "version", "value", "text", "exists", "count", "lease", "op", "keyspace"];
     private static readonly string[] GetNames = ["key", "prefix", "limit", "count", "keyspace"];
     private static readonly string[] IncrementNames = ["key", "by", "min", "max", "keyspace"];
 
@@ -53,13 +54,21 @@ internal sealed partial class TransactionReader
 
         if (what == "exists")
         {
-            // To exist is to have a create revision above 0, and a range exists where it has a record.
-            var demanded = op is CompareOperator.Equal or CompareOperator.NotEqual ? (number == 1) == (op == CompareOperator.Equal) : throw json.Error("exists is = or !=.");
+            // A key exists if its create revision is above 0. A range exists if it contains a record.
+            var demanded = op is CompareOperator.Equal or CompareOperator.NotEqual
+                ? (number == 1) == (op == CompareOperator.Equal)
+                : throw json.Error("exists is = or !=.");
             return isPrefix ? Guard.CompareRange(place, CompareField.Count, demanded ? CompareOperator.Greater : CompareOperator.Equal, 0)
                 : demanded ? Guard.Exists(place) : Guard.NotExists(place);
         }
 
-        var field = what switch { "createRevision" => CompareField.CreateRevision, "revision" => CompareField.Revision, "version" => CompareField.Version, _ => CompareField.Count };
+        var field = what switch
+        {
+            "createRevision" => CompareField.CreateRevision,
+            "revision" => CompareField.Revision,
+            "version" => CompareField.Version,
+            _ => CompareField.Count
+        };
         return isPrefix ? Guard.CompareRange(place, field, op, number)
             : field == CompareField.Count ? throw json.Error("Only a prefix has a count.")
             : Guard.Compare(place, field, op, number);
@@ -118,7 +127,9 @@ internal sealed partial class TransactionReader
                     key = key is null ? ReadKey(ref json) : throw json.Error("A get has a key or a prefix.");
                     break;
                 case "limit":
-                    limit = json.ReadNumber() is >= 1 and <= ScanRequest.MaxLimit and var number ? (int)number : throw json.Error($"The limit is in [1, {ScanRequest.MaxLimit}].");
+                    limit = json.ReadNumber() is >= 1 and <= ScanRequest.MaxLimit and var number
+                        ? (int)number
+                        : throw json.Error($"The limit is in [1, {ScanRequest.MaxLimit}].");
                     break;
                 default:
                     counts = json.ReadBoolean();
@@ -130,7 +141,9 @@ internal sealed partial class TransactionReader
         Count(ref json, place.Bytes.Length);
         if (!seen.Contains("prefix"))
         {
-            return !seen.Contains("limit") && !seen.Contains("count") ? Operation.Get(place) : throw json.Error("Only the get of a prefix has a limit or a count.");
+            return !seen.Contains("limit") && !seen.Contains("count")
+                ? Operation.Get(place)
+                : throw json.Error("Only the get of a prefix has a limit or a count.");
         }
 
         return !counts ? Operation.GetRange(place, limit) : seen.Contains("limit") ? throw json.Error("A count has no limit.") : Operation.CountRange(place);

@@ -8,7 +8,10 @@ using OrleansStore.Http.Targets;
 namespace OrleansStore.Http.Transactions;
 
 /// <summary>Reads the body of a transaction.</summary>
-/// <remarks>What decides stands in <c>if</c>, or in the older form in <c>guards</c>. An element of <c>guards</c> may state several conditions on its key; it becomes as many guards, and is what a failure of any of them names.</remarks>
+/// <remarks>
+/// The conditions are in <c>if</c>, or in <c>guards</c> in the older format. An element of <c>guards</c> may state several conditions on its key. Each becomes
+/// a guard, and a failure of any of them reports the index of that element.
+/// </remarks>
 /// <param name="maxValueBytes">The longest value allowed.</param>
 internal sealed partial class TransactionReader(int maxValueBytes)
 {
@@ -24,7 +27,7 @@ internal sealed partial class TransactionReader(int maxValueBytes)
     private int _steps;
     private long _bytes;
 
-    // The keyspace that the guard or operation names which is being read.
+    // The keyspace of the guard or operation that is being read.
     private string? _keyspace;
 
     /// <summary>Reads a body.</summary>
@@ -72,7 +75,7 @@ internal sealed partial class TransactionReader(int maxValueBytes)
             throw json.Error(otherwise.IsDefault ? "There is neither a guard nor an operation." : "There is an else and nothing that decides.");
         }
 
-        // Tried first; a lost lock has an answer of its own, so that it needs no place among the guards.
+        // Locks are checked first. A lost lock has its own error, so it needs no index among the guards.
         _guards.InsertRange(0, _locks);
         _places.InsertRange(0, _locks.Select(static _ => 0));
         if (_guards.Count > StoreLimits.MaxGuards)
@@ -105,7 +108,7 @@ internal sealed partial class TransactionReader(int maxValueBytes)
         var operations = ImmutableArray.CreateBuilder<Operation>();
         HashSet<(StoreKey, string?)> changed = [];
 
-        // Both branches have so many steps together.
+        // The limit applies to both branches together.
         for (var i = 0; json.TryReadElement(i, StoreLimits.MaxOperations - _steps); i++)
         {
             operations.Add(ReadOperation(ref json, changed));
@@ -150,7 +153,10 @@ internal sealed partial class TransactionReader(int maxValueBytes)
         AddGuard(ref json, exists switch { null => null, true => Guard.Exists(guarded), false => Guard.NotExists(guarded) }, place);
 
         // No record has revision 0, so 0 means "does not exist".
-        AddGuard(ref json, revision switch { null => null, 0 => Guard.NotExists(guarded), { } number => Guard.RevisionIn(guarded, new Revision(number)) }, place);
+        AddGuard(
+            ref json,
+            revision switch { null => null, 0 => Guard.NotExists(guarded), { } number => Guard.RevisionIn(guarded, new Revision(number)) },
+            place);
         AddGuard(ref json, value is not null ? Guard.ValueEquals(guarded, value) : null, place);
     }
 
@@ -235,7 +241,13 @@ internal sealed partial class TransactionReader(int maxValueBytes)
 
         var put = key ?? throw json.Error("The key is missing.");
         Count(ref json, put.Bytes.Length);
-        return Operation.Put(put, value ?? throw json.Error("The value is missing: it stands in value as base64, or in text as it is."), contentType, expiry ?? Expiry.Never, lease?.Owner, flags);
+        return Operation.Put(
+            put,
+            value ?? throw json.Error("The value is missing: it stands in value as base64, or in text as it is."),
+            contentType,
+            expiry ?? Expiry.Never,
+            lease?.Owner,
+            flags);
     }
 
     private static Expiry ReadExpiry(ref StrictJson json, string name)
@@ -265,7 +277,7 @@ internal sealed partial class TransactionReader(int maxValueBytes)
         return Operation.Delete(deleted);
     }
 
-    /// <summary>Goes to the next member of a guard or operation, and takes its keyspace in on the way.</summary>
+    /// <summary>Advances to the next member of a guard or operation. A <c>keyspace</c> member is consumed and remembered.</summary>
     private bool TryReadMember(ref StrictJson json, HashSet<string> seen, string[] names, out string name)
     {
         _keyspace = seen.Count == 0 ? null : _keyspace;
@@ -276,7 +288,9 @@ internal sealed partial class TransactionReader(int maxValueBytes)
                 return true;
             }
 
-            _keyspace = json.ReadText() is { Length: >= 1 and <= Placement.Keyspace.MaxNameLength } text ? text : throw json.Error("The name of a keyspace is expected.");
+            _keyspace = json.ReadText() is { Length: >= 1 and <= Placement.Keyspace.MaxNameLength } text
+                ? text
+                : throw json.Error("The name of a keyspace is expected.");
         }
 
         return false;
@@ -297,7 +311,10 @@ internal sealed partial class TransactionReader(int maxValueBytes)
         var value = isText ? Encoding.UTF8.GetBytes(json.ReadText()) : json.ReadBytes();
         if (value.Length > maxValueBytes)
         {
-            throw new MalformedJsonException(json.Pointer, $"The value has {value.Length} bytes; at most {maxValueBytes} are taken.") { Type = ProblemTypes.ValueTooLarge };
+            throw new MalformedJsonException(json.Pointer, $"The value has {value.Length} bytes; at most {maxValueBytes} are taken.")
+            {
+                Type = ProblemTypes.ValueTooLarge
+            };
         }
 
         Count(ref json, value.Length);
@@ -318,7 +335,10 @@ internal sealed partial class TransactionReader(int maxValueBytes)
         _bytes += bytes;
         if (_bytes > StoreLimits.MaxTransactionBytes)
         {
-            throw new MalformedJsonException(json.Pointer, $"Keys and values have more than {StoreLimits.MaxTransactionBytes} bytes together.") { Type = ProblemTypes.ValueTooLarge };
+            throw new MalformedJsonException(json.Pointer, $"Keys and values have more than {StoreLimits.MaxTransactionBytes} bytes together.")
+            {
+                Type = ProblemTypes.ValueTooLarge
+            };
         }
     }
 }

@@ -6,8 +6,8 @@ using OrleansStore.Http.Replies;
 
 namespace OrleansStore.Http.Watches;
 
-/// <summary>GET of a watch: server-sent events, lines of JSON, or one page after the other. A watch holds no place among the requests in the store.</summary>
-/// <param name="stopping">Set when the process begins to stop: watches end then, in order.</param>
+/// <summary>GET of a watch, as server-sent events, JSON lines or long polls. A watch holds no admission slot.</summary>
+/// <param name="stopping">Set when the process begins to stop. Watches then end gracefully.</param>
 internal sealed class WatchHandler(CancellationToken stopping)
 {
     private const int MaxPageBytes = 256 * 1024;
@@ -35,7 +35,7 @@ internal sealed class WatchHandler(CancellationToken stopping)
         var events = exchange.Store.WatchAsync(query.Request, exchange.Principal, end.Token).GetAsyncEnumerator(end.Token);
         await using (events.ConfigureAwait(false))
         {
-            // What is wrong with a watch is found out before its first event: then there is still a status to say it with.
+            // An invalid watch fails before its first event, while the error can still be sent as an HTTP status.
             if (!await events.MoveNextAsync())
             {
                 throw new StoreException(ErrorCode.Unavailable, "The watch ended before it began.", isTransient: true);
@@ -45,7 +45,7 @@ internal sealed class WatchHandler(CancellationToken stopping)
         }
     }
 
-    /// <summary>Waits for the end of a step that nobody needs any more: until then the events cannot be disposed of.</summary>
+    /// <summary>Cancels a pending step and waits for it. The enumerator cannot be disposed of until the step has ended.</summary>
     private static async Task EndAsync(Task<bool> step, CancellationTokenSource end)
     {
         await end.CancelAsync();
@@ -69,7 +69,7 @@ internal sealed class WatchHandler(CancellationToken stopping)
             response.Headers[HeaderNames.Heartbeat] = exchange.Headers[HeaderNames.Heartbeat];
         }
 
-        // Proxies that gather answers would hold events back.
+        // A buffering proxy would delay events.
         response.Headers["X-Accel-Buffering"] = "no";
         var stream = new WatchStream(exchange, _json, isLines) { RepeatsToken = heartbeat is null };
         var pending = Task.FromResult(true);
@@ -113,7 +113,7 @@ internal sealed class WatchHandler(CancellationToken stopping)
         {
             try
             {
-                // What is there already comes with the first.
+                // Wait for the first change, then add those that are already available.
                 for (; (page.Count == 0 || next.IsCompleted) && bytes < MaxPageBytes && await next; next = events.MoveNextAsync().AsTask())
                 {
                     last = events.Current;
@@ -131,7 +131,7 @@ internal sealed class WatchHandler(CancellationToken stopping)
             }
             catch (OperationCanceledException) when (!exchange.IsAbandoned)
             {
-                // The time is over, or the process stops: the next request goes on from the token.
+                // The wait timed out, or the process is stopping. The next request continues from the token.
             }
             catch (StoreException) when (page.Count > 0)
             {

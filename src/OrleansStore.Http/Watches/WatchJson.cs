@@ -8,10 +8,10 @@ namespace OrleansStore.Http.Watches;
 /// <summary>Writes the events of watches as JSON.</summary>
 internal sealed class WatchJson
 {
-    // What is longer goes to few, or is seldom: keeping it would cost more than writing it again.
+    // Do not cache larger events: they are rare or have few watchers, so caching would cost more than writing them again.
     private const int MaxKeptBytes = 4096;
 
-    // What one revision changed is the same object for all who watch it, so it is written once.
+    // All watchers share the object with the changes of a revision, so it is serialized only once.
     private readonly ConditionalWeakTable<RevisionChanges, byte[]> _written = [];
 
     /// <summary>The name of an event.</summary>
@@ -25,7 +25,7 @@ internal sealed class WatchJson
         _ => "unavailable",
     };
 
-    /// <summary>Writes what an event says, as one object on one line.</summary>
+    /// <summary>Writes the content of an event as one object on one line.</summary>
     public ReadOnlyMemory<byte> Write(WatchEvent told)
     {
         if (told.Changes is not { } changes)
@@ -38,7 +38,9 @@ internal sealed class WatchJson
             return known;
         }
 
-        var bytes = Write(writer => WriteChanges(writer, told.Bucket, changes), (int)Math.Min(changes.CountBytes() * 3 / 2, 4 * 1024 * 1024) + (256 * changes.Changes.Length));
+        var bytes = Write(
+            writer => WriteChanges(writer, told.Bucket, changes),
+            (int)Math.Min(changes.CountBytes() * 3 / 2, 4 * 1024 * 1024) + (256 * changes.Changes.Length));
         if (bytes.Length <= MaxKeptBytes)
         {
             _written.TryAdd(changes, bytes.ToArray());
@@ -62,7 +64,7 @@ internal sealed class WatchJson
             writer.Flush();
         }
 
-        // The rest of the object stands behind its opening brace.
+        // Append the members of the content, which follow its opening brace.
         var rest = Write(told).Span[1..];
         if (rest.Length > 1)
         {

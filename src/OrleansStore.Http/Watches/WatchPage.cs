@@ -4,15 +4,16 @@ using OrleansStore.Http.Replies;
 
 namespace OrleansStore.Http.Watches;
 
-/// <summary>What a person sees who opens a watch in a browser: a page that watches the same address.</summary>
+/// <summary>The HTML page for a watch that is opened in a browser. The page watches its own address.</summary>
 internal static class WatchPage
 {
     private static readonly byte[] Page = Load();
 
     public static Task SendAsync(Exchange exchange)
     {
-        // The page shows what others wrote, as text; nothing else may run in it or leave it.
-        exchange.Response.Headers.ContentSecurityPolicy = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; connect-src 'self'; frame-ancestors 'none'";
+        // The page displays untrusted data as text. The policy blocks external scripts and connections to other origins.
+        exchange.Response.Headers.ContentSecurityPolicy =
+            "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; connect-src 'self'; frame-ancestors 'none'";
         return Reply.BytesAsync(exchange, StatusCodes.Status200OK, "text/html; charset=utf-8", Page);
     }
 

@@ -6,7 +6,7 @@ using OrleansStore.Http.Targets;
 namespace OrleansStore.Http.Watches;
 
 /// <summary>The query of a watch.</summary>
-/// <param name="Request">What is watched.</param>
+/// <param name="Request">The keys and options of the watch.</param>
 /// <param name="Wait">How long a long poll waits; null for a stream.</param>
 /// <param name="Heartbeat">How long a stream may be silent; null for the default.</param>
 internal readonly record struct WatchQuery(WatchRequest Request, TimeSpan? Wait, TimeSpan? Heartbeat)
@@ -14,15 +14,15 @@ internal readonly record struct WatchQuery(WatchRequest Request, TimeSpan? Wait,
     private const int MinHeartbeatMilliseconds = 1_000;
     private const int MaxHeartbeatMilliseconds = 30_000;
 
-    // A bound may be what follows the longest key.
+    // A bound may be the successor of the longest key, which is one byte longer.
     private const int MaxBoundBytes = StoreLimits.MaxKeyBytes + 1;
 
     private static readonly string[] Names = ["key", "prefix", "start", "end", "from", "initial", "values", "previous", "wait"];
 
     /// <summary>Reads a query. A parameter with an empty value counts as not given.</summary>
-    /// <param name="exchange">The request. What its header says was the last event goes before the query: a browser that comes back repeats the same query.</param>
-    /// <param name="watch">What it asks for, if the result is true.</param>
-    /// <param name="problem">What is wrong, if the result is false.</param>
+    /// <param name="exchange">The request. Its Last-Event-ID header overrides the query, because a reconnecting browser repeats the original query.</param>
+    /// <param name="watch">The parsed query, if the result is true.</param>
+    /// <param name="problem">The problem, if the result is false.</param>
     public static bool TryRead(Exchange exchange, out WatchQuery watch, [NotNullWhen(false)] out Problem? problem)
     {
         watch = default;
@@ -40,7 +40,9 @@ internal readonly record struct WatchQuery(WatchRequest Request, TimeSpan? Wait,
             ?? (isInitial is null ? Problem.BadRequest("initial must be true or false.") : null)
             ?? (hasValues is null ? Problem.BadRequest("values must be true or false.") : null)
             ?? (hasPrevious is null ? Problem.BadRequest("previous must be true or false.") : null)
-            ?? (isInitial == true && wait is not null ? Problem.BadRequest("initial=true has no pages. Take a token with a first poll, read the records with /v1/kv, and go on from the token.") : null);
+            ?? (isInitial == true && wait is not null
+                ? Problem.BadRequest("initial=true has no pages. Take a token with a first poll, read the records with /v1/kv, and go on from the token.")
+                : null);
         if (problem is not null)
         {
             return false;

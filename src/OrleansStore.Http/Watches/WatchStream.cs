@@ -35,7 +35,7 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
             return;
         }
 
-        // Large values wait for room, and hold it until the caller has taken them.
+        // A large event waits for memory from the budget, and holds it until the client has read the event.
         var answers = exchange.Facade.Answers;
         var room = Math.Min(3 * bytes, exchange.Facade.Options.MaxBufferedAnswerBytes / 2);
         for (var tries = 1; answers.Take(room, room) == 0; tries++)
@@ -66,7 +66,7 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
         return _output.WriteAsync(Encoding.UTF8.GetBytes(text));
     }
 
-    /// <summary>Shows that the connection lives, where nothing was sent since the last call.</summary>
+    /// <summary>Sends a keep-alive if nothing was sent since the last call.</summary>
     public async ValueTask KeepAliveAsync()
     {
         if (_isQuiet)
@@ -85,7 +85,7 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
         return _output.WriteAsync(Write(change));
     }
 
-    // It allocates nothing: a process with thousands of idle watches is to come to rest, and give back memory.
+    // This allocates nothing, so that a process with thousands of idle watches counts as idle and returns its memory.
     private void WriteSign(PipeWriter output)
     {
         if (isLines && RepeatsToken && _token is not null)
@@ -96,7 +96,7 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
         }
         else
         {
-            // While a list begins there is no token yet: then a line without anything says it.
+            // An empty line or a comment also serves during the initial listing, which has no token yet.
             output.Write(isLines ? "\n"u8 : ":\n\n"u8);
         }
     }
