@@ -19,7 +19,7 @@ internal readonly record struct ReadLevel(ReadConsistency Consistency, StorePosi
     /// <param name="consistency">The level. The default is linearizable, or bounded with a staleness, or eventual with a position token.</param>
     /// <param name="seen">The position tokens.</param>
     /// <param name="staleness">How old a bounded read may be.</param>
-    /// <param name="isNow">Whether the read shows the current records. A position token implies an eventual read only in that case.</param>
+    /// <param name="isNow">Whether the read shows the current records. Reads of the past must be linearizable.</param>
     /// <param name="level">The parsed level, if the result is true.</param>
     /// <param name="problem">The problem, if the result is false.</param>
     public static bool TryRead(string? consistency, string? seen, string? staleness, bool isNow, out ReadLevel level, [NotNullWhen(false)] out Problem? problem)
