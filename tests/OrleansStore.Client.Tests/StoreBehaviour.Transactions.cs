@@ -71,6 +71,38 @@ public abstract partial class StoreBehaviour
     }
 
     [ContractFact]
+    public async Task Outcome_OfARejectedIncrement_NamesTheReason()
+    {
+        await Store.PutAsync(Key("text"), "no number"u8.ToArray()).ThrowIfNotApplied();
+        var options = new WriteOptions { IdempotencyKey = $"{_id}-increment" };
+        await Assert.ThrowsAsync<StoreException>(() => Store.IncrementAsync(Key("text"), options: options).AsTask());
+        var tooHigh = await Store.IncrementAsync(Key("bounded"), by: 5, max: 1);
+
+        var ofText = await Store.GetOutcomeAsync(Key("text"), RequestId.ForKey(options.IdempotencyKey));
+        var ofBounded = await Store.GetOutcomeAsync(Key("bounded"), tooHigh.RequestId);
+
+        Assert.Equal((OutcomeStatus.Rejected, WriteStatus.NotANumber), (ofText.Status, ofText.Result?.Status));
+        Assert.Equal((OutcomeStatus.Rejected, WriteStatus.OutOfRange), (ofBounded.Status, ofBounded.Result?.Status));
+    }
+
+    [ContractFact]
+    public async Task Transact_AdvancesThePositionOfItsOptions()
+    {
+        var seen = new StorePosition();
+        var before = seen.ToString();
+
+        await Store.TransactAsync(
+            transaction =>
+            {
+                transaction.Put(Key("seen"), "x");
+                return ValueTask.CompletedTask;
+            },
+            new WriteOptions { Seen = seen });
+
+        Assert.NotEqual(before, seen.ToString());
+    }
+
+    [ContractFact]
     public async Task Transaction_OverSeveralBuckets_HasNoSecondBranch()
     {
         var builder = Store.Transact().When(Guard.Exists(Key("spread0"))).Else(Operation.Delete(Key("spread0")));

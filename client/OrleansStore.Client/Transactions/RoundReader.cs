@@ -5,12 +5,14 @@ namespace OrleansStore.Client.Transactions;
 /// <summary>Performs the reads of rounds, all of them linearizable. Safe for concurrent use.</summary>
 /// <param name="store">The store.</param>
 /// <param name="deadline">The deadline of all rounds.</param>
+/// <param name="seen">The position that the reads advance, or null.</param>
 /// <param name="cancellationToken">The cancellation token of the whole transaction.</param>
-internal sealed class RoundReader(IStore store, RoundsDeadline deadline, CancellationToken cancellationToken)
+internal sealed class RoundReader(IStore store, RoundsDeadline deadline, StorePosition? seen, CancellationToken cancellationToken)
 {
     // A session reads from a nearby replica by default, and a round that reads one key has no commit that would detect a stale record.
     public async Task<StoreItem?> GetAsync(RoundKey key) => key.Keyspace is null
-        ? await store.GetAsync(key.Key, new ReadOptions { Consistency = ReadConsistency.Linearizable, Timeout = deadline.Remaining() }, cancellationToken)
+        ? await store.GetAsync(
+            key.Key, new ReadOptions { Consistency = ReadConsistency.Linearizable, Timeout = deadline.Remaining(), Seen = seen }, cancellationToken)
             .ConfigureAwait(false)
         : (await PerformAsync(Operation.Get(key.Key).In(key.Keyspace)).ConfigureAwait(false)).Items.FirstOrDefault();
 
@@ -26,7 +28,7 @@ internal sealed class RoundReader(IStore store, RoundsDeadline deadline, Cancell
 
     private async Task<StepOutcome> PerformAsync(Operation read)
     {
-        var outcome = await store.CommitAsync(Transaction.Of(read), new WriteOptions { Timeout = deadline.Remaining() }, cancellationToken)
+        var outcome = await store.CommitAsync(Transaction.Of(read), new WriteOptions { Timeout = deadline.Remaining(), Seen = seen }, cancellationToken)
             .ConfigureAwait(false);
 
         // An unknown outcome of this read must not be mistaken for an unknown outcome of the transaction.

@@ -17,7 +17,7 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
     /// <exception cref="StoreException">No round was performed, or it is not known whether the last one was.</exception>
     public async ValueTask<T> RunAsync(CancellationToken cancellationToken)
     {
-        var reader = new RoundReader(store, _deadline, cancellationToken);
+        var reader = new RoundReader(store, _deadline, options?.Seen, cancellationToken);
         for (var round = 1; round <= TransactExtensions.MaxRounds; round++)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -86,7 +86,8 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
     /// <returns>False if the round has changed nothing and never will.</returns>
     private async ValueTask<bool> TryCommitAsync(Transaction transaction, CancellationToken cancellationToken)
     {
-        var outcome = await store.CommitAsync(transaction, new WriteOptions { Timeout = _deadline.Remaining() }, cancellationToken).ConfigureAwait(false);
+        var write = new WriteOptions { Timeout = _deadline.Remaining(), Seen = options?.Seen };
+        var outcome = await store.CommitAsync(transaction, write, cancellationToken).ConfigureAwait(false);
         return outcome switch
         {
             WriteOutcome.Applied => true,
@@ -103,8 +104,8 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
             : (transaction.Guards[0].Key, transaction.Guards[0].Keyspace);
         try
         {
-            var settled = await store.GetOutcomeAsync(
-                key, unknown.RequestId, new OutcomeOptions { Timeout = options?.Timeout, Keyspace = keyspace }, cancellationToken).ConfigureAwait(false);
+            var query = new OutcomeOptions { Timeout = options?.Timeout, Keyspace = keyspace, Seen = options?.Seen };
+            var settled = await store.GetOutcomeAsync(key, unknown.RequestId, query, cancellationToken).ConfigureAwait(false);
             return settled.Status switch
             {
                 OutcomeStatus.Applied => true,

@@ -47,6 +47,8 @@ internal sealed class OutcomeCall(StoreKey key, RequestId requestId, WallTime? f
         ErrorCode.LockLost => WriteStatus.LockLost,
         ErrorCode.LockHeld => WriteStatus.LockHeld,
         ErrorCode.LeaseLimit => WriteStatus.LeaseLimit,
+        ErrorCode.OutOfRange => WriteStatus.OutOfRange,
+        ErrorCode.NotANumber => WriteStatus.NotANumber,
         _ => throw new FormatException("The answer names no reason that this release knows."),
     };
 
