@@ -84,9 +84,10 @@ public sealed class FailureTests
         await using var server = Serving(ScriptedReply.Problem(504, "outcome-unknown"));
         var ostore = new Ostore { Time = new SteppedTime() };
 
-        var unknown = (await ostore.RunAsync("put", "a", "v", "--namespace", "n", "--endpoints", $"{server.Address}", "--timeout", "1s")).Ends(ExitCode.OutcomeUnknown);
+        var unknown = (await ostore.RunAsync("put", "a", "v", "-k", "orders", "--namespace", "n", "--endpoints", $"{server.Address}", "--timeout", "1s"))
+            .Ends(ExitCode.OutcomeUnknown);
 
-        Assert.Contains($"ostore outcome --endpoints {server.Address} --namespace n a ostore-", unknown.Errors);
+        Assert.Contains($"ostore outcome --endpoints {server.Address} --keyspace orders --namespace n a ostore-", unknown.Errors);
     }
 
     [Theory]

@@ -108,9 +108,10 @@ internal sealed class WriteReport(CliSession session, Action<Utf8JsonWriter> sub
             ? "ostore: Cancelled while the write was under way: it may or may not take effect."
             : "ostore: There was no answer in time: the write may or may not take effect.");
         var store = session.TypedEndpoints is { } typed ? $" --endpoints {ShellText.Quote(typed)}" : "";
+        var keyspace = session.Keyspace is { } name ? $" --keyspace {ShellText.Quote(name)}" : "";
         var space = session.Namespace is { } given ? $" --namespace {given.Name}" : "";
         var sent = id.Made is { } made ? $" --first-sent {TimeOption.Show(made)}" : "";
-        session.Tell($"Find out with: ostore outcome{store}{space} {ShellText.Quote(KeyText.Show(key))} {ShellText.Quote(id.Key)}{sent}");
+        session.Tell($"Find out with: ostore outcome{store}{keyspace}{space} {ShellText.Quote(KeyText.Show(key))} {ShellText.Quote(id.Key)}{sent}");
         session.Tell($"Or send the same write again with --idempotency-key {ShellText.Quote(id.Key)}.");
         return ExitCode.OutcomeUnknown;
     }

@@ -82,7 +82,8 @@ internal static class Failures
 
     private static string? HintOf(ErrorCode code) => code switch
     {
-        ErrorCode.CrossBucket => "Keys with the same {part} share a bucket: {cart-7}total and {cart-7}items do, and the lock of {cart-7}. A write that no lock is to protect is made without OSTORE_LOCK.",
+        ErrorCode.CrossBucket => "Keys and locks with the same {part} share a bucket, for example {cart-7}total and {cart-7}items. "
+            + "To write without the protection of a lock, unset OSTORE_LOCK.",
         ErrorCode.LeaseEnded => "`ostore lease grant` makes a new one.",
         ErrorCode.LeaseLimit => $"A lease has at most {StoreLimits.MaxLeaseRecords} records in a bucket. Delete some, or spread them over several leases.",
         ErrorCode.KeyspaceNotFound => "`ostore keyspace list` shows those that there are, and `ostore keyspace create NAME` makes one.",
