@@ -308,9 +308,12 @@ public sealed class OperationsTests
             MaxBufferedAnswerBytes = 0,
             StalledAnswerTimeout = TimeSpan.Zero,
             MaxSeriesPerMetric = 0,
+            CorsOrigins = ["no origin"],
         };
         var message = Assert.Throws<ArgumentException>(bad.Validate).Message;
-        Assert.All(typeof(HttpFacadeOptions).GetProperties().Where(p => p.Name is not ("DefaultTimeout" or "EqualityContract" or "Engine")), p => Assert.Contains($"{p.Name} is ", message, StringComparison.Ordinal));
+        Assert.All(
+            typeof(HttpFacadeOptions).GetProperties().Where(p => p.Name is not ("DefaultTimeout" or "EqualityContract" or "Engine")),
+            p => Assert.Matches($"{p.Name} (is|has) ", message));
         Assert.Contains("DefaultTimeout is", new HttpFacadeOptions { DefaultTimeout = TimeSpan.FromSeconds(3), MaxTimeout = TimeSpan.FromSeconds(2) }.FindErrors().Single(), StringComparison.Ordinal);
     }
 }

@@ -208,7 +208,7 @@ public sealed class SocketLinkTests
 
     [Theory]
     [InlineData(2u << 30, 4, 1, "claims")]
-    [InlineData(10, 9, 1, "type 9")]
+    [InlineData(10, 200, 1, "type 200")]
     [InlineData(10, 4, 2, "format version 2")]
     public async Task StandingLink_IsClosedWithTheReason_WhenAFrameIsInvalid(uint length, byte type, byte version, string reason)
     {
