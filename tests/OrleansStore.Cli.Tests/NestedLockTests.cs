@@ -5,9 +5,9 @@ using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
-/// <summary>Commands that run under several locks, and the list of locks.</summary>
+/// <summary>Commands that run under several locks, and the list of locks. The tests have their own store, because they add a keyspace.</summary>
 [Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
-public sealed class NestedLockTests(RealStore real)
+public sealed class NestedLockTests(RealStore real) : IClassFixture<RealStore>
 {
     private readonly string _id = TestKeys.Unique();
 
