@@ -94,8 +94,8 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         catch
         {
             // Stop the host first. Otherwise its running components would use disposed services and crash the process with their own exception.
-            await EndAsync(host.StopAsync(new CancellationToken(canceled: true)), LeavePatience, logger);
-            await EndAsync(DisposeAsync(host).AsTask(), LeavePatience / 2, logger);
+            await AbandonAsync(host.StopAsync(new CancellationToken(canceled: true)), LeavePatience, logger);
+            await AbandonAsync(DisposeAsync(host).AsTask(), LeavePatience / 2, logger);
             credentials?.Dispose();
             throw;
         }
@@ -144,6 +144,20 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         {
             // Orleans could not reach its table, or its own timeout passed.
             LogLeftUnclean(logger, reason);
+        }
+    }
+
+    /// <summary>Cleans up after a failed start without hiding the reason of that failure.</summary>
+    private static async Task AbandonAsync(Task ending, TimeSpan timeout, ILogger logger)
+    {
+        try
+        {
+            await EndAsync(ending, timeout, logger);
+        }
+        catch (InvalidOperationException reason)
+        {
+            // Orleans refuses to stop a silo that has not finished starting.
+            LogNotStopped(logger, reason);
         }
     }
 
@@ -243,6 +257,9 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
 
     [LoggerMessage(21, LogLevel.Warning, "The silo left its cluster, but could not record that in the membership table")]
     private static partial void LogLeftUnclean(ILogger logger, Exception reason);
+
+    [LoggerMessage(22, LogLevel.Debug, "The silo failed to start and could not be stopped in order")]
+    private static partial void LogNotStopped(ILogger logger, Exception reason);
 
     private static ValueTask DisposeAsync(IHost host)
     {
