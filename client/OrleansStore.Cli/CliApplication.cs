@@ -67,7 +67,9 @@ internal static class CliApplication
             return (int)ExitCode.Usage;
         }
 
-        if (parsed.Action is ParseErrorAction || parsed is { CommandResult.Command: RootCommand, UnmatchedTokens.Count: > 0 })
+        // The completion directive takes the line to complete as an unmatched token.
+        var isCompletion = arguments is [var first, ..] && first.StartsWith("[suggest", StringComparison.Ordinal);
+        if (parsed.Action is ParseErrorAction || (!isCompletion && parsed is { CommandResult.Command: RootCommand, UnmatchedTokens.Count: > 0 }))
         {
             return await RefuseAsync(parsed, host);
         }

@@ -123,6 +123,9 @@ public sealed class UsageTests
         Assert.Contains("[suggest:", script);
     }
 
+    [Fact]
+    public async Task Completion_SuggestsACommand() => Assert.Contains("status", (await Nowhere.RunAsync("[suggest:4]", "stat")).Ends(ExitCode.Ok).Lines);
+
     [Theory]
     [InlineData("get k --outp", "--output")]
     [InlineData("bench ", "cas")]
