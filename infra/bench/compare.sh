@@ -161,7 +161,7 @@ load_store() { # and the first key of a preload
 load_etcd() {
   local method=Put count before streams=1
   [ "$1" = put ] || method=Range
-  # The callers share connections, as those of a gRPC client do. That is faster for etcd than a connection each.
+  # The callers share connections, as those of a gRPC client do.
   [ $(($2 % 16)) != 0 ] || streams=16
   before=$(succeeded $method)
   : >"$work/requests"
