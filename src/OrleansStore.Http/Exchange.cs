@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features.Authentication;
+using Microsoft.AspNetCore.Routing;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Targets;
 using OrleansStore.Service;
@@ -10,9 +11,9 @@ namespace OrleansStore.Http;
 /// <summary>The state of one request and its response in the facade.</summary>
 /// <param name="http">The server's view of the request. Valid until the answer is finished.</param>
 /// <param name="target">The request target as it was sent.</param>
-/// <param name="route">The requested resource.</param>
+/// <param name="endpoint">The endpoint, or null if the API has no such path.</param>
 /// <param name="facade">The facade that answers.</param>
-internal sealed class Exchange(HttpContext http, RequestTarget target, Route route, FacadeContext facade)
+internal sealed class Exchange(HttpContext http, RequestTarget target, Endpoint? endpoint, FacadeContext facade)
 {
     private readonly long _started = facade.Time.GetTimestamp();
     private string? _requestId;
@@ -23,7 +24,10 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Route rou
 
     public RequestTarget Target { get; } = target;
 
-    public Route Route { get; } = route;
+    public Route Route { get; } = endpoint?.Metadata.GetMetadata<Route>() ?? Route.Unknown;
+
+    /// <summary>The name of the operation in <see cref="StoreRoutes"/>, or null if the API does not have the path or the method.</summary>
+    public string? Operation => endpoint?.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName;
 
     public FacadeContext Facade { get; } = facade;
 

@@ -1,66 +1,90 @@
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.Logging;
 using OrleansStore.Http.Admission;
 using OrleansStore.Http.Bodies;
-using OrleansStore.Http.Deletions;
-using OrleansStore.Http.Keyspaces;
-using OrleansStore.Http.KeyValue;
 using OrleansStore.Http.Listening;
-using OrleansStore.Http.Leases;
-using OrleansStore.Http.Listings;
-using OrleansStore.Http.Locks;
 using OrleansStore.Http.Metrics;
-using OrleansStore.Http.Observation;
-using OrleansStore.Http.Outcomes;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
-using OrleansStore.Http.Scans;
+using OrleansStore.Http.Routing;
 using OrleansStore.Http.Targets;
-using OrleansStore.Http.Transactions;
 using OrleansStore.Http.Watches;
 
 namespace OrleansStore.Http;
 
 /// <summary>
-/// The REST facade of one datacenter. It routes requests by their raw target, applies admission control, and maps every failure to a response.
+/// The REST API of one datacenter, as middleware. It finds the endpoint of a request, applies admission control, and maps every failure to a response.
 /// </summary>
 internal sealed partial class StoreFacade : IDisposable
 {
     private readonly FacadeContext _context;
     private readonly RequestMetrics _metrics;
     private readonly MetricCollector _collector;
-    private readonly MetricsHandler _metricsHandler;
-    private readonly HealthHandler _health;
-    private readonly WatchHandler _watches;
+    private readonly EndpointRouter _router;
     private int _inFlight;
 
     /// <summary>Creates the facade.</summary>
-    /// <param name="context">The store and the bounds.</param>
+    /// <param name="context">The store and the limits.</param>
     /// <param name="stopping">Set when the process begins to stop.</param>
-    public StoreFacade(FacadeContext context, CancellationToken stopping)
+    /// <param name="host">The services of the application, for its authorization policies.</param>
+    /// <param name="conventions">Adds conventions, such as <c>RequireAuthorization</c>, to all endpoints.</param>
+    public StoreFacade(
+        FacadeContext context, IServiceProvider? host, Action<IEndpointConventionBuilder>? conventions, CancellationToken stopping)
     {
         _context = context;
-        _health = new HealthHandler(stopping);
-        _watches = new WatchHandler(stopping);
         _collector = new MetricCollector(context.Store.Datacenter, context.Options.MaxSeriesPerMetric);
-        _metricsHandler = new MetricsHandler(_collector);
         _metrics = new RequestMetrics(context, () => Volatile.Read(ref _inFlight));
+        _router = new EndpointRouter(Map, host);
+
+        void Map(IEndpointRouteBuilder endpoints)
+        {
+            var all = endpoints.MapGroup("");
+            conventions?.Invoke(all);
+            StoreRoutes.Map(new RouteGroup(all), _collector, stopping);
+        }
     }
 
-    /// <summary>Handles a request, or passes it on if another endpoint of the same server has its path.</summary>
+    /// <summary>Creates a facade without authorization middleware.</summary>
+    public StoreFacade(FacadeContext context, CancellationToken stopping)
+        : this(context, host: null, conventions: null, stopping)
+    {
+    }
+
+    /// <summary>All endpoints of the API.</summary>
+    public EndpointDataSource Endpoints => _router.Endpoints;
+
+    /// <summary>Handles a request, or passes it on if an endpoint of the application has its path.</summary>
     public Task HandleAsync(HttpContext http, RequestDelegate next)
     {
         var target = RequestTarget.Parse(http.Features.Get<IHttpRequestFeature>()!.RawTarget);
-        var route = Route.Of(target, http.Request.Method);
-        return route.Id is RouteId.Unknown or RouteId.Root && http.GetEndpoint() is not null
-            ? PassAsync(http, next)
-            : ServeAsync(new Exchange(http, target, route, _context));
+        var match = _router.MatchAsync(http, target);
+        return match.IsCompletedSuccessfully ? HandleAsync(http, next, target, match.Result) : HandleAsync(http, next, target, match);
     }
 
     public void Dispose()
     {
+        _router.Dispose();
         _metrics.Dispose();
         _collector.Dispose();
+    }
+
+    private async Task HandleAsync(HttpContext http, RequestDelegate next, RequestTarget target, ValueTask<Endpoint?> match) =>
+        await HandleAsync(http, next, target, await match);
+
+    private Task HandleAsync(HttpContext http, RequestDelegate next, RequestTarget target, Endpoint? endpoint)
+    {
+        if ((endpoint is null || target.Path is "/") && http.GetEndpoint() is not null)
+        {
+            return PassAsync(http, next);
+        }
+
+        var exchange = new Exchange(http, target, endpoint, _context);
+        http.SetEndpoint(endpoint);
+        http.Features.Set(exchange);
+        return ServeAsync(exchange);
     }
 
     private static async Task PassAsync(HttpContext http, RequestDelegate next)
@@ -124,7 +148,7 @@ internal sealed partial class StoreFacade : IDisposable
         Problem problem;
         try
         {
-            await RouteAsync(exchange);
+            await CheckAndHandleAsync(exchange);
             return;
         }
         catch (Exception e) when (!exchange.Response.HasStarted && !exchange.IsAbandoned)
@@ -137,10 +161,9 @@ internal sealed partial class StoreFacade : IDisposable
         await FailAsync(exchange, problem);
     }
 
-    private Task RouteAsync(Exchange exchange)
+    private Task CheckAndHandleAsync(Exchange exchange)
     {
-        var route = exchange.Route;
-        var problem = route.IsGuarded
+        var problem = exchange.Route.IsGuarded
             ? RequestHeaders.RefuseOtherSites(exchange) ?? RequestHeaders.ReadTimeout(exchange) ?? UnusedHeaders.Refuse(exchange)
             : null;
         if (problem is not null)
@@ -167,61 +190,9 @@ internal sealed partial class StoreFacade : IDisposable
         await HandleAsync(exchange);
     }
 
-    private Task HandleAsync(Exchange exchange) => exchange.Target.Keyspace is { } keyspace ? HandleInAsync(keyspace, exchange) : DispatchAsync(exchange);
-
-    private async Task HandleInAsync(string keyspace, Exchange exchange)
-    {
-        exchange.Store = await _context.Store.OpenKeyspaceAsync(keyspace, exchange.Http.RequestAborted);
-        await DispatchAsync(exchange);
-    }
-
-    private Task DispatchAsync(Exchange exchange)
-    {
-        var route = exchange.Route;
-        return (route.Id, exchange.Method) switch
-        {
-            (RouteId.Key, "GET" or "HEAD") => ReadHandler.HandleAsync(exchange),
-            (RouteId.Key, "PUT") => WriteHandler.PutAsync(exchange),
-            (RouteId.Key, "PATCH") => IncrementHandler.HandleAsync(exchange),
-            (RouteId.Key, "DELETE") => WriteHandler.DeleteAsync(exchange),
-            (RouteId.Scan, "GET" or "HEAD") => ScanHandler.HandleAsync(exchange),
-            (RouteId.Scan, "DELETE") => PrefixDeletionHandler.HandleAsync(exchange),
-            (RouteId.Transaction, "POST") => TransactionHandler.HandleAsync(exchange),
-            (RouteId.Outcomes, "POST") => OutcomeHandler.HandleAsync(exchange),
-            (RouteId.Locks, "GET" or "HEAD") => ListingHandler.ListLocksAsync(exchange),
-            (RouteId.Lock, "POST") => LockHandler.TakeAsync(exchange),
-            (RouteId.Lock, "GET" or "HEAD") => HeldLockHandler.ShowAsync(exchange),
-            (RouteId.Lock, "DELETE") => HeldLockHandler.ReleaseAsync(exchange),
-            (RouteId.LockKeepAlive, "POST") => HeldLockHandler.KeepAliveAsync(exchange),
-            (RouteId.Leases, "GET" or "HEAD") => ListingHandler.ListLeasesAsync(exchange),
-            (RouteId.Leases, "POST") => LeaseHandler.GrantAsync(exchange),
-            (RouteId.Lease, "GET" or "HEAD") => LeaseHandler.ShowAsync(exchange),
-            (RouteId.Lease, "DELETE") => LeaseHandler.RevokeAsync(exchange),
-            (RouteId.LeaseKeepAlive, "POST") => LeaseHandler.KeepAliveAsync(exchange),
-            (RouteId.LeasesKeepAlive, "POST") => LeasesHandler.KeepAliveAsync(exchange),
-            (RouteId.Watch, "GET") => _watches.HandleAsync(exchange),
-            (RouteId.Status, "GET" or "HEAD") => StatusHandler.HandleAsync(exchange),
-            (RouteId.Endpoints, "GET" or "HEAD") => EndpointsHandler.ReadAsync(exchange),
-            (RouteId.Version, "GET" or "HEAD") => VersionHandler.ReadAsync(exchange),
-            (RouteId.FinalizeVersion, "POST") => VersionHandler.FinalizeAsync(exchange),
-            (RouteId.Topology, "GET" or "HEAD") => TopologyHandler.ReadAsync(exchange),
-            (RouteId.DatacenterChange, "POST") => TopologyHandler.ChangeAsync(exchange),
-            (RouteId.Operation, "GET" or "HEAD") => TopologyHandler.ReadOperationAsync(exchange),
-            (RouteId.Keyspaces, "GET" or "HEAD") => KeyspaceHandler.ListAsync(exchange),
-            (RouteId.Keyspace, "GET" or "HEAD") => KeyspaceHandler.ReadAsync(exchange),
-            (RouteId.Keyspace, "PUT") => KeyspaceHandler.PutAsync(exchange),
-            (RouteId.Keyspace, "DELETE") => KeyspaceHandler.DeleteAsync(exchange),
-            (RouteId.AdvanceRevisions, "POST") => RevisionsHandler.AdvanceAsync(exchange),
-            (RouteId.Live, "GET" or "HEAD") => HealthHandler.LiveAsync(exchange),
-            (RouteId.Ready, "GET" or "HEAD") => _health.ReadyAsync(exchange),
-            (RouteId.OkToStop, "GET" or "HEAD") => StopHandler.HandleAsync(exchange),
-            (RouteId.Metrics, "GET" or "HEAD") => _metricsHandler.HandleAsync(exchange),
-            (RouteId.OpenApi, "GET" or "HEAD") => OpenApiHandler.HandleAsync(exchange),
-            (RouteId.Root, "GET" or "HEAD") => RootHandler.HandleAsync(exchange),
-            (RouteId.Unknown, _) => Reply.ProblemAsync(exchange, new Problem(ProblemTypes.NotFound, "There is no such path in this interface.")),
-            _ => Reply.ProblemAsync(exchange, new Problem(ProblemTypes.MethodNotAllowed, $"This path has {route.Methods}.") { Allow = route.Methods }),
-        };
-    }
+    private Task HandleAsync(Exchange exchange) => exchange.Route == Route.Unknown
+        ? Reply.ProblemAsync(exchange, new Problem(ProblemTypes.NotFound, "The API has no such path. /openapi/v1.json lists all paths."))
+        : _router.Execute(exchange.Http);
 
     private Problem ProblemOf(Exchange exchange, Exception exception)
     {
@@ -239,4 +210,7 @@ internal sealed partial class StoreFacade : IDisposable
                 return exchange.IsProposed ? ProblemDetails.FateUnknown() : new Problem(ProblemTypes.Internal, "The fault was logged under this requestId.");
         }
     }
+
+    [LoggerMessage(EventId = 5001, Level = LogLevel.Error, Message = "A request to {Route} failed because of an internal error. Trace {TraceId}.")]
+    private static partial void LogFault(ILogger logger, Exception exception, string route, string traceId);
 }

@@ -63,7 +63,7 @@ public static class StoreFacadeExtensions
         ArgumentNullException.ThrowIfNull(timeProvider);
         options.Validate();
         var log = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger("OrleansStore.Http");
-        var facade = new StoreFacade(new FacadeContext(store, options, timeProvider, log), app.Lifetime.ApplicationStopping);
+        var facade = new StoreFacade(new FacadeContext(store, options, timeProvider, log), app.Services, conventions: null, app.Lifetime.ApplicationStopping);
         app.Lifetime.ApplicationStopped.Register(facade.Dispose);
         app.Use(facade.HandleAsync);
         return app;

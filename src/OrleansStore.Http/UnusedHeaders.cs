@@ -10,7 +10,7 @@ internal static class UnusedHeaders
     /// <summary>Returns the problem with the request, or null if there is none.</summary>
     public static Problem? Refuse(Exchange exchange) =>
         HttpMethods.IsGet(exchange.Method) || exchange.IsHead ? RefuseInRead(exchange)
-        : exchange.Route.Methods.Contains(exchange.Method, StringComparison.Ordinal) ? RefuseConditions(exchange) ?? RefuseRecordHeaders(exchange)
+        : exchange.Operation is { } operation ? RefuseConditions(exchange, operation) ?? RefuseRecordHeaders(exchange, operation)
         : null;
 
     // A linearizable read is at least as new as any position, so the header is harmless there.
@@ -25,7 +25,7 @@ internal static class UnusedHeaders
         return isIgnored ? ResponseOnly(HeaderNames.Position, ReadLevel.SeenParameter) : null;
     }
 
-    private static Problem? RefuseConditions(Exchange exchange)
+    private static Problem? RefuseConditions(Exchange exchange, string operation)
     {
         var headers = exchange.Headers;
 
@@ -35,12 +35,12 @@ internal static class UnusedHeaders
             return Problem.BadRequest("If-Unmodified-Since is not supported, because the store keeps no modification times. Use If-Match with the ETag.");
         }
 
-        var isHandled = (exchange.Route.Id, exchange.Method) switch
+        var isHandled = operation switch
         {
-            (RouteId.Key or RouteId.Scan, _) or (RouteId.Keyspace, "PUT") => true,
+            "putKey" or "incrementKey" or "deleteKey" or "deleteKeys" or "putKeyspace" => true,
 
             // Deleting a keyspace that does not exist fails anyway.
-            (RouteId.Keyspace, "DELETE") => headers.IfMatch == "*" && headers.IfNoneMatch.Count == 0,
+            "deleteKeyspace" => headers.IfMatch == "*" && headers.IfNoneMatch.Count == 0,
             _ => false,
         };
         if (isHandled || (headers.IfMatch.Count == 0 && headers.IfNoneMatch.Count == 0))
@@ -48,14 +48,14 @@ internal static class UnusedHeaders
             return null;
         }
 
-        var advice = exchange.Route.Id == RouteId.Transaction ? " Put the condition into the transaction." : "";
+        var advice = operation == "transact" ? " Put the condition into the transaction." : "";
         return Problem.BadRequest($"{exchange.Method} {exchange.Route.Template} does not support If-Match or If-None-Match. Nothing was changed.{advice}");
     }
 
     // A caller that copies a record with its response headers would otherwise get a permanent record.
-    private static Problem? RefuseRecordHeaders(Exchange exchange)
+    private static Problem? RefuseRecordHeaders(Exchange exchange, string operation)
     {
-        if (exchange.Route.Id != RouteId.Key || !HttpMethods.IsPut(exchange.Method))
+        if (operation != "putKey")
         {
             return null;
         }

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.OpenApi;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Tests.Support;
@@ -26,12 +27,14 @@ public sealed class OpenApiTests : IAsyncLifetime
     [Fact]
     public void Document_HasEveryRouteWithItsMethods()
     {
-        Assert.Equal(Route.All.Select(r => r.Template).Order(), _document.Paths.Keys.Order());
-        foreach (var route in Route.All)
+        using var facade = new StoreFacade(new FacadeContext(new MemoryStore(), new(), TimeProvider.System, NullLogger.Instance), CancellationToken.None);
+        var routes = facade.Endpoints.Endpoints.Select(e => e.Metadata.GetRequiredMetadata<Route>()).Distinct().ToList();
+        Assert.Equal(routes.Select(r => r.Template).Order(), _document.Paths.Keys.Order());
+        foreach (var route in routes)
         {
             // The collection's path stands for one key where key64 is given.
-            var methods = route.Id == RouteId.Scan ? "GET, HEAD, PUT, PATCH, DELETE" : route.Methods;
-            Assert.Equal(methods.Split(", ").Order(), _document.Paths[route.Template].Operations!.Keys.Select(m => m.Method).Order());
+            var methods = route.Template == "/v1/kv" ? ["GET", "HEAD", "PUT", "PATCH", "DELETE"] : route.Methods;
+            Assert.Equal(methods.Order(), _document.Paths[route.Template].Operations!.Keys.Select(m => m.Method).Order());
         }
     }
 

@@ -30,6 +30,15 @@ internal readonly record struct KeyRequest(StoreKey Key, ReadConsistency Consist
     private static readonly string[] PutNames = [Base64Parameter, LockTarget.TokenParameter, TimeToLiveParameter, LeaseTarget.Parameter];
     private static readonly string[] DeleteNames = [Base64Parameter, LockTarget.TokenParameter];
 
+    /// <summary>Whether a request is for one key rather than for a range.</summary>
+    /// <remarks>Without <c>key64</c>, <c>/v1/kv</c> scans or deletes by prefix. Other writes to it count as requests for a key that is missing.</remarks>
+    public static bool NamesOneKey(RequestTarget target, string method) =>
+        target.Path.StartsWith(Route.KeyPrefix, StringComparison.Ordinal)
+        || (target.Path is "/v1/kv"
+            && (QueryParameters.Has(target.Query, Base64Parameter)
+                || method is "PUT" or "PATCH"
+                || (method == "DELETE" && !QueryParameters.Has(target.Query, Route.PrefixParameter))));
+
     /// <summary>Reads the target of a request.</summary>
     /// <param name="target">The target.</param>
     /// <param name="kind">The operation on the key, or null for a read.</param>

@@ -4,9 +4,6 @@ namespace OrleansStore.Http.Targets;
 /// <remarks>The server's <c>Path</c> has escapes decoded and dot segments removed, which would map different keys to the same path.</remarks>
 internal readonly struct RequestTarget
 {
-    // The resources that exist per keyspace. All others belong to the whole store.
-    private static readonly string[] InKeyspace = ["kv", "txn", "watch", "locks", "leases", "outcomes", "status", "revisions"];
-
     private readonly string _raw;
     private readonly int _pathStart;
     private readonly int _pathEnd;
@@ -47,18 +44,8 @@ internal readonly struct RequestTarget
             return this;
         }
 
-        var rest = inside[(slash + 1)..];
-        var first = rest.IndexOf('/') is var end and >= 0 ? rest[..end] : rest;
-        foreach (var known in InKeyspace)
-        {
-            if (first.SequenceEqual(known))
-            {
-                var path = string.Concat("/v1/", rest);
-                return new RequestTarget(string.Concat(path, _raw.AsSpan(_pathEnd)), 0, path.Length) { Keyspace = inside[..slash].ToString() };
-            }
-        }
-
-        return this;
+        var raw = string.Concat("/v1", inside[slash..], _raw.AsSpan(_pathEnd));
+        return new RequestTarget(raw, 0, raw.Length - (_raw.Length - _pathEnd)) { Keyspace = inside[..slash].ToString() };
     }
 
     private static int EndOfAuthority(string raw)

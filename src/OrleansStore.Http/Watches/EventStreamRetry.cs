@@ -14,7 +14,7 @@ internal static class EventStreamRetry
 {
     /// <summary>Whether a problem is answered in this way.</summary>
     public static bool Applies(Exchange exchange, Problem problem) =>
-        exchange.Route.Id == RouteId.Watch
+        exchange.Operation == "watch"
         && problem.Type.Status >= StatusCodes.Status500InternalServerError
         && WatchFormat.Accepts(exchange.Headers, WatchFormat.Events)
         && !WatchFormat.Accepts(exchange.Headers, WatchFormat.Lines)
