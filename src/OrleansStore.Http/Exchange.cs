@@ -2,7 +2,7 @@ using System.Security.Claims;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features.Authentication;
 using Microsoft.AspNetCore.Routing;
-using OrleansStore.Http.Bodies;
+using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Targets;
 using OrleansStore.Service;
 

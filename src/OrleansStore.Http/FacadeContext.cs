@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using Microsoft.Extensions.Logging;
-using OrleansStore.Http.Admission;
-using OrleansStore.Http.Bodies;
+using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Replies;
 using OrleansStore.Service;
 
@@ -18,7 +17,7 @@ internal sealed record FacadeContext(IStoreService Store, HttpFacadeOptions Opti
     public BodyBudget Bodies { get; } = new(Options.MaxBufferedBodyBytes, Time);
 
     /// <summary>The memory for responses that clients have not read yet.</summary>
-    public AnswerBudget Answers { get; } = new(Options.MaxBufferedAnswerBytes, Time);
+    public AnswerBudget Answers { get; } = new(Options.MaxBufferedAnswerBytes, Time) { StallTimeout = Options.StalledAnswerTimeout };
 
     /// <summary>Which pages of other origins may call the store; null if none may.</summary>
     public CrossOriginPolicy? Cors { get; } = Options.CorsOrigins.Count > 0 ? new(Options.CorsOrigins) : null;

@@ -1,5 +1,5 @@
 using System.IO.Pipelines;
-using OrleansStore.Http.Bodies;
+using OrleansStore.Http.Budgets;
 
 namespace OrleansStore.Http.Tests;
 
@@ -18,11 +18,11 @@ public sealed class BodyBudgetTests
         _time.Advance(2 * BodyBudget.Grace);
 
         Assert.False(new BodyLease(budget).TryTake(31));
-        Assert.Equal((false, false, 0L), (slow.IsGivenUp, slower.IsGivenUp, budget.GivenUp));
+        Assert.Equal((false, false, 0L), (slow.IsEvicted, slower.IsEvicted, budget.Evicted));
 
         // Only as many go as are needed, the slowest first.
         Assert.True(new BodyLease(budget).TryTake(10));
-        Assert.Equal((false, true, 1L), (slow.IsGivenUp, slower.IsGivenUp, budget.GivenUp));
+        Assert.Equal((false, true, 1L), (slow.IsEvicted, slower.IsEvicted, budget.Evicted));
         Assert.Equal(95, budget.Used);
     }
 
@@ -36,7 +36,7 @@ public sealed class BodyBudgetTests
             var gone = Arriving(budget, 100, read: 10, new EndedReader(end));
             _time.Advance(2 * BodyBudget.Grace);
             Assert.True(new BodyLease(budget).TryTake(100));
-            Assert.True(gone.IsGivenUp);
+            Assert.True(gone.IsEvicted);
         }
     }
 

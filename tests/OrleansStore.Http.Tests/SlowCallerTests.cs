@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using OrleansStore.Http.Bodies;
-using OrleansStore.Http.Replies;
+using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Tests.Support;
 
 namespace OrleansStore.Http.Tests;

@@ -1,3 +1,4 @@
+using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Problems;
 
 namespace OrleansStore.Http.Bodies;
@@ -5,6 +6,13 @@ namespace OrleansStore.Http.Bodies;
 /// <summary>Reads a request body into an array of its own, within the bounds of length, memory and time.</summary>
 internal static class BodyReader
 {
+    /// <summary>The response to a body that missed its deadline.</summary>
+    public static readonly Problem TooSlow = new(
+        ProblemTypes.Unavailable, $"The body did not arrive before the deadline. Nothing was changed. Retry with a longer {HeaderNames.Timeout}.");
+
+    private static readonly Problem Evicted =
+        Problem.Throttled("The server is out of memory for request bodies, and this body arrived too slowly. Nothing was changed. Retry later.");
+
     /// <summary>Reads the whole body.</summary>
     /// <param name="exchange">The request.</param>
     /// <param name="maxBytes">The longest body allowed.</param>
@@ -27,17 +35,18 @@ internal static class BodyReader
     private static async ValueTask<BodyResult> ReadAsync(Exchange exchange, int? declared, int maxBytes)
     {
         using var buffer = new BodyBuffer(exchange.Body, declared ?? maxBytes);
-        using var reader = new TimedReader(exchange);
+        using var reader = new TimedReader(exchange.Http.Request.BodyReader, exchange.Body, exchange.Remaining, exchange.Facade.Time);
         while (true)
         {
             if (await reader.ReadAsync() is not { } result)
             {
-                return Refused(exchange, reader.Failure);
+                // The connection closes, because the rest of the body may still arrive.
+                return Refused(exchange, (exchange.Body.IsEvicted ? Evicted : TooSlow) with { ClosesConnection = true });
             }
 
             var problem = buffer.Length + result.Buffer.Length > maxBytes ? Problem.ValueTooLarge(maxBytes)
                 : buffer.TryAppend(result.Buffer) ? null
-                : Problem.Throttled("Too many bytes of request bodies are under way.");
+                : Problem.Throttled("The server is out of memory for request bodies. Nothing was changed. Retry later.");
             reader.AdvanceTo(result.Buffer);
             exchange.Body.IsCompleted = buffer.Length == declared || result.IsCompleted;
             if (problem is not null)

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Listening;
 
 namespace OrleansStore.Http.Bodies;
@@ -82,13 +83,11 @@ internal static class UnreadBody
 
     private static async ValueTask<bool> ReadAwayAsync(Exchange exchange, long maxBytes)
     {
-        var limit = exchange.Facade.Options.DrainTimeout;
-        var started = exchange.Facade.Time.GetTimestamp();
-        var first = exchange.Body.BytesRead;
-        using var reader = new TimedReader(exchange, limit);
+        var (first, facade) = (exchange.Body.BytesRead, exchange.Facade);
+        using var reader = new TimedReader(exchange.Http.Request.BodyReader, exchange.Body, facade.Options.DrainTimeout, facade.Time) { IsDraining = true };
         try
         {
-            while (exchange.Body.BytesRead - first <= maxBytes && exchange.Facade.Time.GetElapsedTime(started) < limit)
+            while (exchange.Body.BytesRead - first <= maxBytes && reader.Remaining > TimeSpan.Zero)
             {
                 if (await reader.ReadAsync() is not { } result)
                 {

@@ -31,7 +31,7 @@ internal static class WriteHandler
         }
 
         var body = await BodyReader.ReadAsync(exchange, exchange.Facade.Options.MaxValueBytes);
-        problem = body.Problem ?? (exchange.Remaining <= TimeSpan.Zero ? TimedReader.TooSlow() : null);
+        problem = body.Problem ?? (exchange.Remaining <= TimeSpan.Zero ? BodyReader.TooSlow : null);
         if (problem is not null)
         {
             await Reply.ProblemAsync(exchange, problem);

@@ -34,7 +34,7 @@ internal sealed class RequestMetrics : IDisposable
             "orleansstore.http.throttled", () => requests.Refused, "{request}", "Requests refused because the store worked on too many.");
         _ = _meter.CreateObservableUpDownCounter("orleansstore.http.body", () => bodies.Used, "By", "Bytes of request bodies held.");
         _ = _meter.CreateObservableCounter(
-            "orleansstore.http.body.given_up", () => bodies.GivenUp, "{request}", "Bodies refused while they arrived, to make room for faster ones.");
+            "orleansstore.http.body.given_up", () => bodies.Evicted, "{request}", "Bodies refused while they arrived, to make room for faster ones.");
         _ = _meter.CreateObservableUpDownCounter(
             "orleansstore.http.answer", () => answers.Used, "By", "Bytes of values and pages held that callers have not taken yet.");
         _ = _meter.CreateObservableCounter(

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using OrleansStore.Http.Budgets;
 
 namespace OrleansStore.Http.Replies;
 
@@ -10,7 +11,7 @@ internal sealed class JsonStream(Exchange exchange)
     // A multiple of three bytes encodes to base64 without padding. This many bytes encode to exactly one piece.
     private const int SegmentBytes = PacedOutput.PieceBytes / 4 * 3;
 
-    private readonly PacedOutput _output = new(exchange);
+    private readonly PacedOutput _output = new(exchange.Http, exchange.Facade.Answers);
     private long _sent;
 
     public Utf8JsonWriter Writer { get; } = new(exchange.Response.BodyWriter, JsonReply.WriterOptions);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Bodies;
+using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Observation;
 using OrleansStore.Http.Problems;
 
@@ -56,7 +57,7 @@ internal static class Reply
         if (answers.Take(bytes, bytes) == 0)
         {
             exchange.Response.Clear();
-            await ProblemAsync(exchange, Problem.Throttled("Too many bytes of answers are under way."));
+            await ProblemAsync(exchange, Problem.Throttled(AnswerBudget.Refusal));
             return;
         }
 
@@ -65,7 +66,7 @@ internal static class Reply
             var response = Start(exchange, status);
             response.ContentType = contentType;
             response.ContentLength = value.Length;
-            await new PacedOutput(exchange).WriteAsync(value);
+            await new PacedOutput(exchange.Http, answers).WriteAsync(value);
         }
         finally
         {

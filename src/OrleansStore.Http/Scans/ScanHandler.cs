@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
 
@@ -30,7 +31,7 @@ internal static class ScanHandler
         var room = answers.Take(GatheringFactor * Math.Min(LeastPageBytes, mostBytes), GatheringFactor * Math.Min(ScanRequest.MaxPageBytes, mostBytes));
         if (room == 0)
         {
-            await Reply.ProblemAsync(exchange, Problem.Throttled("Too many bytes of answers are under way."));
+            await Reply.ProblemAsync(exchange, Problem.Throttled(AnswerBudget.Refusal));
             return;
         }
 

@@ -41,7 +41,7 @@ internal static class TransactionHandler
     {
         if (exchange.Remaining <= TimeSpan.Zero)
         {
-            await Reply.ProblemAsync(exchange, TimedReader.TooSlow());
+            await Reply.ProblemAsync(exchange, BodyReader.TooSlow);
             return;
         }
 

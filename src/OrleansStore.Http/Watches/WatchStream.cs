@@ -2,8 +2,8 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using System.Text.Json;
+using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Problems;
-using OrleansStore.Http.Replies;
 
 namespace OrleansStore.Http.Watches;
 
@@ -17,7 +17,7 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
 
     private static readonly TimeSpan RoomRetryDelay = TimeSpan.FromMilliseconds(50);
 
-    private readonly PacedOutput _output = new(exchange);
+    private readonly PacedOutput _output = new(exchange.Http, exchange.Facade.Answers);
     private string? _token;
     private bool _isQuiet;
 

@@ -1,14 +1,14 @@
 using System.IO.Pipelines;
 
-namespace OrleansStore.Http.Bodies;
+namespace OrleansStore.Http.Budgets;
 
-/// <summary>One request's share of the body budget, and how far its body was read. One request uses it, but others may call <see cref="GiveUp"/>.</summary>
+/// <summary>One request's share of the body budget, and how far its body was read. One request uses it, but others may call <see cref="Evict"/>.</summary>
 /// <param name="budget">The budget.</param>
 internal sealed class BodyLease(BodyBudget budget)
 {
     private long _taken;
     private PipeReader? _reader;
-    private volatile bool _isGivenUp;
+    private volatile bool _isEvicted;
 
     /// <summary>The bytes of the body that were read.</summary>
     public long BytesRead { get; set; }
@@ -29,7 +29,7 @@ internal sealed class BodyLease(BodyBudget budget)
     public long AwaitedSince { get; private set; }
 
     /// <summary>Whether the body was evicted in favor of a faster one. The rest of it is not needed.</summary>
-    public bool IsGivenUp => _isGivenUp;
+    public bool IsEvicted => _isEvicted;
 
     /// <summary>The part of the budget that it holds, in bytes.</summary>
     public long Taken => Volatile.Read(ref _taken);
@@ -37,7 +37,7 @@ internal sealed class BodyLease(BodyBudget budget)
     /// <summary>Reserves more bytes from the budget.</summary>
     public bool TryTake(long bytes)
     {
-        if (_isGivenUp || !budget.TryTake(this, bytes))
+        if (_isEvicted || !budget.TryTake(this, bytes))
         {
             return false;
         }
@@ -70,10 +70,10 @@ internal sealed class BodyLease(BodyBudget budget)
     }
 
     /// <summary>Releases all reserved bytes immediately and cancels the wait. The reader drops the buffered bytes shortly afterwards.</summary>
-    public void GiveUp()
+    public void Evict()
     {
         var reader = _reader;
-        _isGivenUp = true;
+        _isEvicted = true;
         Release();
         if (reader is not null)
         {

@@ -1,4 +1,4 @@
-namespace OrleansStore.Http.Admission;
+namespace OrleansStore.Http.Budgets;
 
 /// <summary>Limits the number of requests that the store works on concurrently. Safe for concurrent use.</summary>
 /// <remarks>A request holds no slot while it waits for its body or for the client to read the response, so slow clients cannot block others.</remarks>
@@ -6,7 +6,7 @@ namespace OrleansStore.Http.Admission;
 internal sealed class RequestGate(int capacity)
 {
     /// <summary>The message for a refused request.</summary>
-    public const string Refusal = "Too many requests are under way.";
+    public const string Refusal = "The server is handling too many requests. Nothing was changed. Retry later.";
 
     private int _count;
     private long _refused;

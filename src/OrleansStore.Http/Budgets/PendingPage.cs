@@ -1,6 +1,6 @@
 using OrleansStore.Service;
 
-namespace OrleansStore.Http.Replies;
+namespace OrleansStore.Http.Budgets;
 
 /// <summary>
 /// A page that is being sent. It releases each record when the next one is taken, and may be ended early. One request uses it, but other requests call

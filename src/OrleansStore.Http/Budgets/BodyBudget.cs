@@ -1,4 +1,4 @@
-namespace OrleansStore.Http.Bodies;
+namespace OrleansStore.Http.Budgets;
 
 /// <summary>The memory for request bodies, in bytes. Safe for concurrent use.</summary>
 /// <remarks>
@@ -16,13 +16,13 @@ internal sealed class BodyBudget(long capacity, TimeProvider time)
     private readonly Lock _lock = new();
     private readonly HashSet<BodyLease> _arriving = [];
     private long _used;
-    private long _givenUp;
+    private long _evicted;
 
     /// <summary>The bytes held now.</summary>
     public long Used => Volatile.Read(ref _used);
 
     /// <summary>The number of bodies that were evicted in favor of faster ones.</summary>
-    public long GivenUp => Volatile.Read(ref _givenUp);
+    public long Evicted => Volatile.Read(ref _evicted);
 
     /// <summary>Reserves bytes from the budget.</summary>
     /// <param name="taker">The body that needs them.</param>
@@ -39,7 +39,7 @@ internal sealed class BodyBudget(long capacity, TimeProvider time)
                 return false;
             }
 
-            slower.ForEach(static body => body.GiveUp());
+            slower.ForEach(static body => body.Evict());
         }
 
         return true;
@@ -96,7 +96,7 @@ internal sealed class BodyBudget(long capacity, TimeProvider time)
 
             // Remove them here, so that each body is evicted only once.
             _arriving.ExceptWith(found);
-            _givenUp += found.Count;
+            _evicted += found.Count;
         }
 
         return found;

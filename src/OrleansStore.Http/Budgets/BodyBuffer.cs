@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace OrleansStore.Http.Bodies;
+namespace OrleansStore.Http.Budgets;
 
 /// <summary>Collects a body in a buffer that grows to at most four times the bytes received. A body that is announced but never sent uses no memory.</summary>
 /// <param name="lease">The lease that reserves the memory.</param>

@@ -1,19 +1,21 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Microsoft.AspNetCore.Http;
 
-namespace OrleansStore.Http.Replies;
+namespace OrleansStore.Http.Budgets;
 
 /// <summary>
 /// Sends a response at the speed of the client. It writes at most one piece beyond the server's output buffer before it waits for the client to read.
 /// </summary>
-/// <remarks>A client that does not read a piece within <see cref="HttpFacadeOptions.StalledAnswerTimeout"/> is disconnected.</remarks>
-/// <param name="exchange">The request; the headers of its answer are set.</param>
-internal sealed class PacedOutput(Exchange exchange)
+/// <remarks>A client that does not read a piece within <see cref="AnswerBudget.StallTimeout"/> is disconnected.</remarks>
+/// <param name="http">The request; the headers of its response are set.</param>
+/// <param name="budget">Supplies the timeout, and counts disconnected clients.</param>
+internal sealed class PacedOutput(HttpContext http, AnswerBudget budget)
 {
     /// <summary>How much is written at a time.</summary>
     public const int PieceBytes = 32 * 1024;
 
-    public PipeWriter Writer { get; } = exchange.Response.BodyWriter;
+    public PipeWriter Writer { get; } = http.Response.BodyWriter;
 
     /// <summary>Sends bytes of any length.</summary>
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes)
@@ -29,7 +31,7 @@ internal sealed class PacedOutput(Exchange exchange)
     /// <exception cref="OperationCanceledException">The caller went away, or was cut off.</exception>
     public ValueTask FlushAsync()
     {
-        var flush = Writer.FlushAsync(exchange.Http.RequestAborted);
+        var flush = Writer.FlushAsync(http.RequestAborted);
         if (!flush.IsCompletedSuccessfully)
         {
             return AwaitAsync(flush);
@@ -42,18 +44,17 @@ internal sealed class PacedOutput(Exchange exchange)
     // Await the disposal of the timer. If it fired late, it would abort the next request on the connection.
     private async ValueTask AwaitAsync(ValueTask<FlushResult> flush)
     {
-        var facade = exchange.Facade;
-        await using (facade.Time.CreateTimer(_ => Cut(), null, facade.Options.StalledAnswerTimeout, Timeout.InfiniteTimeSpan))
+        await using (budget.Time.CreateTimer(_ => Disconnect(), null, budget.StallTimeout, Timeout.InfiniteTimeSpan))
         {
             await flush;
         }
 
-        exchange.Http.RequestAborted.ThrowIfCancellationRequested();
+        http.RequestAborted.ThrowIfCancellationRequested();
     }
 
-    private void Cut()
+    private void Disconnect()
     {
-        exchange.Facade.Answers.CountStalled();
-        exchange.Http.Abort();
+        budget.CountStalled();
+        http.Abort();
     }
 }

@@ -1,4 +1,4 @@
-namespace OrleansStore.Http.Replies;
+namespace OrleansStore.Http.Budgets;
 
 /// <summary>The memory budget, in bytes, for values and pages that clients have not read yet. Safe for concurrent use.</summary>
 /// <remarks>
@@ -13,6 +13,9 @@ internal sealed class AnswerBudget(long capacity, TimeProvider time)
     /// <summary>A page is given this time before it may have to end early.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
+    /// <summary>The message for a refused request.</summary>
+    public const string Refusal = "The server is out of memory for responses that clients have not read yet. Retry later.";
+
     private readonly Lock _lock = new();
 
     // The oldest first.
@@ -21,6 +24,11 @@ internal sealed class AnswerBudget(long capacity, TimeProvider time)
     private long _shortened;
     private long _refused;
     private long _stalled;
+
+    public TimeProvider Time => time;
+
+    /// <summary>How long a client may stop reading a response before it is disconnected.</summary>
+    public TimeSpan StallTimeout { get; init; } = Timeout.InfiniteTimeSpan;
 
     /// <summary>The bytes held now.</summary>
     public long Used => Volatile.Read(ref _used);

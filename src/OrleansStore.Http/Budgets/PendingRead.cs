@@ -1,6 +1,6 @@
 using System.IO.Pipelines;
 
-namespace OrleansStore.Http.Bodies;
+namespace OrleansStore.Http.Budgets;
 
 /// <summary>Cancels a pending read of a body from outside the request.</summary>
 internal static class PendingRead
