@@ -14,16 +14,17 @@ internal static class DependencyRule
         ["Abstractions"] = [],
         ["Consensus"] = ["Abstractions"],
         ["Placement"] = ["Abstractions"],
+        ["Contract"] = ["Abstractions"],
         ["Storage"] = Cores,
         ["Buckets"] = Cores,
         ["Service"] = [.. Cores, "Storage", "Buckets"],
         ["Datacenters"] = UpToService,
         ["Embedded"] = [.. UpToService, "Datacenters"],
         ["Grains"] = [.. UpToService, "Datacenters", "Grains.Abstractions"],
-        ["Http"] = UpToService,
+        ["Http"] = [.. UpToService, "Contract"],
         ["Grains.Abstractions"] = ["Abstractions"],
         ["Silo"] = [.. UpToService, "Datacenters", "Embedded", "Grains", "Grains.Abstractions", "Http", "Verification"],
-        ["Client"] = ["Abstractions", "Client.Analyzers", "Grains.Abstractions"],
+        ["Client"] = ["Abstractions", "Client.Analyzers", "Contract", "Grains.Abstractions"],
         ["Client.Analyzers"] = [],
         ["Client.Orleans"] = ["Abstractions", "Client", "Grains.Abstractions"],
 
@@ -36,7 +37,7 @@ internal static class DependencyRule
         ["Samples.Outbox"] = ["Abstractions", "Client"],
         ["Samples.Scan"] = ["Abstractions", "Client"],
         ["Verification"] = ["Abstractions", "Client"],
-        ["Cli"] = ["Abstractions", "Client", "Verification", "Storage"],
+        ["Cli"] = ["Abstractions", "Client", "Contract", "Verification", "Storage"],
     };
 
     /// <summary>Checks project files: what a project references itself must be in its row, and what MSBuild passes on to it in its row or in that of a project

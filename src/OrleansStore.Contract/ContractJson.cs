@@ -1,0 +1,65 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace OrleansStore.Contract;
+
+/// <summary>Reads and writes the bodies of the HTTP API with generated metadata. Safe for concurrent use.</summary>
+/// <remarks>A constructor parameter with a default value is omitted when it has that value. Every other parameter is always written, and is required.</remarks>
+internal static class ContractJson
+{
+    /// <summary>The serializer options of all bodies.</summary>
+    public static readonly JsonSerializerOptions Options = new(ContractContext.Default.Options)
+    {
+        TypeInfoResolver = ContractContext.Default.WithAddedModifier(OmitDefaults),
+    };
+
+    public static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
+
+    /// <summary>Returns the JSON names of the members of a body.</summary>
+    public static string[] NamesOf<T>() => [.. TypeOf<T>().Properties.Select(static member => member.Name)];
+
+    /// <summary>Reads an answer. Unknown members are ignored, because a later release may add some.</summary>
+    /// <exception cref="JsonException">The text is not JSON, a required member is missing, or a member has the wrong type.</exception>
+    public static T Read<T>(ReadOnlySpan<byte> json) =>
+        JsonSerializer.Deserialize(json, TypeOf<T>()) ?? throw new JsonException("The body is null, but an object is expected.");
+
+    public static void Write<T>(Utf8JsonWriter writer, T body) => JsonSerializer.Serialize(writer, body, TypeOf<T>());
+
+    /// <summary>Returns a body as UTF-8.</summary>
+    public static byte[] Write<T>(T body) => JsonSerializer.SerializeToUtf8Bytes(body, TypeOf<T>());
+
+    private static void OmitDefaults(JsonTypeInfo type)
+    {
+        foreach (var member in type.Properties)
+        {
+            if (member.AssociatedParameter is { HasDefaultValue: true, DefaultValue: var omitted })
+            {
+                member.ShouldSerialize = (_, value) => !Equals(value, omitted);
+            }
+        }
+    }
+}
+
+/// <summary>The generated metadata. Use it through <see cref="ContractJson"/>.</summary>
+[JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    Converters =
+    [
+        typeof(DurationConverter), typeof(KeyConverter), typeof(LeaseIdConverter), typeof(LockTokenConverter), typeof(OperationOutcomeConverter),
+        typeof(RevisionConverter), typeof(WallTimeConverter),
+    ])]
+[JsonSerializable(typeof(ProblemAnswer)), JsonSerializable(typeof(ProblemSummary))]
+[JsonSerializable(typeof(RootAnswer)), JsonSerializable(typeof(LiveAnswer)), JsonSerializable(typeof(ReadyAnswer)), JsonSerializable(typeof(StatusAnswer))]
+[JsonSerializable(typeof(StopReport)), JsonSerializable(typeof(OkToStopAnswer))]
+[JsonSerializable(typeof(EndpointsAnswer)), JsonSerializable(typeof(TopologyAnswer)), JsonSerializable(typeof(VersionAnswer))]
+[JsonSerializable(typeof(KeyspaceBody)), JsonSerializable(typeof(KeyspacesAnswer)), JsonSerializable(typeof(RevisionsAnswer))]
+[JsonSerializable(typeof(AcquireLockBody)), JsonSerializable(typeof(HeldLockAnswer)), JsonSerializable(typeof(PageAnswer<LockStateAnswer>))]
+[JsonSerializable(typeof(GrantLeaseBody)), JsonSerializable(typeof(LeaseStateAnswer)), JsonSerializable(typeof(PageAnswer<LeaseAnswer>))]
+[JsonSerializable(typeof(KeepAlivesBody)), JsonSerializable(typeof(KeptLeasesAnswer))]
+[JsonSerializable(typeof(TransactionBody)), JsonSerializable(typeof(TransactionAnswer)), JsonSerializable(typeof(PrefixDeletionAnswer))]
+[JsonSerializable(typeof(OutcomeQueryBody)), JsonSerializable(typeof(OutcomeAnswer))]
+internal sealed partial class ContractContext : JsonSerializerContext;

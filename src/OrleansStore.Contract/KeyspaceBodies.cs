@@ -1,0 +1,108 @@
+namespace OrleansStore.Contract;
+
+/// <summary>The settings of a keyspace. A missing member keeps its value. Null resets a member, except <c>buckets</c> and <c>primary</c>.</summary>
+/// <param name="Buckets">How many buckets a new keyspace gets.</param>
+/// <param name="Primary">The datacenter that should lead the buckets, or <c>ring</c>, <c>here</c> or <c>follow-callers</c>.</param>
+internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
+{
+    private const int MaxNames = 64;
+
+    // The serializer calls a setter only for a member that is present. The setters replace null by the value that resets a setting of KeyspacePolicy.
+
+    /// <summary>The datacenters or regions that vote and hold all records.</summary>
+    public IReadOnlyList<string>? Synchronous { get; set => field = Names(value); }
+
+    /// <summary>The datacenters or regions that hold all records for nearby reads. Writes do not wait for them.</summary>
+    public IReadOnlyList<string>? Asynchronous { get; set => field = Names(value); }
+
+    /// <summary>The datacenter that votes and keeps only the latest writes.</summary>
+    public string? Witness { get; set => field = value ?? string.Empty; }
+
+    /// <summary>The replicas that a write waits for: <c>quorum</c> or <c>all-sync</c>.</summary>
+    public string? Acknowledge
+    {
+        get;
+        set => field = value is null or KeyspaceAnswer.Quorum or KeyspaceAnswer.AllSynchronous
+            ? value ?? KeyspaceAnswer.Quorum
+            : throw new MalformedJsonException("The value must be quorum or all-sync.");
+    }
+
+    /// <summary>The time to live of records that are written without one and without a lease.</summary>
+    public TimeSpan? DefaultTtl { get; set => field = Limit(value); }
+
+    /// <summary>How long each bucket keeps changes for watches and reads of the past.</summary>
+    public TimeSpan? History { get; set => field = Limit(value); }
+
+    /// <summary>How many bytes of changes each bucket keeps in memory.</summary>
+    public long? HistoryBytes { get; set => field = Limit(value); }
+
+    /// <summary>The total size of records at which writes that add data are refused.</summary>
+    public long? QuotaBytes { get; set => field = Limit(value); }
+
+    /// <summary>How many reads, writes and scan pages each silo accepts per second.</summary>
+    public int? QuotaRequests { get; set => field = Limit(value); }
+
+    public KeyspacePolicy ToPolicy() => new KeyspaceAnswer(
+        string.Empty, 0, 0, string.Empty, string.Empty, false, Synchronous, Asynchronous, Witness, Acknowledge, DefaultTtl, History, HistoryBytes, QuotaBytes,
+        QuotaRequests).ToPolicy();
+
+    private static IReadOnlyList<string> Names(IReadOnlyList<string>? names) =>
+        names?.Count > MaxNames ? throw new MalformedJsonException($"The array has {names.Count} elements. At most {MaxNames} are allowed.") : names ?? [];
+
+    // Zero is refused because it is ambiguous: it could mean "nothing" or "no limit".
+    private static T Limit<T>(T? value)
+        where T : struct => value is { } given && given.Equals(default(T))
+            ? throw new MalformedJsonException("The value must be above zero. To restore the default, use null.")
+            : value.GetValueOrDefault();
+}
+
+/// <summary>A keyspace. A setting that has its default value is omitted.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Id">Its number.</param>
+/// <param name="Buckets">How many buckets it has.</param>
+/// <param name="Primary">The datacenter that should lead its buckets, or <c>ring</c> if the leaders are spread.</param>
+/// <param name="State"><c>active</c> or <c>deleting</c>.</param>
+/// <param name="FollowsCallers">Whether the primary moves to the datacenter that gets most requests.</param>
+/// <param name="Synchronous">The datacenters that vote and hold all records.</param>
+/// <param name="Asynchronous">The datacenters that hold all records for nearby reads. Writes do not wait for them.</param>
+/// <param name="Witness">The datacenter that votes and keeps only the latest writes.</param>
+/// <param name="Acknowledge">The replicas that a write waits for: <c>quorum</c> or <c>all-sync</c>.</param>
+/// <param name="DefaultTtl">The time to live of records that are written without one and without a lease.</param>
+/// <param name="History">How long each bucket keeps changes for watches and reads of the past.</param>
+/// <param name="HistoryBytes">How many bytes of changes each bucket keeps in memory.</param>
+/// <param name="QuotaBytes">The total size of records at which writes that add data are refused.</param>
+/// <param name="QuotaRequests">How many reads, writes and scan pages each silo accepts per second.</param>
+/// <param name="Bytes">With <c>usage=true</c>: the total size of its records.</param>
+/// <param name="Records">With <c>usage=true</c>: how many records it has.</param>
+internal sealed record KeyspaceAnswer(
+    string Name, uint Id, int Buckets, string Primary, string State, bool FollowsCallers = false, IReadOnlyList<string>? Synchronous = null,
+    IReadOnlyList<string>? Asynchronous = null, string? Witness = null, string? Acknowledge = null, TimeSpan? DefaultTtl = null, TimeSpan? History = null,
+    long? HistoryBytes = null, long? QuotaBytes = null, int? QuotaRequests = null, long? Bytes = null, long? Records = null)
+{
+    public const string Quorum = "quorum";
+    public const string AllSynchronous = "all-sync";
+    public const string Ring = "ring";
+    public const string Deleting = "deleting";
+
+    public KeyspacePolicy ToPolicy() => new()
+    {
+        Synchronous = Synchronous,
+        Asynchronous = Asynchronous,
+        Witness = Witness,
+        Acknowledge = Acknowledge switch { null => null, AllSynchronous => Acknowledgement.AllSynchronous, _ => Acknowledgement.Quorum },
+        DefaultTimeToLive = DefaultTtl,
+        History = History,
+        HistoryBytes = HistoryBytes,
+        QuotaBytes = QuotaBytes,
+        QuotaRequests = QuotaRequests,
+    };
+}
+
+/// <summary>All keyspaces.</summary>
+/// <param name="Keyspaces">The keyspaces, including the default one.</param>
+internal sealed record KeyspacesAnswer(IReadOnlyList<KeyspaceAnswer> Keyspaces);
+
+/// <summary>The result of advancing the revisions of one page of buckets.</summary>
+/// <param name="Revision">The lowest revision that these buckets now have.</param>
+/// <param name="Next">The cursor of the next page, or null after the last page.</param>
+internal sealed record RevisionsAnswer(Revision Revision, int? Next);

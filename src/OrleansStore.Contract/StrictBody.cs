@@ -1,0 +1,68 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace OrleansStore.Contract;
+
+/// <summary>Reads the body of a request, and rejects everything that its type does not declare.</summary>
+/// <remarks>
+/// The serializer's own messages name .NET types, and it accepts null for an optional member. So the structure of the body is checked first. The members of
+/// a request are numbers, booleans, strings or arrays of strings.
+/// </remarks>
+internal static class StrictBody
+{
+    /// <summary>Reads a body. An empty body counts as an empty object.</summary>
+    /// <exception cref="MalformedJsonException">The body is invalid.</exception>
+    public static T Read<T>(ReadOnlySpan<byte> body)
+    {
+        body = body.IsEmpty ? "{}"u8 : body;
+        var members = ContractJson.TypeOf<T>().Properties;
+        var names = ContractJson.NamesOf<T>();
+        var json = new StrictJson(body);
+        var seen = json.StartObject();
+        while (json.TryReadName(seen, names, out var name))
+        {
+            CheckType(ref json, members[Array.IndexOf(names, name)]);
+        }
+
+        json.End();
+        try
+        {
+            return members.FirstOrDefault(member => member.IsRequired && !seen.Contains(member.Name)) is { } missing
+                ? throw json.Error($"The member '{missing.Name}' is missing.")
+                : ContractJson.Read<T>(StrictJson.WithoutByteOrderMark(body));
+        }
+        catch (MalformedJsonException e) when (e.Path is ['$', .. var path])
+        {
+            // A converter or a setter refused a value. The serializer has added a path such as $.leases[2].
+            throw e.At(path.Replace('.', '/').Replace('[', '/').TrimEnd(']'));
+        }
+    }
+
+    private static void CheckType(ref StrictJson json, JsonPropertyInfo member)
+    {
+        // Only a member with a setter can tell null from a missing value.
+        if (json.TokenType == JsonTokenType.Null && member.AssociatedParameter is null)
+        {
+            return;
+        }
+
+        var type = Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType;
+        if (type.IsGenericType)
+        {
+            for (var i = 0; json.TryReadElement(i, int.MaxValue); i++)
+            {
+                json.ReadText();
+            }
+
+            return;
+        }
+
+        _ = Type.GetTypeCode(type) switch
+        {
+            TypeCode.Boolean => (object)json.ReadBoolean(),
+            TypeCode.Int32 => json.ReadNumber(max: int.MaxValue),
+            TypeCode.Int64 => json.ReadNumber(max: long.MaxValue),
+            _ => type == typeof(byte[]) ? json.ReadBytes() : json.ReadText(),
+        };
+    }
+}

@@ -1,0 +1,78 @@
+namespace OrleansStore.Contract;
+
+// These records declare the members of a transaction for TransactionReader and for the OpenAPI document. They are never instantiated.
+
+/// <summary>Operations that are applied atomically if all conditions hold.</summary>
+/// <param name="Guards">The conditions in the older format. Use either this member or <c>if</c>.</param>
+/// <param name="If">The conditions.</param>
+/// <param name="Then">The operations to apply if all conditions hold. No key may be changed twice.</param>
+/// <param name="Else">The operations to apply if a condition fails. Without this member, the transaction fails instead.</param>
+/// <param name="Lock">The tokens of locks that the caller must still hold.</param>
+internal sealed record TransactionBody(
+    IReadOnlyList<GuardBody>? Guards = null, IReadOnlyList<CompareBody>? If = null, IReadOnlyList<StepBody>? Then = null, IReadOnlyList<StepBody>? Else = null,
+    IReadOnlyList<string>? Lock = null);
+
+/// <summary>One or more conditions on a key.</summary>
+/// <param name="Key">The key, percent-encoded.</param>
+/// <param name="Revision">The revision of its last change; 0 if it must have no record.</param>
+/// <param name="Exists">Whether it must have a record.</param>
+/// <param name="Value">The value that it must have, as base64.</param>
+/// <param name="Text">The value as plain text, in place of <c>value</c>.</param>
+/// <param name="Keyspace">The keyspace of the key, if it is not that of the request.</param>
+internal sealed record GuardBody(
+    StoreKey Key, Revision? Revision = null, bool? Exists = null, byte[]? Value = null, string? Text = null, string? Keyspace = null);
+
+/// <summary>Compares one field of a key, or of every key with a prefix.</summary>
+/// <param name="Key">The key, percent-encoded.</param>
+/// <param name="Prefix">The prefix, in place of <c>key</c>.</param>
+/// <param name="CreateRevision">Compares the revision at which the record was created.</param>
+/// <param name="Revision">Compares the revision of the last change.</param>
+/// <param name="Version">Compares how many times the record was written.</param>
+/// <param name="Value">Compares the value, given as base64.</param>
+/// <param name="Text">Compares the value, given as plain text.</param>
+/// <param name="Exists">Compares whether there is a record.</param>
+/// <param name="Count">Compares the number of records with the prefix.</param>
+/// <param name="Lease">Compares the lease of the record. Null stands for no lease.</param>
+/// <param name="Op">The operator: <c>=</c> (the default), <c>!=</c>, <c>&lt;</c> or <c>&gt;</c>.</param>
+/// <param name="Keyspace">The keyspace of the key, if it is not that of the request.</param>
+internal sealed record CompareBody(
+    StoreKey? Key = null, StoreKey? Prefix = null, Revision? CreateRevision = null, Revision? Revision = null, ulong? Version = null, byte[]? Value = null,
+    string? Text = null, bool? Exists = null, int? Count = null, LeaseId? Lease = null, string? Op = null, string? Keyspace = null);
+
+/// <summary>One operation of a transaction. It has exactly one member.</summary>
+internal sealed record StepBody(PutBody? Put = null, DeleteBody? Delete = null, GetBody? Get = null, IncrementBody? Increment = null);
+
+/// <summary>Writes a record.</summary>
+/// <param name="Key">The key, percent-encoded.</param>
+/// <param name="Value">The value, as base64.</param>
+/// <param name="Text">The value as plain text, in place of <c>value</c>.</param>
+/// <param name="ContentType">The content type of the value.</param>
+/// <param name="Ttl">The time to live, such as <c>30s</c>, or <c>never</c>.</param>
+/// <param name="Expires">When the record expires, in place of <c>ttl</c>.</param>
+/// <param name="Lease">The lease to attach the record to.</param>
+/// <param name="Flags">A number that the application stores with the record.</param>
+/// <param name="Keyspace">The keyspace of the key, if it is not that of the request.</param>
+internal sealed record PutBody(
+    StoreKey Key, byte[]? Value = null, string? Text = null, string? ContentType = null, string? Ttl = null, WallTime? Expires = null, LeaseId? Lease = null,
+    uint? Flags = null, string? Keyspace = null);
+
+/// <summary>Deletes a record.</summary>
+/// <param name="Key">The key, percent-encoded.</param>
+/// <param name="Keyspace">The keyspace of the key, if it is not that of the request.</param>
+internal sealed record DeleteBody(StoreKey Key, string? Keyspace = null);
+
+/// <summary>Reads a record, or the records with a prefix.</summary>
+/// <param name="Key">The key, percent-encoded.</param>
+/// <param name="Prefix">The prefix, in place of <c>key</c>.</param>
+/// <param name="Limit">The most records to read for a prefix: from 1 to 1,000, and 100 by default.</param>
+/// <param name="Count">Whether to count the records with the prefix instead of reading them.</param>
+/// <param name="Keyspace">The keyspace of the key, if it is not that of the request.</param>
+internal sealed record GetBody(StoreKey? Key = null, StoreKey? Prefix = null, int? Limit = null, bool? Count = null, string? Keyspace = null);
+
+/// <summary>Adds to the number in a record.</summary>
+/// <param name="Key">The key, percent-encoded.</param>
+/// <param name="By">The amount to add; 1 by default.</param>
+/// <param name="Min">The lowest result allowed.</param>
+/// <param name="Max">The highest result allowed.</param>
+/// <param name="Keyspace">The keyspace of the key, if it is not that of the request.</param>
+internal sealed record IncrementBody(StoreKey Key, long? By = null, long? Min = null, long? Max = null, string? Keyspace = null);

@@ -1,0 +1,257 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using System.Text;
+using System.Text.Json;
+
+namespace OrleansStore.Contract;
+
+/// <summary>Reads one <see cref="TransactionBody"/>.</summary>
+/// <remarks>
+/// An element of <c>guards</c> may state several conditions on its key. Each becomes a guard, and a failure of any of them reports the index of that element.
+/// </remarks>
+/// <param name="maxValueBytes">The longest value allowed.</param>
+/// <param name="parseKey">Parses a key, like <see cref="ValueText.ParseKey"/>.</param>
+/// <param name="parseTimeToLive">Parses a time to live, like <see cref="ValueText.ParseTimeToLive"/>.</param>
+internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey> parseKey, Func<string, Expiry> parseTimeToLive)
+{
+    private const int DefaultLimit = 100;
+    private const int MaxKeyspaceLength = 63;
+    private const string OneOperation = "An operation must have exactly one of put, delete, get and increment.";
+
+    private static readonly string[] BodyNames = ContractJson.NamesOf<TransactionBody>();
+    private static readonly string[] GuardNames = ContractJson.NamesOf<GuardBody>();
+    private static readonly string[] CompareNames = ContractJson.NamesOf<CompareBody>();
+    private static readonly string[] StepNames = ContractJson.NamesOf<StepBody>();
+    private static readonly string[] PutNames = ContractJson.NamesOf<PutBody>();
+    private static readonly string[] DeleteNames = ContractJson.NamesOf<DeleteBody>();
+    private static readonly string[] GetNames = ContractJson.NamesOf<GetBody>();
+    private static readonly string[] IncrementNames = ContractJson.NamesOf<IncrementBody>();
+    private static readonly string[] ComparedNames = [.. CompareNames.Except(["key", "prefix", "op", "keyspace"])];
+
+    private readonly List<Guard> _locks = [];
+    private readonly List<Guard> _guards = [];
+    private readonly List<int> _places = [];
+    private int _steps;
+    private long _bytes;
+
+    /// <summary>Reads a body. The result does not refer to it.</summary>
+    /// <exception cref="MalformedJsonException">The body is not a transaction, or one of its limits is exceeded.</exception>
+    public ParsedTransaction Read(ReadOnlySpan<byte> body)
+    {
+        var json = new StrictJson(body);
+        var seen = json.StartObject();
+        ImmutableArray<Operation> operations = [];
+        ImmutableArray<Operation> otherwise = default;
+        while (json.TryReadName(seen, BodyNames, out var name))
+        {
+            if (name == "then")
+            {
+                operations = ReadOperations(ref json);
+            }
+            else if (name == "else")
+            {
+                otherwise = ReadOperations(ref json);
+            }
+            else
+            {
+                ReadConditions(ref json, name);
+            }
+        }
+
+        json.End();
+        var mistake = seen.Contains("guards") && seen.Contains("if") ? "The transaction has both 'if' and 'guards'. Put all conditions in one of them."
+            : _guards.Count == 0 && !otherwise.IsDefault ? "The transaction has an 'else' but no condition."
+            : _guards.Count == 0 && operations.IsEmpty ? "The transaction has neither a condition nor an operation."
+            : _guards.Count + _locks.Count > StoreLimits.MaxGuards ? $"The transaction has more than {StoreLimits.MaxGuards} locks and conditions."
+            : null;
+
+        // Locks are checked first. A lost lock has its own error, so it needs no index among the guards.
+        var transaction = mistake is null ? new Transaction([.. _locks, .. _guards], operations, otherwise, maxValueBytes) : throw json.Error(mistake);
+        var hasOperations = !seen.Contains("if") && !transaction.IsExtended;
+        return new ParsedTransaction(transaction, [.. new int[_locks.Count], .. _places], hasOperations, !hasOperations || !seen.Contains("guards"));
+    }
+
+    private void ReadConditions(ref StrictJson json, string name)
+    {
+        for (var i = 0; json.TryReadElement(i, StoreLimits.MaxGuards); i++)
+        {
+            if (name == "lock")
+            {
+                var tokens = LockToken.TryParseList(json.ReadText(), out var parsed) ? parsed : throw json.Error(ValueText.InvalidLock);
+                _locks.AddRange(tokens.Select(Guard.HoldsLock));
+                continue;
+            }
+
+            var members = ReadMembers(ref json, name == "if" ? CompareNames : GuardNames);
+            foreach (var guard in name == "if" ? [ToCompare(json, members)] : ToGuards(json, members))
+            {
+                _guards.Add(_guards.Count < StoreLimits.MaxGuards
+                    ? guard.In(members.Keyspace)
+                    : throw json.Error($"The transaction has more than {StoreLimits.MaxGuards} conditions."));
+                _places.Add(i);
+                Count(json, guard.Key.Bytes.Length);
+            }
+        }
+    }
+
+    private ImmutableArray<Operation> ReadOperations(ref StrictJson json)
+    {
+        var operations = ImmutableArray.CreateBuilder<Operation>();
+        HashSet<(StoreKey, string?)> changed = [];
+
+        // The limit applies to both branches together.
+        for (var i = 0; json.TryReadElement(i, StoreLimits.MaxOperations - _steps); i++)
+        {
+            Operation? operation = null;
+            var seen = json.StartObject();
+            while (json.TryReadName(seen, StepNames, out var name))
+            {
+                operation = operation is null ? ReadOperation(ref json, name) : throw json.Error(OneOperation);
+                if (!operation.IsRead && !changed.Add((operation.Key, operation.Keyspace)))
+                {
+                    throw json.Error("The key is changed twice. Only one operation of a branch may change it.");
+                }
+            }
+
+            operations.Add(operation ?? throw json.Error(OneOperation));
+        }
+
+        _steps += operations.Count;
+        return operations.DrainToImmutable();
+    }
+
+    private Operation ReadOperation(ref StrictJson json, string name)
+    {
+        var members = ReadMembers(ref json, name switch { "put" => PutNames, "delete" => DeleteNames, "get" => GetNames, _ => IncrementNames });
+        var key = members.Key;
+        Count(json, key.Bytes.Length);
+        var operation = name switch
+        {
+            "put" => Operation.Put(
+                key, members.Value ?? throw json.Error("The value is missing. Give it as base64 in 'value', or as plain text in 'text'."),
+                members.ContentType, members.Expiry ?? Expiry.Never, members.Lease?.Owner, members.Flags),
+            "delete" => Operation.Delete(key),
+            "get" => (members.IsPrefix, members.Limit, members.Counts) switch
+            {
+                (false, null, null) => Operation.Get(key),
+                (true, null, true) => Operation.CountRange(key),
+                (true, var limit, not true) => Operation.GetRange(key, limit ?? DefaultLimit),
+                _ => throw json.Error("'limit' and 'count' need a prefix, and cannot be combined."),
+            },
+            _ => members.Min <= members.Max ? Operation.Increment(key, members.By, members.Min, members.Max) : throw json.Error("'min' is above 'max'."),
+        };
+        return operation.In(members.Keyspace);
+    }
+
+    private static Guard[] ToGuards(in StrictJson json, in Members members)
+    {
+        var key = members.Key;
+
+        // No record has revision 0, so 0 means "does not exist".
+        Guard?[] stated =
+        [
+            members.Exists switch { null => null, true => Guard.Exists(key), false => Guard.NotExists(key) },
+            members.Number switch { null => null, 0 => Guard.NotExists(key), { } number => Guard.RevisionIn(key, new Revision(number)) },
+            members.Value is { } value ? Guard.ValueEquals(key, value) : null,
+        ];
+        return stated is [null, null, null]
+            ? throw json.Error("The guard has no condition. Add revision, exists, value or text.")
+            : [.. stated.OfType<Guard>()];
+    }
+
+    private static Guard ToCompare(in StrictJson json, in Members members)
+    {
+        var (key, op, isPrefix, number) = (members.Key, members.Operator, members.IsPrefix, members.Number.GetValueOrDefault());
+        var mustExist = members.Exists == (op == CompareOperator.Equal);
+        return members.Compared switch
+        {
+            null => throw json.Error($"The compare has no field. Add one of {string.Join(", ", ComparedNames)}."),
+            "lease" or "exists" when op is not (CompareOperator.Equal or CompareOperator.NotEqual) =>
+                throw json.Error($"'{members.Compared}' can only be compared with = or !=."),
+            "lease" => isPrefix ? Guard.CompareRangeLease(key, op, members.Lease) : Guard.CompareLease(key, op, members.Lease),
+            "value" or "text" => isPrefix ? Guard.CompareRange(key, op, members.Value) : Guard.Compare(key, op, members.Value),
+            "exists" when isPrefix => Guard.CompareRange(key, CompareField.Count, mustExist ? CompareOperator.Greater : CompareOperator.Equal, 0),
+            "exists" => mustExist ? Guard.Exists(key) : Guard.NotExists(key),
+            "count" => isPrefix ? Guard.CompareRange(key, CompareField.Count, op, number) : throw json.Error("'count' needs a prefix."),
+            "createRevision" => CompareNumber(CompareField.CreateRevision),
+            "revision" => CompareNumber(CompareField.Revision),
+            _ => CompareNumber(CompareField.Version),
+        };
+
+        Guard CompareNumber(CompareField field) => isPrefix ? Guard.CompareRange(key, field, op, number) : Guard.Compare(key, field, op, number);
+    }
+
+    private Members ReadMembers(ref StrictJson json, string[] names)
+    {
+        var members = new Members { Operator = CompareOperator.Equal, By = 1, Min = long.MinValue, Max = long.MaxValue };
+        var seen = json.StartObject();
+        while (json.TryReadName(seen, names, out var name))
+        {
+            if (names == CompareNames && ComparedNames.Contains(name))
+            {
+                members.Compared = members.Compared is null ? name : throw json.Error("A compare has one field. Use a second compare for this one.");
+            }
+
+            members = ReadMember(json, name, members);
+        }
+
+        return members.Key.IsDefault ? throw json.Error(names.Contains("prefix") ? "The key or prefix is missing." : "The key is missing.") : members;
+    }
+
+    private Members ReadMember(in StrictJson json, string name, in Members members) => name switch
+    {
+        "key" or "prefix" when !members.Key.IsDefault => throw json.Error("Give either 'key' or 'prefix', not both."),
+        "key" or "prefix" => members with { Key = json.ReadText(parseKey), IsPrefix = name == "prefix" },
+        "value" or "text" when members.Value is not null => throw json.Error("The value is given twice. Give either 'value' or 'text'."),
+        "value" => members with { Value = CheckValue(json, json.ReadBytes()) },
+        "text" => members with { Value = CheckValue(json, Encoding.UTF8.GetBytes(json.ReadText())) },
+        "contentType" => members with { ContentType = ReadContentType(json) },
+        "ttl" or "expires" when members.Expiry is not null => throw json.Error("The expiry is given twice. Give either 'ttl' or 'expires'."),
+        "ttl" => members with { Expiry = json.ReadText(parseTimeToLive) },
+        "expires" => json.ReadText(ValueText.ParseTime) is var end && end > WallTime.Zero
+            ? members with { Expiry = Expiry.At(end) }
+            : throw json.Error("The time must be after 1970-01-01T00:00:00Z."),
+        "lease" when members.Compared == name && json.TokenType == JsonTokenType.Null => members,
+        "lease" => members with { Lease = json.ReadText(ValueText.ParseLease) },
+        "flags" => members with { Flags = (uint)json.ReadNumber(max: uint.MaxValue) },
+        "exists" => members with { Exists = json.ReadBoolean() },
+        "count" when members.Compared == name => members with { Number = json.ReadNumber(max: (ulong)StoreLimits.MaxRangeRecords) },
+        "count" => members with { Counts = json.ReadBoolean() },
+        "limit" => members with { Limit = (int)json.ReadNumber(1, ScanRequest.MaxLimit) },
+        "by" => members with { By = json.ReadInteger() },
+        "min" => members with { Min = json.ReadInteger() },
+        "max" => members with { Max = json.ReadInteger() },
+        "op" => members with { Operator = json.ReadText(WireNames.ParseOperator) },
+        "keyspace" => json.ReadText() is { Length: >= 1 and <= MaxKeyspaceLength } keyspace
+            ? members with { Keyspace = keyspace }
+            : throw json.Error($"The name of a keyspace must have from 1 to {MaxKeyspaceLength} characters."),
+        "createRevision" or "revision" or "version" => members with { Number = json.ReadNumber() },
+        _ => throw new UnreachableException($"The member '{name}' is declared, but is not read."),
+    };
+
+    private byte[] CheckValue(in StrictJson json, byte[] value)
+    {
+        Count(json, value.Length <= maxValueBytes
+            ? value.Length
+            : throw json.Error($"The value has {value.Length} bytes. At most {maxValueBytes} are allowed.", ErrorCode.ValueTooLarge));
+        return value;
+    }
+
+    private string ReadContentType(in StrictJson json)
+    {
+        var text = json.ReadText();
+        Count(json, text.Length);
+        return ValueText.IsContentType(text)
+            ? text
+            : throw json.Error($"A content type must have at most {StoreLimits.MaxContentTypeBytes} characters of printable ASCII.");
+    }
+
+    private void Count(in StrictJson json, int bytes) => _bytes = _bytes + bytes <= StoreLimits.MaxTransactionBytes
+        ? _bytes + bytes
+        : throw json.Error($"The keys and values have more than {StoreLimits.MaxTransactionBytes} bytes together.", ErrorCode.ValueTooLarge);
+
+    /// <summary>The members of one condition or operation. <c>Compared</c> is the name of the field that a compare tests.</summary>
+    private record struct Members(
+        StoreKey Key, bool IsPrefix, string? Keyspace, byte[]? Value, string? ContentType, Expiry? Expiry, LeaseId? Lease, uint Flags, string? Compared,
+        CompareOperator Operator, ulong? Number, bool? Exists, int? Limit, bool? Counts, long By, long Min, long Max);
+}
