@@ -5,12 +5,12 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service;
 
-/// <summary>The store interface that the facades use. Any datacenter serves any key.</summary>
+/// <summary>The store as one datacenter serves it. Any datacenter serves any key.</summary>
 /// <remarks>
 /// Expected outcomes are returned in the result. A method throws <see cref="StoreException"/> with <see cref="ErrorCode.CrossBucket"/> if a single-bucket
 /// operation has keys of several buckets, and with <see cref="ErrorCode.Forbidden"/> if the principal is not authorized. It throws
-/// <see cref="OperationCanceledException"/> if the caller stops waiting; a write in flight may still be applied. Administrative calls do not pass the
-/// authorizer. Safe for concurrent use.
+/// <see cref="OperationCanceledException"/> if the caller stops waiting; a write in flight may still be applied. Methods without a principal act for the
+/// host process and are not authorized. Safe for concurrent use.
 /// </remarks>
 public interface IStoreService
 {
@@ -60,7 +60,7 @@ public interface IStoreService
     /// <param name="context">Deadline and principal.</param>
     /// <param name="cancellationToken">Ends the waiting, and the commands that have not been sent yet.</param>
     ValueTask<PrefixDeletionResult> DeletePrefixAsync(PrefixDeletion request, RequestContext context, CancellationToken cancellationToken) =>
-        throw new StoreException(ErrorCode.Unavailable, "This store removes no records by prefix.");
+        throw new StoreException(ErrorCode.Unavailable, "This store does not support deletion by prefix.");
 
     /// <summary>Keeps many leases alive, with one request to each bucket that owns any of them.</summary>
     /// <param name="leases">At most <see cref="StoreLimits.MaxKeptLeases"/> leases.</param>
@@ -110,7 +110,7 @@ public interface IStoreService
     /// <param name="principal">The caller.</param>
     /// <param name="cancellationToken">Ends the watch.</param>
     IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, ClaimsPrincipal principal, CancellationToken cancellationToken) =>
-        throw new StoreException(ErrorCode.Unavailable, "This store cannot be watched.");
+        throw new StoreException(ErrorCode.Unavailable, "This store does not support watches.");
 
     /// <summary>
     /// Returns the status of the store as this datacenter sees it. Wakes no bucket, and waits only briefly for the other processes of the datacenter.
@@ -118,7 +118,7 @@ public interface IStoreService
     ValueTask<StoreStatus> GetStatusAsync();
 
     /// <summary>Returns the running releases, the feature level of the data, and whether a rollback is possible. Wakes no bucket.</summary>
-    ValueTask<StoreVersion> GetVersionAsync() => throw new StoreException(ErrorCode.Unavailable, "This store does not tell.");
+    ValueTask<StoreVersion> GetVersionAsync() => throw new StoreException(ErrorCode.Unavailable, "This store does not report its version.");
 
     /// <summary>
     /// Upgrades the data to the newest feature level now. The previous release can no longer open it afterwards. Does nothing if the data is already upgraded.
@@ -142,7 +142,7 @@ public interface IStoreService
     ValueTask<bool> AnnounceAsync(Uri address, CancellationToken cancellationToken) => new(true);
 
     /// <summary>Returns the target datacenters of the store and the progress of bucket moves. Wakes no bucket.</summary>
-    ValueTask<TopologyStatus> GetTopologyAsync() => throw new StoreException(ErrorCode.Unavailable, "This store does not tell.");
+    ValueTask<TopologyStatus> GetTopologyAsync() => throw new StoreException(ErrorCode.Unavailable, "This store does not report its topology.");
 
     /// <summary>
     /// Adds, drains or removes a datacenter. The buckets move in the background; query the topology for their progress. Repeating a change has no effect.
@@ -166,7 +166,7 @@ public interface IStoreService
     /// few have answered to know.
     /// </exception>
     ValueTask<IStoreService> OpenKeyspaceAsync(string name, CancellationToken cancellationToken) =>
-        throw new StoreException(ErrorCode.KeyspaceNotFound, "This store has one keyspace only.");
+        throw new StoreException(ErrorCode.KeyspaceNotFound, "This store has only the default keyspace.");
 
     /// <summary>Lists all keyspaces: the default one first, then the others from oldest to newest.</summary>
     /// <param name="cancellationToken">Ends the waiting.</param>
@@ -183,7 +183,7 @@ public interface IStoreService
     /// datacenters have answered.
     /// </exception>
     ValueTask<KeyspaceStatus> PutKeyspaceAsync(KeyspaceWish wish, CancellationToken cancellationToken) =>
-        throw new StoreException(ErrorCode.Unavailable, "This store has one keyspace only.");
+        throw new StoreException(ErrorCode.Unavailable, "This store has only the default keyspace.");
 
     /// <summary>
     /// Permanently deletes a keyspace and all its data. When the call returns, no datacenter serves the keyspace, and its name can be reused.
@@ -195,7 +195,7 @@ public interface IStoreService
     /// <see cref="ErrorCode.OutcomeUnknown"/>: the keyspace is closed or closing, but too few datacenters responded, so repeat the call.
     /// </exception>
     ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken) =>
-        throw new StoreException(ErrorCode.KeyspaceNotFound, "This store has one keyspace only.");
+        throw new StoreException(ErrorCode.KeyspaceNotFound, "This store has only the default keyspace.");
 
     /// <summary>
     /// Deletes a keyspace without contacting its buckets, which may be lost. A transaction in flight between it and other keyspaces may be applied only in
@@ -206,7 +206,8 @@ public interface IStoreService
 
     /// <summary>Returns the usage statistics of this keyspace. Wakes all its buckets.</summary>
     /// <exception cref="StoreException">A bucket did not answer in time; transient.</exception>
-    ValueTask<KeyspaceUsage> GetUsageAsync(CancellationToken cancellationToken) => throw new StoreException(ErrorCode.Unavailable, "This store does not tell.");
+    ValueTask<KeyspaceUsage> GetUsageAsync(CancellationToken cancellationToken) =>
+        throw new StoreException(ErrorCode.Unavailable, "This store does not report its usage.");
 
     /// <summary>Advances the revisions of a page of this keyspace's buckets to the Unix time in microseconds. Repeating it is harmless.</summary>
     /// <param name="firstBucket">The number of the first bucket of the page: 0, or what the previous call returned.</param>
@@ -220,7 +221,7 @@ public interface IStoreService
     /// <summary>
     /// Whether this datacenter may be stopped, or replaced by an empty one, now. Wakes no bucket; waits for the other datacenters for a few seconds at most.
     /// </summary>
-    ValueTask<StopAdvice> AdviseStopAsync() => new(StopAdvice.Unknown("This store does not tell."));
+    ValueTask<StopAdvice> AdviseStopAsync() => new(StopAdvice.Unknown("This store gives no stop advice."));
 
     /// <summary>
     /// Marks this datacenter as about to stop, so that no other datacenter is advised that it may stop too. It keeps serving requests until it stops.

@@ -36,13 +36,13 @@ public interface IStoreStatusSource
     ValueTask<Func<BucketId, LocalReplicaStatus?>> FindReplicasAsync();
 
     /// <summary>As <see cref="IStoreService.GetVersionAsync"/>.</summary>
-    ValueTask<StoreVersion> GetVersionAsync() => throw new StoreException(ErrorCode.Unavailable, "This engine does not report it.");
+    ValueTask<StoreVersion> GetVersionAsync() => throw new StoreException(ErrorCode.Unavailable, "This engine does not report its version.");
 
     /// <summary>As <see cref="IStoreService.FinalizeUpgradeAsync"/>.</summary>
     ValueTask<StoreVersion> FinalizeUpgradeAsync(CancellationToken cancellationToken) => GetVersionAsync();
 
     /// <summary>As <see cref="IStoreService.GetTopologyAsync"/>.</summary>
-    ValueTask<TopologyStatus> GetTopologyAsync() => throw new StoreException(ErrorCode.Unavailable, "This engine does not tell.");
+    ValueTask<TopologyStatus> GetTopologyAsync() => throw new StoreException(ErrorCode.Unavailable, "This engine does not report its topology.");
 
     /// <summary>As <see cref="IStoreService.ChangeDatacenterAsync"/>.</summary>
     ValueTask<TopologyStatus> ChangeDatacenterAsync(DatacenterChange change, CancellationToken cancellationToken) => GetTopologyAsync();
@@ -60,7 +60,7 @@ public interface IStoreStatusSource
         throw new StoreException(ErrorCode.Unavailable, "This engine has no keyspaces.");
 
     /// <summary>Finds out whether this datacenter may be stopped now, as <see cref="IStoreService.AdviseStopAsync"/>.</summary>
-    ValueTask<StopAdvice> AdviseStopAsync() => new(StopAdvice.Unknown("This engine does not report it."));
+    ValueTask<StopAdvice> AdviseStopAsync() => new(StopAdvice.Unknown("This engine gives no stop advice."));
 
     /// <summary>As <see cref="IStoreService.PrepareToStop"/>.</summary>
     void PrepareToStop()

@@ -1,59 +1,37 @@
-using System.Runtime.CompilerServices;
+using System.Collections.Immutable;
 using System.Security.Claims;
+using OrleansStore.Buckets.Parts;
 using OrleansStore.Placement;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing.Access;
-using OrleansStore.Service.Routing.Calls;
-using OrleansStore.Service.Routing.Scans;
-using OrleansStore.Service.Routing.Sessions;
+using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Routing;
 
-/// <summary>
-/// The store service of one datacenter. It routes each request to a replica that can serve it, in any datacenter, and reports the exact outcome.
-/// </summary>
-/// <remarks>
-/// <para>The router keeps no data, only leader hints and its sessions. infra/docs/design/routing.md describes its retry rules, and why a reported failure is
-/// definite.</para>
-/// <para>It does no IO of its own and starts no threads; it runs in the continuations of its ports. Safe for concurrent use.</para>
-/// </remarks>
-public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDisposable
+/// <summary>The store service of one datacenter. Each method sends a request through the pipeline, which routes it to a replica in any datacenter.</summary>
+/// <remarks>It does no IO of its own and starts no threads; it runs in the continuations of its ports. Safe for concurrent use.</remarks>
+public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrier, ITopologyObserver, IDisposable
 {
-    // The metrics status of a request that ended without a result.
-    private const string GaveUp = "CallerGaveUp";
+    // The context of the methods without a principal, which only the host process can call. Their requests have no deadline.
+    private static readonly RequestContext Host = new(Timeout.InfiniteTimeSpan, InternalPrincipal.Store);
 
-    // Callers' clocks may be a little ahead.
-    private static readonly TimeSpan MaxFuture = TimeSpan.FromSeconds(2);
+    private readonly KeyspaceRouter _router;
+    private readonly RequestPipeline _pipeline;
 
-    private readonly IBucketClient _client;
-    private readonly IAuthorizer _authorizer;
-    private readonly IStoreStatusSource _status;
-    private readonly TimeProvider _time;
-    private readonly RouterOptions _options;
-    private readonly RouterMetrics _metrics;
-    private readonly LeaderHints _hints;
-    private readonly SessionPools _sessions;
-    private readonly BucketCaller _caller;
-    private readonly LockedRandom _random;
-    private readonly InFlightLimit _inFlight;
-    private readonly InFlightLimit _scans;
-    private readonly IDisposable? _subscription;
-    private readonly Lock _mapLock = new();
-
-    // Invariant: its epoch only rises.
-    private volatile PlacementMap _map;
-
-    /// <summary>Creates the router of a datacenter. The caller disposes it; requests that are under way then end as they would have.</summary>
+    /// <summary>Creates the router of a datacenter. The caller disposes it; requests that are in progress then still finish.</summary>
     /// <param name="client">Reaches the replicas.</param>
-    /// <param name="topology">Says which datacenters there are; the local one is among them.</param>
+    /// <param name="topology">The datacenters of the store, which include the local one.</param>
     /// <param name="authorizer">Authorizes requests.</param>
     /// <param name="status">The engine's status of this datacenter.</param>
     /// <param name="time">For pauses and deadlines; it runs like the client's clock.</param>
     /// <param name="random">
     /// The source for retry jitter and session ids, which must not be used elsewhere. In production, its sequence must differ from one start to the next.
     /// </param>
-    /// <param name="options">Its options.</param>
+    /// <param name="options">The options.</param>
     /// <exception cref="ArgumentException">
     /// The options are invalid (the message lists all errors), or the topology does not contain the local datacenter.
     /// </exception>
@@ -73,233 +51,142 @@ public sealed partial class StoreRouter : IStoreService, ITopologyObserver, IDis
         ArgumentNullException.ThrowIfNull(time);
         ArgumentNullException.ThrowIfNull(random);
         ArgumentNullException.ThrowIfNull(options);
-        var mistakes = options.Validate();
-        if (mistakes.Count > 0)
+        var errors = options.Validate();
+        if (errors.Count > 0)
         {
-            throw new ArgumentException(string.Join(' ', mistakes), nameof(options));
+            throw new ArgumentException(string.Join(' ', errors), nameof(options));
         }
 
-        _client = client;
-        _whole = this;
-        _authorizer = authorizer;
-        _status = status;
-        _time = time;
-        _options = options;
-        _map = PlacementMap.Create(topology.Current);
-        var count = _map.BucketCount.Value;
-        Datacenter = _map.Topology.Find(client.Local)?.Name
-            ?? throw new ArgumentException($"The topology names no datacenter {client.Local}, the local one.", nameof(topology));
-        _inFlight = new InFlightLimit(options.MaxInFlight);
-        _scans = new InFlightLimit(options.MaxScans);
-        _metrics = new RouterMetrics(Datacenter, () => _inFlight.Count, () => _status.Readiness);
-        var shared = _random = new LockedRandom(random);
-        _hints = new LeaderHints(count);
-        _sessions = new SessionPools(count, options, shared, _metrics);
-        _caller = new BucketCaller(client, time, shared, options, _metrics);
-        _subscription = topology.Subscribe(this);
-        client.UseCarrier(this);
-
-        FollowKeyspaces();
-
-        // The subscription reports only later changes, and the topology may have changed since it was read above.
-        OnTopologyChanged(topology.Current);
+        var policy = authorizer as IAccessPolicy ?? new AuthorizerPolicy(authorizer);
+        _router = new KeyspaceRouter(
+            client, topology, status, time, random, options, router => router.IsDefault ? this : new StoreRouter(router, policy));
+        _pipeline = new RequestPipeline(_router, policy);
     }
+
+    private StoreRouter(KeyspaceRouter router, IAccessPolicy policy) => (_router, _pipeline) = (router, new RequestPipeline(router, policy));
 
     /// <inheritdoc/>
-    public string Datacenter { get; }
+    public string Datacenter => _router.Datacenter;
 
     /// <inheritdoc/>
-    public string? NotReadyReason => _status.NotReadyReason;
+    public string? NotReadyReason => _router.Status.NotReadyReason;
 
     /// <inheritdoc/>
-    public Readiness Readiness => _status.Readiness;
+    public Readiness Readiness => _router.Status.Readiness;
 
     /// <inheritdoc/>
-    public string? Shortage => _status.Shortage;
+    public string? Shortage => _router.Status.Shortage;
 
     /// <inheritdoc/>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<StoreReply<ReadResult>> ReadAsync(
-        StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken)
-    {
-        if (key.IsDefault)
-        {
-            throw new ArgumentException("A read needs a key.", nameof(key));
-        }
-
-        if (!Enum.IsDefined(consistency))
-        {
-            throw new ArgumentOutOfRangeException(nameof(consistency), consistency, "Unknown consistency.");
-        }
-
-        CheckTimeout(context);
-        Demand(context.Principal, new AccessRequest(StoreAction.Read, key.Namespace, key.Bytes));
-        var map = _map;
-        var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
-        if (!TryAdmit(key.Namespace, consistency == ReadConsistency.Linearizable) || !_inFlight.TryEnter())
-        {
-            return new(bucket, RequestId.None, ThrottledRead());
-        }
-
-        var started = _client.Now;
-        var status = GaveUp;
-        try
-        {
-            using var clock = StartClock(started, context, cancellationToken);
-            var result = await ReadAsync(map, bucket, key, consistency, context, clock);
-            if (result.Status == ReadStatus.Found && key.Namespace == NamespaceId.System && LeaseId.IsState(key, out var lease))
-            {
-                result = await DescribeLeaseAsync(lease, result, context, clock);
-            }
-
-            status = result.Status.ToString();
-            return new(bucket, RequestId.None, result);
-        }
-        finally
-        {
-            _inFlight.Exit();
-            _metrics.CountRequest("read", status, _client.Now - started);
-        }
-    }
+    public ValueTask<StoreReply<ReadResult>> ReadAsync(
+        StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken) =>
+        _pipeline.ExecuteAsync(new GetRequest(key, consistency), context, cancellationToken);
 
     /// <inheritdoc/>
-    public async ValueTask<ScanReply> ScanAsync(ScanRequest request, RequestContext context, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(request);
-        CheckTimeout(context);
-        Demand(context.Principal, new AccessRequest(StoreAction.Scan, request.Namespace, request.Prefix));
-        CheckMoment(request);
-        if (!TryAdmit(request.Namespace, request.Consistency == ReadConsistency.Linearizable) || !_scans.TryEnter())
-        {
-            _metrics.CountRequest("scan", nameof(ReadStatus.Throttled), TimeSpan.Zero);
-            return new ScanReply(ReadStatus.Throttled, [], null) { RetryAfter = _options.ThrottleDelay };
-        }
-
-        var started = _client.Now;
-        var status = GaveUp;
-        try
-        {
-            using var clock = StartClock(started, context, cancellationToken);
-            var map = _map;
-            var parallelism = Math.Max(_options.SharedScanParallelism, _options.ScanParallelism / _scans.Count);
-            var run = new ScanRun(
-                map,
-                request,
-                parallelism,
-                clock,
-                bucket => !IsAnyReachable(map.DatacentersOf(bucket)) && !IsAnyReachable(map.LearnersOf(bucket)),
-                (bucket, page) => ReadPageAsync(map, bucket, page, context, clock));
-            var reply = await run.RunAsync();
-            status = reply.Status.ToString();
-            return reply;
-        }
-        finally
-        {
-            _scans.Exit();
-            _metrics.CountRequest("scan", status, _client.Now - started);
-        }
-    }
+    public ValueTask<StoreReply<WriteResult>> WriteAsync(
+        Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken) =>
+        _pipeline.ExecuteAsync(new WriteRequest(transaction, callersId), context, cancellationToken);
 
     /// <inheritdoc/>
-    public void OnTopologyChanged(Topology topology)
-    {
-        ArgumentNullException.ThrowIfNull(topology);
-        lock (_mapLock)
-        {
-            if (topology.Epoch > _map.Topology.Epoch)
-            {
-                _map = PlacementMap.Create(topology);
-                FollowKeyspaces();
-            }
-        }
-    }
+    public ValueTask<ScanReply> ScanAsync(ScanRequest request, RequestContext context, CancellationToken cancellationToken) =>
+        _pipeline.ExecuteAsync(new ScanPageRequest(request), context, cancellationToken);
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        if (_subscription is null)
-        {
-            // This is a keyspace router, whose resources belong to the default router.
-            return;
-        }
+    public ValueTask<PrefixDeletionResult> DeletePrefixAsync(PrefixDeletion request, RequestContext context, CancellationToken cancellationToken) =>
+        _pipeline.ExecuteAsync(new DeletePrefixRequest(request), context, cancellationToken);
 
-        _subscription.Dispose();
-        _metrics.Dispose();
-    }
+    /// <inheritdoc/>
+    public ValueTask<ImmutableArray<TimeSpan?>> KeepLeasesAsync(ImmutableArray<LeaseId> leases, RequestContext context, CancellationToken cancellationToken) =>
+        _pipeline.ExecuteAsync(new KeepLeasesRequest(leases), context, cancellationToken);
 
-    private bool IsAnyReachable(ReadOnlySpan<DatacenterId> datacenters)
-    {
-        foreach (var datacenter in datacenters)
-        {
-            if (_client.IsReachable(datacenter))
-            {
-                return true;
-            }
-        }
+    /// <inheritdoc/>
+    public ValueTask<StoreReply<OutcomeResult>> GetOutcomeAsync(
+        StoreKey key, RequestId requestId, WallTime? firstSent, RequestContext context, CancellationToken cancellationToken) =>
+        _pipeline.ExecuteAsync(new OutcomeRequest(key, requestId, firstSent), context, cancellationToken);
 
-        return false;
-    }
+    /// <inheritdoc/>
+    public IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, ClaimsPrincipal principal, CancellationToken cancellationToken) =>
+        _pipeline.StreamAsync(request, principal, cancellationToken);
 
-    private RoutePlan PlanFor(PlacementMap map, BucketId bucket, ReadConsistency consistency) =>
-        new(map, bucket, anyReplica: consistency != ReadConsistency.Linearizable, _hints, _client, _options) { IsOverQuota = IsOverQuota };
+    /// <inheritdoc/>
+    public ValueTask<StoreEndpoints> GetEndpointsAsync(RequestContext context, CancellationToken cancellationToken) =>
+        _pipeline.ExecuteAsync(new EndpointsRequest(), context, cancellationToken);
 
-    private RequestClock StartClock(MonotonicTime now, RequestContext context, CancellationToken cancellationToken) =>
-        new(now, context.Timeout, _options.AnswerMargin, _time, cancellationToken);
+    /// <inheritdoc/>
+    public ValueTask<(Revision Lowest, int? Next)> AdvanceRevisionsAsync(int firstBucket, RequestContext context, CancellationToken cancellationToken) =>
+        _pipeline.ExecuteAsync(new AdvanceRevisionsRequest(firstBucket), context, cancellationToken);
 
-    private void CheckTimeout(RequestContext context)
-    {
-        if (context.Timeout <= TimeSpan.Zero || context.Timeout > _options.MaxTimeout)
-        {
-            throw new ArgumentOutOfRangeException(nameof(context), context.Timeout, $"A timeout is above 0 and at most {_options.MaxTimeout}.");
-        }
+    /// <inheritdoc/>
+    public ValueTask<StoreStatus> GetStatusAsync() => _pipeline.ExecuteAsync(new StatusRequest(), Host, CancellationToken.None);
 
-        if (context.MaxStaleness < TimeSpan.Zero || context.MaxStaleness > StoreLimits.MaxStaleness)
-        {
-            throw new ArgumentOutOfRangeException(nameof(context), context.MaxStaleness, $"A read may be at most {StoreLimits.MaxStaleness} old.");
-        }
+    /// <inheritdoc/>
+    public ValueTask<StopAdvice> AdviseStopAsync() => _pipeline.ExecuteAsync(new StopAdviceRequest(), Host, CancellationToken.None);
 
-        RequireMember();
-        context.Seen?.Bind(_status.StoreId);
-    }
+    /// <inheritdoc/>
+    public ValueTask<StoreVersion> GetVersionAsync() => _pipeline.ExecuteAsync(new VersionRequest(), Host, CancellationToken.None);
 
-    /// <exception cref="StoreException">The scan cannot be served at the requested moment.</exception>
-    private void CheckMoment(ScanRequest request)
-    {
-        if (request.Moment.IsNow)
-        {
-            return;
-        }
+    /// <inheritdoc/>
+    public ValueTask<StoreVersion> FinalizeUpgradeAsync(CancellationToken cancellationToken) =>
+        _pipeline.ExecuteAsync(new FinalizeUpgradeRequest(), Host, cancellationToken);
 
-        if (request.Consistency != ReadConsistency.Linearizable)
-        {
-            throw new StoreException(ErrorCode.BadRequest, "An earlier moment is shown by the leaders: it goes with linearizable reads only.");
-        }
+    /// <inheritdoc/>
+    public ValueTask<TopologyStatus> GetTopologyAsync() => _pipeline.ExecuteAsync(new TopologyRequest(), Host, CancellationToken.None);
 
-        if (request.Moment.Time - _client.Wall > MaxFuture)
-        {
-            throw new StoreException(ErrorCode.BadRequest, "The time that is asked for is still to come.");
-        }
+    /// <inheritdoc/>
+    public ValueTask<TopologyStatus> ChangeDatacenterAsync(DatacenterChange change, CancellationToken cancellationToken) =>
+        _pipeline.ExecuteAsync(new ChangeDatacenterRequest(change), Host, cancellationToken);
 
-        if (request.Moment.Revision != Revision.None && ScanRun.BucketsOf(_map, request).Length > 1)
-        {
-            throw new StoreException(
-                ErrorCode.CrossBucket,
-                "A revision counts the changes of one bucket, and these keys are spread over all. Ask for a time, or name a partition key in braces, as {cart-7}/ does.");
-        }
-    }
+    /// <inheritdoc/>
+    public ValueTask<ImmutableArray<KeyspaceStatus>> ListKeyspacesAsync(CancellationToken cancellationToken) =>
+        _pipeline.ExecuteAsync(new ListKeyspacesRequest(), Host, cancellationToken);
 
-    /// <exception cref="StoreException">The principal may not do it.</exception>
-    private void Demand(ClaimsPrincipal principal, in AccessRequest access)
-    {
-        if (!_authorizer.IsAllowed(principal, access with { Keyspace = _map.Keyspace }))
-        {
-            throw new StoreException(ErrorCode.Forbidden, $"The principal may not {access.Action} in namespace {access.Namespace}.");
-        }
-    }
+    /// <inheritdoc/>
+    public ValueTask<KeyspaceUsage> GetUsageAsync(CancellationToken cancellationToken) =>
+        _pipeline.ExecuteAsync(new KeyspaceUsageRequest(), Host, cancellationToken);
 
-    private ReadResult ThrottledRead()
-    {
-        _metrics.CountRequest("read", nameof(ReadStatus.Throttled), TimeSpan.Zero);
-        return new ReadResult(ReadStatus.Throttled, null, Revision.None, LogIndex.None) { RetryAfter = _options.ThrottleDelay };
-    }
+    /// <inheritdoc/>
+    public ValueTask<KeyspaceStatus> PutKeyspaceAsync(KeyspaceWish wish, CancellationToken cancellationToken) =>
+        _pipeline.ExecuteAsync(new PutKeyspaceRequest(wish), Host, cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken) =>
+        await _pipeline.ExecuteAsync(new DeleteKeyspaceRequest(name, abandons: false), Host, cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask AbandonKeyspaceAsync(string name, CancellationToken cancellationToken) =>
+        await _pipeline.ExecuteAsync(new DeleteKeyspaceRequest(name, abandons: true), Host, cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask<IStoreService> OpenKeyspaceAsync(string name, CancellationToken cancellationToken) =>
+        (await _router.OpenKeyspaceAsync(name ?? throw new ArgumentNullException(nameof(name)), cancellationToken)).Service;
+
+    /// <inheritdoc/>
+    public ValueTask<bool> AnnounceAsync(Uri address, CancellationToken cancellationToken) =>
+        _router.AnnounceAsync(address ?? throw new ArgumentNullException(nameof(address)), cancellationToken);
+
+    /// <inheritdoc/>
+    public void PrepareToStop() => _router.Status.PrepareToStop();
+
+    /// <inheritdoc/>
+    public ValueTask<WriteResult> DeliverAsync(BucketId target, Transaction delivery, CancellationToken cancellationToken) =>
+        _router.DeliverAsync(target, delivery, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask SettleAsync(BucketId bucket, PartSettlement settlement, CancellationToken cancellationToken) =>
+        _router.SettleAsync(bucket, settlement, cancellationToken);
+
+    /// <inheritdoc/>
+    public void OnTopologyChanged(Topology topology) => _router.OnTopologyChanged(topology);
+
+    /// <inheritdoc/>
+    public void Dispose() => _router.Dispose();
+
+    ValueTask<TResult> IRequestExecutor.ExecuteAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken) =>
+        _pipeline.ExecuteAsync(request, context, cancellationToken);
+
+    IAsyncEnumerable<WatchEvent> IRequestExecutor.StreamAsync(WatchRequest request, ClaimsPrincipal principal, CancellationToken cancellationToken) =>
+        _pipeline.StreamAsync(request, principal, cancellationToken);
+
+    /// <inheritdoc cref="KeyspaceRouter.TryDetachAsync(CancellationToken)"/>
+    internal Task<bool> TryDetachAsync(CancellationToken cancellationToken) => _router.TryDetachAsync(cancellationToken);
 }

@@ -2,7 +2,7 @@ using System.Security.Claims;
 
 namespace OrleansStore.Service.Routing.Access;
 
-/// <summary>Decides whether a principal may access records. Administrative calls are not checked here.</summary>
+/// <summary>Decides whether a principal may access records. Locks and leases appear as system records, and administration is always allowed.</summary>
 /// <remarks>It is called before each request, once per key of a transaction, and must answer from memory. Safe for concurrent use.</remarks>
 public interface IAuthorizer
 {

@@ -1,14 +1,14 @@
 using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Calls;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <content>Leases. A write contacts the owning bucket (home) of a lease only if its own bucket does not know the lease yet.</content>
-public sealed partial class StoreRouter
+internal sealed partial class KeyspaceRouter
 {
     // The first pause for a lease reference to reach a bucket, and the pause from which the lease's owning bucket is asked again too.
     private static readonly TimeSpan FirstLeasePause = TimeSpan.FromMilliseconds(5);
-    private static readonly TimeSpan LeasePatience = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LeaseTimeout = TimeSpan.FromMilliseconds(100);
 
     // Buckets that are asked at a time for the records of a lease.
     private const int LeaseParallelism = 16;
@@ -50,7 +50,7 @@ public sealed partial class StoreRouter
         var result = refusal;
         for (var pause = FirstLeasePause; result.Status == WriteStatus.LeaseEnded; pause *= 2)
         {
-            if (pause == FirstLeasePause || pause >= LeasePatience)
+            if (pause == FirstLeasePause || pause >= LeaseTimeout)
             {
                 foreach (var lease in leases)
                 {

@@ -1,28 +1,18 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
-using System.Security.Claims;
 using OrleansStore.Placement;
-using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Scans;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <content>Watches.</content>
-public sealed partial class StoreRouter
+internal sealed partial class KeyspaceRouter
 {
-    /// <inheritdoc/>
-    public IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, ClaimsPrincipal principal, CancellationToken cancellationToken)
+    public IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
-        Demand(principal, new AccessRequest(StoreAction.Watch, request.Range.Namespace, request.Prefix));
         if (_client.Changes is not { } changes)
         {
-            throw new StoreException(ErrorCode.Unavailable, "This store cannot be watched.");
-        }
-
-        if (request.Range.IsEmpty)
-        {
-            throw new StoreException(ErrorCode.BadRequest, "No key can be in this range.");
+            throw new StoreException(ErrorCode.Unavailable, "This store does not support watches.");
         }
 
         var events = WithReadinessAsync(changes.WatchAsync(request, BucketsOf(_map, request), cancellationToken), cancellationToken);
@@ -35,7 +25,7 @@ public sealed partial class StoreRouter
     {
         await foreach (var each in events.WithCancellation(cancellationToken))
         {
-            yield return each.Kind == WatchEventKind.Unavailable && NotReadyReason is { } reason
+            yield return each.Kind == WatchEventKind.Unavailable && _status.NotReadyReason is { } reason
                 ? each with { Detail = $"{each.Detail} This datacenter is not ready: {reason}" }
                 : each;
         }
@@ -47,21 +37,22 @@ public sealed partial class StoreRouter
     private static async IAsyncEnumerable<WatchEvent> WithPreviousAsync(
         IAsyncEnumerable<WatchEvent> events, bool includeValues, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await foreach (var told in events.WithCancellation(cancellationToken))
+        await foreach (var next in events.WithCancellation(cancellationToken))
         {
-            var whole = told.Changes?.ToWhole();
+            var whole = next.Changes?.ToWhole();
             if (whole?.Changes.Any(static change => change.LacksPrevious) == true)
             {
                 yield return new WatchEvent(WatchEventKind.Compacted)
                 {
-                    Bucket = told.Bucket,
+                    Bucket = next.Bucket,
                     Oldest = whole.Revision.Next,
-                    Detail = "The records before some changes are not known. Read the records, as with initial=true, and go on from there; or watch without the records before.",
+                    Detail = "The previous records of some changes are no longer known. " +
+                        "Read the current records, for example with initial=true, or watch without previous records.",
                 };
                 yield break;
             }
 
-            yield return whole is null ? told : told with { Changes = whole.Reduce(includeValues, includePrevious: true) };
+            yield return whole is null ? next : next with { Changes = whole.Reduce(includeValues, includePrevious: true) };
         }
     }
 

@@ -1,45 +1,22 @@
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Identity;
 using OrleansStore.Placement;
-using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Deletions;
 using OrleansStore.Service.Routing.Scans;
 using OrleansStore.Service.Routing.Transactions;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <content>Deletes records by key prefix.</content>
-public sealed partial class StoreRouter
+internal sealed partial class KeyspaceRouter
 {
-    /// <inheritdoc/>
     public async ValueTask<PrefixDeletionResult> DeletePrefixAsync(PrefixDeletion request, RequestContext context, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(request);
-        CheckTimeout(context);
-        Demand(context.Principal, new AccessRequest(request.IsDryRun ? StoreAction.Scan : StoreAction.DeleteRange, request.Namespace, request.Prefix));
-        var map = _map;
-        if (!_scans.TryEnter())
-        {
-            _metrics.CountRequest("delete-prefix", nameof(WriteStatus.Throttled), TimeSpan.Zero);
-            return new PrefixDeletionResult(WriteStatus.Throttled, 0) { RetryAfter = _options.ThrottleDelay };
-        }
-
-        var started = _client.Now;
-        var status = GaveUp;
-        try
-        {
-            using var clock = StartClock(started, context, cancellationToken);
-            var deletion = new PendingDeletion(request, map, ScanRun.BucketsOf(map, new ScanRequest(request.Namespace, request.Prefix)), context, clock);
-            var result = request.IsDryRun ? await CountAsync(deletion) : await DeleteAsync(deletion, started + (context.Timeout / 2), cancellationToken);
-            status = result.Status.ToString();
-            return result;
-        }
-        finally
-        {
-            _scans.Exit();
-            _metrics.CountRequest("delete-prefix", status, _client.Now - started);
-        }
+        var (map, started) = (_map, _client.Now);
+        using var clock = StartClock(started, context, cancellationToken);
+        var deletion = new PendingDeletion(request, map, ScanRun.BucketsOf(map, new ScanRequest(request.Namespace, request.Prefix)), context, clock);
+        return request.IsDryRun ? await CountAsync(deletion) : await DeleteAsync(deletion, started + (context.Timeout / 2), cancellationToken);
     }
 
     private async ValueTask<PrefixDeletionResult> DeleteAsync(PendingDeletion deletion, MonotonicTime end, CancellationToken cancellationToken)
@@ -151,8 +128,7 @@ public sealed partial class StoreRouter
 
     private async ValueTask<PrefixDeletionResult> CountAsync(PendingDeletion deletion)
     {
-        var parallelism = Math.Max(_options.SharedScanParallelism, _options.ScanParallelism / _scans.Count);
-        var count = new PrefixCount(deletion.Buckets, parallelism, (bucket, page) =>
+        var count = new PrefixCount(deletion.Buckets, ScanParallelism, (bucket, page) =>
             _caller.CallAsync(PlanFor(deletion.Map, bucket, page.Consistency), new PageFate(page, _options), deletion.Context, deletion.Clock));
         var (number, fault) = await count.RunAsync(deletion.Request.Namespace, deletion.Request.Prefix);
         return fault is null ? new PrefixDeletionResult(WriteStatus.Applied, number)

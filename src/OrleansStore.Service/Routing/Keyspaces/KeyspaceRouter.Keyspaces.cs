@@ -1,43 +1,39 @@
 using System.Collections.Immutable;
 using OrleansStore.Placement;
-using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Policies;
 using OrleansStore.Service.Routing.Sessions;
 using OrleansStore.Service.Status;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <content>Keyspaces. Each has its own router, which shares everything but per-bucket and per-keyspace state with this one.</content>
-public sealed partial class StoreRouter
+internal sealed partial class KeyspaceRouter
 {
     // The routers of the other keyspaces that serve. Replaced as a whole, under _mapLock, and never changed.
-    private volatile Dictionary<string, StoreRouter> _keyspaces = [];
+    private volatile Dictionary<string, KeyspaceRouter> _keyspaces = [];
 
-    private static readonly TimeSpan TopologyPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TopologyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan TopologyInterval = TimeSpan.FromMilliseconds(10);
 
     // The router of the default keyspace, which knows all the others.
-    private readonly StoreRouter _whole;
+    private readonly KeyspaceRouter _default;
 
-    private StoreRouter(StoreRouter whole, PlacementMap map)
+    private KeyspaceRouter(KeyspaceRouter first, PlacementMap map)
     {
-        (_client, _authorizer, _status, _time, _options, _metrics) =
-            (whole._client, whole._authorizer, whole._status, whole._time, whole._options, whole._metrics);
-        (_caller, _random, _inFlight, _scans, Datacenter) = (whole._caller, whole._random, whole._inFlight, whole._scans, whole.Datacenter);
-        (_whole, _map, _byteQuota) = (whole, map, new ByteQuota(map.BucketCount.Value));
+        (_client, _createService, _status, _time, _options, _metrics) =
+            (first._client, first._createService, first._status, first._time, first._options, first._metrics);
+        (_caller, _random, RequestSlots, ScanSlots, Datacenter) = (first._caller, first._random, first.RequestSlots, first.ScanSlots, first.Datacenter);
+        (_default, _map, _byteQuota) = (first, map, new ByteQuota(map.BucketCount.Value));
         _hints = new LeaderHints(map.BucketCount.Value);
         _sessions = new SessionPools(map.BucketCount.Value, _options, _random, _metrics);
+        Service = _createService(this);
     }
 
-    /// <inheritdoc/>
-    public ValueTask<IStoreService> OpenKeyspaceAsync(string name, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(name);
-        return Open(name) is { } known ? new(known) : _whole.OpenUnknownAsync(name, cancellationToken);
-    }
+    /// <exception cref="StoreException">The keyspace does not exist or is being deleted, or too few datacenters responded.</exception>
+    public ValueTask<KeyspaceRouter> OpenKeyspaceAsync(string name, CancellationToken cancellationToken) =>
+        Open(name) is { } known ? new(known) : _default.OpenUnknownAsync(name, cancellationToken);
 
-    /// <inheritdoc/>
     public async ValueTask<ImmutableArray<KeyspaceStatus>> ListKeyspacesAsync(CancellationToken cancellationToken)
     {
         await CatchUpWithTopologyAsync(cancellationToken);
@@ -45,17 +41,8 @@ public sealed partial class StoreRouter
         return [KeyspaceStatus.Of(topology, null), .. topology.Keyspaces.Select(keyspace => KeyspaceStatus.Of(topology, keyspace))];
     }
 
-    /// <inheritdoc/>
-    public ValueTask<KeyspaceStatus> PutKeyspaceAsync(KeyspaceWish wish, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(wish);
-        return _status.PutKeyspaceAsync(wish, cancellationToken);
-    }
-
-    /// <inheritdoc/>
     public async ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(name);
         await CatchUpWithTopologyAsync(cancellationToken);
 
         // If a bucket is known to have no majority, fail before sealing the others.
@@ -64,29 +51,19 @@ public sealed partial class StoreRouter
         {
             throw new StoreException(
                 ErrorCode.Unavailable,
-                $"The keyspace {name} is not deleted yet: a bucket has no majority or no room, or waits for a transaction with another keyspace. Ask again.",
+                $"The keyspace {name} is not deleted yet: a bucket has no majority or no free space, or waits for a transaction with another keyspace. " +
+                "Repeat the request.",
                 isTransient: true);
         }
 
         await _status.DeleteKeyspaceAsync(name, cancellationToken);
     }
 
-    /// <inheritdoc/>
-    public ValueTask AbandonKeyspaceAsync(string name, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(name);
-        return _status.DeleteKeyspaceAsync(name, cancellationToken);
-    }
-
-    /// <inheritdoc/>
-    public ValueTask<(Revision Lowest, int? Next)> AdvanceRevisionsAsync(int firstBucket, RequestContext context, CancellationToken cancellationToken)
-    {
-        Demand(context.Principal, new AccessRequest(StoreAction.Write, NamespaceId.Default, ReadOnlyMemory<byte>.Empty));
-        return new RevisionAdvancer(this, _status, _time).AdvanceAsync(_map, firstBucket, cancellationToken);
-    }
+    public ValueTask<(Revision Lowest, int? Next)> AdvanceRevisionsAsync(int firstBucket, CancellationToken cancellationToken) =>
+        new RevisionAdvancer(this, _status, _time).AdvanceAsync(_map, firstBucket, cancellationToken);
 
     /// <summary>Another datacenter may already have confirmed the keyspace to a caller, so check the latest topology before reporting it as missing.</summary>
-    private async ValueTask<IStoreService> OpenUnknownAsync(string name, CancellationToken cancellationToken)
+    private async ValueTask<KeyspaceRouter> OpenUnknownAsync(string name, CancellationToken cancellationToken)
     {
         if (Keyspace.IsName(name))
         {
@@ -105,21 +82,21 @@ public sealed partial class StoreRouter
         for (var since = _client.Now; _map.Topology.Epoch < latest; await Task.Delay(TopologyInterval, _time, cancellationToken))
         {
             // The topology should arrive soon, over the same links as the responses.
-            if (_client.Now - since > TopologyPatience)
+            if (_client.Now - since > TopologyTimeout)
             {
-                throw new StoreException(ErrorCode.Unavailable, $"This datacenter has not heard of the topology of epoch {latest} yet.", isTransient: true);
+                throw new StoreException(ErrorCode.Unavailable, $"This datacenter has not received the topology of epoch {latest} yet.", isTransient: true);
             }
         }
     }
 
-    private StoreRouter? Open(string name) => name == Keyspace.DefaultName ? _whole : _whole._keyspaces.GetValueOrDefault(name);
+    private KeyspaceRouter? Open(string name) => name == Keyspace.DefaultName ? _default : _default._keyspaces.GetValueOrDefault(name);
 
-    private StoreRouter? FindKeyspace(KeyspaceId keyspace) => _keyspaces.Values.FirstOrDefault(each => each._map.Keyspace == keyspace);
+    private KeyspaceRouter? FindKeyspace(KeyspaceId keyspace) => _keyspaces.Values.FirstOrDefault(each => each._map.Keyspace == keyspace);
 
     /// <summary>Updates the keyspace routers from the current map. Called under the map lock, or from the constructor.</summary>
     private void FollowKeyspaces()
     {
-        var (map, before, next) = (_map, _keyspaces, new Dictionary<string, StoreRouter>(StringComparer.Ordinal));
+        var (map, before, next) = (_map, _keyspaces, new Dictionary<string, KeyspaceRouter>(StringComparer.Ordinal));
         foreach (var keyspace in map.Topology.Keyspaces)
         {
             if (map.In(keyspace.Id) is not { } own)
@@ -133,7 +110,7 @@ public sealed partial class StoreRouter
             }
             else
             {
-                router = new StoreRouter(this, own);
+                router = new KeyspaceRouter(this, own);
             }
 
             router._keyspace = keyspace;

@@ -1,16 +1,13 @@
-using System.Security.Claims;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <content>Delivers outbox messages. They are routed like writes, but to a given bucket and without the limits for callers.</content>
-public sealed partial class StoreRouter : IErrandCarrier
+internal sealed partial class KeyspaceRouter : IErrandCarrier
 {
-    private static readonly TimeSpan ErrandTimeout = TimeSpan.FromSeconds(5);
-
-    // The principal of the store's internal requests.
-    private static readonly ClaimsPrincipal Nobody = new(new ClaimsIdentity());
+    private static readonly TimeSpan DeliveryTimeout = TimeSpan.FromSeconds(5);
 
     /// <inheritdoc/>
     public async ValueTask<WriteResult> DeliverAsync(BucketId target, Transaction delivery, CancellationToken cancellationToken)
@@ -23,7 +20,7 @@ public sealed partial class StoreRouter : IErrandCarrier
                 : new WriteResult(WriteStatus.Unavailable, Revision.None);
         }
 
-        var context = new RequestContext(ErrandTimeout, Nobody);
+        var context = new RequestContext(DeliveryTimeout, InternalPrincipal.Store);
         using var clock = StartClock(_client.Now, context, cancellationToken);
         return await _caller.CallAsync(
             PlanFor(_map, target, ReadConsistency.Linearizable), new WriteFate(delivery, default(RequestIdentity), _options), context, clock);

@@ -1,11 +1,12 @@
 using System.Runtime.CompilerServices;
 using OrleansStore.Placement;
+using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <content>Reads one bucket, at its leader or at a nearby replica that is recent enough for the caller.</content>
-public sealed partial class StoreRouter
+internal sealed partial class KeyspaceRouter
 {
     private static readonly TimeSpan RenewalTimeout = TimeSpan.FromSeconds(5);
 
@@ -90,7 +91,7 @@ public sealed partial class StoreRouter
     /// <summary>Refreshes the leader's position before it expires, so that bounded reads need not wait for the leader.</summary>
     private async Task RenewAsync(PlacementMap map, BucketId bucket)
     {
-        var context = new RequestContext(RenewalTimeout, Nobody);
+        var context = new RequestContext(RenewalTimeout, InternalPrincipal.Store);
         using var clock = StartClock(_client.Now, context, CancellationToken.None);
         await ReadAsync(map, bucket, PositionKey, ReadConsistency.Bounded, context, clock);
     }

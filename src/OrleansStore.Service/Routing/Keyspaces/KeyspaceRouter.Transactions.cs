@@ -2,13 +2,14 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
+using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Transactions;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <content>Cross-bucket transactions. If this router abandons one, the leaders of its buckets commit or abort it themselves.</content>
-public sealed partial class StoreRouter
+internal sealed partial class KeyspaceRouter
 {
     // The timeout for sending the decision to all participants. A participant that misses it queries the others.
     private static readonly TimeSpan TellTimeout = TimeSpan.FromSeconds(5);
@@ -33,7 +34,7 @@ public sealed partial class StoreRouter
             return;
         }
 
-        var context = new RequestContext(TellTimeout, Nobody);
+        var context = new RequestContext(TellTimeout, InternalPrincipal.Store);
         using var clock = StartClock(_client.Now, context, cancellationToken);
         ImmutableArray<(BucketId Bucket, PartId Id)> all =
             [(bucket, settlement.Id), .. settlement.Others.Select(other => (other.Bucket, settlement.Id with { Made = other.Made }))];
@@ -102,7 +103,7 @@ public sealed partial class StoreRouter
         await Task.Delay(FinishDelay, _time);
         while (finished.Take() is { IsEmpty: false } taken)
         {
-            var context = new RequestContext(TellTimeout, Nobody);
+            var context = new RequestContext(TellTimeout, InternalPrincipal.Store);
             using var clock = StartClock(_client.Now, context, CancellationToken.None);
             await AskAsync(bucket, new ResolveCommand(WallTime.Zero, taken[0], PartVerdict.Ask, taken), waits: false, context, clock);
         }
@@ -135,7 +136,7 @@ public sealed partial class StoreRouter
             FindPlan(share.Bucket) is { } plan ? _caller.CallAsync(plan, new QueryFate(share.Transaction, since, _options), context, clock) : new(NoKeyspace);
     }
 
-    private sealed class TransactionPort(StoreRouter router, RequestContext context, RequestClock clock) : ITransactionPort
+    private sealed class TransactionPort(KeyspaceRouter router, RequestContext context, RequestClock clock) : ITransactionPort
     {
         public WriteResult Throttled => router.ThrottledWrite();
 
@@ -205,7 +206,7 @@ public sealed partial class StoreRouter
 
         private async Task TellAsync(ImmutableArray<(BucketId Bucket, PartId Id)> all, PartVerdict verdict)
         {
-            var own = new RequestContext(TellTimeout, Nobody);
+            var own = new RequestContext(TellTimeout, InternalPrincipal.Store);
             using var time = router.StartClock(router._client.Now, own, CancellationToken.None);
             await router.TellAsync(all, verdict, own, time);
         }

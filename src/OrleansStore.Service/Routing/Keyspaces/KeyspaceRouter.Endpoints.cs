@@ -2,28 +2,25 @@ using System.Text;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Status;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <content>The client addresses of the datacenters. Each has a record in one bucket, which outlives the datacenter that wrote it.</content>
-public sealed partial class StoreRouter
+internal sealed partial class KeyspaceRouter
 {
     private static readonly TimeSpan AnnounceTimeout = TimeSpan.FromSeconds(5);
 
-    // The name of the datacenter follows this prefix.
-    private static readonly byte[] EndpointPrefix = [.. "A{endpoints}"u8];
+    /// <summary>The key prefix of the addresses. The name of the datacenter follows it.</summary>
+    public static readonly byte[] EndpointPrefix = [.. "A{endpoints}"u8];
 
-    /// <inheritdoc/>
     public async ValueTask<StoreEndpoints> GetEndpointsAsync(RequestContext context, CancellationToken cancellationToken)
     {
-        CheckTimeout(context);
-        Demand(context.Principal, new AccessRequest(StoreAction.Scan, NamespaceId.System, EndpointPrefix));
         var map = _map;
         using var clock = StartClock(_client.Now, context, cancellationToken);
         var request = new ScanRequest(NamespaceId.System, EndpointPrefix, limit: ScanRequest.MaxLimit, consistency: ReadConsistency.Eventual);
         var page = await ReadPageAsync(map, map.BucketOf(NamespaceId.System, EndpointPrefix), request, context, clock);
         if (page.Status != ReadStatus.Found)
         {
-            throw new StoreException(ErrorCode.Unavailable, "No replica that knows the addresses could be reached in time.", isTransient: true);
+            throw new StoreException(ErrorCode.Unavailable, "No replica of the bucket that stores the addresses responded in time.", isTransient: true);
         }
 
         // Skip the records that removed datacenters have left behind.
@@ -34,15 +31,13 @@ public sealed partial class StoreRouter
         return new StoreEndpoints(_status.StoreId, Datacenter, [.. known.Where(endpoint => names.Contains(endpoint.Datacenter))]);
     }
 
-    /// <inheritdoc/>
     public async ValueTask<bool> AnnounceAsync(Uri address, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(address);
         var key = new StoreKey(NamespaceId.System, (byte[])[.. EndpointPrefix, .. Encoding.UTF8.GetBytes(Datacenter)]);
         var value = Encoding.UTF8.GetBytes(address.GetLeftPart(UriPartial.Authority));
         var map = _map;
         var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
-        var context = new RequestContext(AnnounceTimeout, Nobody);
+        var context = new RequestContext(AnnounceTimeout, InternalPrincipal.Store);
         using var clock = StartClock(_client.Now, context, cancellationToken);
         var known = await ReadAsync(map, bucket, key, ReadConsistency.Linearizable, context, clock);
         if (known.Status is not (ReadStatus.Found or ReadStatus.NotFound) || (known.Record is { } record && record.Value.Span.SequenceEqual(value)))

@@ -1,14 +1,12 @@
 using System.Collections.Immutable;
 using OrleansStore.Placement;
-using OrleansStore.Service.Availability;
 using OrleansStore.Service.Status;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <content>Reports the status of the store.</content>
-public sealed partial class StoreRouter
+internal sealed partial class KeyspaceRouter
 {
-    /// <inheritdoc/>
     public async ValueTask<StoreStatus> GetStatusAsync()
     {
         var map = _map;
@@ -31,37 +29,6 @@ public sealed partial class StoreRouter
             Readiness = _status.Readiness,
             Keyspaces = _status.Removal is null ? [.. topology.Keyspaces.Select(keyspace => HealthOf(map, keyspace, find))] : [],
         };
-    }
-
-    /// <inheritdoc/>
-    public ValueTask<StopAdvice> AdviseStopAsync() => _status.AdviseStopAsync();
-
-    /// <inheritdoc/>
-    public void PrepareToStop() => _status.PrepareToStop();
-
-    /// <inheritdoc/>
-    public ValueTask<TopologyStatus> GetTopologyAsync() => _status.GetTopologyAsync();
-
-    /// <inheritdoc/>
-    public ValueTask<TopologyStatus> ChangeDatacenterAsync(DatacenterChange change, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(change);
-        return _status.ChangeDatacenterAsync(change, cancellationToken);
-    }
-
-    /// <inheritdoc/>
-    public ValueTask<StoreVersion> GetVersionAsync() => _status.GetVersionAsync();
-
-    /// <inheritdoc/>
-    public ValueTask<StoreVersion> FinalizeUpgradeAsync(CancellationToken cancellationToken) => _status.FinalizeUpgradeAsync(cancellationToken);
-
-    /// <exception cref="StoreException">This datacenter was removed. The error is transient, because another datacenter can serve the request.</exception>
-    private void RequireMember()
-    {
-        if (_status.Removal is { } removal)
-        {
-            throw new StoreException(ErrorCode.Unavailable, removal, isTransient: true);
-        }
     }
 
     private KeyspaceHealth HealthOf(PlacementMap map, Keyspace keyspace, Func<BucketId, LocalReplicaStatus?> find)

@@ -2,15 +2,16 @@ using System.Buffers.Binary;
 using System.Text;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
+using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Policies;
 using OrleansStore.Service.Status;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <content>
 /// Enforces the quotas of a keyspace, and moves its primary datacenter to the callers. Requests drive both, so an unused keyspace costs nothing.
 /// </content>
-public sealed partial class StoreRouter
+internal sealed partial class KeyspaceRouter
 {
     private const int SurveyParallelism = 64;
 
@@ -32,19 +33,18 @@ public sealed partial class StoreRouter
 
     private bool IsOverQuota => _keyspace is { Rules.QuotaBytes: > 0 and var quota } && _byteQuota!.Bytes >= quota;
 
-    /// <inheritdoc/>
     public async ValueTask<KeyspaceUsage> GetUsageAsync(CancellationToken cancellationToken)
     {
         var surveys = await AskAllBucketsAsync(
             bucket => SurveyAsync(bucket, ReadConsistency.Linearizable, cancellationToken), isFailure: static survey => survey is null);
         return surveys.Contains(null)
-            ? throw new StoreException(ErrorCode.Unavailable, "Not all buckets of the keyspace have told their size in time.", isTransient: true)
+            ? throw new StoreException(ErrorCode.Unavailable, "Not all buckets of the keyspace reported their size in time.", isTransient: true)
             : new KeyspaceUsage(surveys.Sum(static survey => survey!.Value.Bytes), surveys.Sum(static survey => survey!.Value.Records));
     }
 
     /// <summary>Counts a request against the quota. Lock and lease requests are exempt, so that a busy keyspace cannot make holders lose them.</summary>
     /// <returns>False if the keyspace has exceeded its request rate.</returns>
-    private bool TryAdmit(NamespaceId space, bool needsLeader)
+    public bool TryTakeQuota(NamespaceId space, bool needsLeader)
     {
         if (_keyspace is not { Rules: var rules } keyspace)
         {
@@ -60,11 +60,11 @@ public sealed partial class StoreRouter
         return rules.QuotaRequests == 0 || space == NamespaceId.System || _requestQuota.TryTake(_client.Now, rules.QuotaRequests);
     }
 
-    private bool TryAdmit(Transaction transaction) =>
-        _keyspace is null || TryAdmit(transaction.AllOperations is [var only] ? only.Key.Namespace : NamespaceId.Default, needsLeader: true);
+    public bool TryTakeQuota(Transaction transaction) =>
+        _keyspace is null || TryTakeQuota(transaction.AllOperations is [var only] ? only.Key.Namespace : NamespaceId.Default, needsLeader: true);
 
     /// <summary>Refreshes <see cref="IsOverQuota"/> for a write, waiting for at most a tenth of its timeout.</summary>
-    private Task WeighAsync(Transaction transaction, RequestContext context)
+    private Task RefreshByteQuotaAsync(Transaction transaction, RequestContext context)
     {
         if (_keyspace is not { Rules.QuotaBytes: > 0 and var quota })
         {
@@ -114,7 +114,7 @@ public sealed partial class StoreRouter
 
     private async Task<BucketSurvey?> SurveyAsync(BucketId bucket, ReadConsistency consistency, CancellationToken cancellationToken)
     {
-        var context = new RequestContext(SurveyTimeout, Nobody);
+        var context = new RequestContext(SurveyTimeout, InternalPrincipal.Store);
         using var clock = StartClock(_client.Now, context, cancellationToken);
         return await ReadAsync(_map, bucket, BucketSurvey.Key, consistency, context, clock) is { Record: { } record }
             ? BucketSurvey.Read(record.Value.Span)
@@ -155,7 +155,7 @@ public sealed partial class StoreRouter
         var bucket = _map.BucketOf(key.Namespace, key.Bytes.Span);
         await DeliverAsync(bucket, Transaction.Of(Operation.Put(key, value, expiry: Expiry.After(3 * CallerCensus.Window))), CancellationToken.None);
 
-        var context = new RequestContext(SurveyTimeout, Nobody);
+        var context = new RequestContext(SurveyTimeout, InternalPrincipal.Store);
         using var clock = StartClock(_client.Now, context, CancellationToken.None);
         var page = await ReadPageAsync(_map, bucket, new ScanRequest(NamespaceId.System, CallersPrefix, limit: ScanRequest.MaxLimit), context, clock);
         return (page.Records.Where(record => record.Key.Bytes.Span.StartsWith(local)).Sum(RateOf), page.Records.Sum(RateOf));

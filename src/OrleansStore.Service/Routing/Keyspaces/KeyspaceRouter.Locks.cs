@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using OrleansStore.Placement;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <content>Finds the keyspaces of the locks that protect a write.</content>
-public sealed partial class StoreRouter
+internal sealed partial class KeyspaceRouter
 {
     private string KeyspaceName => _keyspace?.Name ?? Keyspace.DefaultName;
 
@@ -38,7 +38,7 @@ public sealed partial class StoreRouter
         if (FindKeyspaceOfLock(nonce) is null)
         {
             // The keyspace may be so new that this datacenter does not know it yet.
-            await _whole.CatchUpWithTopologyAsync(cancellationToken);
+            await _default.CatchUpWithTopologyAsync(cancellationToken);
         }
 
         return guard.In(FindKeyspaceOfLock(nonce));
@@ -48,5 +48,5 @@ public sealed partial class StoreRouter
         && LockToken.OfKey(guard.Key).Nonce is var nonce && LockNonce.MayNameKeyspace(nonce) && !LockNonce.Names(nonce, KeyspaceName);
 
     private string? FindKeyspaceOfLock(ulong nonce) =>
-        _whole._keyspaces.Keys.Prepend(Keyspace.DefaultName).FirstOrDefault(name => LockNonce.Names(nonce, name));
+        _default._keyspaces.Keys.Prepend(Keyspace.DefaultName).FirstOrDefault(name => LockNonce.Names(nonce, name));
 }

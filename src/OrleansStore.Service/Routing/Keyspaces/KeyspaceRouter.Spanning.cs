@@ -4,12 +4,12 @@ using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Transactions;
 
-namespace OrleansStore.Service.Routing;
+namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <content>Transactions over several keyspaces, and detaching a keyspace from them before it is deleted.</content>
-public sealed partial class StoreRouter
+internal sealed partial class KeyspaceRouter
 {
-    private static readonly TimeSpan DetachPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DetachTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan DetachInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
@@ -27,7 +27,7 @@ public sealed partial class StoreRouter
         var since = _client.Now;
         while (seal.Status != WriteStatus.Unavailable && await SurveyAsync(bucket, ReadConsistency.Linearizable, cancellationToken) is { } survey)
         {
-            if (survey.IsDetached || seal.Status != WriteStatus.Applied || _client.Now - since > DetachPatience)
+            if (survey.IsDetached || seal.Status != WriteStatus.Applied || _client.Now - since > DetachTimeout)
             {
                 return survey.IsDetached;
             }
@@ -38,43 +38,43 @@ public sealed partial class StoreRouter
         return false;
     }
 
-    /// <summary>Performs a transaction of which some steps name their keyspace.</summary>
-    private async ValueTask<StoreReply<WriteResult>> WriteSpanningAsync(
-        Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken)
+    /// <summary>Plans a transaction whose steps, or whose locks, may be in other keyspaces.</summary>
+    private async ValueTask<WritePlan> PlanWithKeyspacesAsync(Transaction transaction, CancellationToken cancellationToken)
     {
-        List<(string? Name, StoreRouter Router)> routers = [];
+        transaction = await LocateLocksAsync(transaction, cancellationToken);
+        if (!transaction.NamesKeyspaces)
+        {
+            return PlanInKeyspace(transaction);
+        }
+
+        List<(string? Name, KeyspaceRouter Router)> routers = [];
         foreach (var name in transaction.Guards.Select(static guard => guard.Keyspace)
             .Concat(transaction.AllOperations.Select(static operation => operation.Keyspace)).Distinct())
         {
-            routers.Add((name, name is null ? this : (StoreRouter)await _whole.OpenKeyspaceAsync(name, cancellationToken)));
+            routers.Add((name, name is null ? this : await _default.OpenKeyspaceAsync(name, cancellationToken)));
         }
 
         var parts = routers.Select(static each => each.Router).Distinct()
             .Select(router => (Router: router, Steps: Select(transaction, name => RouterOf(name) == router))).ToArray();
         if (parts is [var only])
         {
-            return await only.Router.WriteAsync(only.Steps, callersId, context, cancellationToken);
+            return await only.Router.PlanWriteAsync(only.Steps, cancellationToken);
         }
 
         foreach (var (router, steps) in parts)
         {
-            router.Demand(steps, context);
-
             // This throws if a range spans several buckets.
-            _ = ShareBucket(router._map, steps, out _, out _);
+            _ = ShareBucket(router._map, steps, out _);
         }
 
         var split = SplitTransaction.Create(name => RouterOf(name)._map, transaction);
-        if (!Array.TrueForAll(parts, static part => part.Router.TryAdmit(part.Steps)))
-        {
-            return Throttle(split.Shares[0].Bucket, callersId);
-        }
+        return new WritePlan(this, split.Whole, split.Shares[0].Bucket, split, parts);
 
-        var weighing = Task.WhenAll(parts.Select(part => part.Router.WeighAsync(part.Steps, context)));
-        return await PerformOverBucketsAsync(split, split.Shares[0].Bucket, weighing, callersId, context, cancellationToken);
-
-        StoreRouter RouterOf(string? name) => routers.Find(each => each.Name == name).Router;
+        KeyspaceRouter RouterOf(string? name) => routers.Find(each => each.Name == name).Router;
     }
+
+    private static Task RefreshByteQuotasAsync((KeyspaceRouter Router, Transaction Steps)[] keyspaces, RequestContext context) =>
+        Task.WhenAll(keyspaces.Select(part => part.Router.RefreshByteQuotaAsync(part.Steps, context)));
 
     /// <summary>The steps that are in one keyspace, without its name.</summary>
     /// <exception cref="StoreException">
@@ -85,7 +85,7 @@ public sealed partial class StoreRouter
         if (transaction.HasOtherwise
             && !(transaction.Guards.All(guard => isHere(guard.Keyspace)) && transaction.AllOperations.All(operation => isHere(operation.Keyspace))))
         {
-            throw new StoreException(ErrorCode.CrossBucket, "The keys are in several keyspaces: then a transaction has no else branch.");
+            throw new StoreException(ErrorCode.CrossBucket, "A transaction over several keyspaces cannot have an else branch.");
         }
 
         try
@@ -103,15 +103,15 @@ public sealed partial class StoreRouter
     }
 
     /// <summary>The router of a bucket; null if its keyspace is deleted or not known here yet.</summary>
-    private StoreRouter? RouterOf(BucketId bucket) =>
-        bucket.Keyspace == _map.Keyspace ? this : bucket.Keyspace == KeyspaceId.Default ? _whole : _whole.FindKeyspace(bucket.Keyspace);
+    private KeyspaceRouter? RouterOf(BucketId bucket) =>
+        bucket.Keyspace == _map.Keyspace ? this : bucket.Keyspace == KeyspaceId.Default ? _default : _default.FindKeyspace(bucket.Keyspace);
 
     /// <summary>Queries a bucket's vote on an attempt, or sends it the decision.</summary>
     /// <remarks>
     /// A keyspace is closed only after every transaction that it voted yes on has finished everywhere. Any vote that is still awaited is therefore a no.
     /// </remarks>
     private ValueTask<Vote> ResolveAsync(BucketId bucket, ResolveCommand command, RequestContext context, RequestClock clock) =>
-        bucket.Keyspace != _map.Keyspace && _whole._map is var map && bucket.Keyspace.Value <= map.Topology.LastKeyspace.Value && !map.Contains(bucket)
+        bucket.Keyspace != _map.Keyspace && _default._map is var map && bucket.Keyspace.Value <= map.Topology.LastKeyspace.Value && !map.Contains(bucket)
             ? new(new Vote(VoteStatus.No, new WriteResult(WriteStatus.RequestExpired, Revision.None)))
             : AskAsync(bucket, command, waits: false, context, clock);
 }

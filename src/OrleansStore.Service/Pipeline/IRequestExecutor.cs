@@ -1,0 +1,15 @@
+using System.Security.Claims;
+
+namespace OrleansStore.Service.Pipeline;
+
+/// <summary>The entrance of a keyspace for all fronts.</summary>
+internal interface IRequestExecutor
+{
+    /// <summary>Executes a request.</summary>
+    /// <exception cref="ArgumentException">An argument of the request or the context is invalid.</exception>
+    /// <exception cref="StoreException">The request was refused, for example with <see cref="ErrorCode.Forbidden"/>.</exception>
+    ValueTask<TResult> ExecuteAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken);
+
+    /// <summary>Opens a watch, as described at <see cref="IStoreService.WatchAsync"/>.</summary>
+    IAsyncEnumerable<WatchEvent> StreamAsync(WatchRequest request, ClaimsPrincipal principal, CancellationToken cancellationToken);
+}

@@ -1,0 +1,39 @@
+using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Routing.Keyspaces;
+
+namespace OrleansStore.Service.Pipeline;
+
+/// <summary>One call of an operation of the store. An instance is executed once.</summary>
+/// <remarks>The methods are in the order in which <see cref="RequestPipeline"/> calls them. A front only creates a request and executes it.</remarks>
+/// <typeparam name="TResult">The result. Expected outcomes are part of it; a refusal is a <see cref="StoreException"/>.</typeparam>
+internal abstract class StoreRequest<TResult>
+{
+    /// <summary>The value of the label <c>operation</c> in metrics; null if the steps of the request are counted instead.</summary>
+    public abstract string? OperationName { get; }
+
+    /// <summary>Whether the work goes on, and keeps its slot, after the caller has stopped waiting.</summary>
+    public virtual bool OutlivesCaller => false;
+
+    /// <summary>Checks the arguments, and resolves what they refer to. It changes nothing in the store.</summary>
+    public virtual ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) => default;
+
+    /// <summary>Declares every access that the request needs.</summary>
+    public abstract void RequireAccess(AccessCheck access);
+
+    /// <summary>Takes the quota and the slot that the request needs.</summary>
+    /// <param name="router">The router of the keyspace.</param>
+    /// <param name="slots">The limit from which a slot was taken, if any.</param>
+    /// <param name="refusal">The result for a request that is not admitted.</param>
+    public virtual bool TryAdmit(KeyspaceRouter router, out InFlightLimit? slots, out TResult refusal)
+    {
+        (slots, refusal) = (null, default!);
+        return true;
+    }
+
+    /// <summary>Performs the request.</summary>
+    public abstract ValueTask<TResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken);
+
+    /// <summary>Returns the value of the label <c>status</c> in metrics.</summary>
+    public virtual string StatusOf(TResult result) => "Completed";
+}

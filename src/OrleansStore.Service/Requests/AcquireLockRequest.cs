@@ -1,0 +1,150 @@
+using System.Buffers.Binary;
+using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Routing.Access;
+
+namespace OrleansStore.Service.Requests;
+
+/// <summary>Acquires a lock, joins its wait queue, or waits for it. The value of the reply is the caller's token.</summary>
+/// <param name="keyspace">The name of the keyspace in which the request is executed. The token records it.</param>
+/// <param name="name">The name of the lock.</param>
+/// <param name="timeToLive">How long the lock outlives its holder's last keep-alive.</param>
+/// <param name="identity">The caller's id for all attempts, or the default value.</param>
+/// <param name="time">The clock for waiting.</param>
+internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpan timeToLive, RequestIdentity identity, TimeProvider time)
+    : CompositeRequest<CoordinationReply<LockToken>>
+{
+    // The store holds a poll for half a second, and electing a new leader takes about a second.
+    private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(2);
+
+    // The refusal is already known, so it should not wait for a bucket that has just lost its leader.
+    private static readonly TimeSpan HolderTimeout = TimeSpan.FromMilliseconds(500);
+
+    private readonly long _started = time.GetTimestamp();
+
+    /// <summary>The maximum number of concurrent holders.</summary>
+    public int Permits { get; init; } = 1;
+
+    /// <summary>Data that describes the holder.</summary>
+    public ReadOnlyMemory<byte> Value { get; init; }
+
+    /// <summary>How long the request waits while others hold the lock, in addition to its timeout.</summary>
+    public TimeSpan Wait { get; init; }
+
+    /// <summary>Whether the caller gets its queue entry at once and then polls, instead of waiting in this request.</summary>
+    public bool IsQueued { get; init; }
+
+    /// <summary>Whether to confirm that the lock is still held. A repeated request gets the result of its first attempt, which may be outdated.</summary>
+    public bool Confirms { get; init; }
+
+    /// <summary>Whether a reply with <see cref="CoordinationStatus.Busy"/> names the holder, which costs a read.</summary>
+    public bool FindsHolder { get; init; }
+
+    /// <summary>The nonce of the token, if the caller has chosen it. By default it is derived from the request id.</summary>
+    public ulong? Nonce { get; init; }
+
+    private TimeSpan Elapsed => time.GetElapsedTime(_started);
+
+    public override void RequireAccess(AccessCheck access) => access.Lock(StoreAction.Write, name);
+
+    public override async ValueTask<CoordinationReply<LockToken>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
+    {
+        var reply = await JoinAsync(store, context);
+        try
+        {
+            if (reply.Status == CoordinationStatus.Ok && Confirms)
+            {
+                var kept = await new KeepLockRequest(reply.Value).RunAsync(store, context.After(Elapsed), cancellationToken);
+                reply = kept.Status is CoordinationStatus.Lost or CoordinationStatus.Failed
+                    ? reply with { Status = kept.Status, Read = kept.Read, Write = null }
+                    : reply;
+            }
+            else if (reply.Status == CoordinationStatus.Queued && !IsQueued)
+            {
+                reply = reply with { Status = await WaitAsync(store, reply.Value, context, cancellationToken) };
+                context = context with { Timeout = context.Timeout + Wait };
+            }
+
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+        catch (OperationCanceledException) when (identity.Id.Form == RequestIdForm.None && reply.Status is CoordinationStatus.Ok or CoordinationStatus.Queued)
+        {
+            // The caller will never get the token. The entry of a request with an id stays, because the caller may have repeated the request.
+            await LeaveAsync(store, reply.Value, context);
+            throw;
+        }
+
+        return reply.Status == CoordinationStatus.Busy && FindsHolder
+            ? reply with { Holder = await FindHolderAsync(store, context, cancellationToken) }
+            : reply;
+    }
+
+    private async ValueTask<CoordinationReply<LockToken>> JoinAsync(IStoreService store, RequestContext context)
+    {
+        var bits = BinaryPrimitives.ReadUInt64BigEndian(CoordinationSteps.BitsOf(identity.Id));
+        var reply = await WriteAsync(Nonce ?? LockNonce.Create(keyspace, bits));
+
+        // During an upgrade, a datacenter of the previous release may have served the first attempt. It used the bits as the nonce.
+        return Nonce is null && reply.Write!.Status == WriteStatus.IdempotencyMismatch ? await WriteAsync(bits) : reply;
+
+        async ValueTask<CoordinationReply<LockToken>> WriteAsync(ulong nonce)
+        {
+            // The write is awaited even if the caller cancels, because its result says which queue entry to delete.
+            var join = Operation.Lock(new LockToken(name, Revision.None, nonce), timeToLive, Permits, IsQueued || Wait > TimeSpan.Zero, Value);
+            var (bucket, id, result) = await store.WriteAsync(Transaction.Of(join), identity, context.After(Elapsed), CancellationToken.None);
+            var status = result switch
+            {
+                { Status: WriteStatus.Applied, Operations: [OperationOutcome.Created] } => CoordinationStatus.Ok,
+                { Status: WriteStatus.Applied } => CoordinationStatus.Queued,
+                { Status: WriteStatus.LockHeld } => CoordinationStatus.Busy,
+                _ => CoordinationStatus.Failed,
+            };
+            return new(status, bucket, id) { Write = result, Value = result.Status == WriteStatus.Applied ? new(name, result.Revision, nonce) : default };
+        }
+    }
+
+    /// <summary>Polls until the caller holds the lock. If the wait times out, the queue entry is deleted.</summary>
+    private async ValueTask<CoordinationStatus> WaitAsync(IStoreService store, LockToken token, RequestContext context, CancellationToken cancellationToken)
+    {
+        for (var end = Elapsed + Wait; end - Elapsed is { Ticks: > 0 } left;)
+        {
+            var poll = await new KeepLockRequest(token).RunAsync(store, context with { Timeout = left < PollTimeout ? left : PollTimeout }, cancellationToken);
+            if (poll.Status is CoordinationStatus.Ok or CoordinationStatus.Lost)
+            {
+                return poll.Status == CoordinationStatus.Ok ? CoordinationStatus.Ok : CoordinationStatus.Busy;
+            }
+
+            if (poll.Status == CoordinationStatus.Failed)
+            {
+                await Task.Delay(PollPause, time, cancellationToken);
+            }
+        }
+
+        await LeaveAsync(store, token, context);
+        return CoordinationStatus.Busy;
+    }
+
+    private async ValueTask<Revision?> FindHolderAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
+    {
+        if (context.Timeout - Elapsed is not { Ticks: > 0 } left)
+        {
+            return null;
+        }
+
+        try
+        {
+            context = context with { Timeout = left < HolderTimeout ? left : HolderTimeout };
+            return (await new GetLockRequest(name).RunAsync(store, context, cancellationToken)).Value?.First.Fence;
+        }
+        catch (StoreException)
+        {
+            // The holder is extra information, so the refusal is reported without it.
+            return null;
+        }
+    }
+
+    /// <summary>Deletes a queue entry even if the caller has cancelled. If that fails, the entry expires for lack of keep-alives.</summary>
+    private static async ValueTask LeaveAsync(IStoreService store, LockToken token, RequestContext context) =>
+        await new ReleaseLockRequest(token, identity: default).RunAsync(store, context with { Timeout = LeaveTimeout }, CancellationToken.None);
+}

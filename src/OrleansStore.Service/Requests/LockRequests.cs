@@ -1,0 +1,103 @@
+using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Routing.Access;
+
+namespace OrleansStore.Service.Requests;
+
+/// <summary>Keeps a lock or a queue entry alive. The value of the reply is its time to live. The store holds the reply to a waiter for a moment.</summary>
+internal sealed class KeepLockRequest(LockToken token) : CompositeRequest<CoordinationReply<TimeSpan>>
+{
+    public override void RequireAccess(AccessCheck access) => access.Lock(StoreAction.Read, token.Name);
+
+    public override async ValueTask<CoordinationReply<TimeSpan>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
+    {
+        var reply = await CoordinationSteps.ReadAsync(
+            store, token.Key, static record => LockState.Of(record).TimeToLive, CoordinationStatus.Lost, context, cancellationToken);
+        return reply is { Status: CoordinationStatus.Ok, Read.RetryAfter: not null } ? reply with { Status = CoordinationStatus.Queued } : reply;
+    }
+}
+
+/// <summary>Returns the first holder of a lock, and the number of holders and waiters.</summary>
+internal sealed class GetLockRequest(StoreKey name) : CompositeRequest<CoordinationReply<LockState>>
+{
+    public override void RequireAccess(AccessCheck access) => access.Lock(StoreAction.Read, name);
+
+    public override ValueTask<CoordinationReply<LockState>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken) =>
+        CoordinationSteps.ReadAsync(store, LockToken.KeyOf(name), LockState.Of, CoordinationStatus.NotFound, context, cancellationToken);
+}
+
+/// <summary>Releases a lock, or leaves its wait queue.</summary>
+internal sealed class ReleaseLockRequest(LockToken token, RequestIdentity identity) : CompositeRequest<CoordinationReply<bool>>
+{
+    public override void RequireAccess(AccessCheck access) => access.Lock(StoreAction.Write, token.Name);
+
+    public override ValueTask<CoordinationReply<bool>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken) =>
+        CoordinationSteps.DeleteAsync(store, token.Key, identity, CoordinationStatus.Lost, context, cancellationToken);
+}
+
+/// <summary>Takes a lock away from its first holder, without the holder's token.</summary>
+/// <param name="name">The name of the lock.</param>
+/// <param name="fence">The fencing token of the intended holder, so that a repeated request leaves the next holder alone; null for any holder.</param>
+/// <param name="identity">The caller's id for all attempts, or the default value.</param>
+/// <param name="time">Measures the time that the first step takes.</param>
+internal sealed class BreakLockRequest(StoreKey name, Revision? fence, RequestIdentity identity, TimeProvider time) : CompositeRequest<CoordinationReply<bool>>
+{
+    public override void RequireAccess(AccessCheck access)
+    {
+        access.Lock(StoreAction.Read, name);
+        access.Lock(StoreAction.Write, name);
+    }
+
+    public override async ValueTask<CoordinationReply<bool>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        var found = await new GetLockRequest(name).RunAsync(store, context, cancellationToken);
+        if (found.Value is not { First: var holder } || (fence is not null && fence != holder.Fence))
+        {
+            return new(found.Value is null ? found.Status : CoordinationStatus.Lost, found.Bucket, found.RequestId) { Read = found.Read };
+        }
+
+        // Delete exactly the holder that the read found, never its successor.
+        return await CoordinationSteps.DeleteAsync(
+            store, holder.Key, identity, CoordinationStatus.Ok, context.After(time.GetElapsedTime(started)), cancellationToken);
+    }
+}
+
+/// <summary>Lists a page of the locks that have a holder.</summary>
+/// <param name="prefix">The prefix of their names.</param>
+/// <param name="position">The next position of the previous page; empty for the first page.</param>
+/// <param name="limit">The largest number of locks.</param>
+/// <param name="time">Measures the time that the steps take.</param>
+internal sealed class ListLocksRequest(ReadOnlyMemory<byte> prefix, ReadOnlyMemory<byte> position, int limit, TimeProvider time)
+    : CompositeRequest<CoordinationPage<LockState>>
+{
+    private const int ConcurrentReads = 16;
+
+    public override void RequireAccess(AccessCheck access) => access.ListLocks(prefix);
+
+    public override async ValueTask<CoordinationPage<LockState>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        var page = await store.ScanAsync(CoordinationListing.ScanLocks(position), context, cancellationToken);
+        if (page.Status != ReadStatus.Found)
+        {
+            return new(page.Status, [], RetryAfter: page.RetryAfter);
+        }
+
+        var (names, next) = CoordinationListing.SelectLocks(page.Records, page.Next?.ToArray(), prefix, limit);
+        List<LockState> locks = [];
+        foreach (var batch in names.Chunk(ConcurrentReads))
+        {
+            var rest = context.After(time.GetElapsedTime(started));
+            var replies = await Task.WhenAll(batch.Select(name => new GetLockRequest(name).RunAsync(store, rest, cancellationToken).AsTask()));
+            if (Array.Find(replies, static reply => reply.Status == CoordinationStatus.Failed) is { Read: { } failure })
+            {
+                return new(failure.Status, [], RetryAfter: failure.RetryAfter);
+            }
+
+            // A lock without a state was released after the scan.
+            locks.AddRange(replies.Select(static reply => reply.Value).OfType<LockState>());
+        }
+
+        return new(ReadStatus.Found, locks, next);
+    }
+}

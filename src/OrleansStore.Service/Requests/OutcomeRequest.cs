@@ -1,0 +1,33 @@
+using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Routing.Keyspaces;
+
+namespace OrleansStore.Service.Requests;
+
+/// <summary>Determines the outcome of a write, and makes it final. The parameters are those of <see cref="IStoreService.GetOutcomeAsync"/>.</summary>
+internal sealed class OutcomeRequest(StoreKey key, RequestId requestId, WallTime? firstSent) : DataRequest<StoreReply<OutcomeResult>>
+{
+    public StoreKey Key => key;
+
+    public RequestId RequestId => requestId;
+
+    public WallTime? FirstSent => firstSent;
+
+    public override string OperationName => "outcome";
+
+    public override ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
+        key.IsDefault ? throw new ArgumentException("An outcome query needs a key.")
+        : requestId.Form == RequestIdForm.None ? throw new ArgumentException("An outcome query needs the id of the write.")
+        : firstSent is { IsStorable: false } ? throw new ArgumentOutOfRangeException(null, firstSent, "The time of the first attempt is out of range.")
+        : base.ValidateAsync(router, context, cancellationToken);
+
+    public override void RequireAccess(AccessCheck access) => access.Records(StoreAction.SettleOutcome, key);
+
+    public override ValueTask<StoreReply<OutcomeResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
+        router.GetOutcomeAsync(key, requestId, firstSent, context, cancellationToken);
+
+    public override string StatusOf(StoreReply<OutcomeResult> result) => result.Result.Status.ToString();
+
+    protected override StoreReply<OutcomeResult> Throttled(KeyspaceRouter router) =>
+        new(router.BucketOf(key), requestId, new OutcomeResult(OutcomeStatus.Throttled));
+}

@@ -1,0 +1,22 @@
+using OrleansStore.Service.Routing.Transactions;
+
+namespace OrleansStore.Service.Routing.Keyspaces;
+
+/// <summary>Where the steps of a transaction go.</summary>
+internal readonly struct WritePlan(
+    KeyspaceRouter router, Transaction transaction, BucketId first, SplitTransaction? split, (KeyspaceRouter Router, Transaction Steps)[]? keyspaces)
+{
+    /// <summary>The router that performs the transaction.</summary>
+    public KeyspaceRouter Router => router;
+
+    public Transaction Transaction => transaction;
+
+    /// <summary>The bucket that the reply names: the only one that is changed, or else the first.</summary>
+    public BucketId Bucket => split?.OnlyWriter is { } writer ? split.Shares[writer].Bucket : first;
+
+    /// <summary>The steps for each bucket; null if there is only one bucket.</summary>
+    public SplitTransaction? Split => split;
+
+    /// <summary>The steps for each keyspace; null if all are in that of <see cref="Router"/>.</summary>
+    public (KeyspaceRouter Router, Transaction Steps)[]? Keyspaces => keyspaces;
+}
