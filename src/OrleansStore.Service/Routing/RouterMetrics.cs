@@ -21,24 +21,24 @@ internal sealed class RouterMetrics : IDisposable
 
     /// <summary>Creates the instruments.</summary>
     /// <param name="datacenter">A tag of every measurement: one process may hold several routers.</param>
-    /// <param name="inFlight">Reads how many requests are under way.</param>
+    /// <param name="inFlight">Reads the number of requests in progress.</param>
     /// <param name="readiness">Reads whether the datacenter should get requests.</param>
     public RouterMetrics(string datacenter, Func<int> inFlight, Func<Readiness> readiness)
     {
         _datacenter = new KeyValuePair<string, object?>("datacenter", datacenter);
         _meter = new Meter(MeterName);
-        _requests = _meter.CreateCounter<long>("orleansstore.router.requests", "{request}", "Requests ended, by operation and status.");
-        _retries = _meter.CreateCounter<long>("orleansstore.router.retries", "{copy}", "Copies of requests that did not settle them, by verdict.");
-        _redirects = _meter.CreateCounter<long>("orleansstore.router.redirects", "{copy}", "Copies that reached a replica which does not lead.");
-        _relays = _meter.CreateCounter<long>("orleansstore.router.relays", "{copy}", "Copies sent through a third datacenter.");
-        _unknownOutcomes = _meter.CreateCounter<long>("orleansstore.router.unknown_outcomes", "{request}", "Writes whose outcome the caller was not told.");
-        _sessions = _meter.CreateCounter<long>("orleansstore.router.sessions", "{session}", "Sessions made.");
-        _duration = _meter.CreateHistogram<double>("orleansstore.router.duration", "s", "From the call to its answer, by operation.");
+        _requests = _meter.CreateCounter<long>("orleansstore.router.requests", "{request}", "Completed requests, by operation and status.");
+        _retries = _meter.CreateCounter<long>("orleansstore.router.retries", "{copy}", "Attempts that had to be repeated, by verdict.");
+        _redirects = _meter.CreateCounter<long>("orleansstore.router.redirects", "{copy}", "Attempts that reached a replica that is not the leader.");
+        _relays = _meter.CreateCounter<long>("orleansstore.router.relays", "{copy}", "Attempts that were relayed through a third datacenter.");
+        _unknownOutcomes = _meter.CreateCounter<long>("orleansstore.router.unknown_outcomes", "{request}", "Writes that ended with an unknown outcome.");
+        _sessions = _meter.CreateCounter<long>("orleansstore.router.sessions", "{session}", "Sessions opened.");
+        _duration = _meter.CreateHistogram<double>("orleansstore.router.duration", "s", "The duration of requests, by operation.");
         _meter.CreateObservableGauge(
-            "orleansstore.router.in_flight", () => new Measurement<int>(inFlight(), _datacenter), "{request}", "Requests under way.");
+            "orleansstore.router.in_flight", () => new Measurement<int>(inFlight(), _datacenter), "{request}", "Requests in progress.");
         _meter.CreateObservableGauge(
             "orleansstore.datacenter.ready", () => new Measurement<int>(readiness().IsReady ? 1 : 0, _datacenter), null,
-            "Whether the datacenter should get requests: 1 or 0, as /health/ready says.");
+            "Whether the datacenter should get requests: 1 or 0, as /health/ready reports.");
         _meter.CreateObservableGauge(
             "orleansstore.datacenter.reasons",
             () => readiness().Reasons.GroupBy(static reason => (reason.Code, reason.IsBlocking)).Select(group => new Measurement<int>(
@@ -49,7 +49,7 @@ internal sealed class RouterMetrics : IDisposable
     }
 
     /// <summary>Counts the end of a request.</summary>
-    /// <param name="operation">The name of a method of the store.</param>
+    /// <param name="operation">The name of the operation.</param>
     /// <param name="status">The name of its status.</param>
     /// <param name="duration">From the call to its answer.</param>
     public void CountRequest(string operation, string status, TimeSpan duration)

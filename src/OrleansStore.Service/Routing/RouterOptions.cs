@@ -111,12 +111,14 @@ public sealed record RouterOptions
             var lifetime = Limits.SessionIdleTimeout - Limits.AllowedClockLead;
             Require(
                 SessionRenewal + MaxTimeout <= lifetime,
-                $"SessionRenewal + MaxTimeout = {SessionRenewal + MaxTimeout} must not be above the buckets' SessionIdleTimeout - AllowedClockLead = {lifetime}.");
+                $"SessionRenewal + MaxTimeout = {SessionRenewal + MaxTimeout} must not be above " +
+                $"the buckets' SessionIdleTimeout - AllowedClockLead = {lifetime}.");
             Require(MaxTimeout < Limits.KeyRetention, $"MaxTimeout = {MaxTimeout} must be below the buckets' KeyRetention = {Limits.KeyRetention}.");
             var sessions = SessionInterval > TimeSpan.Zero ? MaxSessionsPerBucket + Math.Ceiling(Limits.SessionIdleTimeout / SessionInterval) : 0;
             Require(
                 sessions <= Limits.MaxSessions / 4,
-                $"MaxSessionsPerBucket and SessionInterval let a router open {sessions} sessions within their lifetime: above a quarter of the buckets' MaxSessions = {Limits.MaxSessions}.");
+                $"MaxSessionsPerBucket and SessionInterval let a router open {sessions} sessions within their lifetime, " +
+                $"which is above a quarter of the buckets' MaxSessions = {Limits.MaxSessions}.");
         }
 
         void RequirePositive(string name, TimeSpan value) => Require(value > TimeSpan.Zero, $"{name} = {value} must be above 0.");

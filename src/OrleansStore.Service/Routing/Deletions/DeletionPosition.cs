@@ -76,7 +76,7 @@ internal sealed class DeletionPosition
             }
         }
 
-        throw new StoreException(ErrorCode.BadRequest, "The cursor is not one of this deletion. Send it with the same prefix.");
+        throw new StoreException(ErrorCode.BadRequest, "The cursor belongs to another deletion. Send it with the same prefix.");
     }
 
     /// <summary>Encodes the continuation token.</summary>

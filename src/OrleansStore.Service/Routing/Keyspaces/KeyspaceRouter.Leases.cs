@@ -140,6 +140,6 @@ internal sealed partial class KeyspaceRouter
         return home with { Record = new LeaseState(known.TimeToLive, count, keys.ToImmutable()) { Remaining = known.Remaining }.InPlaceOf(home.Record!) };
 
         static BucketId BucketOf(StoreKey note) =>
-            LeaseId.IsBucket(note, out _, out var bucket) ? bucket : throw new CorruptionException("A note of a lease names no bucket.");
+            LeaseId.IsBucket(note, out _, out var bucket) ? bucket : throw new CorruptionException("A bucket reference of a lease is malformed.");
     }
 }

@@ -25,7 +25,8 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
         {
             throw new StoreException(
                 ErrorCode.CrossBucket,
-                "The keys are in several buckets: then a transaction has no else branch, and takes no lock and makes no lease. Keys share a bucket if they name the same partition key in braces, as {cart-7}/total does.");
+                "A transaction over several buckets cannot have an else branch, acquire a lock or grant a lease. " +
+                "Keys share a bucket if they name the same partition key in braces, such as {cart-7}/total.");
         }
 
         var buckets = new SortedDictionary<BucketId, (List<int> Guards, List<int> Operations)>();
@@ -48,7 +49,7 @@ internal sealed record SplitTransaction(Transaction Whole, ImmutableArray<Transa
                     StoreLimits.MaxValueBytes),
                 [.. bucket.Value.Guards],
                 [.. bucket.Value.Operations]))])
-            : throw new StoreException(ErrorCode.CrossBucket, $"The keys are in {buckets.Count} buckets; a transaction can have {TransactionPart.MaxBuckets}.");
+            : throw new StoreException(ErrorCode.CrossBucket, $"The keys are in {buckets.Count} buckets, but the limit is {TransactionPart.MaxBuckets}.");
 
         (List<int> Guards, List<int> Operations) Of(StoreKey key, string? keyspace)
         {
