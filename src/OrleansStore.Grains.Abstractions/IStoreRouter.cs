@@ -24,7 +24,7 @@ public interface IStoreRouter
     /// <param name="terms">The consistency requirements of the read.</param>
     /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
     ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadTerms terms, TimeSpan timeout) =>
-        throw new NotSupportedException("This router does not know what callers have seen.");
+        throw new NotSupportedException("This router does not support sessions or bounded reads.");
 
     /// <summary>Performs a transaction. When the status is <see cref="WriteStatus.Applied"/> it is durable on a majority of the bucket's voters.</summary>
     /// <param name="transaction">The transaction.</param>
@@ -42,7 +42,7 @@ public interface IStoreRouter
     /// <param name="terms">The consistency requirements of the scan. They override the consistency level of the request.</param>
     /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
     ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout) =>
-        throw new NotSupportedException("This router does not know what callers have seen.");
+        throw new NotSupportedException("This router does not support sessions or bounded reads.");
 
     /// <summary>
     /// Deletes or counts the records with a key prefix, for up to half of the timeout. The result contains the count and the position to continue from.
@@ -50,13 +50,14 @@ public interface IStoreRouter
     /// <param name="request">The prefix and the conditions of the deletion.</param>
     /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
     ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) =>
-        throw new NotSupportedException("This router removes no records by prefix.");
+        throw new NotSupportedException("This router does not support deletion by prefix.");
 
     /// <summary>Sends keep-alives for many leases, with one request per owning bucket.</summary>
     /// <param name="leases">The values of their ids; at most <see cref="StoreLimits.MaxKeptLeases"/>.</param>
     /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
     /// <returns>The renewed time to live of each lease: zero if the lease has ended, or null if its owning bucket did not respond.</returns>
-    ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync(UInt128[] leases, TimeSpan timeout) => throw new NotSupportedException("This router keeps no leases.");
+    ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync(UInt128[] leases, TimeSpan timeout) =>
+        throw new NotSupportedException("This router does not support leases.");
 
     /// <summary>Resolves the outcome of a write. Once it is returned, the outcome can no longer change.</summary>
     /// <param name="key">A key of the write.</param>
@@ -72,9 +73,15 @@ public interface IStoreRouter
     /// <param name="request">The key or range to watch.</param>
     /// <param name="cancellationToken">Ends the watch.</param>
     IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync(WatchRequest request, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This router serves no watches.");
+        throw new NotSupportedException("This router does not support watches.");
+
+    /// <summary>Performs a request that has no method of its own, such as one for a lock or a lease.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="timeout">The time limit for the request. Positive, and at most 60 s.</param>
+    ValueTask<RouterAnswer<TResult>> ExecuteAsync<TResult>(RouterRequest<TResult> request, TimeSpan timeout)
+        where TResult : class => request.SendWithoutEnvelopeAsync(this, timeout);
 
     /// <summary>Returns the router of another keyspace. If the keyspace does not exist, the router's responses report that.</summary>
     /// <param name="name">The name of the keyspace.</param>
-    IStoreRouter InKeyspace(string name) => throw new NotSupportedException("This router has one keyspace only.");
+    IStoreRouter InKeyspace(string name) => throw new NotSupportedException("This router has only one keyspace.");
 }

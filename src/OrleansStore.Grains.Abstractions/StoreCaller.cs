@@ -42,7 +42,7 @@ public static class StoreCaller
         ArgumentException.ThrowIfNullOrEmpty(text, parameter);
         if (Encoding.UTF8.GetByteCount(text) is var bytes && bytes > maxBytes)
         {
-            throw new ArgumentException($"It has {bytes} bytes; at most {maxBytes} are allowed.", parameter);
+            throw new ArgumentException($"The text has {bytes} bytes; at most {maxBytes} are allowed.", parameter);
         }
     }
 }

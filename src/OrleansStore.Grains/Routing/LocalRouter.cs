@@ -1,11 +1,14 @@
 using System.Runtime.CompilerServices;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Abstractions.Requests;
 using OrleansStore.Service;
+using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Requests;
 using RequestContext = OrleansStore.Service.RequestContext;
 
 namespace OrleansStore.Grains.Routing;
 
-/// <summary>The store's interface for the grains of this silo. It calls the router directly and returns caller errors as values.</summary>
+/// <summary>The front for grains. It translates their calls into requests to this silo's pipeline, and returns caller errors as values.</summary>
 /// <param name="engine">The store of this silo.</param>
 /// <param name="keyspace">The keyspace; null for the default one.</param>
 internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStoreRouter
@@ -17,151 +20,65 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
     private static readonly ScanAnswer NoPage = new() { Status = ReadStatus.Unavailable };
     private static readonly OutcomeResult NoOutcome = new(OutcomeStatus.Unavailable);
 
+    // The terms of a request whose answer has the position that the caller has seen after it.
+    private static readonly ReadTerms Tracked = new();
+
     public LocalRouter(StoreEngine engine)
         : this(engine, keyspace: null)
     {
     }
 
+    public string KeyspaceName => keyspace ?? global::OrleansStore.Placement.Keyspace.DefaultName;
+
+    public IStoreRouter InKeyspace(string name) => new LocalRouter(engine, name);
+
     public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, TimeSpan timeout) =>
-        ReadAsync(key, consistency, () => ContextOf(timeout));
+        RunAsync(new GetRequest(key, consistency), timeout, terms: null, static reply => reply, NoRead);
 
     public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadTerms terms, TimeSpan timeout)
     {
         ArgumentNullException.ThrowIfNull(terms);
-        return ReadAsync(key, terms.Consistency, () => ContextOf(timeout, terms));
+        return RunAsync(new GetRequest(key, terms.Consistency), timeout, terms, static reply => reply, NoRead);
     }
 
-    private async ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, Func<RequestContext> createContext)
-    {
-        try
-        {
-            var context = createContext();
-            var reply = await (await OpenAsync()).ReadAsync(key, consistency, context, CancellationToken.None);
-            return new RouterAnswer<ReadResult>
-            {
-                Result = reply.Result,
-                Bucket = reply.Bucket,
-                RequestId = reply.RequestId,
-                Position = context.Seen?.ToString()
-            };
-        }
-        catch (Exception reason) when (AnswerTo(reason, NoRead) is { } answer)
-        {
-            return answer;
-        }
-    }
+    public ValueTask<RouterAnswer<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, TimeSpan timeout) =>
+        FindTooLarge(transaction) is { } refusal
+            ? new(refusal)
+            : RunAsync(new WriteRequest(transaction, callersId), timeout, Tracked, static reply => reply, NoWrite);
 
-    public async ValueTask<RouterAnswer<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, TimeSpan timeout)
-    {
-        if (FindTooLarge(transaction) is { } refusal)
-        {
-            return refusal;
-        }
-
-        try
-        {
-            var context = ContextOf(timeout) with { Seen = new StorePosition() };
-            var reply = await (await OpenAsync()).WriteAsync(transaction, callersId, context, CancellationToken.None);
-            return new RouterAnswer<WriteResult>
-            {
-                Result = reply.Result,
-                Bucket = reply.Bucket,
-                RequestId = reply.RequestId,
-                Position = context.Seen.ToString()
-            };
-        }
-        catch (Exception reason) when (AnswerTo(reason, NoWrite) is { } answer)
-        {
-            return answer;
-        }
-    }
-
-    public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, TimeSpan timeout) => ScanAsync(request, () => ContextOf(timeout));
+    public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, TimeSpan timeout) =>
+        RunAsync(new ScanPageRequest(request), timeout, terms: null, PageOf, NoPage);
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout)
     {
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(terms);
-        return ScanAsync(request.At(terms.Consistency), () => ContextOf(timeout, terms));
+        return RunAsync(new ScanPageRequest(request.At(terms.Consistency)), timeout, terms, PageOf, NoPage);
     }
 
-    private async ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, Func<RequestContext> createContext)
+    public ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) =>
+        RunAsync(new DeletePrefixRequest(request), timeout, Tracked, WithoutBucket, NoDeletion);
+
+    public ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync(UInt128[] leases, TimeSpan timeout) => RunAsync(
+        new KeepLeasesRequest([.. leases.Select(static lease => new LeaseId(lease))]),
+        timeout,
+        terms: null,
+        static times => WithoutBucket(times.ToArray()),
+        new TimeSpan?[leases.Length]);
+
+    public ValueTask<RouterAnswer<OutcomeResult>> GetOutcomeAsync(StoreKey key, RequestId requestId, WallTime? firstSent, TimeSpan timeout) =>
+        RunAsync(new OutcomeRequest(key, requestId, firstSent), timeout, Tracked, static reply => reply, NoOutcome);
+
+    public async ValueTask<RouterAnswer<TResult>> ExecuteAsync<TResult>(RouterRequest<TResult> request, TimeSpan timeout)
+        where TResult : class
     {
         try
         {
-            var context = createContext();
-            var reply = await (await OpenAsync()).ScanAsync(request, context, CancellationToken.None);
-            if (reply.LostBuckets > 0)
-            {
-                // These answers have no way to report a gap, so there must be none.
-                return new RouterAnswer<ScanAnswer> { Result = NoPage };
-            }
-
-            var answer = new ScanAnswer
-            {
-                Status = reply.Status,
-                Records = reply.Records,
-                Next = reply.Next?.ToArray(),
-                RetryAfter = reply.RetryAfter,
-                OldestRevision = reply.Oldest.Revision,
-                OldestTime = reply.Gap?.CompleteSince ?? reply.Oldest.Time,
-                IncompleteBuckets = reply.Gap?.Buckets ?? 0,
-            };
-            return new RouterAnswer<ScanAnswer> { Result = answer, Position = context.Seen?.ToString() };
+            return (RouterAnswer<TResult>)await TranslateAsync(request, timeout);
         }
-        catch (Exception reason) when (AnswerTo(reason, NoPage) is { } answer)
+        catch (ArgumentException reason)
         {
-            return answer;
-        }
-    }
-
-    public async ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout)
-    {
-        try
-        {
-            var context = ContextOf(timeout) with { Seen = new StorePosition() };
-            var result = await (await OpenAsync()).DeletePrefixAsync(request, context, CancellationToken.None);
-            return new RouterAnswer<PrefixDeletionResult> { Result = result, Position = context.Seen.ToString() };
-        }
-        catch (Exception reason) when (AnswerTo(reason, NoDeletion) is { } answer)
-        {
-            return answer;
-        }
-    }
-
-    public async ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync(UInt128[] leases, TimeSpan timeout)
-    {
-        try
-        {
-            return new RouterAnswer<TimeSpan?[]>
-            {
-                Result = [.. await (await OpenAsync()).KeepLeasesAsync(
-                    [.. leases.Select(static lease => new LeaseId(lease))], ContextOf(timeout), CancellationToken.None)]
-            };
-        }
-        catch (Exception reason) when (AnswerTo(reason, new TimeSpan?[leases.Length]) is { } answer)
-        {
-            return answer;
-        }
-    }
-
-    public async ValueTask<RouterAnswer<OutcomeResult>> GetOutcomeAsync(StoreKey key, RequestId requestId, WallTime? firstSent, TimeSpan timeout)
-    {
-        try
-        {
-            var context = ContextOf(timeout) with { Seen = new StorePosition() };
-            var reply = await (await OpenAsync()).GetOutcomeAsync(key, requestId, firstSent, context, CancellationToken.None);
-            return new RouterAnswer<OutcomeResult>
-            {
-                Result = reply.Result,
-                Bucket = reply.Bucket,
-                RequestId = reply.RequestId,
-                Position = context.Seen.ToString()
-            };
-        }
-        catch (Exception reason) when (AnswerTo(reason, NoOutcome) is { } answer)
-        {
-            return answer;
+            return new RouterAnswer<TResult> { Refusal = ErrorCode.BadRequest, Detail = reason.Message };
         }
     }
 
@@ -204,7 +121,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
     {
         try
         {
-            var events = (await OpenAsync()).WatchAsync(request, StoreCaller.Current, cancellationToken).GetAsyncEnumerator(cancellationToken);
+            var events = (await OpenAsync()).StreamAsync(request, StoreCaller.Current, cancellationToken).GetAsyncEnumerator(cancellationToken);
             await events.MoveNextAsync();
             return (events, null);
         }
@@ -214,9 +131,83 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
         }
     }
 
-    public string KeyspaceName => keyspace ?? global::OrleansStore.Placement.Keyspace.DefaultName;
+    /// <summary>Executes the request of the pipeline that matches an envelope, and returns the <see cref="RouterAnswer{T}"/> of its result type.</summary>
+    private async ValueTask<object> TranslateAsync(object envelope, TimeSpan timeout)
+    {
+        return envelope switch
+        {
+            AcquireLock acquire => await WriteStepAsync(
+                new AcquireLockRequest(KeyspaceName, acquire.Name, acquire.TimeToLive, acquire.Identity, TimeProvider.System)
+                {
+                    Nonce = acquire.Nonce,
+                    Permits = acquire.Permits,
+                    IsQueued = acquire.Waits,
+                    Value = acquire.Value,
+                }),
+            KeepLock keep => await ReadStepAsync(new KeepLockRequest(keep.Token)),
+            GetLock get => await ReadStepAsync(new GetLockRequest(get.Name)),
+            ReleaseLock release => await WriteStepAsync(new ReleaseLockRequest(release.Token, release.Identity)),
+            ListLocks list => await ListAsync(
+                new ListLocksRequest(list.Prefix, list.Position, ScanRequest.MaxLimit, TimeProvider.System),
+                static state => new LockSummary(state.First.Name, state.First.Fence, state.Value.ToArray(), state.Since, state.Holders, state.Waiters)),
+            GrantLease grant => await WriteStepAsync(new GrantLeaseRequest(grant.TimeToLive, grant.Identity) { Lease = grant.Lease }),
+            KeepLease keep => await ReadStepAsync(new KeepLeaseRequest(keep.Lease)),
+            GetLease get => await ReadStepAsync(new GetLeaseRequest(get.Lease)),
+            RevokeLease revoke => await WriteStepAsync(new RevokeLeaseRequest(revoke.Lease, revoke.Identity)),
+            ListLeases list => await ListAsync(
+                new ListLeasesRequest(list.Position, ScanRequest.MaxLimit), static lease => new LeaseSummary(lease.Id.Value, lease.TimeToLive)),
+            _ => throw new ArgumentException($"This silo does not support the request {envelope?.GetType().Name}.", nameof(envelope)),
+        };
 
-    public IStoreRouter InKeyspace(string name) => new LocalRouter(engine, name);
+        ValueTask<RouterAnswer<WriteResult>> WriteStepAsync<T>(StoreRequest<CoordinationReply<T>> request) =>
+            RunAsync(request, timeout, Tracked, static reply => new StoreReply<WriteResult>(reply.Bucket, reply.RequestId, reply.Write!), NoWrite);
+
+        ValueTask<RouterAnswer<ReadResult>> ReadStepAsync<T>(StoreRequest<CoordinationReply<T>> request) =>
+            RunAsync(request, timeout, terms: null, static reply => new StoreReply<ReadResult>(reply.Bucket, reply.RequestId, reply.Read!), NoRead);
+
+        ValueTask<RouterAnswer<ListingPage<TItem>>> ListAsync<T, TItem>(StoreRequest<CoordinationPage<T>> request, Func<T, TItem> describe) => RunAsync(
+            request,
+            timeout,
+            terms: null,
+            page => WithoutBucket(new ListingPage<TItem>(page.Status, [.. page.Items.Select(describe)], page.Next, page.RetryAfter)),
+            new ListingPage<TItem>(ReadStatus.Unavailable, []));
+    }
+
+    /// <summary>Executes a request for the current caller.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="timeout">Its time limit.</param>
+    /// <param name="terms">The position that the caller has seen, and its staleness limit; null if the answer needs no position.</param>
+    /// <param name="translate">Converts the reply.</param>
+    /// <param name="notServed">The result if the store cannot serve the request now.</param>
+    private async ValueTask<RouterAnswer<T>> RunAsync<TReply, T>(
+        StoreRequest<TReply> request, TimeSpan timeout, ReadTerms? terms, Func<TReply, StoreReply<T>> translate, T notServed)
+        where T : class
+    {
+        try
+        {
+            var context = terms is null ? ContextOf(timeout) : ContextOf(timeout, terms);
+            var (bucket, id, result) = translate(await (await OpenAsync()).ExecuteAsync(request, context, CancellationToken.None));
+            return new RouterAnswer<T> { Result = result, Bucket = bucket, RequestId = id, Position = context.Seen?.ToString() };
+        }
+        catch (Exception reason) when (AnswerTo(reason, notServed) is { } answer)
+        {
+            return answer;
+        }
+    }
+
+    private static StoreReply<T> WithoutBucket<T>(T result) => new(default, RequestId.None, result);
+
+    // A scan answer cannot report a gap, so a page with lost buckets counts as not served.
+    private static StoreReply<ScanAnswer> PageOf(ScanReply reply) => WithoutBucket(reply.LostBuckets > 0 ? NoPage : new ScanAnswer
+    {
+        Status = reply.Status,
+        Records = reply.Records,
+        Next = reply.Next?.ToArray(),
+        RetryAfter = reply.RetryAfter,
+        OldestRevision = reply.Oldest.Revision,
+        OldestTime = reply.Gap?.CompleteSince ?? reply.Oldest.Time,
+        IncompleteBuckets = reply.Gap?.Buckets ?? 0,
+    });
 
     private ValueTask<IStoreService> OpenAsync() => keyspace is null ? new(engine.Store) : engine.Store.OpenKeyspaceAsync(keyspace, CancellationToken.None);
 
@@ -228,7 +219,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
         var seen = new StorePosition();
         return string.IsNullOrEmpty(terms.After) || StorePosition.TryParse(terms.After, out seen)
             ? ContextOf(timeout) with { Seen = seen, MaxStaleness = terms.MaxStaleness }
-            : throw new ArgumentException("What the caller has seen is no position of a store.", nameof(terms));
+            : throw new ArgumentException("The position in the read terms is not a position that a store returned.", nameof(terms));
     }
 
     // The message may come from another process, so apply the same size limit as the other entry points, not the largest that a transaction can hold.

@@ -1,0 +1,49 @@
+namespace OrleansStore.Grains.Abstractions.Requests;
+
+/// <summary>Creates a lease with an id that the caller has chosen at random.</summary>
+[GenerateSerializer, Immutable, Alias("orleansstore.grant-lease")]
+internal sealed record GrantLease(UInt128 Id, TimeSpan TimeToLive, RequestIdentity Identity) : RouterRequest<WriteResult>
+{
+    public LeaseId Lease => new(Id);
+
+    internal override ValueTask<RouterAnswer<WriteResult>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout) =>
+        router.WriteAsync(Transaction.Of(Operation.Grant(Lease, TimeToLive), Guard.NotExists(Lease.Key)), Identity, timeout);
+}
+
+/// <summary>Keeps a lease alive. The result is <see cref="ReadStatus.NotFound"/> if it has ended.</summary>
+[GenerateSerializer, Immutable, Alias("orleansstore.keep-lease")]
+internal sealed record KeepLease(UInt128 Id) : RouterRequest<ReadResult>
+{
+    public LeaseId Lease => new(Id);
+
+    internal override ValueTask<RouterAnswer<ReadResult>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout) =>
+        router.ReadAsync(Lease.KeepAliveKey, ReadConsistency.Linearizable, timeout);
+}
+
+/// <summary>Reads the state of a lease, which <see cref="LeaseState.Of"/> decodes.</summary>
+[GenerateSerializer, Immutable, Alias("orleansstore.get-lease")]
+internal sealed record GetLease(UInt128 Id) : RouterRequest<ReadResult>
+{
+    public LeaseId Lease => new(Id);
+
+    internal override ValueTask<RouterAnswer<ReadResult>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout) =>
+        router.ReadAsync(Lease.StateKey, ReadConsistency.Linearizable, timeout);
+}
+
+/// <summary>Ends a lease.</summary>
+[GenerateSerializer, Immutable, Alias("orleansstore.revoke-lease")]
+internal sealed record RevokeLease(UInt128 Id, RequestIdentity Identity) : RouterRequest<WriteResult>
+{
+    public LeaseId Lease => new(Id);
+
+    internal override ValueTask<RouterAnswer<WriteResult>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout) =>
+        router.WriteAsync(Transaction.Of(Operation.Delete(Lease.Key)), Identity, timeout);
+}
+
+/// <summary>Lists a page of leases. The position of the first page is empty.</summary>
+[GenerateSerializer, Immutable, Alias("orleansstore.list-leases")]
+internal sealed record ListLeases(byte[] Position) : RouterRequest<ListingPage<LeaseSummary>>;
+
+/// <summary>A lease and its time to live.</summary>
+[GenerateSerializer, Immutable, Alias("orleansstore.lease-summary")]
+internal sealed record LeaseSummary(UInt128 Id, TimeSpan TimeToLive);
