@@ -1,7 +1,9 @@
+using OrleansStore.Client.Retries;
+
 namespace OrleansStore.Client.Orleans;
 
 /// <summary>The settings of the Orleans client. They are validated together by <see cref="FindErrors"/> before use.</summary>
-public sealed class GrainStoreOptions
+public sealed class GrainStoreOptions : IRetryOptions
 {
     /// <summary>
     /// The timeout of a call including all retries, in [1 ms, 60 s]. Default 5 s. If it is shorter than a failover of the store (about 2 s), writes during a

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Client.Http;
-using OrleansStore.Client.Http.Identity;
-using OrleansStore.Client.Http.Requests;
+using OrleansStore.Client.Pipeline;
 
 namespace OrleansStore.Client;
 
@@ -12,14 +11,10 @@ public sealed partial class HttpStore
 
     private HttpStore(HttpStore whole, string keyspace)
     {
-        (_options, _isPart, _keyspaces) = (whole._options, true, whole._keyspaces);
+        (_isView, _keyspaces) = (true, whole._keyspaces);
         _environment = whole._environment with { Keyspace = keyspace == StoreKeyspace.DefaultName ? null : keyspace };
-        _tickets = new WriteTickets(_environment.Time, _environment.Random);
-        _leaseKeeper = new LeaseKeeper(this);
+        _transport = new HttpTransport(this, _environment);
     }
-
-    // Store-wide requests are sent without a keyspace.
-    private CallEnvironment Whole => _environment.Keyspace is null ? _environment : _environment with { Keyspace = null };
 
     /// <summary>Returns a view of the store with the keys, locks and leases of a keyspace. The view shares this object's connections and lifetime.</summary>
     /// <param name="name">
@@ -37,7 +32,7 @@ public sealed partial class HttpStore
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="StoreException">The call timed out.</exception>
     public ValueTask<ImmutableArray<StoreKeyspace>> ListKeyspacesAsync(CallOptions? options = null, CancellationToken cancellationToken = default) =>
-        RunKeyspaceCallAsync(KeyspaceCall.List(_options.MaxAnswerBytes), options, cancellationToken);
+        _transport.ExecuteAsync(new Request.ListKeyspaces(options?.Timeout), cancellationToken);
 
     /// <summary>Creates or updates a keyspace. The call is idempotent, so a program can make it at every start.</summary>
     /// <param name="name">The keyspace name.</param>
@@ -49,8 +44,8 @@ public sealed partial class HttpStore
     /// <see cref="ErrorCode.KeyspaceDiffers"/> if the keyspace exists with another number of buckets; <see cref="ErrorCode.KeyspaceDeleting"/>; or
     /// <see cref="ErrorCode.BadRequest"/>. If the call timed out, the keyspace may have been created.
     /// </exception>
-    public async ValueTask<StoreKeyspace> CreateKeyspaceAsync(string name, KeyspaceOptions? options = null, CancellationToken cancellationToken = default) =>
-        (await RunKeyspaceCallAsync(KeyspaceCall.Put(CheckName(name), options, _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(false))[0];
+    public ValueTask<StoreKeyspace> CreateKeyspaceAsync(string name, KeyspaceOptions? options = null, CancellationToken cancellationToken = default) =>
+        _transport.ExecuteAsync(new Request.PutKeyspace(CheckName(name), options), cancellationToken);
 
     /// <summary>Permanently deletes a keyspace and all its contents. After the call, no datacenter serves the keyspace.</summary>
     /// <param name="name">The keyspace name.</param>
@@ -60,7 +55,7 @@ public sealed partial class HttpStore
     /// <exception cref="ArgumentException"><paramref name="name"/> is not a valid keyspace name.</exception>
     /// <exception cref="StoreException">The keyspace is the default keyspace, or the call timed out. After a timeout, repeat the call.</exception>
     public ValueTask<bool> DeleteKeyspaceAsync(string name, CallOptions? options = null, CancellationToken cancellationToken = default) =>
-        RemoveKeyspaceAsync(name, isForced: false, options, cancellationToken);
+        _transport.ExecuteAsync(new Request.DeleteKeyspace(CheckName(name), IsForced: false, options?.Timeout), cancellationToken);
 
     /// <summary>
     /// Deletes a keyspace without contacting its buckets, which may be lost. A transaction in progress between this keyspace and others may then be applied
@@ -68,15 +63,15 @@ public sealed partial class HttpStore
     /// </summary>
     /// <inheritdoc cref="DeleteKeyspaceAsync"/>
     public ValueTask<bool> AbandonKeyspaceAsync(string name, CallOptions? options = null, CancellationToken cancellationToken = default) =>
-        RemoveKeyspaceAsync(name, isForced: true, options, cancellationToken);
+        _transport.ExecuteAsync(new Request.DeleteKeyspace(CheckName(name), IsForced: true, options?.Timeout), cancellationToken);
 
     /// <summary>Returns a keyspace with its <see cref="StoreKeyspace.Usage"/>. The call wakes all buckets of the keyspace.</summary>
     /// <param name="name">The keyspace name.</param>
     /// <param name="options">The timeout; null for the default.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="StoreException">There is no such keyspace, or a bucket did not answer before the deadline.</exception>
-    public async ValueTask<StoreKeyspace> MeasureKeyspaceAsync(string name, CallOptions? options = null, CancellationToken cancellationToken = default) =>
-        (await RunKeyspaceCallAsync(KeyspaceCall.Measure(CheckName(name), _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(false))[0];
+    public ValueTask<StoreKeyspace> MeasureKeyspaceAsync(string name, CallOptions? options = null, CancellationToken cancellationToken = default) =>
+        _transport.ExecuteAsync(new Request.MeasureKeyspace(CheckName(name), options?.Timeout), cancellationToken);
 
     /// <summary>Advances the revision of every bucket of this keyspace to the Unix time in microseconds. Call it before restoring records.</summary>
     /// <remarks>Later revisions and fencing tokens are then above all that any store has handed out. Watches continue. Repeating it is harmless.</remarks>
@@ -84,34 +79,8 @@ public sealed partial class HttpStore
     /// <param name="cancellationToken">Ends the waiting. Buckets that have advanced stay so.</param>
     /// <returns>The lowest revision of the buckets.</returns>
     /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/> below feature level 3; or a bucket did not answer before the deadline.</exception>
-    public async ValueTask<Revision> AdvanceRevisionsAsync(CallOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        var lowest = new Revision(ulong.MaxValue);
-        for (int? cursor = 0; cursor is { } first;)
-        {
-            (var revision, cursor) = await RunAsync(new AdvanceRevisionsCall(first, _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(false);
-            lowest = revision < lowest ? revision : lowest;
-        }
-
-        return lowest;
-    }
-
-    private async ValueTask<bool> RemoveKeyspaceAsync(string name, bool isForced, CallOptions? options, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await RunKeyspaceCallAsync(KeyspaceCall.Delete(CheckName(name), isForced, _options.MaxAnswerBytes), options, cancellationToken)
-                .ConfigureAwait(false);
-            return true;
-        }
-        catch (StoreException e) when (e.Code == ErrorCode.KeyspaceNotFound)
-        {
-            return false;
-        }
-    }
-
-    private ValueTask<ImmutableArray<StoreKeyspace>> RunKeyspaceCallAsync(KeyspaceCall call, CallOptions? options, CancellationToken cancellationToken) =>
-        new CallRun<ImmutableArray<StoreKeyspace>>(Whole, call, options?.Timeout ?? _options.Timeout, cancellationToken).RunAsync();
+    public ValueTask<Revision> AdvanceRevisionsAsync(CallOptions? options = null, CancellationToken cancellationToken = default) =>
+        _transport.ExecuteAsync(new Request.AdvanceRevisions(options), cancellationToken);
 
     private static string CheckName(string name)
     {

@@ -1,6 +1,4 @@
-using System.Net;
-using OrleansStore.Client.Http;
-using OrleansStore.Client.Http.Requests;
+using OrleansStore.Client.Pipeline;
 
 namespace OrleansStore.Client;
 
@@ -12,7 +10,7 @@ public sealed partial class HttpStore
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="StoreException">The call timed out.</exception>
     public ValueTask<StoreTopology> GetTopologyAsync(CallOptions? options = null, CancellationToken cancellationToken = default) =>
-        RunAsync(new TopologyCall(HttpMethod.Get, "/v1/topology", _options.MaxAnswerBytes), options, cancellationToken);
+        _transport.ExecuteAsync(new Request.GetTopology(options?.Timeout), cancellationToken);
 
     /// <summary>
     /// Adds a datacenter to the store. Start the new datacenter with <see cref="StoreTopology.Join"/>. If the datacenter exists, the call only returns that
@@ -27,22 +25,22 @@ public sealed partial class HttpStore
     /// call.
     /// </exception>
     public ValueTask<StoreTopology> AddDatacenterAsync(string name, TopologyChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        RunAsync(TopologyCall.Change(name, "add", options, _options.MaxAnswerBytes), options, cancellationToken);
+        _transport.ExecuteAsync(new Request.ChangeDatacenter(name, "add", options), cancellationToken);
 
     /// <summary>Changes the weight or region of a datacenter.</summary>
     /// <inheritdoc cref="AddDatacenterAsync"/>
     public ValueTask<StoreTopology> SetDatacenterAsync(string name, TopologyChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        RunAsync(TopologyCall.Change(name, "set", options, _options.MaxAnswerBytes), options, cancellationToken);
+        _transport.ExecuteAsync(new Request.ChangeDatacenter(name, "set", options), cancellationToken);
 
     /// <summary>Moves the buckets of a datacenter to the others.</summary>
     /// <inheritdoc cref="AddDatacenterAsync"/>
     public ValueTask<StoreTopology> DrainDatacenterAsync(string name, TopologyChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        RunAsync(TopologyCall.Change(name, "drain", options, _options.MaxAnswerBytes), options, cancellationToken);
+        _transport.ExecuteAsync(new Request.ChangeDatacenter(name, "drain", options), cancellationToken);
 
     /// <summary>Lets a drained datacenter take buckets again.</summary>
     /// <inheritdoc cref="AddDatacenterAsync"/>
     public ValueTask<StoreTopology> ResumeDatacenterAsync(string name, TopologyChangeOptions? options = null, CancellationToken cancellationToken = default) =>
-        RunAsync(TopologyCall.Change(name, "resume", options, _options.MaxAnswerBytes), options, cancellationToken);
+        _transport.ExecuteAsync(new Request.ChangeDatacenter(name, "resume", options), cancellationToken);
 
     /// <summary>Removes a datacenter from the store, after it was drained and its buckets have moved.</summary>
     /// <remarks>
@@ -50,32 +48,8 @@ public sealed partial class HttpStore
     /// <see cref="ErrorCode.Unsafe"/>.
     /// </remarks>
     /// <inheritdoc cref="AddDatacenterAsync"/>
-    public ValueTask<StoreTopology> RemoveDatacenterAsync(string name, TopologyChangeOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        var (endpoints, first) = (_environment.Endpoints, CreateCall());
-        return RemoveAsync();
-
-        TopologyCall CreateCall()
-        {
-            var call = TopologyCall.Change(name, "remove", options, _options.MaxAnswerBytes);
-            call.EndpointCount = _environment.Endpoints.Current.All.DistinctBy(static endpoint => endpoint.Location).Count();
-            return call;
-        }
-
-        async ValueTask<StoreTopology> RemoveAsync()
-        {
-            try
-            {
-                return await RunAsync(first, options, cancellationToken).ConfigureAwait(false);
-            }
-            catch (StoreException) when (first.LacksOtherEndpoint && endpoints.Discovery is { } discovery)
-            {
-                // A new client is still searching for the other datacenters.
-                await discovery.Searching.WaitAsync(cancellationToken).ConfigureAwait(false);
-                return await RunAsync(CreateCall(), options, cancellationToken).ConfigureAwait(false);
-            }
-        }
-    }
+    public ValueTask<StoreTopology> RemoveDatacenterAsync(string name, TopologyChangeOptions? options = null, CancellationToken cancellationToken = default) =>
+        _transport.ExecuteAsync(new Request.RemoveDatacenter(name, options), cancellationToken);
 
     /// <summary>
     /// Checks whether a datacenter can be stopped, or replaced by an empty one, now. The request goes only to that datacenter, without failover.
@@ -85,24 +59,6 @@ public sealed partial class HttpStore
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>False if a bucket would lose its majority, or if the datacenter cannot determine that.</returns>
     /// <exception cref="StoreException"><see cref="ErrorCode.Unavailable"/>: the datacenter did not respond.</exception>
-    public async ValueTask<bool> IsOkToStopAsync(Uri datacenter, CallOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(datacenter);
-        using var patience = new CancellationTokenSource(options?.Timeout ?? _options.Timeout, _environment.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
-        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(datacenter, "/health/ok-to-stop"));
-        try
-        {
-            using var response = await _environment.Invoker.SendAsync(request, either.Token).ConfigureAwait(false);
-            return response.StatusCode != HttpStatusCode.ServiceUnavailable && response.EnsureSuccessStatusCode().StatusCode == HttpStatusCode.OK;
-        }
-        catch (Exception reason) when ((TransportFailure.Is(reason) || reason is OperationCanceledException) && !cancellationToken.IsCancellationRequested)
-        {
-            throw new StoreException(
-                ErrorCode.Unavailable, $"{datacenter.Authority} does not say whether it may be stopped: {reason.Message}", isTransient: true, reason);
-        }
-    }
-
-    private ValueTask<StoreTopology> RunAsync(TopologyCall call, CallOptions? options, CancellationToken cancellationToken) =>
-        new CallRun<StoreTopology>(Whole, call, options?.Timeout ?? _options.Timeout, cancellationToken).RunAsync();
+    public ValueTask<bool> IsOkToStopAsync(Uri datacenter, CallOptions? options = null, CancellationToken cancellationToken = default) =>
+        _transport.ExecuteAsync(new Request.CheckStop(Arguments.NotNull(datacenter), options?.Timeout), cancellationToken);
 }

@@ -1,16 +1,10 @@
-using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using OrleansStore.Client.Deletions;
-using OrleansStore.Client.Diagnostics;
 using OrleansStore.Client.Http;
-using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
-using OrleansStore.Client.Http.Identity;
-using OrleansStore.Client.Http.Requests;
-using OrleansStore.Client.Http.Watches;
-using OrleansStore.Client.Namespaces;
+using OrleansStore.Client.Interceptors;
+using OrleansStore.Client.Pipeline;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client;
 
@@ -21,15 +15,13 @@ namespace OrleansStore.Client;
 /// <para>Writes are deduplicated through the sessions of this object. Each bucket remembers caller-supplied ids (<see cref="WriteOptions.IdempotencyKey"/>) for
 /// a limited time and up to a limited number, by default 100,000 in 10 minutes. Beyond that number, such writes are throttled.</para>
 /// </remarks>
-public sealed partial class HttpStore : IStore, IDisposable
+public sealed partial class HttpStore : IStore, ILockSource, ILeaseSource, IForwardingStore, IDisposable
 {
-    private readonly StoreClientOptions _options;
     private readonly CallEnvironment _environment;
-    private readonly WriteTickets _tickets;
-    private readonly LeaseKeeper _leaseKeeper;
+    private readonly HttpTransport _transport;
 
     // Whether another object owns the connections.
-    private readonly bool _isPart;
+    private readonly bool _isView;
 
     /// <summary>Creates the client. Connections are opened on demand.</summary>
     /// <param name="options">The endpoints and call settings. Do not modify them afterwards.</param>
@@ -40,7 +32,7 @@ public sealed partial class HttpStore : IStore, IDisposable
         : this(
             options,
             CreateHandler(Check(options), options.MaxConnectionsPerEndpoint),
-            new SplitMix64(RandomBits()),
+            LockedRandom.Create(),
             time ?? TimeProvider.System,
             logger ?? NullLogger<HttpStore>.Instance,
             () => CreateHandler(options, int.MaxValue))
@@ -48,7 +40,8 @@ public sealed partial class HttpStore : IStore, IDisposable
         if (options.LearnsEndpoints)
         {
             var endpoints = _environment.Endpoints;
-            endpoints.Discovery = new EndpointDiscovery([.. options.Endpoints], time ?? TimeProvider.System, FindEndpointsAsync, endpoints.Learn);
+            endpoints.Discovery = new EndpointDiscovery(
+                [.. options.Endpoints], _environment.Retries.Time, new EndpointProbes(_environment.Invoker).ListAsync, endpoints.Learn);
         }
     }
 
@@ -75,39 +68,30 @@ public sealed partial class HttpStore : IStore, IDisposable
         StoreClientOptions options, HttpMessageHandler handler, IRandomSource randomSource, TimeProvider time, ILogger<HttpStore> logger,
         Func<HttpMessageHandler>? createWatching = null)
     {
-        _options = Check(options);
-        var random = new LockedRandom(randomSource);
+        var retries = new RetryLoop(Check(options), time, new LockedRandom(randomSource));
         var invoker = new HttpMessageInvoker(handler);
-        var endpoints = new EndpointSet(options, time, random, logger, (endpoint, end) => AskAsync(invoker, endpoint, end));
-        _environment = new CallEnvironment(options, invoker, endpoints, new TimerPool(time), random, new ClientTelemetry(), time)
-        {
-            LazyWatches = new Lazy<HttpMessageInvoker>(() => createWatching is null ? invoker : new HttpMessageInvoker(createWatching())),
-        };
-        _tickets = new WriteTickets(time, random);
-        _leaseKeeper = new LeaseKeeper(this);
+        var watches = new Lazy<HttpMessageInvoker>(() => createWatching is null ? invoker : new HttpMessageInvoker(createWatching()));
+        var endpoints = new EndpointSet(options, time, retries.Random, logger, new EndpointProbes(invoker).IsAliveAsync);
+        _environment = new CallEnvironment(options, invoker, watches, endpoints, retries);
+        _transport = new HttpTransport(this, _environment);
     }
 
     /// <inheritdoc/>
-    public ValueTask<StoreItem?> GetAsync(StoreKey key, ReadOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        CarriedOverHttp.Check(key);
-        return RunAsync(new GetCall(key, options, _options.MaxAnswerBytes), options, cancellationToken);
-    }
+    ITransport IForwardingStore.Transport => _transport;
 
     /// <inheritdoc/>
-    public ValueTask<WriteOutcome> CommitAsync(Transaction transaction, WriteOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(transaction);
-        CarriedOverHttp.Check(transaction);
-        WriteOptions.CheckForCommit(options);
-        return _tickets.CommitAsync(options?.IdempotencyKey, options?.Timeout ?? _options.Timeout, (ticket, timeout) =>
-        {
-            StoreCall<WriteOutcome> call = PutCall.TryCreate(transaction, ticket, _environment.Keyspace is null, _options.MaxAnswerBytes) ??
-                (StoreCall<WriteOutcome>)new TransactionCall(transaction, ticket, _options.MaxAnswerBytes);
-            call.Seen = options?.Seen;
-            return new CallRun<WriteOutcome>(_environment, call, timeout, cancellationToken).RunAsync();
-        });
-    }
+    TimeProvider ILockSource.LockClock => _environment.Retries.Time;
+
+    /// <inheritdoc/>
+    TimeProvider ILeaseSource.LeaseClock => _environment.Retries.Time;
+
+    /// <inheritdoc/>
+    public ValueTask<StoreItem?> GetAsync(StoreKey key, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
+        _transport.ExecuteAsync(new Request.Get(key, options), cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<WriteOutcome> CommitAsync(Transaction transaction, WriteOptions? options = null, CancellationToken cancellationToken = default) =>
+        _transport.ExecuteAsync(new Request.Commit(transaction, options), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<WriteOutcome> PutAsync(
@@ -131,8 +115,7 @@ public sealed partial class HttpStore : IStore, IDisposable
     /// The call timed out, or the datacenter runs a release that does not report its version (<see cref="ErrorCode.NotFound"/>).
     /// </exception>
     public ValueTask<StoreVersion> GetVersionAsync(CallOptions? options = null, CancellationToken cancellationToken = default) =>
-        new CallRun<StoreVersion>(Whole, new VersionCall(isFinal: false, _options.MaxAnswerBytes), options?.Timeout ?? _options.Timeout, cancellationToken)
-            .RunAsync();
+        _transport.ExecuteAsync(new Request.GetVersion(options?.Timeout), cancellationToken);
 
     /// <summary>
     /// Finalizes an upgrade by raising the feature level of the data. The previous release can then no longer open the data. The call is idempotent.
@@ -143,69 +126,28 @@ public sealed partial class HttpStore : IStore, IDisposable
     /// The call timed out; or a datacenter runs an older release or is unreachable, and nothing changed (<see cref="ErrorCode.NotUpgraded"/>).
     /// </exception>
     public ValueTask<StoreVersion> FinalizeUpgradeAsync(CallOptions? options = null, CancellationToken cancellationToken = default) =>
-        new CallRun<StoreVersion>(Whole, new VersionCall(isFinal: true, _options.MaxAnswerBytes), options?.Timeout ?? _options.Timeout, cancellationToken)
-            .RunAsync();
+        _transport.ExecuteAsync(new Request.FinalizeUpgrade(options?.Timeout), cancellationToken);
 
     /// <inheritdoc/>
-    public IStore Namespace(string name) => new NamespacedStore(this, new StoreNamespace(name));
+    public IStore Namespace(string name) => new NamespaceInterceptor(this, new StoreNamespace(name));
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<StoreItem> ScanAsync(ScanOptions? options = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
-    {
-        options ??= new ScanOptions();
-        string? cursor = null;
-        do
-        {
-            var page = await RunAsync(new ScanCall(options, cursor, _options.MaxAnswerBytes), options, cancellationToken).ConfigureAwait(options.HasCallback);
-            if (page.Gap is { } gap)
-            {
-                options.OnHistoryGap?.Invoke(gap);
-            }
-
-            if (page.LostBuckets > 0)
-            {
-                options.OnLostBuckets?.Invoke(page.LostBuckets);
-            }
-
-            foreach (var item in page.Items)
-            {
-                yield return item;
-            }
-
-            cursor = page.Next;
-        }
-        while (cursor is not null);
-    }
+    public IAsyncEnumerable<StoreItem> ScanAsync(ScanOptions? options = null, CancellationToken cancellationToken = default) =>
+        _transport.StreamAsync(new Request.Scan(options ?? new()), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<DeletePrefixOutcome> DeletePrefixAsync(
         ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options = null, CancellationToken cancellationToken = default) =>
-        PrefixRun.RunAsync(prefix, options, request => RunAsync(new PrefixDeletionCall(request, _options.MaxAnswerBytes), options, cancellationToken));
+        _transport.ExecuteAsync(new Request.DeletePrefix(prefix, options ?? new()), cancellationToken);
 
     /// <inheritdoc/>
-    public IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(request);
-        return request.Range.Namespace == NamespaceId.Default
-            ? new WatchRun(_environment, request).RunAsync(cancellationToken)
-            : throw new ArgumentException(
-                "Over HTTP only keys of the default namespace id can be named. Use IStore.Namespace for namespaces by name.", nameof(request));
-    }
+    public IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, CancellationToken cancellationToken = default) =>
+        _transport.StreamAsync(new Request.Watch(request), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<OutcomeResult> GetOutcomeAsync(
-        StoreKey key, RequestId requestId, OutcomeOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        if (options?.Keyspace is { } keyspace)
-        {
-            return InKeyspace(keyspace).GetOutcomeAsync(key, requestId, options with { Keyspace = null }, cancellationToken);
-        }
-
-        CarriedOverHttp.Check(key);
-        return requestId.Form is RequestIdForm.None
-            ? throw new ArgumentException("A request without identity has no outcome to ask for.", nameof(requestId))
-            : RunAsync(new OutcomeCall(key, requestId, options?.FirstSentTime, _options.MaxAnswerBytes), options, cancellationToken);
-    }
+        StoreKey key, RequestId requestId, OutcomeOptions? options = null, CancellationToken cancellationToken = default) =>
+        _transport.ExecuteAsync(new Request.GetOutcome(key, requestId, options), cancellationToken);
 
     /// <summary>
     /// Closes the connections. Calls in progress stop retrying, and a write with an unanswered attempt returns <see cref="WriteOutcome.Unknown"/>. On a view
@@ -213,72 +155,27 @@ public sealed partial class HttpStore : IStore, IDisposable
     /// </summary>
     public void Dispose()
     {
-        if (_isPart)
+        if (_isView)
         {
             return;
         }
 
         _environment.Invoker.Dispose();
-        if (_environment.LazyWatches.IsValueCreated)
+        if (_environment.Watches.IsValueCreated)
         {
-            _environment.Watches.Dispose();
+            _environment.Watches.Value.Dispose();
         }
 
         _environment.Telemetry.Dispose();
     }
 
-    private ValueTask<TResult> RunAsync<TResult>(StoreCall<TResult> call, CallOptions? options, CancellationToken cancellationToken)
-    {
-        call.Seen = options?.Seen;
-        return new CallRun<TResult>(_environment, call, options?.Timeout ?? _options.Timeout, cancellationToken).RunAsync();
-    }
+    /// <summary>Waits for the endpoint discovery in progress.</summary>
+    internal Task LearnAsync() => _environment.Endpoints.Discovery?.Searching ?? Task.CompletedTask;
 
     private static StoreClientOptions Check(StoreClientOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         return options.FindErrors() is { Count: > 0 } errors ? throw new ArgumentException(string.Join(' ', errors), nameof(options)) : options;
-    }
-
-    /// <summary>Probes the liveness route of an endpoint, which responds without doing any work.</summary>
-    private static async ValueTask<bool> AskAsync(HttpMessageInvoker invoker, Endpoint endpoint, CancellationToken cancellationToken)
-    {
-        try
-        {
-            using var question = new HttpRequestMessage(HttpMethod.Get, endpoint.Address("/health/live"));
-            using var answer = await invoker.SendAsync(question, cancellationToken).ConfigureAwait(false);
-            return answer.IsSuccessStatusCode;
-        }
-        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException or ObjectDisposedException)
-        {
-            // The endpoint is unreachable, or this object was disposed of. Regular requests detect either case themselves.
-            return false;
-        }
-    }
-
-    /// <summary>Waits for the endpoint discovery in progress.</summary>
-    internal Task LearnAsync() => _environment.Endpoints.Discovery?.Searching ?? Task.CompletedTask;
-
-    /// <summary>Requests the addresses of the other datacenters from one datacenter.</summary>
-    /// <returns>Null if the address is unreachable, runs an older release, or is not a datacenter.</returns>
-    private async ValueTask<KnownEndpoints?> FindEndpointsAsync(Uri address, CancellationToken cancellationToken)
-    {
-        const int maxBytes = 64 * 1024;
-        try
-        {
-            using var question = new HttpRequestMessage(HttpMethod.Get, new Uri(address, "/v1/endpoints"));
-            using var answer = await _environment.Invoker.SendAsync(question, cancellationToken).ConfigureAwait(false);
-            if (!answer.IsSuccessStatusCode)
-            {
-                return null;
-            }
-
-            using var body = await AnswerBody.ReadPooledAsync(answer.Content, maxBytes, cancellationToken).ConfigureAwait(false);
-            return KnownEndpoints.TryRead(body.Span.ToArray());
-        }
-        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException or ObjectDisposedException or AnswerTooLongException)
-        {
-            return null;
-        }
     }
 
     private static HttpMessageHandler CreateHandler(StoreClientOptions options, int maxConnections)
@@ -298,6 +195,4 @@ public sealed partial class HttpStore : IStore, IDisposable
         options.ConfigureHandler?.Invoke(handler);
         return options.Headers.Count == 0 ? handler : new HeaderHandler(new Dictionary<string, string>(options.Headers), handler);
     }
-
-    private static ulong RandomBits() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
 }

@@ -1,4 +1,4 @@
-using OrleansStore.Client.Namespaces;
+using OrleansStore.Client.Interceptors;
 
 namespace OrleansStore.Client;
 
@@ -145,7 +145,7 @@ public interface IStore
     /// usual.
     /// </remarks>
     /// <exception cref="ArgumentException"><paramref name="name"/> is out of range.</exception>
-    IStore Namespace(string name) => new NamespacedStore(this, new StoreNamespace(name));
+    IStore Namespace(string name) => new NamespaceInterceptor(this, new StoreNamespace(name));
 
     /// <summary>Returns the same store with the keys, locks and leases of another keyspace.</summary>
     /// <param name="name">The keyspace. Until it exists, calls fail with <see cref="ErrorCode.KeyspaceNotFound"/>.</param>

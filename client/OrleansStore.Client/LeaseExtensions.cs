@@ -110,9 +110,4 @@ public static class LeaseExtensions
         ArgumentNullException.ThrowIfNull(store);
         return store as ILeaseSource ?? throw new NotSupportedException($"{store.GetType().Name} has no leases: it does not implement {nameof(ILeaseSource)}.");
     }
-
-    /// <summary>Creates the exception for a lease request with an unknown outcome. The caller may retry, because an orphaned lease expires.</summary>
-    internal static StoreException Unknown(WriteOutcome outcome) => new(
-        ErrorCode.Unavailable, "The store did not answer in time. A lease that was made all the same ends after its time to live.", isTransient: true,
-        (outcome as WriteOutcome.Unknown)?.Cause);
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using OrleansStore.Client.Interceptors;
 
 namespace OrleansStore.Client;
 
@@ -150,7 +151,7 @@ public static class LockExtensions
     /// <param name="store">The store.</param>
     /// <param name="token">The lock's token.</param>
     /// <exception cref="ArgumentException"><paramref name="token"/> is not the token of a holder.</exception>
-    public static IStore ProtectedBy(this IStore store, LockToken token) => new FencedStore(store, token, onLost: null);
+    public static IStore ProtectedBy(this IStore store, LockToken token) => new FencingInterceptor(store, token, onLost: null);
 
     internal static ILockSource SourceOf(IStore store) =>
         store as ILockSource ?? throw new NotSupportedException($"{store.GetType().Name} has no locks: it does not implement {nameof(ILockSource)}.");

@@ -30,7 +30,7 @@ internal static class LockWithdrawal
     public static StoreException Abandon(IStore store, StoreKey name, WriteOutcome outcome, Func<Revision, Task<LockPlace?>> findPlace)
     {
         _ = ReleaseAsync(LockExtensions.SourceOf(store), SettleAsync());
-        return LockAnswers.Unknown(outcome);
+        return outcome.ToExpiringFailure("lock");
 
         async Task<LockPlace?> SettleAsync()
         {

@@ -1,7 +1,9 @@
+using OrleansStore.Client.Retries;
+
 namespace OrleansStore.Client;
 
 /// <summary>The endpoints and settings of the HTTP client. They are validated together by <see cref="FindErrors"/> before use.</summary>
-public sealed class StoreClientOptions
+public sealed class StoreClientOptions : IRetryOptions
 {
     /// <summary>
     /// The HTTP addresses of the datacenters, the nearest first. Unless <see cref="Selection"/> is changed, the client uses the first healthy address. At least

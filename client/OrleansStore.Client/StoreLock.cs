@@ -1,3 +1,5 @@
+using OrleansStore.Client.Interceptors;
+
 namespace OrleansStore.Client;
 
 /// <summary>A lock that this process holds until it is disposed of, or lost. Keep-alives are sent in the background.</summary>
@@ -30,7 +32,7 @@ public sealed class StoreLock : IAsyncDisposable
             timeToLive,
             sentAt,
             async (timeout, end) => await source.KeepLockAsync(token, timeout, end).ConfigureAwait(false) == LockStanding.Held);
-        Store = new FencedStore(store, token, ConfirmLossAsync);
+        Store = new FencingInterceptor(store, token, ConfirmLossAsync);
         _keepAlive.Start(sentAt);
     }
 

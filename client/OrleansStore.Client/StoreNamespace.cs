@@ -41,9 +41,7 @@ public sealed class StoreNamespace
     /// <summary>Adds the namespace prefix to a key.</summary>
     /// <param name="key">A key relative to the namespace.</param>
     /// <exception cref="ArgumentException"><paramref name="key"/> is the default value, or too long with the prefix.</exception>
-    public StoreKey Qualify(StoreKey key) => key.IsDefault
-        ? throw new ArgumentException("This is no key.", nameof(key))
-        : new StoreKey(key.Namespace, Join(key.Bytes.Span));
+    public StoreKey Qualify(StoreKey key) => new(Arguments.Key(key).Namespace, Join(key.Bytes.Span));
 
     /// <summary>Removes the namespace prefix from a key.</summary>
     /// <param name="key">A result of <see cref="Qualify"/>.</param>

@@ -1,3 +1,5 @@
+using OrleansStore.Client.Retries;
+
 namespace OrleansStore.Client;
 
 /// <summary>The transport-independent rules for resuming a watch through another datacenter.</summary>
@@ -60,14 +62,6 @@ internal sealed class WatchProgress(WatchRequest request)
     }
 
     /// <summary>Returns the delay before the next datacenter is tried. It doubles with each attempt that delivered no event.</summary>
-    /// <param name="initial">The first pause.</param>
-    /// <param name="longest">The longest pause.</param>
-    /// <param name="fraction">A random number from 0 to 1, so that watches that failed together do not reconnect together.</param>
-    public TimeSpan NextPause(TimeSpan initial, TimeSpan longest, double fraction)
-    {
-        var backoff = Math.Min(initial.Ticks * Math.Pow(2, _failures++), longest.Ticks);
-
-        // Timers have millisecond resolution, so a shorter delay would be no delay.
-        return TimeSpan.FromTicks((long)(backoff * (0.5 + (fraction / 2)))) + TimeSpan.FromMilliseconds(1);
-    }
+    /// <remarks>Timers have millisecond resolution, so the added millisecond ensures that there is a delay.</remarks>
+    public TimeSpan NextPause(RetryLoop retries) => retries.Backoff(_failures++) + TimeSpan.FromMilliseconds(1);
 }

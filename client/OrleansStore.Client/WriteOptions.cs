@@ -71,12 +71,7 @@ public sealed record WriteOptions : CallOptions
         options is null or { TimeToLive: null, Lease: null } ? options : options with { TimeToLive = null, Lease = null };
 
     /// <exception cref="ArgumentException">The options are those of a put.</exception>
-    internal static void CheckForCommit(WriteOptions? options)
-    {
-        if (options is { TimeToLive: not null } or { Lease: not null })
-        {
-            throw new ArgumentException(
-                "The puts of a transaction say themselves how long their records stay, and to which lease they belong.", nameof(options));
-        }
-    }
+    internal static WriteOptions? CheckForCommit(WriteOptions? options) => options is { TimeToLive: not null } or { Lease: not null }
+        ? throw new ArgumentException("TimeToLive and Lease apply only to PutAsync. In a transaction, set them on each put.", nameof(options))
+        : options;
 }

@@ -19,4 +19,13 @@ public static class WriteOutcomeExtensions
         ArgumentNullException.ThrowIfNull(write);
         return (await write.ConfigureAwait(false)).ThrowIfNotApplied();
     }
+
+    /// <summary>Creates the exception for a lock or lease request with an unknown outcome. The caller may retry, because an orphan expires.</summary>
+    /// <param name="outcome">The outcome.</param>
+    /// <param name="kind">"lock" or "lease".</param>
+    internal static StoreException ToExpiringFailure(this WriteOutcome outcome, string kind) => new(
+        ErrorCode.Unavailable,
+        $"The store did not answer in time. If the {kind} exists, it expires after its time to live.",
+        isTransient: true,
+        (outcome as WriteOutcome.Unknown)?.Cause);
 }

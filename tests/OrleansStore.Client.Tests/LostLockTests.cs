@@ -1,4 +1,4 @@
-using OrleansStore.Client.Http.Identity;
+using OrleansStore.Client.Retries;
 using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests;

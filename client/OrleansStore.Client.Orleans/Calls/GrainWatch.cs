@@ -1,10 +1,11 @@
 using System.Runtime.CompilerServices;
+using OrleansStore.Client.Retries;
 using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
 /// <summary>Watches through routers: if one cannot continue, or its silo dies or freezes, the next resumes from the last token.</summary>
-internal sealed class GrainWatch(IStoreRouter router, CallSettings settings, WatchRequest request)
+internal sealed class GrainWatch(IStoreRouter router, RetryLoop retries, WatchRequest request)
 {
     // A silo sends a heartbeat every 2 s.
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(5);
@@ -23,21 +24,21 @@ internal sealed class GrainWatch(IStoreRouter router, CallSettings settings, Wat
     /// <exception cref="StoreException">The store refuses the watch, it cannot begin in time, or it cannot continue from its position.</exception>
     public async IAsyncEnumerable<WatchEvent> RunAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        _servedAt = settings.Time.GetTimestamp();
+        _servedAt = retries.Time.GetTimestamp();
         while (true)
         {
-            var stream = new GrainWatchStream(router, request with { From = _progress.Token }, settings.Time, cancellationToken) { Timeout = _openTimeout };
+            var stream = new GrainWatchStream(router, request with { From = _progress.Token }, retries.Time, cancellationToken) { Timeout = _openTimeout };
             await using (stream)
             {
-                while (await NextAsync(stream, cancellationToken) is { } told)
+                while (await NextAsync(stream, cancellationToken) is { } received)
                 {
-                    yield return told;
+                    yield return received;
                 }
             }
 
             _openTimeout = stream.IsOpen ? FirstResumeTimeout : TimeSpan.FromTicks(Math.Min(_openTimeout.Ticks * 3 / 2, OpenTimeout.Ticks));
-            _servedAt = stream.IsOpen ? settings.Time.GetTimestamp() : _servedAt;
-            if (settings.Time.GetElapsedTime(_servedAt) >= settings.Options.Timeout)
+            _servedAt = stream.IsOpen ? retries.Time.GetTimestamp() : _servedAt;
+            if (retries.Time.GetElapsedTime(_servedAt) >= retries.Options.Timeout)
             {
                 if (!_progress.HasBegun)
                 {
@@ -50,8 +51,7 @@ internal sealed class GrainWatch(IStoreRouter router, CallSettings settings, Wat
                 }
             }
 
-            var pause = _progress.NextPause(settings.Options.InitialBackoff, settings.Options.MaxBackoff, settings.Random.NextFraction());
-            await Task.Delay(pause, settings.Time, cancellationToken);
+            await Task.Delay(_progress.NextPause(retries), retries.Time, cancellationToken);
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed class GrainWatch(IStoreRouter router, CallSettings settings, Wat
 
             if (answer is { Result: null })
             {
-                throw new StoreException(answer.Refusal ?? ErrorCode.BadRequest, answer.Detail ?? "The store refuses the request.");
+                throw Verdicts.RefusalOf(answer);
             }
 
             if (answer?.Result is { Kind: WatchEventKind.Open })

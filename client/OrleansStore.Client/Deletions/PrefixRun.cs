@@ -9,9 +9,8 @@ internal static class PrefixRun
     /// <param name="sendAsync">Sends a request, with retries.</param>
     /// <exception cref="StoreException">A request was refused, or not served in time; the message says how many records had been removed.</exception>
     public static async ValueTask<DeletePrefixOutcome> RunAsync(
-        ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options, Func<PrefixDeletion, ValueTask<PrefixDeletionResult>> sendAsync)
+        ReadOnlyMemory<byte> prefix, DeletePrefixOptions options, Func<PrefixDeletion, ValueTask<PrefixDeletionResult>> sendAsync)
     {
-        options ??= new DeletePrefixOptions();
         var request = new PrefixDeletion(NamespaceId.Default, prefix)
         {
             Id = options.IdempotencyKey ?? Guid.NewGuid().ToString("N"),

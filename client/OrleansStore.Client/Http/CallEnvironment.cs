@@ -1,19 +1,34 @@
 using OrleansStore.Client.Diagnostics;
 using OrleansStore.Client.Http.Endpoints;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Http;
 
 /// <summary>The state that all calls of one client share.</summary>
+/// <param name="Options">The settings.</param>
+/// <param name="Invoker">The connections for requests.</param>
+/// <param name="Watches">The connections for watches, which hold them for a long time and must not take those of requests.</param>
+/// <param name="Endpoints">The endpoints and their health.</param>
+/// <param name="Retries">The retry loop.</param>
 internal sealed record CallEnvironment(
-    StoreClientOptions Options, HttpMessageInvoker Invoker, EndpointSet Endpoints, TimerPool Timers, LockedRandom Random, ClientTelemetry Telemetry,
-    TimeProvider Time)
+    StoreClientOptions Options, HttpMessageInvoker Invoker, Lazy<HttpMessageInvoker> Watches, EndpointSet Endpoints, RetryLoop Retries)
 {
-    /// <summary>The transport of watches, made when the first one begins.</summary>
-    public required Lazy<HttpMessageInvoker> LazyWatches { get; init; }
+    public TimerPool Timers { get; } = new(Retries.Time);
+
+    public ClientTelemetry Telemetry { get; } = new();
 
     /// <summary>The keyspace of the requests; null for the default keyspace and for store-wide requests.</summary>
     public string? Keyspace { get; init; }
 
-    /// <summary>The transport of watches: they hold their connections, and must not take those of requests.</summary>
-    public HttpMessageInvoker Watches => LazyWatches.Value;
+    /// <summary>Runs a call with the timeout and the position of its options.</summary>
+    public ValueTask<T> RunAsync<T>(StoreCall<T> call, CallOptions? options, CancellationToken cancellationToken) =>
+        new HttpAttempts<T>(this, call, options?.Seen).RunAsync(options?.Timeout, timeToLive: null, cancellationToken);
+
+    /// <summary>Runs a call with a timeout, which is null for the default.</summary>
+    public ValueTask<T> RunAsync<T>(StoreCall<T> call, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        new HttpAttempts<T>(this, call, seen: null).RunAsync(timeout, timeToLive: null, cancellationToken);
+
+    /// <summary>Runs a keep-alive, whose timeout is the time to live of its lock or lease.</summary>
+    public ValueTask<T> KeepAliveAsync<T>(StoreCall<T> call, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        new HttpAttempts<T>(this, call, seen: null).RunAsync(timeout, timeToLive: timeout, cancellationToken);
 }

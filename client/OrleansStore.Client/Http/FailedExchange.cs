@@ -1,5 +1,6 @@
 using OrleansStore.Client.Http.Endpoints;
 using OrleansStore.Client.Http.Requests;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Http;
 

@@ -3,35 +3,29 @@ using System.Net;
 using System.Text.Json;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Http;
 
 /// <summary>One request of the HTTP API. It builds the attempts and interprets their responses.</summary>
 /// <typeparam name="TResult">The type of the result.</typeparam>
-/// <param name="maxAnswerBytes">The size limit of a response, in bytes.</param>
-internal abstract class StoreCall<TResult>(int maxAnswerBytes)
+internal abstract class StoreCall<TResult>
 {
     private const int MaxProblemBytes = 64 * 1024;
 
     /// <summary>The name in metrics and traces.</summary>
     public abstract string Operation { get; }
 
-    /// <summary>The position that responses advance; null if the caller tracks none.</summary>
-    public StorePosition? Seen { get; set; }
-
-    protected int MaxAnswerBytes => maxAnswerBytes;
+    /// <summary>The size limit of a response, in bytes. It is set before the first attempt.</summary>
+    public int MaxAnswerBytes { get; set; }
 
     /// <summary>Whether a valid response can exceed the size limit. Responses to writes are treated as short, so an oversized one counts as invalid.</summary>
     protected abstract bool HasLongAnswers { get; }
 
     /// <summary>Creates the message of one attempt. The store treats all attempts as the same request.</summary>
-    public abstract HttpRequestMessage CreateCopy(Endpoint endpoint);
+    public abstract HttpRequestMessage CreateMessage(Endpoint endpoint);
 
-    /// <summary>Produces the result of the call after the last attempt.</summary>
-    /// <param name="mayBeUnderWay">Whether an attempt has an unknown outcome, so that it may have taken effect or may still do so.</param>
-    /// <param name="fault">The failure of the last attempt.</param>
-    /// <returns>The result, unless the call fails.</returns>
-    /// <exception cref="StoreException">The call failed and had no effect.</exception>
+    /// <inheritdoc cref="IAttempts{TResult}.GiveUp"/>
     public abstract TResult GiveUp(bool mayBeUnderWay, StoreException fault);
 
     /// <summary>Releases the buffers of the request.</summary>

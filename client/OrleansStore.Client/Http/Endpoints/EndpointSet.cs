@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Client.Http.Endpoints.Orders;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Http.Endpoints;
 

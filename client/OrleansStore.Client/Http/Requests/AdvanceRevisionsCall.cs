@@ -8,12 +8,11 @@ namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Advances the revisions of one page of buckets. The request can be repeated.</summary>
 /// <param name="cursor">The first bucket of the page.</param>
-/// <param name="maxAnswerBytes">The size limit of a response, in bytes.</param>
-internal sealed class AdvanceRevisionsCall(int cursor, int maxAnswerBytes) : ReadCall<(Revision Lowest, int? Next)>(maxAnswerBytes)
+internal sealed class AdvanceRevisionsCall(int cursor) : ReadCall<(Revision Lowest, int? Next)>
 {
     public override string Operation => "advance-revisions";
 
-    public override HttpRequestMessage CreateCopy(Endpoint endpoint) =>
+    public override HttpRequestMessage CreateMessage(Endpoint endpoint) =>
         new(HttpMethod.Post, endpoint.Address(string.Create(CultureInfo.InvariantCulture, $"/v1/revisions/advance?cursor={cursor}")));
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;

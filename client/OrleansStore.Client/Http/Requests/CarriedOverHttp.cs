@@ -4,20 +4,11 @@ namespace OrleansStore.Client.Http.Requests;
 internal static class CarriedOverHttp
 {
     /// <exception cref="ArgumentException">The key is the default value, or is not in the default namespace.</exception>
-    public static void Check(StoreKey key)
-    {
-        if (key.IsDefault)
-        {
-            throw new ArgumentException("This is no key.", nameof(key));
-        }
+    public static StoreKey Check(StoreKey key) => Arguments.Key(key).Namespace == NamespaceId.Default ? key : throw OtherNamespace(key.Namespace, nameof(key));
 
-        if (key.Namespace != NamespaceId.Default)
-        {
-            throw new ArgumentException(
-                $"Over HTTP only keys of the default namespace id can be named, not of {key.Namespace}. Use IStore.Namespace for namespaces by name.",
-                nameof(key));
-        }
-    }
+    /// <exception cref="ArgumentException">The keys are not in the default namespace.</exception>
+    public static WatchRequest Check(WatchRequest request) =>
+        request.Range.Namespace == NamespaceId.Default ? request : throw OtherNamespace(request.Range.Namespace, nameof(request));
 
     /// <exception cref="ArgumentException">
     /// A key is not in the default namespace, an operation deletes a range, or a put has an owner other than a lease.
@@ -46,4 +37,7 @@ internal static class CarriedOverHttp
             }
         }
     }
+
+    private static ArgumentException OtherNamespace(NamespaceId id, string name) =>
+        new($"The HTTP API supports only the default namespace id, but the key has {id}. Use IStore.Namespace to separate keys by name.", name);
 }

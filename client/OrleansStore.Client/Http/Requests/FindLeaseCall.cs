@@ -8,13 +8,13 @@ using OrleansStore.Client.Http.Endpoints;
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Reads the state and keys of a lease.</summary>
-internal sealed class FindLeaseCall(LeaseId lease, int maxAnswerBytes) : ReadCall<LeaseState?>(maxAnswerBytes)
+internal sealed class FindLeaseCall(LeaseId lease) : ReadCall<LeaseState?>
 {
     private readonly string _target = LeaseTarget.Of(lease);
 
     public override string Operation => "lease-state";
 
-    public override HttpRequestMessage CreateCopy(Endpoint endpoint) => new(HttpMethod.Get, endpoint.Address(_target));
+    public override HttpRequestMessage CreateMessage(Endpoint endpoint) => new(HttpMethod.Get, endpoint.Address(_target));
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;
 

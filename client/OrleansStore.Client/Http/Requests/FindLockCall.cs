@@ -7,13 +7,13 @@ using OrleansStore.Client.Http.Endpoints;
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Reads the holder of a lock.</summary>
-internal sealed class FindLockCall(StoreKey name, int maxAnswerBytes) : ReadCall<LockInfo?>(maxAnswerBytes)
+internal sealed class FindLockCall(StoreKey name) : ReadCall<LockInfo?>
 {
     private readonly string _target = LockTarget.Of(name);
 
     public override string Operation => "lock-state";
 
-    public override HttpRequestMessage CreateCopy(Endpoint endpoint) => new(HttpMethod.Get, endpoint.Address(_target));
+    public override HttpRequestMessage CreateMessage(Endpoint endpoint) => new(HttpMethod.Get, endpoint.Address(_target));
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;
 

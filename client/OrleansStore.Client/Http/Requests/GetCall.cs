@@ -6,13 +6,13 @@ using OrleansStore.Client.Http.Endpoints;
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Reads one record.</summary>
-internal sealed class GetCall(StoreKey key, ReadOptions? options, int maxAnswerBytes) : ReadCall<StoreItem?>(maxAnswerBytes)
+internal sealed class GetCall(StoreKey key, ReadOptions? options) : ReadCall<StoreItem?>
 {
     private readonly string _target = KeyTarget.Of(key.Bytes, QueryOf(options ?? ReadOptions.Default));
 
     public override string Operation => "get";
 
-    public override HttpRequestMessage CreateCopy(Endpoint endpoint) => new(HttpMethod.Get, endpoint.Address(_target));
+    public override HttpRequestMessage CreateMessage(Endpoint endpoint) => new(HttpMethod.Get, endpoint.Address(_target));
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;
 

@@ -3,12 +3,12 @@ using System.Net;
 using System.Text.Json;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
-using OrleansStore.Client.Http.Identity;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Grants a lease.</summary>
-internal sealed class GrantLeaseCall(TimeSpan timeToLive, WriteTicket ticket, int maxAnswerBytes) : WriteCall(ticket, guards: 0, maxAnswerBytes)
+internal sealed class GrantLeaseCall(TimeSpan timeToLive, WriteTicket ticket) : WriteCall(ticket, guards: 0)
 {
     private readonly PooledBuffer _body = WriteBody(timeToLive);
 
@@ -19,7 +19,7 @@ internal sealed class GrantLeaseCall(TimeSpan timeToLive, WriteTicket ticket, in
 
     public override void End(bool mayBeInUse) => JsonContent.Release(_body, mayBeInUse);
 
-    protected override HttpRequestMessage CreateUnnamedCopy(Endpoint endpoint) =>
+    protected override HttpRequestMessage CreateMessageWithoutId(Endpoint endpoint) =>
         new(HttpMethod.Post, endpoint.Address(LeaseTarget.All)) { Content = JsonContent.Of(_body) };
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.Created;

@@ -7,7 +7,7 @@ using OrleansStore.Client.Http.Endpoints;
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Keep-alives of many leases.</summary>
-internal sealed class KeepLeasesCall(ImmutableArray<LeaseId> leases, int maxAnswerBytes) : ReadCall<KeptLeases>(maxAnswerBytes)
+internal sealed class KeepLeasesCall(ImmutableArray<LeaseId> leases) : ReadCall<ImmutableArray<bool?>>
 {
     private readonly PooledBuffer _body = WriteBody(leases);
 
@@ -15,17 +15,17 @@ internal sealed class KeepLeasesCall(ImmutableArray<LeaseId> leases, int maxAnsw
 
     public override void End(bool mayBeInUse) => JsonContent.Release(_body, mayBeInUse);
 
-    public override HttpRequestMessage CreateCopy(Endpoint endpoint) =>
+    public override HttpRequestMessage CreateMessage(Endpoint endpoint) =>
         new(HttpMethod.Post, endpoint.Address(LeaseTarget.KeepAlives)) { Content = JsonContent.Of(_body) };
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;
 
-    protected override async ValueTask<KeptLeases?> ReadAnswerAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    protected override async ValueTask<ImmutableArray<bool?>> ReadAnswerAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         using var body = await AnswerBody.ReadPooledAsync(response.Content, MaxAnswerBytes, cancellationToken).ConfigureAwait(false);
         var kept = Read(body.Span);
         return kept.Length == leases.Length
-            ? new KeptLeases(kept)
+            ? kept
             : throw new FormatException($"The answer tells of {kept.Length} leases; {leases.Length} were named.");
     }
 
@@ -82,6 +82,3 @@ internal sealed class KeepLeasesCall(ImmutableArray<LeaseId> leases, int maxAnsw
         return body;
     }
 }
-
-/// <summary>For each lease, whether it is alive; null if that could not be determined.</summary>
-internal sealed record KeptLeases(ImmutableArray<bool?> Lives);

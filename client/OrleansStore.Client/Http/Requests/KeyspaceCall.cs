@@ -17,34 +17,34 @@ internal sealed class KeyspaceCall : ReadCall<ImmutableArray<StoreKeyspace>>
     private readonly ReadOnlyMemory<byte> _body;
     private readonly bool _mustExist;
 
-    private KeyspaceCall(string operation, HttpMethod method, string target, ReadOnlyMemory<byte> body, int maxAnswerBytes, bool mustExist = false)
-        : base(maxAnswerBytes) => (Operation, _method, _target, _body, _mustExist) = (operation, method, target, body, mustExist);
+    private KeyspaceCall(string operation, HttpMethod method, string target, ReadOnlyMemory<byte> body, bool mustExist = false) =>
+        (Operation, _method, _target, _body, _mustExist) = (operation, method, target, body, mustExist);
 
     public override string Operation { get; }
 
-    public static KeyspaceCall List(int maxAnswerBytes) => new("list-keyspaces", HttpMethod.Get, All, default, maxAnswerBytes);
+    public static KeyspaceCall List() => new("list-keyspaces", HttpMethod.Get, All, default);
 
-    public static KeyspaceCall Put(string name, KeyspaceOptions? options, int maxAnswerBytes) =>
-        new("put-keyspace", HttpMethod.Put, $"{All}/{name}", Write(options ?? new KeyspaceOptions()), maxAnswerBytes, options?.MustExist == true);
+    public static KeyspaceCall Put(string name, KeyspaceOptions? options) =>
+        new("put-keyspace", HttpMethod.Put, $"{All}/{name}", Write(options ?? new KeyspaceOptions()), options?.MustExist == true);
 
-    public static KeyspaceCall Delete(string name, bool isForced, int maxAnswerBytes) =>
-        new("delete-keyspace", HttpMethod.Delete, $"{All}/{name}{(isForced ? "?force=true" : "")}", default, maxAnswerBytes);
+    public static KeyspaceCall Delete(string name, bool isForced) =>
+        new("delete-keyspace", HttpMethod.Delete, $"{All}/{name}{(isForced ? "?force=true" : "")}", default);
 
-    public static KeyspaceCall Measure(string name, int maxAnswerBytes) =>
-        new("measure-keyspace", HttpMethod.Get, $"{All}/{name}?usage=true", default, maxAnswerBytes);
+    public static KeyspaceCall Measure(string name) =>
+        new("measure-keyspace", HttpMethod.Get, $"{All}/{name}?usage=true", default);
 
-    public override HttpRequestMessage CreateCopy(Endpoint endpoint)
+    public override HttpRequestMessage CreateMessage(Endpoint endpoint)
     {
-        var copy = new HttpRequestMessage(_method, endpoint.Address(_target))
+        var message = new HttpRequestMessage(_method, endpoint.Address(_target))
         {
             Content = _method == HttpMethod.Put ? new RequestBody(_body, "application/json") : null
         };
         if (_mustExist)
         {
-            copy.Headers.TryAddWithoutValidation("If-Match", "*");
+            message.Headers.TryAddWithoutValidation("If-Match", "*");
         }
 
-        return copy;
+        return message;
     }
 
     protected override bool IsAnswer(HttpStatusCode status) => status is HttpStatusCode.OK or HttpStatusCode.Created or HttpStatusCode.NoContent;

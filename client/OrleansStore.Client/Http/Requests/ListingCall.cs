@@ -9,11 +9,11 @@ namespace OrleansStore.Client.Http.Requests;
 /// <summary>Creates the calls that read pages of locks and leases.</summary>
 internal static class ListingCall
 {
-    public static ListingCall<ListedLock> ForLocks(ReadOnlyMemory<byte> prefix, string? cursor, int maxAnswerBytes) =>
-        new("list-locks", $"/v1/locks?prefix={KeyTarget.Encode(prefix)}&cursor={cursor}", ReadLock, maxAnswerBytes);
+    public static ListingCall<ListedLock> ForLocks(ReadOnlyMemory<byte> prefix, string? cursor) =>
+        new("list-locks", $"/v1/locks?prefix={KeyTarget.Encode(prefix)}&cursor={cursor}", ReadLock);
 
-    public static ListingCall<ListedLease> ForLeases(string? cursor, int maxAnswerBytes) =>
-        new("list-leases", $"/v1/leases?limit={ScanRequest.MaxLimit}&cursor={cursor}", ReadLease, maxAnswerBytes);
+    public static ListingCall<ListedLease> ForLeases(string? cursor) =>
+        new("list-leases", $"/v1/leases?limit={ScanRequest.MaxLimit}&cursor={cursor}", ReadLease);
 
     private static ListedLock ReadLock(JsonElement item) =>
         new(KeyText.Decode(Encoding.UTF8.GetBytes(TextOf(item, "name"))), FindLockCall.Read(Encoding.UTF8.GetBytes(item.GetRawText())));
@@ -27,16 +27,17 @@ internal static class ListingCall
 }
 
 /// <summary>Reads one page of a listing.</summary>
-internal sealed class ListingCall<TItem>(string operation, string target, Func<JsonElement, TItem> readItem, int maxAnswerBytes)
-    : ReadCall<(List<TItem> Items, string? Next)>(maxAnswerBytes)
+internal sealed class ListingCall<TItem>(string operation, string target, Func<JsonElement, TItem> readItem)
+    : ReadCall<(IReadOnlyList<TItem> Items, string? Next)>
 {
     public override string Operation => operation;
 
-    public override HttpRequestMessage CreateCopy(Endpoint endpoint) => new(HttpMethod.Get, endpoint.Address(target));
+    public override HttpRequestMessage CreateMessage(Endpoint endpoint) => new(HttpMethod.Get, endpoint.Address(target));
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;
 
-    protected override async ValueTask<(List<TItem> Items, string? Next)> ReadAnswerAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    protected override async ValueTask<(IReadOnlyList<TItem> Items, string? Next)> ReadAnswerAsync(
+        HttpResponseMessage response, CancellationToken cancellationToken)
     {
         using var body = await AnswerBody.ReadPooledAsync(response.Content, MaxAnswerBytes, cancellationToken).ConfigureAwait(false);
         using var page = JsonDocument.Parse(body.Span.ToArray());

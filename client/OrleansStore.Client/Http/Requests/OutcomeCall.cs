@@ -6,7 +6,7 @@ using OrleansStore.Client.Http.Endpoints;
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Queries and settles the outcome of a write. Repeating the query returns the same result.</summary>
-internal sealed class OutcomeCall(StoreKey key, RequestId requestId, WallTime? firstSent, int maxAnswerBytes) : ReadCall<OutcomeResult>(maxAnswerBytes)
+internal sealed class OutcomeCall(StoreKey key, RequestId requestId, WallTime? firstSent) : ReadCall<OutcomeResult>
 {
     private const string Target = "/v1/outcomes";
 
@@ -14,7 +14,7 @@ internal sealed class OutcomeCall(StoreKey key, RequestId requestId, WallTime? f
 
     public override string Operation => "outcome";
 
-    public override HttpRequestMessage CreateCopy(Endpoint endpoint) => new(HttpMethod.Post, endpoint.Address(Target)) { Content = JsonContent.Of(_body) };
+    public override HttpRequestMessage CreateMessage(Endpoint endpoint) => new(HttpMethod.Post, endpoint.Address(Target)) { Content = JsonContent.Of(_body) };
 
     public override void End(bool mayBeInUse) => JsonContent.Release(_body, mayBeInUse);
 

@@ -8,17 +8,17 @@ using OrleansStore.Client.Http.Endpoints;
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Removes records with a prefix. The request is idempotent: its id ensures that each record is removed and counted once.</summary>
-internal sealed class PrefixDeletionCall(PrefixDeletion request, int maxAnswerBytes) : ReadCall<PrefixDeletionResult>(maxAnswerBytes)
+internal sealed class PrefixDeletionCall(PrefixDeletion request) : ReadCall<PrefixDeletionResult>
 {
     private readonly string _target = Target(request);
 
     public override string Operation => "delete-prefix";
 
-    public override HttpRequestMessage CreateCopy(Endpoint endpoint)
+    public override HttpRequestMessage CreateMessage(Endpoint endpoint)
     {
-        var copy = new HttpRequestMessage(HttpMethod.Delete, endpoint.Address(_target));
-        copy.Headers.TryAddWithoutValidation(HeaderNames.IdempotencyKey, request.Id);
-        return copy;
+        var message = new HttpRequestMessage(HttpMethod.Delete, endpoint.Address(_target));
+        message.Headers.TryAddWithoutValidation(HeaderNames.IdempotencyKey, request.Id);
+        return message;
     }
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
-using OrleansStore.Client.Http.Identity;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Http.Requests;
 
@@ -14,8 +14,8 @@ internal sealed class PutCall : WriteCall
     private readonly string? _conditionHeader;
     private readonly string? _condition;
 
-    private PutCall(WriteTicket ticket, Operation put, Guard? guard, Guard? held, int maxAnswerBytes)
-        : base(ticket, guard is null ? 0 : 1, maxAnswerBytes)
+    private PutCall(WriteTicket ticket, Operation put, Guard? guard, Guard? held)
+        : base(ticket, guard is null ? 0 : 1)
     {
         _put = put;
         string?[] parameters =
@@ -38,7 +38,7 @@ internal sealed class PutCall : WriteCall
     public override string Operation => "put";
 
     /// <summary>Creates the call for a transaction; null if a plain put with a header cannot express it.</summary>
-    public static PutCall? TryCreate(Transaction transaction, WriteTicket ticket, bool isDefaultKeyspace, int maxAnswerBytes)
+    public static PutCall? TryCreate(Transaction transaction, WriteTicket ticket, bool isDefaultKeyspace)
     {
         if (transaction.IsExtended || transaction.NamesKeyspaces || transaction.Operations is not [{ Kind: OperationKind.Put, Flags: 0 } put])
         {
@@ -56,19 +56,19 @@ internal sealed class PutCall : WriteCall
         var conditions = transaction.Guards.Length - (held is null ? 0 : 1);
         var guard = conditions == 1 ? transaction.Guards[0] : null;
         return conditions == 0 || (guard is { Kind: not (GuardKind.ValueEquals or GuardKind.HoldsLock) } && guard.Key == put.Key)
-            ? new PutCall(ticket, put, guard, held, maxAnswerBytes)
+            ? new PutCall(ticket, put, guard, held)
             : null;
     }
 
-    protected override HttpRequestMessage CreateUnnamedCopy(Endpoint endpoint)
+    protected override HttpRequestMessage CreateMessageWithoutId(Endpoint endpoint)
     {
-        var copy = new HttpRequestMessage(HttpMethod.Put, endpoint.Address(_target)) { Content = new RequestBody(_put.Value, _put.ContentType) };
+        var message = new HttpRequestMessage(HttpMethod.Put, endpoint.Address(_target)) { Content = new RequestBody(_put.Value, _put.ContentType) };
         if (_conditionHeader is not null)
         {
-            copy.Headers.TryAddWithoutValidation(_conditionHeader, _condition);
+            message.Headers.TryAddWithoutValidation(_conditionHeader, _condition);
         }
 
-        return copy;
+        return message;
     }
 
     protected override bool IsAnswer(HttpStatusCode status) => status is HttpStatusCode.OK or HttpStatusCode.Created;

@@ -1,17 +1,17 @@
 using System.Net;
 using OrleansStore.Client.Http.Endpoints;
-using OrleansStore.Client.Http.Identity;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Releases a lock.</summary>
-internal sealed class ReleaseLockCall(LockToken place, WriteTicket ticket, int maxAnswerBytes) : WriteCall(ticket, guards: 0, maxAnswerBytes)
+internal sealed class ReleaseLockCall(LockToken place, WriteTicket ticket) : WriteCall(ticket, guards: 0)
 {
     private readonly string _target = LockTarget.Of(place);
 
     public override string Operation => "unlock";
 
-    protected override HttpRequestMessage CreateUnnamedCopy(Endpoint endpoint) => new(HttpMethod.Delete, endpoint.Address(_target));
+    protected override HttpRequestMessage CreateMessageWithoutId(Endpoint endpoint) => new(HttpMethod.Delete, endpoint.Address(_target));
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.NoContent;
 

@@ -9,14 +9,13 @@ namespace OrleansStore.Client.Http.Requests;
 /// <summary>Reads one page of a scan.</summary>
 /// <param name="options">The range.</param>
 /// <param name="cursor">The cursor from the previous page; null for the first page.</param>
-/// <param name="maxAnswerBytes">The size limit of a response, in bytes.</param>
-internal sealed class ScanCall(ScanOptions options, string? cursor, int maxAnswerBytes) : ReadCall<ScanAnswer>(maxAnswerBytes)
+internal sealed class ScanCall(ScanOptions options, string? cursor) : ReadCall<ScanAnswer>
 {
     private readonly string _target = Target(options, cursor);
 
     public override string Operation => "scan";
 
-    public override HttpRequestMessage CreateCopy(Endpoint endpoint) => new(HttpMethod.Get, endpoint.Address(_target));
+    public override HttpRequestMessage CreateMessage(Endpoint endpoint) => new(HttpMethod.Get, endpoint.Address(_target));
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;
 

@@ -3,13 +3,13 @@ using System.Text;
 using System.Text.Json;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
-using OrleansStore.Client.Http.Identity;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Acquires a lock or joins its wait queue.</summary>
-internal sealed class TakeLockCall(StoreKey name, LockOptions options, bool waits, WriteTicket ticket, int maxAnswerBytes)
-    : WriteCall(ticket, guards: 0, maxAnswerBytes)
+internal sealed class TakeLockCall(StoreKey name, LockOptions options, bool waits, WriteTicket ticket)
+    : WriteCall(ticket, guards: 0)
 {
     private readonly string _target = LockTarget.Of(name);
     private readonly PooledBuffer _body = WriteBody(options, waits);
@@ -21,7 +21,7 @@ internal sealed class TakeLockCall(StoreKey name, LockOptions options, bool wait
 
     public override void End(bool mayBeInUse) => JsonContent.Release(_body, mayBeInUse);
 
-    protected override HttpRequestMessage CreateUnnamedCopy(Endpoint endpoint) =>
+    protected override HttpRequestMessage CreateMessageWithoutId(Endpoint endpoint) =>
         new(HttpMethod.Post, endpoint.Address(_target)) { Content = JsonContent.Of(_body) };
 
     protected override bool IsAnswer(HttpStatusCode status) => status is HttpStatusCode.Created or HttpStatusCode.Accepted;

@@ -3,11 +3,12 @@ using System.Net;
 using System.Text.Json;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Reads or changes the topology. These requests are idempotent.</summary>
-internal sealed class TopologyCall(HttpMethod method, string target, int maxAnswerBytes) : ReadCall<StoreTopology>(maxAnswerBytes)
+internal sealed class TopologyCall(HttpMethod method, string target) : ReadCall<StoreTopology>
 {
     // After a datacenter has refused to remove itself, the other endpoints are preferred for this long.
     private static readonly TimeSpan SelfRemovalPause = TimeSpan.FromSeconds(5);
@@ -23,7 +24,7 @@ internal sealed class TopologyCall(HttpMethod method, string target, int maxAnsw
     /// <summary>Whether every endpoint has refused to remove itself.</summary>
     public bool LacksOtherEndpoint => _leaving.Count >= EndpointCount;
 
-    public static TopologyCall Change(string name, string action, TopologyChangeOptions? options, int maxAnswerBytes)
+    public static TopologyCall Change(string name, string action, TopologyChangeOptions? options)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         (string Name, string? Value)[] parameters =
@@ -34,10 +35,10 @@ internal sealed class TopologyCall(HttpMethod method, string target, int maxAnsw
         ];
         var query = string.Join(
             '&', parameters.Where(static each => each.Value is not null).Select(static each => $"{each.Name}={Uri.EscapeDataString(each.Value!)}"));
-        return new(HttpMethod.Post, $"/v1/datacenters/{Uri.EscapeDataString(name)}/{action}?{query}".TrimEnd('?'), maxAnswerBytes);
+        return new(HttpMethod.Post, $"/v1/datacenters/{Uri.EscapeDataString(name)}/{action}?{query}".TrimEnd('?'));
     }
 
-    public override HttpRequestMessage CreateCopy(Endpoint endpoint)
+    public override HttpRequestMessage CreateMessage(Endpoint endpoint)
     {
         _asked = endpoint.Location;
         return new(method, endpoint.Address(target));

@@ -1,13 +1,13 @@
 using System.Net;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
-using OrleansStore.Client.Http.Identity;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>A transaction as JSON.</summary>
-internal sealed class TransactionCall(Transaction transaction, WriteTicket ticket, int maxAnswerBytes)
-    : WriteCall(ticket, transaction.Guards.Length, maxAnswerBytes)
+internal sealed class TransactionCall(Transaction transaction, WriteTicket ticket)
+    : WriteCall(ticket, transaction.Guards.Length)
 {
     private const string Target = "/v1/txn";
 
@@ -19,7 +19,7 @@ internal sealed class TransactionCall(Transaction transaction, WriteTicket ticke
 
     public override void End(bool mayBeInUse) => JsonContent.Release(_body, mayBeInUse);
 
-    protected override HttpRequestMessage CreateUnnamedCopy(Endpoint endpoint) =>
+    protected override HttpRequestMessage CreateMessageWithoutId(Endpoint endpoint) =>
         new(HttpMethod.Post, endpoint.Address(Target)) { Content = JsonContent.Of(_body) };
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;

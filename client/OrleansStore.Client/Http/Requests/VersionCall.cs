@@ -5,11 +5,11 @@ using OrleansStore.Client.Http.Endpoints;
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Reads the releases that run the store, or finalizes an upgrade. Both requests are idempotent.</summary>
-internal sealed class VersionCall(bool isFinal, int maxAnswerBytes) : ReadCall<StoreVersion>(maxAnswerBytes)
+internal sealed class VersionCall(bool isFinal) : ReadCall<StoreVersion>
 {
     public override string Operation => isFinal ? "finalize" : "version";
 
-    public override HttpRequestMessage CreateCopy(Endpoint endpoint) =>
+    public override HttpRequestMessage CreateMessage(Endpoint endpoint) =>
         isFinal ? new(HttpMethod.Post, endpoint.Address("/v1/version/finalize")) : new(HttpMethod.Get, endpoint.Address("/v1/version"));
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;

@@ -1,29 +1,38 @@
+using System.Globalization;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
-using OrleansStore.Client.Http.Identity;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>A write whose attempts all carry the same request id.</summary>
 /// <param name="ticket">The id.</param>
 /// <param name="guards">How many guards it has.</param>
-/// <param name="maxAnswerBytes">The size limit of a response, in bytes.</param>
-internal abstract class WriteCall(WriteTicket ticket, int guards, int maxAnswerBytes) : StoreCall<WriteOutcome>(maxAnswerBytes)
+internal abstract class WriteCall(WriteTicket ticket, int guards) : StoreCall<WriteOutcome>
 {
     protected RequestId Id => ticket.Id;
 
     protected sealed override bool HasLongAnswers => false;
 
-    public sealed override HttpRequestMessage CreateCopy(Endpoint endpoint)
+    public sealed override HttpRequestMessage CreateMessage(Endpoint endpoint)
     {
-        var copy = CreateUnnamedCopy(endpoint);
-        ticket.Name(copy);
-        return copy;
+        var message = CreateMessageWithoutId(endpoint);
+        if (ticket.IsOfSession)
+        {
+            message.Headers.TryAddWithoutValidation(
+                HeaderNames.Session, string.Create(CultureInfo.InvariantCulture, $"{Id.Session}:{Id.Sequence}:{ticket.Identity.AnsweredUpTo}"));
+        }
+        else
+        {
+            message.Headers.TryAddWithoutValidation(HeaderNames.IdempotencyKey, Id.Key);
+        }
+
+        return message;
     }
 
     public sealed override WriteOutcome GiveUp(bool mayBeUnderWay, StoreException fault) => ticket.GiveUp(mayBeUnderWay, fault);
 
-    protected abstract HttpRequestMessage CreateUnnamedCopy(Endpoint endpoint);
+    protected abstract HttpRequestMessage CreateMessageWithoutId(Endpoint endpoint);
 
     // A rejection of a write with a client-supplied id is always decided in the bucket's log, so it applies to all attempts.
     protected sealed override bool TryAnswer(Problem problem, out WriteOutcome? answer)

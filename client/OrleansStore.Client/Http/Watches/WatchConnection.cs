@@ -40,7 +40,7 @@ internal sealed class WatchConnection : IDisposable
 
         // Opening a watch takes longer than a read, because the datacenter first proves that no change is missed.
         using var timer = environment.Timers.Start(environment.Options.AttemptTimeout + environment.Options.Timeout, cancellationToken);
-        var response = await environment.Watches.SendAsync(message, timer.Token).ConfigureAwait(false);
+        var response = await environment.Watches.Value.SendAsync(message, timer.Token).ConfigureAwait(false);
         WatchConnection? connection = null;
         try
         {

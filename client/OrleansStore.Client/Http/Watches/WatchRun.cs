@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using OrleansStore.Client.Http.Endpoints;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Http.Watches;
 
@@ -48,9 +49,7 @@ internal sealed class WatchRun(CallEnvironment environment, WatchRequest request
             }
 
             _route.Failed(endpoint, environment.Endpoints.Now);
-            var options = environment.Options;
-            var pause = _progress.NextPause(options.InitialBackoff, options.MaxBackoff, environment.Random.NextFraction());
-            await Task.Delay(pause, environment.Time, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(_progress.NextPause(environment.Retries), environment.Retries.Time, cancellationToken).ConfigureAwait(false);
         }
     }
 

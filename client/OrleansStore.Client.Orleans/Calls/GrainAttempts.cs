@@ -1,0 +1,54 @@
+using OrleansStore.Client.Retries;
+using OrleansStore.Grains.Abstractions;
+
+namespace OrleansStore.Client.Orleans.Calls;
+
+/// <summary>Sends the attempts of one call to a router. It is a struct, and its delegates take a state, so that a get allocates nothing for it.</summary>
+/// <param name="Router">The router.</param>
+/// <param name="State">The arguments of the call.</param>
+/// <param name="Send">Calls the router with a timeout.</param>
+/// <param name="Classify">Classifies the result of the router.</param>
+/// <param name="Seen">The position that responses advance; null if the caller tracks none.</param>
+/// <param name="Ticket">The id of a write, whose result is a <see cref="WriteOutcome"/>; null for an idempotent request.</param>
+internal readonly record struct GrainAttempts<TState, TAnswer, TResult>(
+    IStoreRouter Router,
+    TState State,
+    Func<IStoreRouter, TState, TimeSpan, ValueTask<RouterAnswer<TAnswer>>> Send,
+    Func<TState, TAnswer, Attempt<TResult>> Classify,
+    StorePosition? Seen,
+    WriteTicket? Ticket) : IAttempts<TResult>
+    where TAnswer : class
+{
+    public int EndpointCount => 1;
+
+    public bool KeepsContext => true;
+
+    public async ValueTask<Attempt<TResult>> SendAsync(TimeSpan timeout, TimeSpan serverTimeout, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var sent = Send(Router, State, serverTimeout);
+            var answer = cancellationToken.CanBeCanceled ? await sent.AsTask().WaitAsync(cancellationToken) : await sent;
+            var attempt = answer.Result is { } result ? Classify(State, result) : Attempt<TResult>.Refused(Verdicts.RefusalOf(answer));
+            if (attempt.Verdict == AttemptVerdict.Answered && Seen is { } seen && !seen.TryAdd(answer.Position))
+            {
+                // A silo of an earlier release returns no position.
+                seen.Forget();
+            }
+
+            return attempt;
+        }
+        catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        {
+            // After any exception, including one from a bug in the transport or the silo, the outcome of the attempt is unknown.
+            return Verdicts.Lost<TResult>(ErrorCode.Unavailable, $"The call to the silo failed: {e.Message}", e);
+        }
+    }
+
+    public TimeSpan Fail(TimeSpan backoff, TimeSpan retryAfter) => backoff > retryAfter ? backoff : retryAfter;
+
+    public TimeSpan GetRemainingDelay() => TimeSpan.Zero;
+
+    public TResult GiveUp(bool mayBeUnderWay, StoreException fault) =>
+        Ticket is null ? throw RetryLoop.FailureOfIdempotent(fault) : (TResult)(object)Ticket.GiveUp(mayBeUnderWay, fault);
+}

@@ -1,0 +1,86 @@
+using OrleansStore.Client.Deletions;
+using OrleansStore.Client.Pipeline;
+using OrleansStore.Client.Retries;
+
+namespace OrleansStore.Client.Orleans.Calls;
+
+/// <summary>Translates the requests of one keyspace to calls of a router.</summary>
+/// <param name="store">The store that owns this transport.</param>
+/// <param name="client">The router.</param>
+internal sealed class GrainTransport(IForwardingStore store, RouterClient client) : ITransport
+{
+    private readonly GrainCoordination _coordination = new(store, client);
+
+    public ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch
+    {
+        Request.Get { Options.Revision: { } revision } get => get.Return<T>(GetPastAsync(get.Key, revision, get.Options!, cancellationToken)),
+        Request.Get get => get.Return<T>(GetAsync(get, cancellationToken)),
+        Request.Commit { Options: var options } commit =>
+            commit.Return<T>(client.CommitAsync(commit.Transaction, options?.IdempotencyKey, options?.Timeout, options?.Seen, cancellationToken)),
+        Request.GetOutcome { Options.Keyspace: { } keyspace } get =>
+            get.Return<T>(store.InKeyspace(keyspace).GetOutcomeAsync(get.Key, get.Id, get.Options! with { Keyspace = null }, cancellationToken)),
+        Request.GetOutcome get => get.Return<T>(GetOutcomeAsync(get, cancellationToken)),
+        Request.DeletePrefix delete => delete.Return<T>(DeletePrefixAsync(delete, cancellationToken)),
+        _ => _coordination.ExecuteAsync(request, cancellationToken),
+    };
+
+    public IAsyncEnumerable<T> StreamAsync<T>(StreamRequest<T> request, CancellationToken cancellationToken) => request switch
+    {
+        Request.Scan { Options: var options } => (IAsyncEnumerable<T>)Pages.ReadAsync<ReadOnlyMemory<byte>?, StoreItem>(
+            (start, end) => ReadPageAsync(options, start ?? options.Start, end), keepsContext: true, cancellationToken),
+        Request.Watch watch => (IAsyncEnumerable<T>)new GrainWatch(client.Router, client.Retries, watch.Target).RunAsync(cancellationToken),
+        _ => _coordination.StreamAsync(request, cancellationToken),
+    };
+
+    private ValueTask<StoreItem?> GetAsync(Request.Get request, CancellationToken cancellationToken) => client.RunAsync(
+        (request.Key, Options: request.Options ?? ReadOptions.Default),
+        static (router, get, time) => RouterClient.TermsOf(get.Options.Consistency, get.Options.MaxStaleness, get.Options.Seen) is { } terms
+            ? router.ReadAsync(get.Key, terms, time)
+            : router.ReadAsync(get.Key, get.Options.Consistency, time),
+        static (_, result) => Verdicts.OfRead<StoreItem?>(result, static read => read.Status == ReadStatus.Found ? StoreItems.Of(read.Record!) : null),
+        request.Options?.Timeout, request.Options?.Seen, cancellationToken: cancellationToken);
+
+    private async ValueTask<StoreItem?> GetPastAsync(StoreKey key, Revision revision, ReadOptions options, CancellationToken cancellationToken)
+    {
+        var range = KeyRange.Of(key);
+        var scan = new ScanRequest(range.Namespace, default, range.Start, range.End, limit: 1, consistency: options.Consistency)
+        {
+            Moment = ReadMoment.At(revision),
+        };
+        return (await client.ReadPageAsync(scan, options, maxStaleness: null, cancellationToken)).Records is [var record] ? StoreItems.Of(record) : null;
+    }
+
+    private ValueTask<OutcomeResult> GetOutcomeAsync(Request.GetOutcome request, CancellationToken cancellationToken) => client.RunAsync(
+        request,
+        static (router, get, time) => router.GetOutcomeAsync(get.Key, get.Id, get.Options?.FirstSentTime, time),
+        static (_, result) => Verdicts.OfOutcome(result),
+        request.Options?.Timeout, request.Options?.Seen, cancellationToken: cancellationToken);
+
+    // Each step is idempotent: its id ensures that each record is removed and counted once.
+    private ValueTask<DeletePrefixOutcome> DeletePrefixAsync(Request.DeletePrefix request, CancellationToken cancellationToken) =>
+        PrefixRun.RunAsync(request.Prefix, request.Options, step => client.RunAsync(
+            step,
+            static (router, deletion, time) => router.DeletePrefixAsync(deletion, time),
+            static (_, result) => result.Status is WriteStatus.Applied or WriteStatus.PreconditionFailed
+                ? Attempt<PrefixDeletionResult>.Answered(result)
+                : Verdicts.OfFailedWrite<PrefixDeletionResult>(result.Status, result.RetryAfter),
+            request.Options.Timeout, request.Options.Seen, cancellationToken: cancellationToken));
+
+    private async ValueTask<(IReadOnlyList<StoreItem> Items, ReadOnlyMemory<byte>? Next)> ReadPageAsync(
+        ScanOptions options, ReadOnlyMemory<byte> start, CancellationToken cancellationToken)
+    {
+        var scan = new ScanRequest(
+            NamespaceId.Default, options.Prefix, start, options.End, options.PageSize, includeValues: options.IncludeValues, consistency: options.Consistency)
+        {
+            Moment = options.Moment,
+        };
+        var page = await client.ReadPageAsync(scan, options, options.MaxStaleness, cancellationToken);
+        if (page.IncompleteBuckets > 0)
+        {
+            options.OnHistoryGap?.Invoke(new HistoryGap(page.IncompleteBuckets, page.OldestTime));
+        }
+
+        // A null array would convert to an empty cursor, not to a null one.
+        return ([.. page.Records.Select(StoreItems.Of)], page.Next is { } next ? next : default(ReadOnlyMemory<byte>?));
+    }
+}

@@ -1,0 +1,56 @@
+using OrleansStore.Client.Retries;
+using OrleansStore.Grains.Abstractions;
+
+namespace OrleansStore.Client.Orleans.Calls;
+
+/// <summary>Calls the router of one keyspace through the retry loop. A null timeout means the client's default.</summary>
+internal sealed class RouterClient(IStoreRouter router, RetryLoop retries)
+{
+    private readonly WriteTickets _tickets = new(retries);
+
+    public IStoreRouter Router => router;
+
+    public RetryLoop Retries => retries;
+
+    /// <summary>Runs one call. <see cref="GrainAttempts{TState, TAnswer, TResult}"/> and <see cref="RetryLoop"/> describe the parameters.</summary>
+    public ValueTask<TResult> RunAsync<TState, TAnswer, TResult>(
+        TState state,
+        Func<IStoreRouter, TState, TimeSpan, ValueTask<RouterAnswer<TAnswer>>> send,
+        Func<TState, TAnswer, Attempt<TResult>> classify,
+        TimeSpan? timeout,
+        StorePosition? seen = null,
+        TimeSpan? timeToLive = null,
+        WriteTicket? ticket = null,
+        CancellationToken cancellationToken = default)
+        where TAnswer : class =>
+        retries.RunAsync<GrainAttempts<TState, TAnswer, TResult>, TResult>(
+            new(router, state, send, classify, seen, ticket), timeout, timeToLive, cancellationToken);
+
+    /// <summary>Runs a write whose attempts all carry the same request id.</summary>
+    public ValueTask<WriteOutcome> CommitAsync(
+        Transaction transaction, string? idempotencyKey, TimeSpan? timeout, StorePosition? seen, CancellationToken cancellationToken) =>
+        _tickets.CommitAsync(idempotencyKey, timeout, (ticket, left) => RunAsync(
+            (transaction, ticket),
+            static (router, write, time) => router.WriteAsync(write.transaction, write.ticket.Identity, time),
+            static (write, result) => Verdicts.OfWrite(write.transaction, write.ticket.Id, result),
+            left, seen, timeToLive: null, ticket, cancellationToken));
+
+    /// <summary>Reads one page of a scan.</summary>
+    public ValueTask<ScanAnswer> ReadPageAsync(ScanRequest request, CallOptions? options, TimeSpan? maxStaleness, CancellationToken cancellationToken) =>
+        RunAsync(
+            request,
+            // A silo of the first release would ignore the moment of a read of the past and return the present. It lacks the method with terms, so it fails.
+            (router, scan, time) =>
+                (TermsOf(scan.Consistency, maxStaleness, options?.Seen) ?? (scan.Moment.IsNow ? null : new ReadTerms { Consistency = scan.Consistency }))
+                is { } terms ? router.ScanAsync(scan, terms, time) : router.ScanAsync(scan, time),
+            Verdicts.OfPage, options?.Timeout, options?.Seen, cancellationToken: cancellationToken);
+
+    /// <summary>Returns the position and staleness bound of a read; null if the consistency level alone is enough.</summary>
+    public static ReadTerms? TermsOf(ReadConsistency consistency, TimeSpan? maxStaleness, StorePosition? seen) =>
+        seen is null && consistency != ReadConsistency.Bounded ? null : new ReadTerms
+        {
+            Consistency = consistency,
+            After = seen?.ToString(),
+            MaxStaleness = consistency == ReadConsistency.Bounded ? maxStaleness ?? ReadOptions.DefaultStaleness : TimeSpan.Zero,
+        };
+}

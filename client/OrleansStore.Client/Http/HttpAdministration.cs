@@ -1,0 +1,94 @@
+using System.Net;
+using OrleansStore.Client.Http.Requests;
+using OrleansStore.Client.Pipeline;
+
+namespace OrleansStore.Client.Http;
+
+/// <summary>The part of <see cref="HttpTransport"/> that manages keyspaces, datacenters and upgrades.</summary>
+internal sealed class HttpAdministration(CallEnvironment environment)
+{
+    // Store-wide requests are sent without a keyspace.
+    private readonly CallEnvironment _storeWide = environment with { Keyspace = null };
+
+    public ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch
+    {
+        Request.ListKeyspaces list => list.Return<T>(_storeWide.RunAsync(KeyspaceCall.List(), list.Timeout, cancellationToken)),
+        Request.PutKeyspace put => put.Return<T>(ReadKeyspaceAsync(KeyspaceCall.Put(put.Name, put.Options), put.Options?.Timeout, cancellationToken)),
+        Request.MeasureKeyspace measure => measure.Return<T>(ReadKeyspaceAsync(KeyspaceCall.Measure(measure.Name), measure.Timeout, cancellationToken)),
+        Request.DeleteKeyspace delete => delete.Return<T>(DeleteKeyspaceAsync(delete, cancellationToken)),
+        Request.AdvanceRevisions advance => advance.Return<T>(AdvanceRevisionsAsync(advance.Options, cancellationToken)),
+        Request.GetVersion get => get.Return<T>(_storeWide.RunAsync(new VersionCall(isFinal: false), get.Timeout, cancellationToken)),
+        Request.FinalizeUpgrade finalize => finalize.Return<T>(_storeWide.RunAsync(new VersionCall(isFinal: true), finalize.Timeout, cancellationToken)),
+        Request.GetTopology get => get.Return<T>(_storeWide.RunAsync(new TopologyCall(HttpMethod.Get, "/v1/topology"), get.Timeout, cancellationToken)),
+        Request.ChangeDatacenter change =>
+            change.Return<T>(_storeWide.RunAsync(TopologyCall.Change(change.Name, change.Action, change.Options), change.Options?.Timeout, cancellationToken)),
+        Request.RemoveDatacenter remove => remove.Return<T>(RemoveDatacenterAsync(remove, CreateRemoval(remove), cancellationToken)),
+        Request.CheckStop check => check.Return<T>(CheckStopAsync(check, cancellationToken)),
+        _ => throw new NotSupportedException($"The HTTP client does not support the request {request.GetType().Name}."),
+    };
+
+    private async ValueTask<StoreKeyspace> ReadKeyspaceAsync(KeyspaceCall call, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        (await _storeWide.RunAsync(call, timeout, cancellationToken).ConfigureAwait(false))[0];
+
+    private async ValueTask<bool> DeleteKeyspaceAsync(Request.DeleteKeyspace delete, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _storeWide.RunAsync(KeyspaceCall.Delete(delete.Name, delete.IsForced), delete.Timeout, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        catch (StoreException e) when (e.Code == ErrorCode.KeyspaceNotFound)
+        {
+            return false;
+        }
+    }
+
+    private async ValueTask<Revision> AdvanceRevisionsAsync(CallOptions? options, CancellationToken cancellationToken)
+    {
+        var lowest = new Revision(ulong.MaxValue);
+        for (int? cursor = 0; cursor is { } first;)
+        {
+            (var revision, cursor) = await environment.RunAsync(new AdvanceRevisionsCall(first), options, cancellationToken).ConfigureAwait(false);
+            lowest = revision < lowest ? revision : lowest;
+        }
+
+        return lowest;
+    }
+
+    private TopologyCall CreateRemoval(Request.RemoveDatacenter remove)
+    {
+        var call = TopologyCall.Change(remove.Name, "remove", remove.Options);
+        call.EndpointCount = environment.Endpoints.Current.All.DistinctBy(static endpoint => endpoint.Location).Count();
+        return call;
+    }
+
+    private async ValueTask<StoreTopology> RemoveDatacenterAsync(Request.RemoveDatacenter remove, TopologyCall first, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _storeWide.RunAsync(first, remove.Options?.Timeout, cancellationToken).ConfigureAwait(false);
+        }
+        catch (StoreException) when (first.LacksOtherEndpoint && environment.Endpoints.Discovery is { } discovery)
+        {
+            // A new client is still searching for the other datacenters.
+            await discovery.Searching.WaitAsync(cancellationToken).ConfigureAwait(false);
+            return await _storeWide.RunAsync(CreateRemoval(remove), remove.Options?.Timeout, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask<bool> CheckStopAsync(Request.CheckStop check, CancellationToken cancellationToken)
+    {
+        using var timer = environment.Timers.Start(check.Timeout ?? environment.Options.Timeout, cancellationToken);
+        using var message = new HttpRequestMessage(HttpMethod.Get, new Uri(check.Datacenter, "/health/ok-to-stop"));
+        try
+        {
+            using var response = await environment.Invoker.SendAsync(message, timer.Token).ConfigureAwait(false);
+            return response.StatusCode != HttpStatusCode.ServiceUnavailable && response.EnsureSuccessStatusCode().StatusCode == HttpStatusCode.OK;
+        }
+        catch (Exception e) when ((TransportFailure.Is(e) || e is OperationCanceledException) && !cancellationToken.IsCancellationRequested)
+        {
+            throw new StoreException(
+                ErrorCode.Unavailable, $"Could not check whether {check.Datacenter.Authority} can be stopped: {e.Message}", isTransient: true, e);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+using System.Diagnostics;
+using System.Globalization;
+using OrleansStore.Client.Diagnostics;
+using OrleansStore.Client.Http.Endpoints;
+using OrleansStore.Client.Http.Requests;
+using OrleansStore.Client.Retries;
+
+namespace OrleansStore.Client.Http;
+
+/// <summary>Sends the attempts of one HTTP call, each to the best endpoint at that time, and records the call in metrics and traces.</summary>
+/// <typeparam name="TResult">The type of the result.</typeparam>
+internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCall<TResult> call, StorePosition? seen) : IAttempts<TResult>
+{
+    private readonly CallRoute _route = new(environment.Endpoints);
+    private Endpoint? _endpoint;
+    private int _count;
+    private bool _wasAbandoned;
+
+    public int EndpointCount => _route.Count;
+
+    public bool KeepsContext => false;
+
+    private TimeSpan Now => environment.Endpoints.Now;
+
+    /// <inheritdoc cref="RetryLoop.RunAsync"/>
+    public async ValueTask<TResult> RunAsync(TimeSpan? timeout, TimeSpan? timeToLive, CancellationToken cancellationToken)
+    {
+        var (started, activity, outcome) = (Now, environment.Telemetry.Start(call.Operation), CallOutcomes.Failed);
+        call.MaxAnswerBytes = environment.Options.MaxAnswerBytes;
+        try
+        {
+            // Short attempts help only if there is another endpoint to try.
+            var result = await environment.Retries
+                .RunAsync<HttpAttempts<TResult>, TResult>(this, timeout, EndpointCount > 1 ? timeToLive : null, cancellationToken).ConfigureAwait(false);
+            outcome = result is WriteOutcome.Unknown ? CallOutcomes.Unknown : CallOutcomes.Answered;
+            return result;
+        }
+        catch (OperationCanceledException)
+        {
+            outcome = CallOutcomes.Cancelled;
+            throw;
+        }
+        finally
+        {
+            call.End(_wasAbandoned);
+            environment.Telemetry.End(activity, call.Operation, outcome, _count, Now - started);
+        }
+    }
+
+    public async ValueTask<Attempt<TResult>> SendAsync(TimeSpan timeout, TimeSpan serverTimeout, CancellationToken cancellationToken)
+    {
+        var endpoint = _route.Next(Now);
+        if (_count++ > 0)
+        {
+            environment.Telemetry.CountRetry(call.Operation, isFailover: _endpoint != endpoint);
+        }
+
+        _endpoint = endpoint;
+        using var message = CreateMessage(endpoint, serverTimeout);
+        var sentAt = Now;
+        var (isProbe, blame) = (endpoint.Health.Enter(sentAt), Blame.Undecided);
+        using var timer = environment.Timers.Start(timeout, cancellationToken);
+        try
+        {
+            using var response = await environment.Invoker.SendAsync(message, timer.Token).ConfigureAwait(false);
+            var attempt = await call.ReadAsync(response, timer.Token).ConfigureAwait(false);
+            if (seen is not null && attempt.Verdict == AttemptVerdict.Answered
+                && !(response.Headers.NonValidated.TryGetValues(HeaderNames.Position, out var position) && seen.TryAdd(position.ToString())))
+            {
+                // A datacenter of an earlier release returns no position.
+                seen.Forget();
+            }
+
+            blame = attempt.Blame;
+            return attempt;
+        }
+        catch (Exception e) when ((TransportFailure.Is(e) || e is OperationCanceledException) && !cancellationToken.IsCancellationRequested)
+        {
+            var attempt = FailedExchange<TResult>.Judge(e, message.Content as RequestBody, endpoint);
+            _wasAbandoned |= attempt.Verdict == AttemptVerdict.Lost;
+            blame = attempt.Blame;
+            return attempt;
+        }
+        catch (ObjectDisposedException e) when (_count > 1)
+        {
+            // No more attempts are sent, but the outcome of the earlier ones must still be reported.
+            return Attempt<TResult>.Refused(new StoreException(ErrorCode.Closed, "The store object was disposed of during the call.", innerException: e));
+        }
+        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException)
+        {
+            _wasAbandoned = true;
+            throw new OperationCanceledException("The call was cancelled. A write that was already sent may still take effect.", e, cancellationToken);
+        }
+        finally
+        {
+            environment.Endpoints.Report(endpoint, isProbe, blame, Now - sentAt);
+        }
+    }
+
+    // Another endpoint may accept a retry sooner than the one that requested a delay.
+    public TimeSpan Fail(TimeSpan backoff, TimeSpan retryAfter)
+    {
+        _route.Failed(_endpoint!, Now + retryAfter);
+        return backoff;
+    }
+
+    public TimeSpan GetRemainingDelay() => _route.WaitFor(_route.Next(Now), Now);
+
+    public TResult GiveUp(bool mayBeUnderWay, StoreException fault) => call.GiveUp(mayBeUnderWay, fault);
+
+    private HttpRequestMessage CreateMessage(Endpoint endpoint, TimeSpan serverTimeout)
+    {
+        var message = call.CreateMessage(endpoint.In(environment.Keyspace));
+        message.Headers.TryAddWithoutValidation(HeaderNames.Timeout, ((int)serverTimeout.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
+        if (Activity.Current is { IdFormat: ActivityIdFormat.W3C, Id: { } id } activity)
+        {
+            message.Headers.TryAddWithoutValidation(HeaderNames.TraceParent, id);
+            if (activity.TraceStateString is { Length: > 0 } state)
+            {
+                message.Headers.TryAddWithoutValidation(HeaderNames.TraceState, state);
+            }
+        }
+
+        return message;
+    }
+}

@@ -1,0 +1,151 @@
+using OrleansStore.Client.Deletions;
+using OrleansStore.Client.Http.Requests;
+using OrleansStore.Client.Http.Watches;
+using OrleansStore.Client.Pipeline;
+using OrleansStore.Client.Retries;
+
+namespace OrleansStore.Client.Http;
+
+/// <summary>Translates the requests of one keyspace to calls of the HTTP API.</summary>
+/// <param name="store">The store that owns this transport.</param>
+/// <param name="environment">The connections and settings.</param>
+internal sealed class HttpTransport(IForwardingStore store, CallEnvironment environment) : ITransport
+{
+    private readonly WriteTickets _tickets = new(environment.Retries);
+    private readonly LeaseKeeper _leaseKeeper = new(store);
+    private readonly HttpAdministration _administration = new(environment);
+
+    public ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch
+    {
+        Request.Get get => get.Return<T>(environment.RunAsync(new GetCall(CarriedOverHttp.Check(get.Key), get.Options), get.Options, cancellationToken)),
+        Request.Commit commit => commit.Return<T>(CommitAsync(commit, cancellationToken)),
+        Request.GetOutcome { Options.Keyspace: { } keyspace } get =>
+            get.Return<T>(store.InKeyspace(keyspace).GetOutcomeAsync(get.Key, get.Id, get.Options! with { Keyspace = null }, cancellationToken)),
+        Request.GetOutcome get => get.Return<T>(
+            environment.RunAsync(new OutcomeCall(CarriedOverHttp.Check(get.Key), get.Id, get.Options?.FirstSentTime), get.Options, cancellationToken)),
+        Request.DeletePrefix delete => delete.Return<T>(DeletePrefixAsync(delete, cancellationToken)),
+        Request.TakeLock take => take.Return<T>(TakeLockAsync(take, cancellationToken)),
+        Request.KeepLock keep => keep.Return<T>(environment.KeepAliveAsync(new KeepLockCall(keep.Token), keep.Timeout, cancellationToken)),
+        Request.ReleaseLock release => release.Return<T>(ReleaseLockAsync(release, cancellationToken)),
+        Request.FindLock find => find.Return<T>(environment.RunAsync(new FindLockCall(CarriedOverHttp.Check(find.Name)), find.Timeout, cancellationToken)),
+        Request.GrantLease grant => grant.Return<T>(GrantLeaseAsync(grant, cancellationToken)),
+        Request.KeepLease keep => keep.Return<T>(environment.KeepAliveAsync(new KeepLeaseCall(keep.Lease), keep.Timeout, cancellationToken)),
+        Request.KeepLeaseInBatch keep => keep.Return<T>(_leaseKeeper.KeepAsync(keep.Lease, keep.Timeout, cancellationToken)),
+        Request.KeepLeases keep => keep.Return<T>(environment.KeepAliveAsync(new KeepLeasesCall(keep.Leases), keep.Timeout, cancellationToken)),
+        Request.FindLease find => find.Return<T>(environment.RunAsync(new FindLeaseCall(find.Lease), find.Timeout, cancellationToken)),
+        Request.RevokeLease revoke => revoke.Return<T>(RevokeLeaseAsync(revoke, cancellationToken)),
+        _ => _administration.ExecuteAsync(request, cancellationToken),
+    };
+
+    public IAsyncEnumerable<T> StreamAsync<T>(StreamRequest<T> request, CancellationToken cancellationToken) => request switch
+    {
+        Request.Scan { Options: var options } => (IAsyncEnumerable<T>)Pages.ReadAsync<string, StoreItem>(
+            (cursor, end) => ReadPageAsync(options, cursor, end), options.HasCallback, cancellationToken),
+        Request.Watch watch => (IAsyncEnumerable<T>)new WatchRun(environment, CarriedOverHttp.Check(watch.Target)).RunAsync(cancellationToken),
+        Request.ListLocks list => (IAsyncEnumerable<T>)Pages.ReadAsync<string, ListedLock>(
+            (cursor, end) => environment.RunAsync(ListingCall.ForLocks(list.Prefix, cursor), timeout: null, end), keepsContext: false, cancellationToken),
+        Request.ListLeases => (IAsyncEnumerable<T>)Pages.ReadAsync<string, ListedLease>(
+            (cursor, end) => environment.RunAsync(ListingCall.ForLeases(cursor), timeout: null, end), keepsContext: false, cancellationToken),
+        _ => throw new NotSupportedException($"The HTTP client does not support the request {request.GetType().Name}."),
+    };
+
+    private ValueTask<WriteOutcome> CommitAsync(Request.Commit commit, CancellationToken cancellationToken)
+    {
+        CarriedOverHttp.Check(commit.Transaction);
+        return _tickets.CommitAsync(commit.Options?.IdempotencyKey, commit.Options?.Timeout, (ticket, left) =>
+        {
+            var call = PutCall.TryCreate(commit.Transaction, ticket, environment.Keyspace is null) ?? (WriteCall)new TransactionCall(commit.Transaction, ticket);
+            return new HttpAttempts<WriteOutcome>(environment, call, commit.Options?.Seen).RunAsync(left, timeToLive: null, cancellationToken);
+        });
+    }
+
+    private ValueTask<DeletePrefixOutcome> DeletePrefixAsync(Request.DeletePrefix delete, CancellationToken cancellationToken) =>
+        PrefixRun.RunAsync(delete.Prefix, delete.Options, step => environment.RunAsync(new PrefixDeletionCall(step), delete.Options, cancellationToken));
+
+    private async ValueTask<(IReadOnlyList<StoreItem> Items, string? Next)> ReadPageAsync(
+        ScanOptions options, string? cursor, CancellationToken cancellationToken)
+    {
+        var page = await environment.RunAsync(new ScanCall(options, cursor), options, cancellationToken).ConfigureAwait(options.HasCallback);
+        if (page.Gap is { } gap)
+        {
+            options.OnHistoryGap?.Invoke(gap);
+        }
+
+        if (page.LostBuckets > 0)
+        {
+            options.OnLostBuckets?.Invoke(page.LostBuckets);
+        }
+
+        return (page.Items, page.Next);
+    }
+
+    private async ValueTask<LockPlace?> TakeLockAsync(Request.TakeLock take, CancellationToken cancellationToken)
+    {
+        var name = CarriedOverHttp.Check(take.Name);
+        TakeLockCall? call = null;
+        WriteTicket? used = null;
+        try
+        {
+            var outcome = await _tickets.CommitAsync(null, take.Timeout, (ticket, left) => SendAsync(ticket, left, cancellationToken)).ConfigureAwait(false);
+            return call!.Place ?? throw LockWithdrawal.Abandon(store, name, outcome, _ => RepeatAsync());
+        }
+        catch (StoreException e) when (e.Code == ErrorCode.LockHeld)
+        {
+            return null;
+        }
+
+        ValueTask<WriteOutcome> SendAsync(WriteTicket ticket, TimeSpan? timeout, CancellationToken end)
+        {
+            (call, used) = (new TakeLockCall(name, take.Options, take.Waits, ticket), ticket);
+            return environment.RunAsync(call, timeout, end);
+        }
+
+        // The server chooses the nonce, so only the repeated request returns the token. The entry is set only if the request was applied.
+        async Task<LockPlace?> RepeatAsync()
+        {
+            _ = await SendAsync(used!, timeout: null, CancellationToken.None).ConfigureAwait(false);
+            return call!.Place;
+        }
+    }
+
+    private async ValueTask<bool> ReleaseLockAsync(Request.ReleaseLock release, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var outcome = await _tickets.CommitAsync(null, release.Timeout, (ticket, left) =>
+                new HttpAttempts<WriteOutcome>(environment, new ReleaseLockCall(release.Token, ticket), seen: null)
+                    .RunAsync(left, timeToLive: release.Timeout, cancellationToken)).ConfigureAwait(false);
+            return outcome is WriteOutcome.Applied ? true : throw outcome.ToExpiringFailure("lock");
+        }
+        catch (StoreException e) when (e.Code == ErrorCode.LockLost)
+        {
+            return false;
+        }
+    }
+
+    private async ValueTask<LeaseId> GrantLeaseAsync(Request.GrantLease grant, CancellationToken cancellationToken)
+    {
+        GrantLeaseCall? call = null;
+        var outcome = await _tickets.CommitAsync(null, grant.Timeout, (ticket, left) =>
+            environment.RunAsync(call = new GrantLeaseCall(grant.TimeToLive, ticket), left, cancellationToken)).ConfigureAwait(false);
+        return call!.Lease ?? throw outcome.ToExpiringFailure("lease");
+    }
+
+    private async ValueTask<bool> RevokeLeaseAsync(Request.RevokeLease revoke, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var outcome = await _tickets.CommitAsync(null, revoke.Timeout, (ticket, left) =>
+                environment.RunAsync(new EndLeaseCall(revoke.Lease, ticket), left, cancellationToken)).ConfigureAwait(false);
+
+            // If a retry finds no lease after an attempt with an unknown outcome, treat the lease as revoked by that attempt.
+            return outcome is WriteOutcome.Applied or WriteOutcome.Unknown { Cause: StoreException { Code: ErrorCode.NotFound } }
+                ? true
+                : throw outcome.ToExpiringFailure("lease");
+        }
+        catch (StoreException e) when (e.Code == ErrorCode.NotFound)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,25 @@
+using OrleansStore.Client.Pipeline;
+
+namespace OrleansStore.Client.Interceptors;
+
+/// <summary>A view of a store that passes every request on. A derived class overrides only the requests that it changes.</summary>
+internal abstract class Interceptor(IStore store) : IForwardingStore, ITransport
+{
+    public ITransport Transport => this;
+
+    public TimeProvider LockClock => LockExtensions.SourceOf(store).LockClock;
+
+    public TimeProvider LeaseClock => LeaseExtensions.SourceOf(store).LeaseClock;
+
+    protected ITransport Next { get; } = store is IForwardingStore own ? own.Transport : new CustomStoreTransport(store);
+
+    public IStore InKeyspace(string name) => Wrap(store.InKeyspace(name));
+
+    public virtual ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => Next.ExecuteAsync(request, cancellationToken);
+
+    public virtual IAsyncEnumerable<T> StreamAsync<T>(StreamRequest<T> request, CancellationToken cancellationToken) =>
+        Next.StreamAsync(request, cancellationToken);
+
+    /// <summary>Creates the same view of another store.</summary>
+    protected abstract IStore Wrap(IStore other);
+}

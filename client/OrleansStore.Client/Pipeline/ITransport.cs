@@ -1,0 +1,13 @@
+namespace OrleansStore.Client.Pipeline;
+
+/// <summary>Executes requests: over HTTP, through grains, or by passing them to another transport. Safe for concurrent use.</summary>
+internal interface ITransport
+{
+    /// <summary>Executes a request, with all its retries.</summary>
+    /// <exception cref="NotSupportedException">This transport does not serve the request.</exception>
+    ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken);
+
+    /// <summary>Executes a request as the caller enumerates the result.</summary>
+    /// <exception cref="NotSupportedException">This transport does not serve the request.</exception>
+    IAsyncEnumerable<T> StreamAsync<T>(StreamRequest<T> request, CancellationToken cancellationToken);
+}

@@ -1,0 +1,86 @@
+using System.Collections.Immutable;
+
+namespace OrleansStore.Client.Pipeline;
+
+/// <summary>The closed set of requests of the client. <see cref="IStore"/>, <see cref="ILockSource"/> and <see cref="ILeaseSource"/> document them.</summary>
+/// <remarks>The constructors make the argument checks that all transports share. A null timeout means the client's default.</remarks>
+internal static class Request
+{
+    // Records and watches
+    public sealed record Get(StoreKey Key, ReadOptions? Options) : UnaryRequest<StoreItem?>
+    {
+        public StoreKey Key { get; init; } = Arguments.Key(Key);
+    }
+
+    public sealed record Commit(Transaction Transaction, WriteOptions? Options) : UnaryRequest<WriteOutcome>
+    {
+        public Transaction Transaction { get; init; } = Arguments.NotNull(Transaction, "transaction");
+
+        public WriteOptions? Options { get; init; } = WriteOptions.CheckForCommit(Options);
+    }
+
+    public sealed record GetOutcome(StoreKey Key, RequestId Id, OutcomeOptions? Options) : UnaryRequest<OutcomeResult>
+    {
+        public StoreKey Key { get; init; } = Arguments.Key(Key);
+
+        public RequestId Id { get; } = Arguments.Id(Id);
+    }
+
+    public sealed record DeletePrefix(ReadOnlyMemory<byte> Prefix, DeletePrefixOptions Options) : UnaryRequest<DeletePrefixOutcome>;
+
+    public sealed record Scan(ScanOptions Options) : StreamRequest<StoreItem>;
+
+    public sealed record Watch(WatchRequest Target) : StreamRequest<WatchEvent>
+    {
+        public WatchRequest Target { get; } = Arguments.NotNull(Target, "request");
+    }
+
+    // Locks
+    public sealed record TakeLock(StoreKey Name, LockOptions Options, bool Waits, TimeSpan? Timeout) : UnaryRequest<LockPlace?>;
+
+    public sealed record KeepLock(LockToken Token, TimeSpan? Timeout) : UnaryRequest<LockStanding>;
+
+    public sealed record ReleaseLock(LockToken Token, TimeSpan? Timeout) : UnaryRequest<bool>;
+
+    public sealed record FindLock(StoreKey Name, TimeSpan? Timeout) : UnaryRequest<LockInfo?>;
+
+    public sealed record ListLocks(ReadOnlyMemory<byte> Prefix) : StreamRequest<ListedLock>;
+
+    // Leases
+    public sealed record GrantLease(TimeSpan TimeToLive, TimeSpan? Timeout) : UnaryRequest<LeaseId>;
+
+    public sealed record KeepLease(LeaseId Lease, TimeSpan? Timeout) : UnaryRequest<bool>;
+
+    public sealed record KeepLeaseInBatch(LeaseId Lease, TimeSpan Timeout) : UnaryRequest<bool>;
+
+    public sealed record KeepLeases(ImmutableArray<LeaseId> Leases, TimeSpan? Timeout) : UnaryRequest<ImmutableArray<bool?>>;
+
+    public sealed record FindLease(LeaseId Lease, TimeSpan? Timeout) : UnaryRequest<LeaseState?>;
+
+    public sealed record RevokeLease(LeaseId Lease, TimeSpan? Timeout) : UnaryRequest<bool>;
+
+    public sealed record ListLeases : StreamRequest<ListedLease>;
+
+    // Administration. Only the HTTP transport serves these, and HttpStore documents them.
+    public sealed record ListKeyspaces(TimeSpan? Timeout) : UnaryRequest<ImmutableArray<StoreKeyspace>>;
+
+    public sealed record PutKeyspace(string Name, KeyspaceOptions? Options) : UnaryRequest<StoreKeyspace>;
+
+    public sealed record MeasureKeyspace(string Name, TimeSpan? Timeout) : UnaryRequest<StoreKeyspace>;
+
+    public sealed record DeleteKeyspace(string Name, bool IsForced, TimeSpan? Timeout) : UnaryRequest<bool>;
+
+    public sealed record AdvanceRevisions(CallOptions? Options) : UnaryRequest<Revision>;
+
+    public sealed record GetVersion(TimeSpan? Timeout) : UnaryRequest<StoreVersion>;
+
+    public sealed record FinalizeUpgrade(TimeSpan? Timeout) : UnaryRequest<StoreVersion>;
+
+    public sealed record GetTopology(TimeSpan? Timeout) : UnaryRequest<StoreTopology>;
+
+    public sealed record ChangeDatacenter(string Name, string Action, TopologyChangeOptions? Options) : UnaryRequest<StoreTopology>;
+
+    public sealed record RemoveDatacenter(string Name, TopologyChangeOptions? Options) : UnaryRequest<StoreTopology>;
+
+    public sealed record CheckStop(Uri Datacenter, TimeSpan? Timeout) : UnaryRequest<bool>;
+}
