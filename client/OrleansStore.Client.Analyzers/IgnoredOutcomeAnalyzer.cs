@@ -22,7 +22,7 @@ public sealed class IgnoredOutcomeAnalyzer : DiagnosticAnalyzer
         "Reliability",
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
-        description: "Writes return what became of them: applied, refused by a precondition, or unknown. A caller that ignores it takes a write for done that may not be.");
+        description: "A write returns Applied, PreconditionFailed or Unknown. If you ignore the outcome, you may miss a write that did not happen.");
 
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics => ImmutableArray.Create(Rule);

@@ -33,23 +33,7 @@ public sealed class GrainStoreOptions : IRetryOptions
     public IReadOnlyList<string> FindErrors()
     {
         List<string> errors = [];
-        Check(nameof(Timeout), Timeout);
-        Check(nameof(AttemptTimeout), AttemptTimeout);
-        Check(nameof(InitialBackoff), InitialBackoff);
-        Check(nameof(MaxBackoff), MaxBackoff);
-        if (InitialBackoff > MaxBackoff)
-        {
-            errors.Add($"{nameof(InitialBackoff)} is {InitialBackoff}; it must not be above {nameof(MaxBackoff)}, which is {MaxBackoff}.");
-        }
-
+        errors.CheckRetries(this);
         return errors;
-
-        void Check(string name, TimeSpan value)
-        {
-            if (value < TimeSpan.FromMilliseconds(1) || value > CallOptions.MaxTimeout)
-            {
-                errors.Add($"{name} is {value}; it must be in [00:00:00.001, {CallOptions.MaxTimeout}].");
-            }
-        }
     }
 }

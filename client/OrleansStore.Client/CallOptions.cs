@@ -5,20 +5,7 @@ public record CallOptions
 {
     /// <summary>The timeout of the call including all retries, from 1 ms to <see cref="MaxTimeout"/>; null for the client's default.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
-    public TimeSpan? Timeout
-    {
-        get;
-        init
-        {
-            if (value is { } timeout)
-            {
-                ArgumentOutOfRangeException.ThrowIfLessThan(timeout, TimeSpan.FromMilliseconds(1), nameof(Timeout));
-                ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, MaxTimeout, nameof(Timeout));
-            }
-
-            field = value;
-        }
-    }
+    public TimeSpan? Timeout { get; init => field = Arguments.Duration(value, MaxTimeout, nameof(Timeout)); }
 
     /// <summary>
     /// The position that the caller has seen. Responses advance it, and non-linearizable reads return at least this state, whichever replica serves them. Null

@@ -7,15 +7,7 @@ public sealed record DeletePrefixOptions : CallOptions
 {
     /// <summary>The required number of records. If the actual number differs, nothing is removed. Null accepts any number.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
-    public long? ExpectedCount
-    {
-        get;
-        init
-        {
-            ArgumentOutOfRangeException.ThrowIfNegative(value ?? 0, nameof(ExpectedCount));
-            field = value;
-        }
-    }
+    public long? ExpectedCount { get; init => field = value is { } count ? Arguments.InRange(count, 0, long.MaxValue, nameof(ExpectedCount)) : null; }
 
     /// <summary>Whether the records are only counted.</summary>
     public bool IsDryRun { get; init; }

@@ -23,19 +23,13 @@ public static class GetManyExtensions
     /// <exception cref="ArgumentException">There are too many keys, or one of them is invalid.</exception>
     /// <exception cref="StoreException">A read was refused or was not served before its deadline. There is no partial result.</exception>
     public static ValueTask<ImmutableArray<StoreItem?>> GetManyAsync(
-        this IStore store, IEnumerable<StoreKey> keys, ReadOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        return ReadAllAsync(keys, (key, stop) => store.GetAsync(key, options, stop), cancellationToken);
-    }
+        this IStore store, IEnumerable<StoreKey> keys, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
+        ReadAllAsync(keys, (key, stop) => NotNull(store).GetAsync(key, options, stop), cancellationToken);
 
     /// <inheritdoc cref="GetManyAsync(IStore, IEnumerable{StoreKey}, ReadOptions?, CancellationToken)"/>
     public static ValueTask<ImmutableArray<StoreItem<T>?>> GetManyAsync<T>(
-        this IStore<T> store, IEnumerable<StoreKey> keys, ReadOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        return ReadAllAsync(keys, (key, stop) => store.GetAsync(key, options, stop), cancellationToken);
-    }
+        this IStore<T> store, IEnumerable<StoreKey> keys, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
+        ReadAllAsync(keys, (key, stop) => NotNull(store).GetAsync(key, options, stop), cancellationToken);
 
     /// <inheritdoc cref="GetManyAsync(IStore, IEnumerable{StoreKey}, ReadOptions?, CancellationToken)"/>
     [OverloadResolutionPriority(-1)]

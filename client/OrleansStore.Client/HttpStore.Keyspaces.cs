@@ -89,6 +89,6 @@ public sealed partial class HttpStore
             && name.All(static character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_')
             ? name
             : throw new ArgumentException(
-                $"'{name}' can name no keyspace: that takes 1 to 63 letters, digits, - and _, first a letter or digit.", nameof(name));
+                $"'{name}' is not a valid keyspace name. Use 1 to 63 letters, digits, '-' and '_', starting with a letter or digit.", nameof(name));
     }
 }

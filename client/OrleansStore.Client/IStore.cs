@@ -66,7 +66,7 @@ public interface IStore
     /// were missed because the history no longer has them; read the records again.
     /// </exception>
     IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This store cannot be watched.");
+        throw new NotSupportedException($"{GetType().Name} does not support watches.");
 
     /// <summary>Determines the final outcome of a write. If the write has not been applied yet, this call ensures that it never will be.</summary>
     /// <param name="key">A key of the write.</param>
@@ -135,7 +135,7 @@ public interface IStore
     /// </exception>
     ValueTask<DeletePrefixOutcome> DeletePrefixAsync(
         ReadOnlyMemory<byte> prefix, DeletePrefixOptions? options = null, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This store removes no records by prefix.");
+        throw new NotSupportedException($"{GetType().Name} does not support deletion by prefix.");
 
     /// <summary>Returns a view of the keys of one namespace. It reads and writes no other keys.</summary>
     /// <param name="name">1 to <see cref="StoreNamespace.MaxNameLength"/> characters out of <c>A–Z a–z 0–9 - . _</c>, case-sensitive.</param>

@@ -34,7 +34,7 @@ public interface IStore<T>
     /// <inheritdoc cref="IStore.WatchAsync"/>
     /// <exception cref="ArgumentException">The request asks for changes without values.</exception>
     IAsyncEnumerable<WatchEvent<T>> WatchAsync(WatchRequest request, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType().Name} cannot be watched.");
+        throw new NotSupportedException($"{GetType().Name} does not support watches.");
 
     /// <summary>Reads a record, calls <paramref name="change"/>, and writes the result. If the record has changed meanwhile, it starts again.</summary>
     /// <remarks>The record keeps its instant of expiry, its lease and its flags, unless the <see cref="Change{T}"/> sets them.</remarks>

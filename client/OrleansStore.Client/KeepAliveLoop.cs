@@ -7,11 +7,11 @@ namespace OrleansStore.Client;
 internal sealed class KeepAliveLoop
 {
     // The number of keep-alives per time to live, and the fraction of it that is relied on, which allows for clock drift.
-    private const int SignsPerLife = 3;
-    private const double Trust = 0.98;
+    private const int RenewalsPerTimeToLive = 3;
+    private const double TrustedShare = 0.98;
 
     // A keep-alive may be sent early by up to a tenth of the interval, so that it can be batched with others.
-    private const int SlotsPerSign = 10;
+    private const int SlotsPerRenewal = 10;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
@@ -23,6 +23,7 @@ internal sealed class KeepAliveLoop
     private readonly CancellationTokenSource _stopping = new();
     private Task _keeping = Task.CompletedTask;
     private long _confirmedAt;
+    private int _isEnded;
 
     /// <param name="clock">The clock by which time is counted.</param>
     /// <param name="timeToLive">How long the lock or lease outlives a keep-alive.</param>
@@ -53,27 +54,61 @@ internal sealed class KeepAliveLoop
     /// <summary>Signals that the lock or lease was lost or released.</summary>
     public Task LoseAsync() => _lost.CancelAsync();
 
-    /// <summary>Stops the keep-alives. None is in flight when the task completes.</summary>
-    public async ValueTask StopAsync()
+    /// <summary>Whether <see cref="EndAsync"/> was called.</summary>
+    public bool IsEnded => Volatile.Read(ref _isEnded) != 0;
+
+    /// <summary>Stops the keep-alives, cancels <see cref="Lost"/>, and releases the lock or lease in the store.</summary>
+    /// <returns>The result of <paramref name="release"/>; false, without calling it, if this is not the first call.</returns>
+    public async ValueTask<bool> EndAsync(Func<ValueTask<bool>> release)
     {
+        if (Interlocked.Exchange(ref _isEnded, 1) != 0)
+        {
+            return false;
+        }
+
+        // No keep-alive may follow the release: the lock or lease would stay alive without an owner.
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _keeping.ConfigureAwait(false);
+
+        // Cancel the token before the request, because the next holder may have the lock before the response arrives.
+        var cancelled = LoseAsync();
+        try
+        {
+            return await release().ConfigureAwait(false);
+        }
+        finally
+        {
+            await cancelled.ConfigureAwait(false);
+        }
     }
 
-    public void Dispose() => _stopping.Dispose();
+    /// <summary>Waits for the owner's call of <see cref="EndAsync"/>, and frees the resources of the loop.</summary>
+    public async ValueTask DisposeAfterAsync(ValueTask<bool> ending)
+    {
+        try
+        {
+            await ending.ConfigureAwait(false);
+        }
+        catch (StoreException)
+        {
+            // Disposing does not throw, as documented. The lock or lease expires after its time to live.
+        }
+
+        _stopping.Dispose();
+    }
 
     private TimeSpan Left(long sentAt)
     {
-        var left = (_timeToLive * Trust) - _clock.GetElapsedTime(sentAt);
+        var left = (_timeToLive * TrustedShare) - _clock.GetElapsedTime(sentAt);
         return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 
     /// <summary>Returns the delay until the next keep-alive. Due times in a process are aligned to common slots, so that one request can carry many.</summary>
     private TimeSpan PauseAfter(long sentAt)
     {
-        var interval = (long)(_timeToLive.TotalSeconds / SignsPerLife * _clock.TimestampFrequency);
+        var interval = (long)(_timeToLive.TotalSeconds / RenewalsPerTimeToLive * _clock.TimestampFrequency);
         var due = sentAt + interval;
-        return _clock.GetElapsedTime(_clock.GetTimestamp(), due - (due % Math.Max(1, interval / SlotsPerSign)));
+        return _clock.GetElapsedTime(_clock.GetTimestamp(), due - (due % Math.Max(1, interval / SlotsPerRenewal)));
     }
 
     private async Task KeepAsync(long sentAt)

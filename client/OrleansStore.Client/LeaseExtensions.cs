@@ -19,8 +19,7 @@ public static class LeaseExtensions
     /// <exception cref="NotSupportedException">This store implementation does not support leases.</exception>
     public static async Task<StoreLease> GrantLeaseAsync(this IStore store, TimeSpan timeToLive, CancellationToken cancellationToken = default)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(timeToLive, StoreLimits.MinLeaseTimeToLive);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(timeToLive, StoreLimits.MaxLeaseTimeToLive);
+        Arguments.InRange(timeToLive, StoreLimits.MinLeaseTimeToLive, StoreLimits.MaxLeaseTimeToLive);
         var source = SourceOf(store);
         while (true)
         {
@@ -45,8 +44,7 @@ public static class LeaseExtensions
     /// <inheritdoc cref="GrantLeaseAsync"/>
     public static ValueTask<LeaseId> MakeLeaseAsync(this IStore store, TimeSpan timeToLive, CancellationToken cancellationToken = default)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(timeToLive, StoreLimits.MinLeaseTimeToLive);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(timeToLive, StoreLimits.MaxLeaseTimeToLive);
+        Arguments.InRange(timeToLive, StoreLimits.MinLeaseTimeToLive, StoreLimits.MaxLeaseTimeToLive);
         return SourceOf(store).MakeLeaseAsync(timeToLive, timeout: null, cancellationToken);
     }
 
@@ -108,6 +106,7 @@ public static class LeaseExtensions
     internal static ILeaseSource SourceOf(IStore store)
     {
         ArgumentNullException.ThrowIfNull(store);
-        return store as ILeaseSource ?? throw new NotSupportedException($"{store.GetType().Name} has no leases: it does not implement {nameof(ILeaseSource)}.");
+        return store as ILeaseSource ?? throw new NotSupportedException(
+            $"{store.GetType().Name} does not support leases. It must implement {nameof(ILeaseSource)}.");
     }
 }

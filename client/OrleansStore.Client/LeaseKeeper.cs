@@ -6,7 +6,7 @@ namespace OrleansStore.Client;
 /// <param name="source">Sends them.</param>
 internal sealed class LeaseKeeper(ILeaseSource source)
 {
-    private static readonly TimeSpan GatherTime = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _lock = new();
     private List<Waiter> _due = [];
@@ -31,7 +31,7 @@ internal sealed class LeaseKeeper(ILeaseSource source)
 
     private async Task SendAsync()
     {
-        await Task.Delay(GatherTime, source.LeaseClock).ConfigureAwait(false);
+        await Task.Delay(BatchDelay, source.LeaseClock).ConfigureAwait(false);
         List<Waiter> due;
         lock (_lock)
         {
@@ -46,7 +46,7 @@ internal sealed class LeaseKeeper(ILeaseSource source)
     /// <summary>Sends a batch of keep-alives. Results and failures go to the waiters, so this task never throws.</summary>
     private async Task SendAsync(Waiter[] part, TimeSpan timeout)
     {
-        var sent = AskAsync(part, timeout);
+        var sent = RequestAsync(part, timeout);
         await ((Task)sent).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         for (var i = 0; i < part.Length; i++)
         {
@@ -60,12 +60,12 @@ internal sealed class LeaseKeeper(ILeaseSource source)
             }
             else
             {
-                part[i].Fail(new StoreException(ErrorCode.Unavailable, "The home of the lease did not answer in time.", isTransient: true));
+                part[i].Fail(new StoreException(ErrorCode.Unavailable, "The bucket of the lease did not answer in time.", isTransient: true));
             }
         }
     }
 
-    private async Task<ImmutableArray<bool?>> AskAsync(Waiter[] part, TimeSpan timeout) => part is [var single]
+    private async Task<ImmutableArray<bool?>> RequestAsync(Waiter[] part, TimeSpan timeout) => part is [var single]
         ? [await source.KeepLeaseAsync(single.Lease, timeout, CancellationToken.None).ConfigureAwait(false)]
         : await source.KeepLeasesAsync([.. part.Select(static waiter => waiter.Lease)], timeout, CancellationToken.None).ConfigureAwait(false);
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using OrleansStore.Client.Interceptors;
+using static OrleansStore.Client.Arguments;
 
 namespace OrleansStore.Client;
 
@@ -36,7 +37,7 @@ public static class LockExtensions
     {
         ArgumentNullException.ThrowIfNull(store);
         return await new LockAcquisition(store, name, options ?? Default, options?.Wait).RunAsync(cancellationToken).ConfigureAwait(false)
-            ?? throw new StoreException(ErrorCode.LockHeld, "Others hold the lock.");
+            ?? throw new StoreException(ErrorCode.LockHeld, "Others hold the lock. Try again later, or wait longer.");
     }
 
     /// <summary>Takes a lock with the default options, and waits for it until the token is cancelled.</summary>
@@ -69,11 +70,8 @@ public static class LockExtensions
         this IStore store,
         StoreKey name,
         LockOptions? options = null,
-        CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        return await new LockAcquisition(store, name, options ?? Default, options?.Wait ?? TimeSpan.Zero).RunAsync(cancellationToken).ConfigureAwait(false);
-    }
+        CancellationToken cancellationToken = default) =>
+        await new LockAcquisition(NotNull(store), name, options ?? Default, options?.Wait ?? TimeSpan.Zero).RunAsync(cancellationToken).ConfigureAwait(false);
 
     /// <summary>Takes a lock with the default options if it is free, and returns null if it is not.</summary>
     [OverloadResolutionPriority(-1)]
@@ -154,5 +152,5 @@ public static class LockExtensions
     public static IStore ProtectedBy(this IStore store, LockToken token) => new FencingInterceptor(store, token, onLost: null);
 
     internal static ILockSource SourceOf(IStore store) =>
-        store as ILockSource ?? throw new NotSupportedException($"{store.GetType().Name} has no locks: it does not implement {nameof(ILockSource)}.");
+        store as ILockSource ?? throw new NotSupportedException($"{store.GetType().Name} does not support locks. It must implement {nameof(ILockSource)}.");
 }

@@ -14,42 +14,20 @@ public sealed record LockOptions
     public TimeSpan TimeToLive
     {
         get;
-        init
-        {
-            ArgumentOutOfRangeException.ThrowIfLessThan(value, StoreLimits.MinLockTimeToLive, nameof(TimeToLive));
-            ArgumentOutOfRangeException.ThrowIfGreaterThan(value, StoreLimits.MaxLockTimeToLive, nameof(TimeToLive));
-            field = value;
-        }
+        init => field = Arguments.InRange(value, StoreLimits.MinLockTimeToLive, StoreLimits.MaxLockTimeToLive, nameof(TimeToLive));
     } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long to wait while others hold the lock: first come, first served.</summary>
     /// <remarks>If it is null, the default, <c>AcquireLockAsync</c> waits until it is cancelled, and <c>TryAcquireLockAsync</c> does not wait.</remarks>
     /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
-    public TimeSpan? Wait
-    {
-        get;
-        init
-        {
-            ArgumentOutOfRangeException.ThrowIfLessThan(value ?? TimeSpan.Zero, TimeSpan.Zero, nameof(Wait));
-            field = value;
-        }
-    }
+    public TimeSpan? Wait { get; init => field = value is { } wait ? Arguments.InRange(wait, TimeSpan.Zero, TimeSpan.MaxValue, nameof(Wait)) : null; }
 
     /// <summary>
     /// The number of concurrent holders, from 1 (the default) to <see cref="StoreLimits.MaxLockPermits"/>. More than 1 makes the lock a semaphore. All callers
     /// should pass the same number, because callers with different numbers never hold the lock together.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
-    public int Permits
-    {
-        get;
-        init
-        {
-            ArgumentOutOfRangeException.ThrowIfLessThan(value, 1, nameof(Permits));
-            ArgumentOutOfRangeException.ThrowIfGreaterThan(value, StoreLimits.MaxLockPermits, nameof(Permits));
-            field = value;
-        }
-    } = 1;
+    public int Permits { get; init => field = Arguments.InRange(value, 1, StoreLimits.MaxLockPermits, nameof(Permits)); } = 1;
 
     /// <summary>
     /// A description of this holder that other callers can read, such as its address. At most <see cref="StoreLimits.MaxLockValueBytes"/> as UTF-8.

@@ -14,7 +14,7 @@ public sealed class NearCache : IAsyncDisposable
     private static readonly TimeSpan WatchAgainAfter = TimeSpan.FromSeconds(1);
 
     // The leader gets half of a read's timeout, or this long if none is set. The rest is for the nearest replica, which needs no leader.
-    private static readonly TimeSpan LeaderPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DefaultLeaderTimeout = TimeSpan.FromSeconds(2);
 
     private readonly IStore _store;
     private readonly NearCacheOptions _options;
@@ -96,8 +96,9 @@ public sealed class NearCache : IAsyncDisposable
             return await _store.GetAsync(key, options, cancellationToken).ConfigureAwait(false);
         }
 
-        var patience = options.Timeout / 2 ?? LeaderPatience;
-        Task answered = isNew ? FillAsync(entry, patience, cancellationToken) : entry.Answer.Task.WaitAsync(patience, _options.Time, cancellationToken);
+        var leaderTimeout = options.Timeout / 2 ?? DefaultLeaderTimeout;
+        Task answered = isNew ? FillAsync(entry, leaderTimeout, cancellationToken)
+            : entry.Answer.Task.WaitAsync(leaderTimeout, _options.Time, cancellationToken);
         try
         {
             await answered.ConfigureAwait(false);
@@ -162,9 +163,9 @@ public sealed class NearCache : IAsyncDisposable
         {
             try
             {
-                await foreach (var told in _store.WatchAsync(_watched, _stop.Token).ConfigureAwait(false))
+                await foreach (var received in _store.WatchAsync(_watched, _stop.Token).ConfigureAwait(false))
                 {
-                    Take(told);
+                    Take(received);
                 }
             }
             catch (StoreException reason) when (_opened.Task.IsCompleted)
@@ -184,18 +185,18 @@ public sealed class NearCache : IAsyncDisposable
         }
     }
 
-    private void Take(WatchEvent told)
+    private void Take(WatchEvent received)
     {
-        WatchFailure = told.Kind == WatchEventKind.Unavailable
-            ? new StoreException(ErrorCode.Unavailable, told.Detail ?? "No datacenter serves the watch now.", isTransient: true)
+        WatchFailure = received.Kind == WatchEventKind.Unavailable
+            ? new StoreException(ErrorCode.Unavailable, received.Detail ?? "No datacenter serves the watch now.", isTransient: true)
             : null;
-        if (told.Kind == WatchEventKind.Open)
+        if (received.Kind == WatchEventKind.Open)
         {
             _table.Reset(isOpen: true);
             _opened.TrySetResult();
         }
 
-        foreach (var change in told.Changes?.Changes ?? [])
+        foreach (var change in received.Changes?.Changes ?? [])
         {
             _table.Remove(change.Key);
         }

@@ -15,15 +15,7 @@ public sealed record OutcomeOptions : CallOptions
     public DateTimeOffset? FirstSent
     {
         get;
-        init
-        {
-            if (value is { } time)
-            {
-                ArgumentOutOfRangeException.ThrowIfLessThan(time, DateTimeOffset.UnixEpoch, nameof(FirstSent));
-            }
-
-            field = value;
-        }
+        init => field = value is { } time ? Arguments.InRange(time, DateTimeOffset.UnixEpoch, DateTimeOffset.MaxValue, nameof(FirstSent)) : null;
     }
 
     /// <summary>The keyspace of the key, if the write named one (<see cref="Operation.In"/>); null for the client's keyspace.</summary>

@@ -26,7 +26,7 @@ public sealed class PartitionKey
 
         if (bytes.Contains((byte)'}'))
         {
-            throw new ArgumentException("A partition key holds no closing brace: that is where it ends in a key.", nameof(bytes));
+            throw new ArgumentException("A partition key must not contain '}', because that character ends it within a key.", nameof(bytes));
         }
 
         _prefix = [(byte)'{', .. bytes, (byte)'}'];

@@ -30,16 +30,7 @@ public sealed record ReadOptions : CallOptions
     /// set. The default bound of a bounded read is 5 s.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
-    public TimeSpan? MaxStaleness
-    {
-        get;
-        init
-        {
-            ArgumentOutOfRangeException.ThrowIfLessThan(value ?? StoreLimits.MaxStaleness, TimeSpan.FromMilliseconds(1), nameof(MaxStaleness));
-            ArgumentOutOfRangeException.ThrowIfGreaterThan(value ?? TimeSpan.Zero, StoreLimits.MaxStaleness, nameof(MaxStaleness));
-            field = value;
-        }
-    }
+    public TimeSpan? MaxStaleness { get; init => field = Arguments.Duration(value, StoreLimits.MaxStaleness, nameof(MaxStaleness)); }
 
     /// <summary>The level that the caller set explicitly; null if none.</summary>
     internal ReadConsistency? GivenConsistency { get; init; }

@@ -29,16 +29,7 @@ public sealed record ScanOptions : CallOptions
     /// whatever this is.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
-    public int PageSize
-    {
-        get;
-        init
-        {
-            ArgumentOutOfRangeException.ThrowIfLessThan(value, 1, nameof(PageSize));
-            ArgumentOutOfRangeException.ThrowIfGreaterThan(value, ScanRequest.MaxLimit, nameof(PageSize));
-            field = value;
-        }
-    } = DefaultPageSize;
+    public int PageSize { get; init => field = Arguments.InRange(value, 1, ScanRequest.MaxLimit, nameof(PageSize)); } = DefaultPageSize;
 
     /// <summary>Whether values come with the records. Default true.</summary>
     public bool IncludeValues { get; init; } = true;
@@ -60,16 +51,7 @@ public sealed record ScanOptions : CallOptions
     /// set. The default bound of a bounded scan is 5 s.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
-    public TimeSpan? MaxStaleness
-    {
-        get;
-        init
-        {
-            ArgumentOutOfRangeException.ThrowIfLessThan(value ?? StoreLimits.MaxStaleness, TimeSpan.FromMilliseconds(1), nameof(MaxStaleness));
-            ArgumentOutOfRangeException.ThrowIfGreaterThan(value ?? TimeSpan.Zero, StoreLimits.MaxStaleness, nameof(MaxStaleness));
-            field = value;
-        }
-    }
+    public TimeSpan? MaxStaleness { get; init => field = Arguments.Duration(value, StoreLimits.MaxStaleness, nameof(MaxStaleness)); }
 
     /// <summary>The level that the caller set explicitly; null if none.</summary>
     internal ReadConsistency? GivenConsistency { get; init; }
@@ -99,7 +81,7 @@ public sealed record ScanOptions : CallOptions
         (null, { } revision, false) => ReadMoment.At(revision),
         ({ } time, null, true) when OnHistoryGap is not null => ReadMoment.KnownDeletedSince(ToWall(time)),
         ({ } time, null, _) => OnlyDeleted ? ReadMoment.DeletedSince(ToWall(time)) : ReadMoment.At(ToWall(time)),
-        _ => throw new ArgumentException("A scan shows a time or a revision, and what was deleted since a time."),
+        _ => throw new ArgumentException("Set either At or Revision, not both. OnlyDeleted requires At."),
     };
 
     /// <summary>

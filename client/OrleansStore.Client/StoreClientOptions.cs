@@ -110,48 +110,18 @@ public sealed class StoreClientOptions : IRetryOptions
             errors.Add($"{nameof(Selection)} is {Selection}; it must be one of {string.Join(", ", Enum.GetNames<EndpointSelection>())}.");
         }
 
-        CheckTime(nameof(Timeout), Timeout, CallOptions.MaxTimeout);
-        CheckTime(nameof(AttemptTimeout), AttemptTimeout, CallOptions.MaxTimeout);
-        CheckTime(nameof(ConnectTimeout), ConnectTimeout, CallOptions.MaxTimeout);
-        CheckTime(nameof(MaxBackoff), MaxBackoff, CallOptions.MaxTimeout);
-        CheckTime(nameof(InitialBackoff), InitialBackoff, CallOptions.MaxTimeout);
-        CheckTime(nameof(MaxEndpointRest), MaxEndpointRest, TimeSpan.FromHours(1));
-        CheckTime(nameof(EndpointRest), EndpointRest, TimeSpan.FromHours(1));
-        CheckOrder(nameof(InitialBackoff), InitialBackoff, nameof(MaxBackoff), MaxBackoff);
-        CheckOrder(nameof(EndpointRest), EndpointRest, nameof(MaxEndpointRest), MaxEndpointRest);
-        CheckCount(nameof(FailuresBeforeRest), FailuresBeforeRest, 1, 1000);
-        CheckCount(nameof(MaxConnectionsPerEndpoint), MaxConnectionsPerEndpoint, 1, ushort.MaxValue);
-        CheckCount(nameof(MaxAnswerBytes), MaxAnswerBytes, 64 * 1024, 1024 * 1024 * 1024);
+        errors.CheckRetries(this);
+        errors.CheckTime(nameof(ConnectTimeout), ConnectTimeout, CallOptions.MaxTimeout);
+        errors.CheckTimes(nameof(EndpointRest), EndpointRest, nameof(MaxEndpointRest), MaxEndpointRest, TimeSpan.FromHours(1));
+        errors.CheckRange(nameof(FailuresBeforeRest), FailuresBeforeRest, 1, 1000);
+        errors.CheckRange(nameof(MaxConnectionsPerEndpoint), MaxConnectionsPerEndpoint, 1, ushort.MaxValue);
+        errors.CheckRange(nameof(MaxAnswerBytes), MaxAnswerBytes, 64 * 1024, 1024 * 1024 * 1024);
         if (ConnectionLifetime < TimeSpan.FromSeconds(1))
         {
             errors.Add($"{nameof(ConnectionLifetime)} is {ConnectionLifetime}; it must be at least 1 s.");
         }
 
         return errors;
-
-        void CheckTime(string name, TimeSpan value, TimeSpan max)
-        {
-            if (value < TimeSpan.FromMilliseconds(1) || value > max)
-            {
-                errors.Add($"{name} is {value}; it must be in [00:00:00.001, {max}].");
-            }
-        }
-
-        void CheckOrder(string name, TimeSpan value, string otherName, TimeSpan other)
-        {
-            if (value > other)
-            {
-                errors.Add($"{name} is {value}; it must not be above {otherName}, which is {other}.");
-            }
-        }
-
-        void CheckCount(string name, int value, int min, int max)
-        {
-            if (value < min || value > max)
-            {
-                errors.Add($"{name} is {value}; it must be in [{min}, {max}].");
-            }
-        }
     }
 
     private void FindEndpointErrors(List<string> errors)

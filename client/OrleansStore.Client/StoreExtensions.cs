@@ -29,7 +29,7 @@ public static class StoreExtensions
         var position = new StorePosition();
         return string.IsNullOrEmpty(after) || StorePosition.TryParse(after, out position)
             ? new StoreSession(store, position)
-            : throw new ArgumentException("This is no position of a store, or a part of it is missing.", nameof(after));
+            : throw new ArgumentException("The position is invalid or incomplete. Pass the whole text of StoreSession.Position.", nameof(after));
     }
 
     /// <summary>

@@ -11,7 +11,6 @@ public sealed class StoreLease : IAsyncDisposable
 
     private readonly ILeaseSource _source;
     private readonly KeepAliveLoop _keepAlive;
-    private int _isEnded;
 
     /// <param name="source">The store that granted the lease.</param>
     /// <param name="id">Its id.</param>
@@ -39,39 +38,11 @@ public sealed class StoreLease : IAsyncDisposable
     /// <param name="cancellationToken">Cancels the call. The lease then expires after its time to live.</param>
     /// <returns>Whether the lease was alive until now. Later calls return false.</returns>
     /// <exception cref="StoreException">The store could not be reached. The lease expires after its time to live.</exception>
-    public async ValueTask<bool> EndAsync(CancellationToken cancellationToken = default)
-    {
-        if (Interlocked.Exchange(ref _isEnded, 1) != 0)
-        {
-            return false;
-        }
-
-        await _keepAlive.StopAsync().ConfigureAwait(false);
-        var told = _keepAlive.LoseAsync();
-        try
-        {
-            return await _source.EndLeaseAsync(Id, EndTimeout, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            await told.ConfigureAwait(false);
-        }
-    }
+    public ValueTask<bool> EndAsync(CancellationToken cancellationToken = default) =>
+        _keepAlive.EndAsync(() => _source.EndLeaseAsync(Id, EndTimeout, cancellationToken));
 
     /// <summary>Revokes the lease. If the store cannot be reached, the lease expires after its time to live.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        try
-        {
-            await EndAsync().ConfigureAwait(false);
-        }
-        catch (StoreException)
-        {
-            // Disposing does not throw, as documented. Callers that need the result call EndAsync.
-        }
-
-        _keepAlive.Dispose();
-    }
+    public ValueTask DisposeAsync() => _keepAlive.DisposeAfterAsync(EndAsync());
 
     private async Task TryEndAsync()
     {

@@ -16,7 +16,6 @@ public sealed class StoreLock : IAsyncDisposable
 
     private readonly ILockSource _source;
     private readonly KeepAliveLoop _keepAlive;
-    private int _isReleased;
 
     /// <param name="store">The store that the caller used to take the lock.</param>
     /// <param name="source">The lock operations of that store.</param>
@@ -49,7 +48,7 @@ public sealed class StoreLock : IAsyncDisposable
     public CancellationToken HandleLostToken => _keepAlive.Lost;
 
     /// <summary>Whether the lock was lost, rather than released.</summary>
-    internal bool IsLost => _keepAlive.Lost.IsCancellationRequested && Volatile.Read(ref _isReleased) == 0;
+    internal bool IsLost => _keepAlive.Lost.IsCancellationRequested && !_keepAlive.IsEnded;
 
     /// <summary>The time for which the lock is certain to last if no further keep-alive succeeds.</summary>
     internal TimeSpan TimeLeft => _keepAlive.TimeLeft;
@@ -66,42 +65,11 @@ public sealed class StoreLock : IAsyncDisposable
     /// <param name="cancellationToken">Cancels the call. The lock then expires after its time to live.</param>
     /// <returns>Whether this process held the lock until now. Later calls return false.</returns>
     /// <exception cref="StoreException">The store could not be reached: the lock ends after its time to live.</exception>
-    public async ValueTask<bool> ReleaseAsync(CancellationToken cancellationToken = default)
-    {
-        if (Interlocked.Exchange(ref _isReleased, 1) != 0)
-        {
-            return false;
-        }
-
-        // No keep-alive after this: the lock would stay held without a holder.
-        await _keepAlive.StopAsync().ConfigureAwait(false);
-
-        // Cancel the token before asking the store: the next holder may have the lock before the answer arrives.
-        var told = _keepAlive.LoseAsync();
-        try
-        {
-            return await _source.ReleaseLockAsync(Token, ReleaseTimeout, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            await told.ConfigureAwait(false);
-        }
-    }
+    public ValueTask<bool> ReleaseAsync(CancellationToken cancellationToken = default) =>
+        _keepAlive.EndAsync(() => _source.ReleaseLockAsync(Token, ReleaseTimeout, cancellationToken));
 
     /// <summary>Releases the lock. If the store cannot be reached, the lock ends after its time to live.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        try
-        {
-            await ReleaseAsync().ConfigureAwait(false);
-        }
-        catch (StoreException)
-        {
-            // Disposing never throws, as documented. Callers who must know whether the lock was released call ReleaseAsync.
-        }
-
-        _keepAlive.Dispose();
-    }
+    public ValueTask DisposeAsync() => _keepAlive.DisposeAfterAsync(ReleaseAsync());
 
     /// <summary>Called when the store refuses a write for a lost lock. Under nested locks the lost one may be another, so the store is asked.</summary>
     private async Task ConfirmLossAsync()

@@ -25,7 +25,7 @@ public sealed class StoreNamespace
         ArgumentException.ThrowIfNullOrEmpty(name);
         if (name.Length > MaxNameLength || name.AsSpan().ContainsAnyExcept(NameCharacters))
         {
-            throw new ArgumentException($"A namespace has a name of 1 to {MaxNameLength} characters out of A-Z a-z 0-9 - . _", nameof(name));
+            throw new ArgumentException($"'{name}' is not a valid namespace name. Use 1 to {MaxNameLength} letters, digits, '-', '.' and '_'.", nameof(name));
         }
 
         Name = name;

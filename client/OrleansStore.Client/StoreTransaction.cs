@@ -80,7 +80,8 @@ public sealed class StoreTransaction
         ArgumentNullException.ThrowIfNull(operation);
         _round.Write(operation.Kind is OperationKind.Put or OperationKind.Delete
             ? operation.In(operation.Keyspace ?? _keyspace)
-            : throw new ArgumentException($"A round takes puts and deletes, not {operation.Kind}. Read the record and compute its value.", nameof(operation)));
+            : throw new ArgumentException(
+                $"TransactAsync accepts puts and deletes, not {operation.Kind}. Read the record and compute its value.", nameof(operation)));
     }
 
     /// <summary>Removes a record when the round has ended. A missing record is not a failure.</summary>
@@ -94,6 +95,6 @@ public sealed class StoreTransaction
     public void When(Guard guard)
     {
         ArgumentNullException.ThrowIfNull(guard);
-        _round.Demand(guard.In(guard.Keyspace ?? _keyspace));
+        _round.AddGuard(guard.In(guard.Keyspace ?? _keyspace));
     }
 }

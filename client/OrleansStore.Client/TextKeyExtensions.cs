@@ -10,28 +10,18 @@ public static partial class TextKeyExtensions
     internal const string TextContentType = "text/plain; charset=utf-8";
 
     /// <inheritdoc cref="IStore.GetAsync"/>
-    public static ValueTask<StoreItem?> GetAsync(this IStore store, string key, ReadOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        return store.GetAsync(StoreKey.FromText(key), options, cancellationToken);
-    }
+    public static ValueTask<StoreItem?> GetAsync(this IStore store, string key, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
+        NotNull(store).GetAsync(StoreKey.FromText(key), options, cancellationToken);
 
     /// <summary>Watches one key.</summary>
     /// <inheritdoc cref="IStore.WatchAsync"/>
-    public static IAsyncEnumerable<WatchEvent> WatchAsync(this IStore store, string key, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        return store.WatchAsync(WatchRequest.ForKey(StoreKey.FromText(key)), cancellationToken);
-    }
+    public static IAsyncEnumerable<WatchEvent> WatchAsync(this IStore store, string key, CancellationToken cancellationToken = default) =>
+        NotNull(store).WatchAsync(WatchRequest.ForKey(StoreKey.FromText(key)), cancellationToken);
 
     /// <summary>Watches all keys that begin with the UTF-8 bytes of a text.</summary>
     /// <inheritdoc cref="IStore.WatchAsync"/>
-    public static IAsyncEnumerable<WatchEvent> WatchPrefixAsync(this IStore store, string prefix, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        ArgumentNullException.ThrowIfNull(prefix);
-        return store.WatchAsync(WatchRequest.ForRange(NamespaceId.Default, Encoding.UTF8.GetBytes(prefix)), cancellationToken);
-    }
+    public static IAsyncEnumerable<WatchEvent> WatchPrefixAsync(this IStore store, string prefix, CancellationToken cancellationToken = default) =>
+        NotNull(store).WatchAsync(WatchRequest.ForRange(NamespaceId.Default, Encoding.UTF8.GetBytes(NotNull(prefix))), cancellationToken);
 
     /// <summary>Removes all records whose keys begin with the UTF-8 bytes of a text.</summary>
     /// <inheritdoc cref="IStore.DeletePrefixAsync"/>
@@ -39,12 +29,8 @@ public static partial class TextKeyExtensions
         this IStore store,
         string prefix,
         DeletePrefixOptions? options = null,
-        CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        ArgumentNullException.ThrowIfNull(prefix);
-        return store.DeletePrefixAsync(Encoding.UTF8.GetBytes(prefix), options, cancellationToken);
-    }
+        CancellationToken cancellationToken = default) =>
+        NotNull(store).DeletePrefixAsync(Encoding.UTF8.GetBytes(NotNull(prefix)), options, cancellationToken);
 
     /// <inheritdoc cref="IStore.PutAsync"/>
     public static ValueTask<WriteOutcome> PutAsync(
@@ -55,12 +41,8 @@ public static partial class TextKeyExtensions
     /// <inheritdoc cref="IStore.PutAsync"/>
     public static ValueTask<WriteOutcome> PutAsync(
         this IStore store, StoreKey key, string value, WriteCondition condition = default, WriteOptions? options = null,
-        CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        ArgumentNullException.ThrowIfNull(value);
-        return store.PutAsync(key, Encoding.UTF8.GetBytes(value), condition, TextContentType, options, cancellationToken);
-    }
+        CancellationToken cancellationToken = default) =>
+        NotNull(store).PutAsync(key, Encoding.UTF8.GetBytes(NotNull(value)), condition, TextContentType, options, cancellationToken);
 
     /// <inheritdoc cref="IStore.PutAsync"/>
     public static ValueTask<WriteOutcome> PutAsync(
@@ -70,19 +52,13 @@ public static partial class TextKeyExtensions
         WriteCondition condition = default,
         string? contentType = null,
         WriteOptions? options = null,
-        CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        return store.PutAsync(StoreKey.FromText(key), value, condition, contentType, options, cancellationToken);
-    }
+        CancellationToken cancellationToken = default) =>
+        NotNull(store).PutAsync(StoreKey.FromText(key), value, condition, contentType, options, cancellationToken);
 
     /// <inheritdoc cref="IStore.DeleteAsync"/>
     public static ValueTask<WriteOutcome> DeleteAsync(
-        this IStore store, string key, WriteCondition condition = default, WriteOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        return store.DeleteAsync(StoreKey.FromText(key), condition, options, cancellationToken);
-    }
+        this IStore store, string key, WriteCondition condition = default, WriteOptions? options = null, CancellationToken cancellationToken = default) =>
+        NotNull(store).DeleteAsync(StoreKey.FromText(key), condition, options, cancellationToken);
 
     /// <inheritdoc cref="StoreExtensions.IncrementAsync(IStore, StoreKey, long, long, long, WriteOptions?, CancellationToken)"/>
     public static ValueTask<WriteOutcome> IncrementAsync(
@@ -95,43 +71,29 @@ public static partial class TextKeyExtensions
         this IStore<T> store,
         string key,
         ReadOptions? options = null,
-        CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        return store.GetAsync(StoreKey.FromText(key), options, cancellationToken);
-    }
+        CancellationToken cancellationToken = default) =>
+        NotNull(store).GetAsync(StoreKey.FromText(key), options, cancellationToken);
 
     /// <inheritdoc cref="IStore{T}.PutAsync"/>
     public static ValueTask<WriteOutcome> PutAsync<T>(
         this IStore<T> store, string key, T value, WriteCondition condition = default, WriteOptions? options = null,
-        CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        return store.PutAsync(StoreKey.FromText(key), value, condition, options, cancellationToken);
-    }
+        CancellationToken cancellationToken = default) =>
+        NotNull(store).PutAsync(StoreKey.FromText(key), value, condition, options, cancellationToken);
 
     /// <inheritdoc cref="IStore{T}.DeleteAsync"/>
     public static ValueTask<WriteOutcome> DeleteAsync<T>(
-        this IStore<T> store, string key, WriteCondition condition = default, WriteOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        return store.DeleteAsync(StoreKey.FromText(key), condition, options, cancellationToken);
-    }
+        this IStore<T> store, string key, WriteCondition condition = default, WriteOptions? options = null, CancellationToken cancellationToken = default) =>
+        NotNull(store).DeleteAsync(StoreKey.FromText(key), condition, options, cancellationToken);
 
     /// <inheritdoc cref="IStore{T}.UpdateAsync"/>
     public static ValueTask<UpdateOutcome<T>> UpdateAsync<T>(
-        this IStore<T> store, string key, Func<StoreItem<T>?, Change<T>> change, CallOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        return store.UpdateAsync(StoreKey.FromText(key), change, options, cancellationToken);
-    }
+        this IStore<T> store, string key, Func<StoreItem<T>?, Change<T>> change, CallOptions? options = null, CancellationToken cancellationToken = default) =>
+        NotNull(store).UpdateAsync(StoreKey.FromText(key), change, options, cancellationToken);
 
     /// <inheritdoc cref="NearCache.GetAsync"/>
-    public static ValueTask<StoreItem?> GetAsync(this NearCache cache, string key, ReadOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(cache);
-        return cache.GetAsync(StoreKey.FromText(key), options, cancellationToken);
-    }
+    public static ValueTask<StoreItem?> GetAsync(
+        this NearCache cache, string key, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
+        NotNull(cache).GetAsync(StoreKey.FromText(key), options, cancellationToken);
 
     /// <inheritdoc cref="IStore.GetOutcomeAsync"/>
     public static ValueTask<OutcomeResult> GetOutcomeAsync(

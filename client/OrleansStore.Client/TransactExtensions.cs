@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using OrleansStore.Client.Transactions;
+using static OrleansStore.Client.Arguments;
 
 namespace OrleansStore.Client;
 
@@ -37,12 +38,8 @@ public static class TransactExtensions
         this IStore store,
         Func<StoreTransaction, ValueTask<T>> work,
         CallOptions? options = null,
-        CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        ArgumentNullException.ThrowIfNull(work);
-        return new TransactLoop<T>(store, work, options).RunAsync(cancellationToken);
-    }
+        CancellationToken cancellationToken = default) =>
+        new TransactLoop<T>(NotNull(store), NotNull(work), options).RunAsync(cancellationToken);
 
     /// <inheritdoc cref="TransactAsync{T}(IStore, Func{StoreTransaction, ValueTask{T}}, CallOptions?, CancellationToken)"/>
     public static async ValueTask TransactAsync(

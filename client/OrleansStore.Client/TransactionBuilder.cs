@@ -101,6 +101,6 @@ public sealed class TransactionBuilder
     /// <inheritdoc cref="IStore.CommitAsync"/>
     /// <exception cref="InvalidOperationException">The builder came from no store.</exception>
     public ValueTask<WriteOutcome> CommitAsync(WriteOptions? options = null, CancellationToken cancellationToken = default) =>
-        (_store ?? throw new InvalidOperationException("This builder came from no store: build the transaction and commit it to one."))
+        (_store ?? throw new InvalidOperationException("This builder has no store. Create it with store.Transact(), or pass Build() to store.CommitAsync."))
         .CommitAsync(Build(), options, cancellationToken);
 }

@@ -9,33 +9,21 @@ namespace OrleansStore.Client;
 public static class TransactionTextExtensions
 {
     /// <inheritdoc cref="StoreTransaction.GetAsync"/>
-    public static ValueTask<StoreItem?> GetAsync(this StoreTransaction transaction, string key, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(transaction);
-        return transaction.GetAsync(StoreKey.FromText(key), cancellationToken);
-    }
+    public static ValueTask<StoreItem?> GetAsync(this StoreTransaction transaction, string key, CancellationToken cancellationToken = default) =>
+        NotNull(transaction).GetAsync(StoreKey.FromText(key), cancellationToken);
 
     /// <inheritdoc cref="StoreTransaction.ListAsync"/>
     public static ValueTask<ImmutableArray<StoreItem>> ListAsync(
-        this StoreTransaction transaction, string prefix, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(transaction);
-        return transaction.ListAsync(StoreKey.FromText(prefix), cancellationToken);
-    }
+        this StoreTransaction transaction, string prefix, CancellationToken cancellationToken = default) =>
+        NotNull(transaction).ListAsync(StoreKey.FromText(prefix), cancellationToken);
 
     /// <inheritdoc cref="StoreTransaction.Put(StoreKey, string, string?)"/>
-    public static void Put(this StoreTransaction transaction, string key, string value)
-    {
-        ArgumentNullException.ThrowIfNull(transaction);
-        transaction.Put(StoreKey.FromText(key), value);
-    }
+    public static void Put(this StoreTransaction transaction, string key, string value) =>
+        NotNull(transaction).Put(StoreKey.FromText(key), value);
 
     /// <inheritdoc cref="StoreTransaction.Delete"/>
-    public static void Delete(this StoreTransaction transaction, string key)
-    {
-        ArgumentNullException.ThrowIfNull(transaction);
-        transaction.Delete(StoreKey.FromText(key));
-    }
+    public static void Delete(this StoreTransaction transaction, string key) =>
+        NotNull(transaction).Delete(StoreKey.FromText(key));
 
     /// <inheritdoc cref="StoreTransaction.Put(StoreKey, string, string?)"/>
     public static void Put(this StoreTransaction transaction, string key, string value, string? contentType) =>

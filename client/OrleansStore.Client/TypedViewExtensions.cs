@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using OrleansStore.Client.Typed;
+using static OrleansStore.Client.Arguments;
 
 namespace OrleansStore.Client;
 
@@ -9,12 +10,8 @@ namespace OrleansStore.Client;
 public static class TypedViewExtensions
 {
     /// <summary>Returns a view of the round with values of one type.</summary>
-    public static StoreTransaction<T> As<T>(this StoreTransaction transaction, IValueSerializer<T> serializer)
-    {
-        ArgumentNullException.ThrowIfNull(transaction);
-        ArgumentNullException.ThrowIfNull(serializer);
-        return new StoreTransaction<T>(transaction, serializer);
-    }
+    public static StoreTransaction<T> As<T>(this StoreTransaction transaction, IValueSerializer<T> serializer) =>
+        new(NotNull(transaction), NotNull(serializer));
 
     /// <summary>Returns a view of the round with values read as JSON, with type information from a source-generated context.</summary>
     public static StoreTransaction<T> As<T>(this StoreTransaction transaction, JsonTypeInfo<T> typeInfo) =>
@@ -27,12 +24,7 @@ public static class TypedViewExtensions
         transaction.As(JsonValueSerializer<T>.ByReflection(options));
 
     /// <summary>Returns a view of the cache with values of one type.</summary>
-    public static NearCache<T> As<T>(this NearCache cache, IValueSerializer<T> serializer)
-    {
-        ArgumentNullException.ThrowIfNull(cache);
-        ArgumentNullException.ThrowIfNull(serializer);
-        return new NearCache<T>(cache, serializer);
-    }
+    public static NearCache<T> As<T>(this NearCache cache, IValueSerializer<T> serializer) => new(NotNull(cache), NotNull(serializer));
 
     /// <summary>Returns a view of the cache with values read as JSON, with type information from a source-generated context.</summary>
     public static NearCache<T> As<T>(this NearCache cache, JsonTypeInfo<T> typeInfo) =>
@@ -45,12 +37,7 @@ public static class TypedViewExtensions
         cache.As(JsonValueSerializer<T>.ByReflection(options));
 
     /// <summary>Returns the record with its value of one type.</summary>
-    public static StoreItem<T> As<T>(this StoreItem item, IValueSerializer<T> serializer)
-    {
-        ArgumentNullException.ThrowIfNull(item);
-        ArgumentNullException.ThrowIfNull(serializer);
-        return serializer.Read(item);
-    }
+    public static StoreItem<T> As<T>(this StoreItem item, IValueSerializer<T> serializer) => NotNull(serializer).Read(NotNull(item));
 
     /// <summary>Returns the record with its value read as JSON, with type information from a source-generated context.</summary>
     public static StoreItem<T> As<T>(this StoreItem item, JsonTypeInfo<T> typeInfo) =>

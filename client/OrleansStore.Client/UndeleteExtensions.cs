@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using OrleansStore.Client.Deletions;
+using static OrleansStore.Client.Arguments;
 
 namespace OrleansStore.Client;
 
@@ -22,20 +23,14 @@ public static class UndeleteExtensions
     /// <paramref name="since"/>. All records that the history still has were restored; see <see cref="UndeleteOptions.AllowsGaps"/>.
     /// </exception>
     public static async ValueTask<UndeleteOutcome> UndeletePrefixAsync(
-        this IStore store, ReadOnlyMemory<byte> prefix, DateTimeOffset since, UndeleteOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(store);
-        return await new UndeleteRun(store, options ?? new UndeleteOptions()).RunAsync(prefix, since, cancellationToken).ConfigureAwait(false);
-    }
+        this IStore store, ReadOnlyMemory<byte> prefix, DateTimeOffset since, UndeleteOptions? options = null, CancellationToken cancellationToken = default) =>
+        await new UndeleteRun(NotNull(store), options ?? new UndeleteOptions()).RunAsync(prefix, since, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Restores the records whose keys begin with the UTF-8 bytes of a text.</summary>
     /// <inheritdoc cref="UndeletePrefixAsync(IStore, ReadOnlyMemory{byte}, DateTimeOffset, UndeleteOptions?, CancellationToken)"/>
     public static ValueTask<UndeleteOutcome> UndeletePrefixAsync(
-        this IStore store, string prefix, DateTimeOffset since, UndeleteOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(prefix);
-        return store.UndeletePrefixAsync(Encoding.UTF8.GetBytes(prefix), since, options, cancellationToken);
-    }
+        this IStore store, string prefix, DateTimeOffset since, UndeleteOptions? options = null, CancellationToken cancellationToken = default) =>
+        store.UndeletePrefixAsync(Encoding.UTF8.GetBytes(NotNull(prefix)), since, options, cancellationToken);
 
     /// <inheritdoc cref="UndeletePrefixAsync(IStore, string, DateTimeOffset, UndeleteOptions?, CancellationToken)"/>
     [OverloadResolutionPriority(-1)]

@@ -23,7 +23,7 @@ public abstract record UpdateOutcome<T>
     {
         Applied applied => applied.Item,
         Unchanged unchanged => unchanged.Item,
-        _ => throw new StoreException(ErrorCode.OutcomeUnknown, $"The update {((Unknown)this).RequestId} may or may not take effect. Ask for its outcome."),
+        _ => throw new StoreException(ErrorCode.OutcomeUnknown, $"The update {((Unknown)this).RequestId} may or may not take effect. Call GetOutcomeAsync."),
     };
 
     /// <summary>The change took effect, once.</summary>

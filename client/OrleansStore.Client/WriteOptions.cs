@@ -49,12 +49,12 @@ public sealed record WriteOptions : CallOptions
                 _ = RequestId.ForKey(value);
                 if (value[0] == ' ' || value[^1] == ' ')
                 {
-                    throw new ArgumentException("An idempotency key neither begins nor ends with a space.", nameof(value));
+                    throw new ArgumentException("An idempotency key must not begin or end with a space.", nameof(value));
                 }
 
                 if (value.StartsWith("s:", StringComparison.Ordinal) || value.StartsWith("k:", StringComparison.Ordinal))
                 {
-                    throw new ArgumentException("An idempotency key begins neither with s: nor with k:, as the text of a request id does.", nameof(value));
+                    throw new ArgumentException("An idempotency key must not begin with 's:' or 'k:', which are reserved for request ids.", nameof(value));
                 }
             }
 

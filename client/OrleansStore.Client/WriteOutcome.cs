@@ -18,7 +18,7 @@ public abstract record WriteOutcome
     /// <summary>Calls the function for the outcome and returns its result.</summary>
     /// <typeparam name="T">The type of the result.</typeparam>
     /// <param name="applied">The write took effect.</param>
-    /// <param name="preconditionFailed">A guard did not hold; nothing changed.</param>
+    /// <param name="preconditionFailed">A guard failed. Nothing was changed.</param>
     /// <param name="unknown">The write may or may not take effect.</param>
     public T Match<T>(Func<Applied, T> applied, Func<PreconditionFailed, T> preconditionFailed, Func<Unknown, T> unknown)
     {
@@ -38,9 +38,9 @@ public abstract record WriteOutcome
     public Applied ThrowIfNotApplied() => this switch
     {
         Applied applied => applied,
-        PreconditionFailed => throw new StoreException(ErrorCode.PreconditionFailed, "A precondition of the write did not hold; nothing changed."),
+        PreconditionFailed => throw new StoreException(ErrorCode.PreconditionFailed, "A precondition of the write failed. Nothing was changed."),
         _ => throw new StoreException(
-            ErrorCode.OutcomeUnknown, $"The write {RequestId} may or may not take effect. Ask for its outcome.", innerException: (this as Unknown)?.Cause),
+            ErrorCode.OutcomeUnknown, $"The write {RequestId} may or may not take effect. Call GetOutcomeAsync.", innerException: (this as Unknown)?.Cause),
     };
 
     /// <summary>The write took effect, durably on a majority of the bucket's voters.</summary>
@@ -78,21 +78,7 @@ public abstract record WriteOutcome
         public ImmutableArray<StepOutcome> Results { get; init; } = [];
 
         /// <summary>The result of the first increment or count; null if there was none.</summary>
-        public long? Number
-        {
-            get
-            {
-                foreach (var result in Results)
-                {
-                    if (result.Number is { } number)
-                    {
-                        return number;
-                    }
-                }
-
-                return null;
-            }
-        }
+        public long? Number => Results.FirstOrDefault(static result => result.Number is not null).Number;
 
         /// <summary>Whether the write changed anything; false if it had only guards, reads and deletes of missing records.</summary>
         public bool HasChanged => Operations.AsSpan().ContainsAnyExcept(OperationOutcome.Missing, OperationOutcome.Read);

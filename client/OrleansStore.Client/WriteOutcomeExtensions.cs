@@ -1,3 +1,5 @@
+using static OrleansStore.Client.Arguments;
+
 namespace OrleansStore.Client;
 
 /// <summary>Extension methods for writes that are still in progress.</summary>
@@ -14,11 +16,8 @@ public static class WriteOutcomeExtensions
         (await write.ConfigureAwait(false)).ThrowIfNotApplied();
 
     /// <inheritdoc cref="ThrowIfNotApplied(ValueTask{WriteOutcome})"/>
-    public static async Task<WriteOutcome.Applied> ThrowIfNotApplied(this Task<WriteOutcome> write)
-    {
-        ArgumentNullException.ThrowIfNull(write);
-        return (await write.ConfigureAwait(false)).ThrowIfNotApplied();
-    }
+    public static async Task<WriteOutcome.Applied> ThrowIfNotApplied(this Task<WriteOutcome> write) =>
+        (await NotNull(write).ConfigureAwait(false)).ThrowIfNotApplied();
 
     /// <summary>Creates the exception for a lock or lease request with an unknown outcome. The caller may retry, because an orphan expires.</summary>
     /// <param name="outcome">The outcome.</param>

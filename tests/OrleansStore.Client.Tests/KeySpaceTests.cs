@@ -89,7 +89,9 @@ public sealed class KeySpaceTests
     [Fact]
     public async Task NamespacedScan_LeavesOutTheBarePrefix_WhichIsNoKeyOfTheNamespace()
     {
-        const string page = """{"items":[{"key":"~n/","revision":1,"size":0,"contentType":"x/y","value":""},{"key":"~n/a","revision":2,"size":0,"contentType":"x/y","value":""}],"next":null}""";
+        const string page =
+            """{"items":[{"key":"~n/","revision":1,"size":0,"contentType":"x/y","value":""},"""
+            + """{"key":"~n/a","revision":2,"size":0,"contentType":"x/y","value":""}],"next":null}""";
         await using var server = ScriptedServer.Answering(ScriptedReply.Of(200, page));
         using var store = Scripted.Connect(server);
         List<StoreKey> keys = [];

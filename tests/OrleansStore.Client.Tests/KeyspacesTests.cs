@@ -67,7 +67,8 @@ public sealed class KeyspacesTests(RealStore real) : IDisposable
         Assert.Equal(ErrorCode.BadRequest, await RefusalAsync(StoreKeyspace.DefaultName, new KeyspaceOptions { Primary = "dc1" }));
         Assert.Throws<ArgumentException>(() => _store.InKeyspace("a/b"));
 
-        async Task<ErrorCode> RefusalAsync(string name, KeyspaceOptions options) => (await Assert.ThrowsAsync<StoreException>(async () => await _store.CreateKeyspaceAsync(name, options))).Code;
+        async Task<ErrorCode> RefusalAsync(string name, KeyspaceOptions options) =>
+            (await Assert.ThrowsAsync<StoreException>(async () => await _store.CreateKeyspaceAsync(name, options))).Code;
     }
 
     // What several buckets cannot do: ranges of any keys in one transaction, and one order of all changes.

@@ -33,7 +33,8 @@ public sealed class LearntEndpointTests : IAsyncLifetime, IDisposable
 
         Assert.Equal("1", await store.GetTextAsync("a"));
         (await store.PutAsync("a", "2")).ThrowIfNotApplied();
-        Assert.True((await Assert.ThrowsAsync<StoreException>(async () => await staying.GetTextAsync("a", new ReadOptions { Timeout = TimeSpan.FromSeconds(1) }))).IsTransient);
+        Assert.True((await Assert.ThrowsAsync<StoreException>(
+            async () => await staying.GetTextAsync("a", new ReadOptions { Timeout = TimeSpan.FromSeconds(1) }))).IsTransient);
     }
 
     private HttpStore Connect(bool learns) => _real.Connect(options =>

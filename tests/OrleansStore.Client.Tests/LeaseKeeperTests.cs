@@ -24,7 +24,8 @@ public sealed class LeaseKeeperTests
     public async Task KeepAlives_AllHearOfAFault_AndTheNextAreSent()
     {
         var faults = 1;
-        var source = new CountingSource(leases => faults-- > 0 ? throw new StoreException(ErrorCode.Unavailable, "not now", isTransient: true) : [.. leases.Select(static _ => (bool?)true)]);
+        var source = new CountingSource(leases => faults-- > 0 ? throw new StoreException(ErrorCode.Unavailable, "not now", isTransient: true)
+            : [.. leases.Select(static _ => (bool?)true)]);
         var keeper = new LeaseKeeper(source);
         Assert.All(await Task.WhenAll(KeepAsync(keeper, 1), KeepAsync(keeper, 2)), static kept => Assert.Null(kept));
         Assert.All(await Task.WhenAll(KeepAsync(keeper, 1), KeepAsync(keeper, 2)), static kept => Assert.True(kept));
@@ -79,9 +80,11 @@ public sealed class LeaseKeeperTests
             return new(true);
         }
 
-        public ValueTask<LeaseId> MakeLeaseAsync(TimeSpan timeToLive, TimeSpan? timeout, CancellationToken cancellationToken) => throw new NotSupportedException();
+        public ValueTask<LeaseId> MakeLeaseAsync(TimeSpan timeToLive, TimeSpan? timeout, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
 
-        public ValueTask<LeaseState?> FindLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) => throw new NotSupportedException();
+        public ValueTask<LeaseState?> FindLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
 
         public ValueTask<bool> EndLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) => throw new NotSupportedException();
     }

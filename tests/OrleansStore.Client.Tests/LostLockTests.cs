@@ -19,7 +19,8 @@ public sealed class LostLockTests(RealStore real)
             if (++terms == 1)
             {
                 Assert.True(await ((ILockSource)store).ReleaseLockAsync(held.Token, timeout: null, CancellationToken.None));
-                var lost = await Assert.ThrowsAsync<StoreException>(async () => await held.Store.PutAsync($"{name}/state", "late", cancellationToken: CancellationToken.None));
+                var lost = await Assert.ThrowsAsync<StoreException>(
+                    async () => await held.Store.PutAsync($"{name}/state", "late", cancellationToken: CancellationToken.None));
                 Assert.Equal(ErrorCode.LockLost, lost.Code);
                 await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.Delay(TimeSpan.FromMinutes(1), stop));
             }

@@ -21,7 +21,8 @@ public sealed class NearCacheTests
         _store.Gate = new TaskCompletionSource();
         var slow = cache.GetAsync(Key);
         _store.Value = "new";
-        _store.Events.Writer.TryWrite(new WatchEvent(WatchEventKind.Change) { Changes = new(new Revision(2), WallTime.Zero, [new(RecordChangeKind.Put, Key, new Revision(2), null)]) });
+        _store.Events.Writer.TryWrite(
+            new WatchEvent(WatchEventKind.Change) { Changes = new(new Revision(2), WallTime.Zero, [new(RecordChangeKind.Put, Key, new Revision(2), null)]) });
         await Until.TrueAsync("the change is taken in", () => cache.Bytes == 0);
         _store.Gate.SetResult();
 
@@ -34,7 +35,8 @@ public sealed class NearCacheTests
         await using var cache = await OpenAsync();
         using var impatient = new CancellationTokenSource();
         _store.Gate = new TaskCompletionSource();
-        var (first, second) = (cache.GetAsync(Key, null, impatient.Token).AsTask(), cache.GetAsync(Key, ReadOptions.Eventual with { Timeout = CallOptions.MaxTimeout }).AsTask());
+        var (first, second) =
+            (cache.GetAsync(Key, null, impatient.Token).AsTask(), cache.GetAsync(Key, ReadOptions.Eventual with { Timeout = CallOptions.MaxTimeout }).AsTask());
         Assert.Equal(1, _store.Reads);
 
         await impatient.CancelAsync();
@@ -102,7 +104,8 @@ public sealed class NearCacheTests
         await Assert.ThrowsAsync<StoreException>(async () => await OpenAsync());
     }
 
-    private ValueTask<NearCache> OpenAsync(long maxBytes = 1 << 20) => NearCache.OpenAsync(_store, new NearCacheOptions { Prefix = "a", Time = _time, MaxBytes = maxBytes });
+    private ValueTask<NearCache> OpenAsync(long maxBytes = 1 << 20) =>
+        NearCache.OpenAsync(_store, new NearCacheOptions { Prefix = "a", Time = _time, MaxBytes = maxBytes });
 
     private sealed class StillTime : TimeProvider
     {
@@ -147,10 +150,13 @@ public sealed class NearCacheTests
             }
         }
 
-        public ValueTask<WriteOutcome> CommitAsync(Transaction transaction, WriteOptions? options = null, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+        public ValueTask<WriteOutcome> CommitAsync(Transaction transaction, WriteOptions? options = null, CancellationToken cancellationToken = default) =>
+            throw new NotSupportedException();
 
-        public IAsyncEnumerable<StoreItem> ScanAsync(ScanOptions? options = null, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+        public IAsyncEnumerable<StoreItem> ScanAsync(ScanOptions? options = null, CancellationToken cancellationToken = default) =>
+            throw new NotSupportedException();
 
-        public ValueTask<OutcomeResult> GetOutcomeAsync(StoreKey key, RequestId requestId, OutcomeOptions? options = null, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+        public ValueTask<OutcomeResult> GetOutcomeAsync(StoreKey key, RequestId requestId, OutcomeOptions? options = null,
+            CancellationToken cancellationToken = default) => throw new NotSupportedException();
     }
 }

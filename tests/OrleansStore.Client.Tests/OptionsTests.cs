@@ -33,8 +33,10 @@ public sealed class OptionsTests
 
         string[] expected =
         [
-            "Endpoints[0] is not an address;", "Endpoints[1] is ftp://a;", "Endpoints[2] is http://a with", "Endpoints[3] is http://a with", "Endpoints[5] is http://b, which is there twice",
-            "Timeout is 00:00:00;", "AttemptTimeout is 00:01:01;", "ConnectTimeout is -00:00:01;", "InitialBackoff is 00:00:02;", "EndpointRest is 00:01:00;", "FailuresBeforeRest is 0;",
+            "Endpoints[0] is not an address;", "Endpoints[1] is ftp://a;", "Endpoints[2] is http://a with", "Endpoints[3] is http://a with",
+            "Endpoints[5] is http://b, which is there twice",
+            "Timeout is 00:00:00;", "AttemptTimeout is 00:01:01;", "ConnectTimeout is -00:00:01;", "InitialBackoff is 00:00:02;", "EndpointRest is 00:01:00;",
+            "FailuresBeforeRest is 0;",
             "MaxConnectionsPerEndpoint is 70000;", "MaxAnswerBytes is 1;", "ConnectionLifetime is 00:00:00;",
         ];
         Assert.Equal(expected.Length, errors.Count);

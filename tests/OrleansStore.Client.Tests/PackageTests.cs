@@ -10,16 +10,20 @@ public sealed class PackageTests : IDisposable
 {
     private readonly TestFolder _folder = new();
 
+    private static string UserProfile => Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+
     [Fact]
     public async Task Package_HoldsLibraryDocumentationReadmeAndSymbols_AndRestores()
     {
         foreach (var project in new[] { "src/OrleansStore.Abstractions", "client/OrleansStore.Client" })
         {
-            await BuiltFiles.RunAsync(BuiltFiles.Root, "pack", project, "--no-build", "--no-restore", "-c", BuiltFiles.Configuration, "-o", _folder.Path, "-nologo");
+            await BuiltFiles.RunAsync(
+                BuiltFiles.Root, "pack", project, "--no-build", "--no-restore", "-c", BuiltFiles.Configuration, "-o", _folder.Path, "-nologo");
         }
 
         var (names, version) = CheckPackage();
-        Assert.All(names.Where(name => name.StartsWith("lib/", StringComparison.Ordinal)), name => Assert.StartsWith("lib/net10.0/OrleansStore.Client.", name, StringComparison.Ordinal));
+        Assert.All(names.Where(name => name.StartsWith("lib/", StringComparison.Ordinal)),
+            name => Assert.StartsWith("lib/net10.0/OrleansStore.Client.", name, StringComparison.Ordinal));
         using (var symbols = ZipFile.OpenRead(Path.Combine(_folder.Path, $"OrleansStore.Client.{version}.snupkg")))
         {
             Assert.Contains(symbols.Entries, entry => entry.FullName == "lib/net10.0/OrleansStore.Client.pdb");
@@ -35,15 +39,18 @@ public sealed class PackageTests : IDisposable
         var file = Assert.Single(Directory.GetFiles(_folder.Path, "OrleansStore.Client.*.nupkg"));
         using var package = ZipFile.OpenRead(file);
         var names = package.Entries.Select(entry => entry.FullName).ToList();
-        string[] expected = ["README.md", "LICENSE", "lib/net10.0/OrleansStore.Client.dll", "lib/net10.0/OrleansStore.Client.xml", "analyzers/dotnet/cs/OrleansStore.Client.Analyzers.dll"];
+        string[] expected = ["README.md", "LICENSE", "lib/net10.0/OrleansStore.Client.dll", "lib/net10.0/OrleansStore.Client.xml",
+            "analyzers/dotnet/cs/OrleansStore.Client.Analyzers.dll"];
         Assert.All(expected, name => Assert.Contains(name, names));
         using var stream = package.GetEntry("OrleansStore.Client.nuspec")!.Open();
         var metadata = XDocument.Load(stream).Root!.Elements().Single();
         string? Value(string name) => metadata.Elements().SingleOrDefault(element => element.Name.LocalName == name)?.Value;
         Assert.Equal(("OrleansStore.Client", "MIT", "README.md"), (Value("id"), Value("license"), Value("readme")));
-        var dependencies = metadata.Descendants().Where(element => element.Name.LocalName == "dependency").Select(element => element.Attribute("id")!.Value).Order();
+        var dependencies = metadata.Descendants().Where(element => element.Name.LocalName == "dependency").Select(element => element.Attribute("id")!.Value)
+            .Order();
         Assert.Equal(
-            ["Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Options", "OrleansStore.Abstractions"], dependencies);
+            ["Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Options",
+                "OrleansStore.Abstractions"], dependencies);
         Assert.DoesNotContain(metadata.Descendants(), element => element.Name.LocalName == "frameworkReference");
         return (names, Value("version")!);
     }
@@ -76,7 +83,7 @@ public sealed class PackageTests : IDisposable
                 <TargetFramework>net10.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <RestoreAdditionalProjectSources>{_folder.Path}</RestoreAdditionalProjectSources>
-                <RestoreFallbackFolders>{Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages")}</RestoreFallbackFolders>
+                <RestoreFallbackFolders>{Path.Combine(UserProfile, ".nuget", "packages")}</RestoreFallbackFolders>
                 <RestorePackagesPath>{Path.Combine(_folder.Path, "packages")}</RestorePackagesPath>
               </PropertyGroup>
               <ItemGroup>

@@ -18,7 +18,8 @@ public sealed class RealFailureTests : IAsyncLifetime, IDisposable
 
     public void Dispose() => _real.Dispose();
 
-    // Each applied write raises the revision of the one bucket by one: a write that is applied twice leaves a gap between the revisions that callers saw, a lost one repeats or lacks one.
+    // Each applied write raises the revision of the one bucket by one: a write that is applied twice leaves a gap between the revisions that callers saw, a
+    // lost one repeats or lacks one.
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -25,6 +25,7 @@ public sealed class SampleTests(RealStore real)
         var said = output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(lines.Length, said.Length);
         Assert.All(lines.Zip(said), pair => Assert.True(
-            pair.First == pair.Second || (pair.First.EndsWith('*') && pair.Second.StartsWith(pair.First[..^1], StringComparison.Ordinal)), $"expected {pair.First}, got {pair.Second}"));
+            pair.First == pair.Second || (pair.First.EndsWith('*') && pair.Second.StartsWith(pair.First[..^1], StringComparison.Ordinal)),
+                $"expected {pair.First}, got {pair.Second}"));
     }
 }

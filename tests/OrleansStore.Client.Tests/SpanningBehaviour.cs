@@ -2,7 +2,9 @@ using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests;
 
-/// <summary>What holds for transactions over keyspaces, whichever way leads to the store. The store of the tests is a keyspace other than the default one.</summary>
+/// <summary>
+/// What holds for transactions over keyspaces, whichever way leads to the store. The store of the tests is a keyspace other than the default one.
+/// </summary>
 public abstract class SpanningBehaviour : StoreBehaviour
 {
     private const string Other = StoreKeyspace.DefaultName;
@@ -87,7 +89,8 @@ public abstract class SpanningBehaviour : StoreBehaviour
     {
         var faulty = new FaultyStore(Store)
         {
-            OnCommit = async (transaction, options) => transaction.IsReadOnly ? null : new WriteOutcome.Unknown((await Store.CommitAsync(transaction, options)).RequestId),
+            OnCommit = async (transaction, options) =>
+                transaction.IsReadOnly ? null : new WriteOutcome.Unknown((await Store.CommitAsync(transaction, options)).RequestId),
         };
 
         await faulty.TransactAsync(async tx => tx.In(Other).Put(_key, (await tx.In(Other).GetAsync(_key))?.GetText() + "x"));

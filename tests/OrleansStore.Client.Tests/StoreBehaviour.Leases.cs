@@ -71,7 +71,8 @@ public abstract partial class StoreBehaviour
         var keyed = options with { IdempotencyKey = $"lease-{_id}" };
         for (var copy = 0; copy < 2; copy++)
         {
-            Assert.Equal(ErrorCode.LeaseEnded, (await Assert.ThrowsAsync<StoreException>(async () => await Store.PutAsync($"{_id}/d", "2", options: keyed))).Code);
+            Assert.Equal(
+                ErrorCode.LeaseEnded, (await Assert.ThrowsAsync<StoreException>(async () => await Store.PutAsync($"{_id}/d", "2", options: keyed))).Code);
         }
     }
 

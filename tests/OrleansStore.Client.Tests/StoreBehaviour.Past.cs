@@ -18,7 +18,8 @@ public abstract partial class StoreBehaviour
 
         Assert.Equal((Key("a"), "1", first.Revision), (item!.Key, item.GetText(), item.Revision));
         Assert.Null(await Store.GetAsync(Key("a"), new ReadOptions { Revision = deleted.Revision }));
-        var late = await Assert.ThrowsAsync<StoreException>(async () => await Store.GetAsync(Key("a"), new ReadOptions { Revision = new Revision(long.MaxValue) }));
+        var late = await Assert.ThrowsAsync<StoreException>(
+            async () => await Store.GetAsync(Key("a"), new ReadOptions { Revision = new Revision(long.MaxValue) }));
         Assert.Equal((ErrorCode.BadRequest, false), (late.Code, late.IsTransient));
     }
 
@@ -113,7 +114,8 @@ public abstract partial class StoreBehaviour
         var item = Assert.Single(await ListAsync(ScanOptions.OfPrefix($"{_id}e/")));
         Assert.Equal((Key("e/a"), lease.Id, 77u), (item.Key, item.Lease, item.Flags));
         Assert.Equal(lease.Id, (await Store.GetAsync(Key("e/a")))!.Lease);
-        (await Store.CommitAsync(new Transaction([Guard.CompareLease(Key("e/a"), CompareOperator.Equal, lease.Id)], [Operation.Delete(Key("e/a"))]))).ThrowIfNotApplied();
+        (await Store.CommitAsync(new Transaction([Guard.CompareLease(Key("e/a"), CompareOperator.Equal, lease.Id)], [Operation.Delete(Key("e/a"))])))
+            .ThrowIfNotApplied();
     }
 
     [ContractFact]
@@ -131,9 +133,11 @@ public abstract partial class StoreBehaviour
         (await Store.DeleteAsync(Key("w"))).ThrowIfNotApplied();
 
         var changes = await TakeChangesAsync(with, 3);
-        Assert.Equal([null, "one", "two"], changes.Select(change => change.Previous is { } previous ? System.Text.Encoding.UTF8.GetString(previous.Value.Span) : null));
+        Assert.Equal(
+            [null, "one", "two"], changes.Select(change => change.Previous is { } previous ? System.Text.Encoding.UTF8.GetString(previous.Value.Span) : null));
         Assert.Equal((Key("w"), first.Revision, 1UL), (changes[1].Previous!.Key, changes[1].Previous!.ModifyRevision, changes[1].Previous!.Version));
-        Assert.Equal([-1, 3, 3], (await TakeChangesAsync(bare, 3)).Select(change => change.Previous is { Value.IsEmpty: true } previous ? previous.ValueBytes : -1));
+        Assert.Equal(
+            [-1, 3, 3], (await TakeChangesAsync(bare, 3)).Select(change => change.Previous is { Value.IsEmpty: true } previous ? previous.ValueBytes : -1));
         Assert.All(await TakeChangesAsync(without, 3), change => Assert.Null(change.Previous));
     }
 }

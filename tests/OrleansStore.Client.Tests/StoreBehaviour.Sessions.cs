@@ -29,7 +29,8 @@ public abstract partial class StoreBehaviour
         for (var i = 0; i < 10; i++)
         {
             var value = Bytes(i.ToString(System.Globalization.CultureInfo.InvariantCulture));
-            (await session.CommitAsync(new Transaction([], [.. Enumerable.Range(0, 6).Select(key => Operation.Put(Key($"t{key}"), value))]))).ThrowIfNotApplied();
+            (await session.CommitAsync(new Transaction([], [.. Enumerable.Range(0, 6).Select(key => Operation.Put(Key($"t{key}"), value))])))
+                .ThrowIfNotApplied();
             for (var key = 0; key < 6; key++)
             {
                 Assert.Equal(value, (await session.GetAsync(Key($"t{key}")))?.Value.ToArray());

@@ -22,7 +22,8 @@ public abstract partial class StoreBehaviour
         Assert.Equal(Enumerable.Repeat(OperationOutcome.Created, Spread), applied.Operations);
         Assert.Equal(Revision.None, applied.Revision);
 
-        var failed = await Store.Transact().When(Guard.Exists(Key("spread0"))).When(Guard.NotExists(Key("spread1"))).Put(Key("spread2"), "x").Delete(Key("spread3")).CommitAsync();
+        var failed = await Store.Transact().When(Guard.Exists(Key("spread0"))).When(Guard.NotExists(Key("spread1"))).Put(Key("spread2"), "x")
+            .Delete(Key("spread3")).CommitAsync();
         Assert.Equal(1, Assert.IsType<WriteOutcome.PreconditionFailed>(failed).FailedGuard);
         var read = Store.Transact().Increment(Key("spread4"), 10);
         for (var i = 0; i < Spread; i++)
@@ -51,7 +52,8 @@ public abstract partial class StoreBehaviour
         Assert.Equal(ErrorCode.IdempotencyMismatch, e.Code);
         Assert.Equal("1", (await Store.GetAsync(Key("reused0")))!.GetText());
 
-        TransactionBuilder Count(int keys, int last) => Enumerable.Range(0, keys).Aggregate(Store.Transact(), (builder, i) => builder.Increment(Key($"reused{i}"), i == keys - 1 ? last : 1));
+        TransactionBuilder Count(int keys, int last) =>
+            Enumerable.Range(0, keys).Aggregate(Store.Transact(), (builder, i) => builder.Increment(Key($"reused{i}"), i == keys - 1 ? last : 1));
     }
 
     [ContractFact]

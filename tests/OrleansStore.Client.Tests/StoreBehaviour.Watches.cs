@@ -24,7 +24,8 @@ public abstract partial class StoreBehaviour
         var own = changes.Where(change => change.Key == Key("w/a")).ToList();
         Assert.Equal([RecordChangeKind.Put, RecordChangeKind.Put, RecordChangeKind.Delete], own.Select(change => change.Kind));
         Assert.Equal(("1", "22"), (Encoding.UTF8.GetString(own[0].Record!.Value.Span), Encoding.UTF8.GetString(own[1].Record!.Value.Span)));
-        Assert.Equal((first.Revision, first.Revision, 2UL, "text/plain"), (own[0].Revision, own[1].Record!.CreateRevision, own[1].Record!.Version, own[1].Record!.ContentType));
+        Assert.Equal((first.Revision, first.Revision, 2UL, "text/plain"),
+            (own[0].Revision, own[1].Record!.CreateRevision, own[1].Record!.Version, own[1].Record!.ContentType));
         Assert.Single(changes.Where(change => change.Key != Key("w/a")).Select(change => change.Revision).Distinct());
     }
 

@@ -4,7 +4,10 @@ using OrleansStore.Storage.Testing.Contract;
 
 namespace OrleansStore.Client.Tests;
 
-/// <summary>What every flavour of <see cref="IStore"/> does. A flavour derives a class that says how to reach a store; several tests use it at a time, with keys of their own.</summary>
+/// <summary>
+/// What every flavour of <see cref="IStore"/> does. A flavour derives a class that says how to reach a store; several tests use it at a time, with keys of
+/// their own.
+/// </summary>
 public abstract partial class StoreBehaviour
 {
     private readonly string _id = TestKeys.Unique();
@@ -60,7 +63,8 @@ public abstract partial class StoreBehaviour
     [ContractFact]
     public async Task Keys_KeepTheirBytes_WhateverTheyAre()
     {
-        byte[][] tails = [[0], [0, 0], [0xFF, 0xFE], [.. "/../x"u8], [.. "/./"u8], [.. "//"u8], [.. "%2F"u8], [.. " ?#&+=%"u8], [.. "\"\\<>"u8], [.. "ä€😀"u8], [.. "/.."u8], [.. "."u8]];
+        byte[][] tails = [[0], [0, 0], [0xFF, 0xFE], [.. "/../x"u8], [.. "/./"u8], [.. "//"u8], [.. "%2F"u8], [.. " ?#&+=%"u8], [.. "\"\\<>"u8], [.. "ä€😀"u8],
+            [.. "/.."u8], [.. "."u8]];
         foreach (var tail in tails)
         {
             (await Store.PutAsync(Raw(tail), tail)).ThrowIfNotApplied();
@@ -140,7 +144,8 @@ public abstract partial class StoreBehaviour
     public async Task Transaction_TakesTheBranchThatItsGuardsChoose_AndTellsWhatItRead()
     {
         var (a, n, prefix) = (Key("{t}a"), Key("{t}n"), Key("{t}"));
-        var transaction = Store.Transact().When(Guard.Compare(a, CompareField.Version, CompareOperator.Less, 5)).When(Guard.CompareRange(prefix, CompareField.Count, CompareOperator.Equal, 0))
+        var transaction = Store.Transact().When(Guard.Compare(a, CompareField.Version, CompareOperator.Less, 5))
+            .When(Guard.CompareRange(prefix, CompareField.Count, CompareOperator.Equal, 0))
             .Put(a, "1").Increment(n, 5).Get(a)
             .Else(Operation.Get(a), Operation.GetRange(prefix, 1), Operation.CountRange(prefix), Operation.Increment(n, -1, min: 0));
 
@@ -224,11 +229,14 @@ public abstract partial class StoreBehaviour
         await PutAsync(draft, "d");
         var before = await Store.GetAsync(draft);
 
-        var applied = (await Store.Transact().WhenUnchanged(draft, before).WhenUnchanged(total, null).Put(total, "12", "text/plain").Put(line, "x").Delete(draft)
+        var applied =
+            (await Store.Transact().WhenUnchanged(draft, before).WhenUnchanged(total, null).Put(total, "12", "text/plain").Put(line, "x").Delete(draft)
             .Delete(cart.Key("nothing")).CommitAsync()).ThrowIfNotApplied();
-        var failed = await Store.Transact().When(Guard.Exists(total)).When(Guard.ValueEquals(line, Bytes("y"))).When(Guard.Exists(draft)).Put(total, "13").CommitAsync();
+        var failed = await Store.Transact().When(Guard.Exists(total)).When(Guard.ValueEquals(line, Bytes("y"))).When(Guard.Exists(draft)).Put(total, "13")
+            .CommitAsync();
 
-        Assert.Equal([OperationOutcome.Created, OperationOutcome.Created, OperationOutcome.Deleted, OperationOutcome.Missing], applied.Operations.AsEnumerable());
+        Assert.Equal(
+            [OperationOutcome.Created, OperationOutcome.Created, OperationOutcome.Deleted, OperationOutcome.Missing], applied.Operations.AsEnumerable());
         Assert.Equal(1, Assert.IsType<WriteOutcome.PreconditionFailed>(failed).FailedGuard);
         var item = (await Store.GetAsync(total))!;
         Assert.Equal(("12", "text/plain", applied.Revision), (item.GetText(), item.ContentType, item.Revision));
@@ -348,7 +356,8 @@ public abstract partial class StoreBehaviour
         Assert.Equal(new DeletePrefixOutcome(20, true), await Store.DeletePrefixAsync($"{_id}p/", new DeletePrefixOptions { IsDryRun = true }));
         Assert.Equal(new DeletePrefixOutcome(20, false), await Store.DeletePrefixAsync($"{_id}p/", new DeletePrefixOptions { ExpectedCount = 19 }));
         Assert.Equal(20, (await ListAsync(ScanOptions.OfPrefix($"{_id}p/"))).Count);
-        Assert.Equal(new DeletePrefixOutcome(20, true), await Store.DeletePrefixAsync($"{_id}p/", new DeletePrefixOptions { ExpectedCount = 20, Progress = new ListProgress(told) }));
+        Assert.Equal(new DeletePrefixOutcome(20, true),
+            await Store.DeletePrefixAsync($"{_id}p/", new DeletePrefixOptions { ExpectedCount = 20, Progress = new ListProgress(told) }));
 
         Assert.Equal("q", Assert.Single(await ListAsync(ScanOptions.OfPrefix(_id))).Key.GetText()[_id.Length..]);
         Assert.Equal(20, told[^1]);
@@ -440,7 +449,8 @@ public abstract partial class StoreBehaviour
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await Store.GetAsync(Key("a"), cancellationToken: cancelled));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await Store.PutAsync(Key("a"), Bytes("1"), cancellationToken: cancelled));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await Store.ScanAsync(cancellationToken: cancelled).GetAsyncEnumerator().MoveNextAsync());
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            async () => await Store.ScanAsync(cancellationToken: cancelled).GetAsyncEnumerator().MoveNextAsync());
         Assert.Null(await Store.GetAsync(Key("a")));
     }
 

@@ -25,7 +25,8 @@ public sealed class TelemetryTests
         using (var cancelled = new CancellationTokenSource())
         {
             await cancelled.CancelAsync();
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await store.GetAsync(StoreKey.FromText(SecretKey), cancellationToken: cancelled.Token));
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(
+                async () => await store.GetAsync(StoreKey.FromText(SecretKey), cancellationToken: cancelled.Token));
         }
 
         var retries = measured.Where(m => m.Name == "orleansstore.client.retries").Sum(m => m.Value);
@@ -50,7 +51,8 @@ public sealed class TelemetryTests
             ActivityStopped = ended.Enqueue,
         };
         ActivitySource.AddActivityListener(listener);
-        await using var server = ScriptedServer.Answering(ScriptedReply.Problem(503, "unavailable"), ScriptedReply.Put(1), ScriptedReply.Problem(403, "forbidden"));
+        await using var server = ScriptedServer.Answering(
+            ScriptedReply.Problem(503, "unavailable"), ScriptedReply.Put(1), ScriptedReply.Problem(403, "forbidden"));
         using var store = Scripted.Connect(server);
 
         await store.PutAsync(StoreKey.FromText(SecretKey), "secret value"u8.ToArray());
@@ -61,7 +63,8 @@ public sealed class TelemetryTests
         Assert.Equal("2", put.GetTagItem("orleansstore.copies")?.ToString());
         Assert.Equal(ActivityStatusCode.Error, ended.Last().Status);
         Assert.All(server.Requests.Take(2), request => Assert.Equal(put.Id, request.Headers["traceparent"]));
-        Assert.DoesNotContain(ended.SelectMany(activity => activity.TagObjects), tag => tag.Value?.ToString()?.Contains("secret", StringComparison.Ordinal) ?? false);
+        Assert.DoesNotContain(
+            ended.SelectMany(activity => activity.TagObjects), tag => tag.Value?.ToString()?.Contains("secret", StringComparison.Ordinal) ?? false);
     }
 
     private static MeterListener Listen(ConcurrentQueue<(string Name, double Value, string Tags)> measured)

@@ -29,7 +29,8 @@ public sealed class ThroughputTests(ITestOutputHelper output)
             var (puts, elapsed) = await RunAsync(store, Round);
             rates.Add(puts / elapsed.TotalSeconds);
             output.WriteLine(
-                $"{rates[^1]:F0} puts/s; client and server together: {(Process.GetCurrentProcess().TotalProcessorTime - processor).TotalMicroseconds / puts:F1} us of processor and " +
+                $"{rates[^1]:F0} puts/s; client and server together: " +
+                $"{(Process.GetCurrentProcess().TotalProcessorTime - processor).TotalMicroseconds / puts:F1} us of processor and " +
                 $"{(GC.GetTotalAllocatedBytes() - allocated) / (double)puts:F0} bytes allocated per put");
         }
 

@@ -24,7 +24,8 @@ public sealed class TransactTests(RealStore real) : IDisposable
 
             tx.Delete($"{{{_id}}}0");
             Assert.Contains("writes at most 128", Assert.Throws<ArgumentException>(() => tx.Put(_id, "x")).Message, StringComparison.Ordinal);
-            Assert.Contains("compares at most 128", (await Assert.ThrowsAsync<ArgumentException>(async () => await tx.GetAsync(_id))).Message, StringComparison.Ordinal);
+            Assert.Contains(
+                "compares at most 128", (await Assert.ThrowsAsync<ArgumentException>(async () => await tx.GetAsync(_id))).Message, StringComparison.Ordinal);
         });
 
         Assert.Equal(StoreLimits.MaxOperations - 1, await _store.TransactAsync(async tx => (await tx.ListAsync($"{{{_id}}}")).Length));
@@ -41,7 +42,8 @@ public sealed class TransactTests(RealStore real) : IDisposable
         Assert.Equal(ErrorCode.RangeTooLarge, await RefusalOfAsync($"{{{_id}}}"));
         Assert.Equal(ErrorCode.CrossBucket, await RefusalOfAsync(_id));
 
-        async Task<ErrorCode> RefusalOfAsync(string prefix) => (await Assert.ThrowsAsync<StoreException>(async () => await _store.TransactAsync(tx => tx.ListAsync(prefix)))).Code;
+        async Task<ErrorCode> RefusalOfAsync(string prefix) =>
+            (await Assert.ThrowsAsync<StoreException>(async () => await _store.TransactAsync(tx => tx.ListAsync(prefix)))).Code;
     }
 
     // A session reads nearby, and no commit would notice that the only read of a round was old.

@@ -36,8 +36,12 @@ public sealed class TransactionCostTests(RealStore real, ITestOutputHelper outpu
         }
 
         // Everybody calls all the time: who takes twice as long does half as much.
-        output.WriteLine($"{callers} callers, random pairs of {Keys} keys: half of the puts take {MedianOf(puts):F2} ms, half of the transactions over two keys {MedianOf(transactions):F2} ms: {MedianOf(transactions) / MedianOf(puts):F2} times as long");
-        output.WriteLine($"{callers * 1000 / puts.Average():F0} puts/s, {callers * 1000 / transactions.Average():F0} transactions/s: {puts.Average() / transactions.Average():F2} of the puts");
+        output.WriteLine(
+            $"{callers} callers, random pairs of {Keys} keys: half of the puts take {MedianOf(puts):F2} ms, "
+            + $"half of the transactions over two keys {MedianOf(transactions):F2} ms: {MedianOf(transactions) / MedianOf(puts):F2} times as long");
+        output.WriteLine(
+            $"{callers * 1000 / puts.Average():F0} puts/s, {callers * 1000 / transactions.Average():F0} transactions/s: "
+            + $"{puts.Average() / transactions.Average():F2} of the puts");
         Assert.InRange(transactions.Average() / puts.Average(), 0.5, most);
 
         StoreKey Key(int number) => StoreKey.FromText($"{id}-{number}");
@@ -74,13 +78,16 @@ public sealed class TransactionCostTests(RealStore real, ITestOutputHelper outpu
             for (var i = 0; i < Rounds; i++)
             {
                 var started = Stopwatch.GetTimestamp();
-                (await store.Transact().Increment(left).Increment(right).CommitAsync(new WriteOptions { Timeout = TimeSpan.FromSeconds(50) })).ThrowIfNotApplied();
+                (await store.Transact().Increment(left).Increment(right).CommitAsync(new WriteOptions { Timeout = TimeSpan.FromSeconds(50) }))
+                    .ThrowIfNotApplied();
                 longest = TimeSpan.FromTicks(Math.Max(longest.Ticks, Stopwatch.GetElapsedTime(started).Ticks));
             }
 
             return longest;
         }));
-        output.WriteLine($"{Callers} callers, one pair: the longest wait was {longest.Max().TotalMilliseconds:F0} ms, the shortest of the longest {longest.Min().TotalMilliseconds:F0} ms");
+        output.WriteLine(
+            $"{Callers} callers, one pair: the longest wait was {longest.Max().TotalMilliseconds:F0} ms, "
+            + $"the shortest of the longest {longest.Min().TotalMilliseconds:F0} ms");
         Assert.Equal(($"{Callers * Rounds}", $"{Callers * Rounds}"), ((await store.GetAsync(left))!.GetText(), (await store.GetAsync(right))!.GetText()));
     }
 

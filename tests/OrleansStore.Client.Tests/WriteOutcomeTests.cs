@@ -13,7 +13,8 @@ public sealed class WriteOutcomeTests
 
     [Fact]
     public void Match_CallsTheFunctionOfWhatHappened() =>
-        Assert.Equal(["applied 3", "failed 1", "unknown id"], All.Select(outcome => outcome.Match(a => $"applied {a.Revision}", f => $"failed {f.FailedGuard}", u => $"unknown {u.IdempotencyKey}")));
+        Assert.Equal(["applied 3", "failed 1", "unknown id"],
+            All.Select(outcome => outcome.Match(a => $"applied {a.Revision}", f => $"failed {f.FailedGuard}", u => $"unknown {u.IdempotencyKey}")));
 
     [Fact]
     public void ThrowIfNotApplied_ThrowsWhateverElse()
@@ -46,7 +47,8 @@ public sealed class WriteOutcomeTests
             Assert.All(inside, candidate => Assert.True(candidate.IsSealed));
 
             // The compiler gives records a protected copy constructor, which needs an instance to copy; the others are private.
-            Assert.All(type.GetConstructors(System.Reflection.BindingFlags.Instance | System.Reflection.BindingFlags.NonPublic | System.Reflection.BindingFlags.Public), constructor =>
+            Assert.All(type.GetConstructors(
+                System.Reflection.BindingFlags.Instance | System.Reflection.BindingFlags.NonPublic | System.Reflection.BindingFlags.Public), constructor =>
                 Assert.True(constructor.IsPrivate || constructor.GetParameters() is [{ ParameterType: var only }] && only == type));
         }
     }
@@ -71,7 +73,8 @@ public sealed class WriteOutcomeTests
     public void Builder_BuildsWhatItWasGiven()
     {
         var key = StoreKey.FromText("a");
-        var builder = new TransactionBuilder().When(Guard.Exists(key)).WhenUnchanged(key, new StoreItem(key, new Revision(7), default, 0, "x/y")).WhenUnchanged(key, null).Put(key, "v");
+        var builder = new TransactionBuilder().When(Guard.Exists(key)).WhenUnchanged(key, new StoreItem(key, new Revision(7), default, 0, "x/y"))
+            .WhenUnchanged(key, null).Put(key, "v");
 
         var transaction = builder.Build();
 

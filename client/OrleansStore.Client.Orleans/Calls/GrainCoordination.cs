@@ -45,7 +45,8 @@ internal sealed class GrainCoordination(IForwardingStore store, RouterClient cli
 
     private static LeaseState? LeaseOf(ReadResult read) => read.Status == ReadStatus.Found ? LeaseState.Of(read.Record!) : null;
 
-    private ValueTask<T> ReadAsync<T>(StoreKey key, Func<ReadResult, T> convert, TimeSpan? timeout, TimeSpan? timeToLive, CancellationToken cancellationToken) =>
+    private ValueTask<T> ReadAsync<T>(
+        StoreKey key, Func<ReadResult, T> convert, TimeSpan? timeout, TimeSpan? timeToLive, CancellationToken cancellationToken) =>
         client.RunAsync(
             key,
             static (router, key, time) => router.ReadAsync(key, ReadConsistency.Linearizable, time),

@@ -28,7 +28,8 @@ internal static class PrefixRun
             }
             catch (StoreException fault) when (count > 0)
             {
-                throw new StoreException(fault.Code, $"{fault.Message} {count} records had been removed.", fault.IsTransient, fault);
+                throw new StoreException(
+                    fault.Code, $"{fault.Message} {count} records had been removed. Repeat the call to continue.", fault.IsTransient, fault);
             }
 
             if (answer.Status == WriteStatus.PreconditionFailed)

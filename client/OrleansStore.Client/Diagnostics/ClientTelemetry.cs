@@ -18,10 +18,10 @@ internal sealed class ClientTelemetry : IDisposable
     public ClientTelemetry()
     {
         _duration = _meter.CreateHistogram<double>(
-            "orleansstore.client.request.duration", "s", "Time of a call with all its retries. Its count is that of the calls.");
-        _inFlight = _meter.CreateUpDownCounter<long>("orleansstore.client.requests.in_flight", "{request}", "Calls that have not ended.");
-        _retries = _meter.CreateCounter<long>("orleansstore.client.retries", "{retry}", "Copies of requests after the first.");
-        _failovers = _meter.CreateCounter<long>("orleansstore.client.failovers", "{failover}", "Retries that went to another endpoint than the copy before.");
+            "orleansstore.client.request.duration", "s", "The duration of a call, including its retries.");
+        _inFlight = _meter.CreateUpDownCounter<long>("orleansstore.client.requests.in_flight", "{request}", "Calls in progress.");
+        _retries = _meter.CreateCounter<long>("orleansstore.client.retries", "{retry}", "Attempts after the first attempt of a call.");
+        _failovers = _meter.CreateCounter<long>("orleansstore.client.failovers", "{failover}", "Retries that went to a different endpoint.");
     }
 
     /// <summary>Begins a call.</summary>
@@ -53,9 +53,9 @@ internal sealed class ClientTelemetry : IDisposable
     /// <param name="activity">The result of <see cref="Start"/>.</param>
     /// <param name="operation">The name of the operation.</param>
     /// <param name="outcome">One of the values of <c>CallOutcomes</c>.</param>
-    /// <param name="copies">The number of attempts.</param>
+    /// <param name="attempts">The number of attempts.</param>
     /// <param name="elapsed">How long it took.</param>
-    public void End(Activity? activity, string operation, string outcome, int copies, TimeSpan elapsed)
+    public void End(Activity? activity, string operation, string outcome, int attempts, TimeSpan elapsed)
     {
         if (_inFlight.Enabled)
         {
@@ -70,7 +70,7 @@ internal sealed class ClientTelemetry : IDisposable
 
         if (activity is not null)
         {
-            activity.SetTag("orleansstore.outcome", outcome).SetTag("orleansstore.copies", copies);
+            activity.SetTag("orleansstore.outcome", outcome).SetTag("orleansstore.copies", attempts);
             activity.SetStatus(outcome == CallOutcomes.Answered ? ActivityStatusCode.Ok : ActivityStatusCode.Error);
             activity.Dispose();
         }

@@ -11,7 +11,7 @@ internal static class FailedExchange<TResult>
     /// <param name="exception">The exception.</param>
     /// <param name="body">The body of the attempt; null if it has none.</param>
     /// <param name="endpoint">The endpoint of the attempt.</param>
-    public static Attempt<TResult> Judge(Exception exception, RequestBody? body, Endpoint endpoint)
+    public static Attempt<TResult> Classify(Exception exception, RequestBody? body, Endpoint endpoint)
     {
         if (IsUnconnected(exception))
         {
@@ -20,7 +20,7 @@ internal static class FailedExchange<TResult>
 
         if (body is { HasLeft: false })
         {
-            return Attempt<TResult>.NotServed(Blame.Slow, Fault($"There was no connection to {endpoint.Origin} in time.", exception));
+            return Attempt<TResult>.NotServed(Blame.Slow, Fault($"Connecting to {endpoint.Origin} timed out.", exception));
         }
 
         return exception is OperationCanceledException

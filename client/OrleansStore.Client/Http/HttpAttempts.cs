@@ -76,7 +76,7 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
         }
         catch (Exception e) when ((TransportFailure.Is(e) || e is OperationCanceledException) && !cancellationToken.IsCancellationRequested)
         {
-            var attempt = FailedExchange<TResult>.Judge(e, message.Content as RequestBody, endpoint);
+            var attempt = FailedExchange<TResult>.Classify(e, message.Content as RequestBody, endpoint);
             _wasAbandoned |= attempt.Verdict == AttemptVerdict.Lost;
             blame = attempt.Blame;
             return attempt;

@@ -54,7 +54,8 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
         CarriedOverHttp.Check(commit.Transaction);
         return _tickets.CommitAsync(commit.Options?.IdempotencyKey, commit.Options?.Timeout, (ticket, left) =>
         {
-            var call = PutCall.TryCreate(commit.Transaction, ticket, environment.Keyspace is null) ?? (WriteCall)new TransactionCall(commit.Transaction, ticket);
+            var call = PutCall.TryCreate(commit.Transaction, ticket, environment.Keyspace is null) ?? (WriteCall)new TransactionCall(
+                commit.Transaction, ticket);
             return new HttpAttempts<WriteOutcome>(environment, call, commit.Options?.Seen).RunAsync(left, timeToLive: null, cancellationToken);
         });
     }

@@ -51,7 +51,7 @@ internal abstract class StoreCall<TResult>
             return Attempt<TResult>.Refused(
                 new StoreException(
                     ErrorCode.ValueTooLarge,
-                    $"{e.Message} {nameof(StoreClientOptions)}.{nameof(StoreClientOptions.MaxAnswerBytes)} is the limit.",
+                    $"{e.Message} Raise {nameof(StoreClientOptions)}.{nameof(StoreClientOptions.MaxAnswerBytes)} to read it.",
                     innerException: e));
         }
         catch (Exception e) when (e is FormatException or JsonException or InvalidOperationException)
@@ -111,7 +111,8 @@ internal abstract class StoreCall<TResult>
     private static Attempt<TResult> NotUnderstood(HttpResponseMessage response, Exception? cause) => Attempt<TResult>.Lost(
         Blame.Broken,
         new StoreException(
-            ErrorCode.Unavailable, $"{response.RequestMessage?.RequestUri?.Authority} answered {(int)response.StatusCode} in a way that is not a store's.",
+            ErrorCode.Unavailable,
+            $"{response.RequestMessage?.RequestUri?.Authority} answered {(int)response.StatusCode}, but the response is not a store's. Check the address.",
             isTransient: true, cause));
 
     private static StoreException Transient(Problem problem) => new(problem.Code, problem.Detail, isTransient: true);

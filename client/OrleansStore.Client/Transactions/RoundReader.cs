@@ -22,7 +22,8 @@ internal sealed class RoundReader(IStore store, RoundsDeadline deadline, StorePo
         return read.HasMore
             ? throw new StoreException(
                 ErrorCode.RangeTooLarge,
-                $"A transaction lists at most {StoreLimits.MaxReadRecords} records and {StoreLimits.MaxReadBytes} bytes under one prefix; {prefix.Key} has more. Nothing was written.")
+                $"A transaction lists at most {StoreLimits.MaxReadRecords} records and {StoreLimits.MaxReadBytes} bytes under one prefix, "
+                + $"but {prefix.Key} has more. Nothing was written.")
             : read.Items;
     }
 
@@ -36,7 +37,7 @@ internal sealed class RoundReader(IStore store, RoundsDeadline deadline, StorePo
             ? result
             : throw new StoreException(
                 ErrorCode.Unavailable,
-                $"The read of {read.Key} was not answered; nothing was written.",
+                $"The read of {read.Key} timed out. Nothing was written.",
                 isTransient: true,
                 (outcome as WriteOutcome.Unknown)?.Cause);
     }

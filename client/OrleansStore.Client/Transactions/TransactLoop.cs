@@ -12,7 +12,7 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
     private const int MaxPauses = 50;
 
-    private readonly RoundsDeadline _deadline = new(options?.Timeout, "The deadline of the transaction passed between two rounds; nothing was written.");
+    private readonly RoundsDeadline _deadline = new(options?.Timeout, "The transaction timed out before it could commit. Nothing was written.");
 
     /// <exception cref="StoreException">No round was performed, or it is not known whether the last one was.</exception>
     public async ValueTask<T> RunAsync(CancellationToken cancellationToken)
@@ -32,7 +32,7 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         }
 
         throw new StoreException(
-            ErrorCode.Throttled, $"Others changed what the transaction had read in each of {TransactExtensions.MaxRounds} rounds; nothing was written.",
+            ErrorCode.Throttled, $"The transaction conflicted with other writes {TransactExtensions.MaxRounds} times in a row. Nothing was written.",
             isTransient: true);
     }
 
@@ -77,7 +77,7 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         {
             throw new StoreException(
                 refusal.Code == ErrorCode.OutcomeUnknown ? ErrorCode.Unavailable : refusal.Code,
-                $"The function of the transaction failed, and the store did not confirm what it had read; nothing was written. {refusal.Message}",
+                $"The transaction's function failed, and the store could not confirm that its reads were consistent. Nothing was written. {refusal.Message}",
                 refusal.IsTransient || refusal.Code == ErrorCode.OutcomeUnknown,
                 failure);
         }
@@ -116,7 +116,7 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         catch (StoreException failed) when (failed.Code != ErrorCode.OutcomeUnknown)
         {
             throw new StoreException(
-                ErrorCode.OutcomeUnknown, $"The transaction {unknown.RequestId} may or may not take effect. Ask for its outcome.", innerException: failed);
+                ErrorCode.OutcomeUnknown, $"The transaction {unknown.RequestId} may or may not take effect. Call GetOutcomeAsync.", innerException: failed);
         }
     }
 }

@@ -15,7 +15,7 @@ internal sealed class TransactRound(RoundReader reader)
     private readonly Dictionary<RoundKey, Task<StoreItem?>> _gets = [];
     private readonly Dictionary<RoundKey, Task<ImmutableArray<StoreItem>>> _lists = [];
     private readonly Dictionary<RoundKey, Operation> _written = [];
-    private readonly List<Guard> _demands = [];
+    private readonly List<Guard> _guards = [];
     private bool _isOver;
 
     public async ValueTask<StoreItem?> GetAsync(RoundKey key, CancellationToken cancellationToken)
@@ -88,13 +88,13 @@ internal sealed class TransactRound(RoundReader reader)
         }
     }
 
-    public void Demand(Guard guard)
+    public void AddGuard(Guard guard)
     {
         lock (_gate)
         {
             ThrowIfOver();
-            CheckRoomFor(1);
-            _demands.Add(guard);
+            CheckGuardLimit(1);
+            _guards.Add(guard);
         }
     }
 
@@ -110,15 +110,15 @@ internal sealed class TransactRound(RoundReader reader)
             // The caller has seen nothing of a read that failed or is still under way.
             var gets = _gets.Where(static each => each.Value.IsCompletedSuccessfully).ToList();
             var lists = _lists.Where(static each => each.Value.IsCompletedSuccessfully).ToList();
-            ImmutableArray<Guard> demands = isAbandoned ? [] : [.. _demands];
+            ImmutableArray<Guard> guards = isAbandoned ? [] : [.. _guards];
             ImmutableArray<Operation> writes = isAbandoned ? [] : [.. _written.Values];
-            return writes.IsEmpty && demands.IsEmpty && gets.Count + lists.Count <= 1
+            return writes.IsEmpty && guards.IsEmpty && gets.Count + lists.Count <= 1
                 ? null
                 : new Transaction(
                     [
                         .. gets.Select(static each => GuardOf(each.Key, each.Value.Result)),
                         .. lists.SelectMany(static each => GuardsOf(each.Key, each.Value.Result)),
-                        .. demands
+                        .. guards
                     ], writes, StoreLimits.MaxValueBytes);
         }
     }
@@ -158,13 +158,13 @@ internal sealed class TransactRound(RoundReader reader)
         }
 
         reads.Remove(key);
-        CheckRoomFor(guards);
+        CheckGuardLimit(guards);
         return reads[key] = read(key);
     }
 
-    private void CheckRoomFor(int guards)
+    private void CheckGuardLimit(int guards)
     {
-        if (_gets.Count + (GuardsPerList * _lists.Count) + _demands.Count + guards > StoreLimits.MaxGuards)
+        if (_gets.Count + (GuardsPerList * _lists.Count) + _guards.Count + guards > StoreLimits.MaxGuards)
         {
             throw new ArgumentException(
                 $"A transaction reads and compares at most {StoreLimits.MaxGuards} keys; a list counts as {GuardsPerList}, however many records it has.");
@@ -175,7 +175,7 @@ internal sealed class TransactRound(RoundReader reader)
     {
         if (_isOver)
         {
-            throw new InvalidOperationException("This round of the transaction is over. Await all that uses it before the function returns.");
+            throw new InvalidOperationException("The function of the transaction has returned. Await every call on the transaction inside it.");
         }
     }
 }

@@ -45,7 +45,7 @@ internal sealed class JsonValueSerializer<T> : IValueSerializer<T>
         }
         catch (JsonException e)
         {
-            throw new FormatException($"The value is not JSON of a {typeof(T).Name}.", e);
+            throw new FormatException($"The value is not valid JSON for the type {typeof(T).Name}.", e);
         }
     }
 

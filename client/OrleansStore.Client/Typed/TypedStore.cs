@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace OrleansStore.Client.Typed;
 
 /// <summary>A view of a store whose values are of one type.</summary>
@@ -21,8 +19,8 @@ internal sealed class TypedStore<T>(IStore store, IValueSerializer<T> serializer
 
     public IAsyncEnumerable<StoreItem<T>> ScanAsync(ScanOptions? options = null, CancellationToken cancellationToken = default) =>
         options is { IncludeValues: false }
-            ? throw new ArgumentException("Typed records need their values; scan the store underneath for records without.", nameof(options))
-            : ReadAllAsync(options, cancellationToken);
+            ? throw new ArgumentException("A typed scan needs values. To scan without them, use the untyped store.", nameof(options))
+            : store.ScanAsync(options, cancellationToken).Select(item => serializer.Read(item));
 
     public IAsyncEnumerable<WatchEvent<T>> WatchAsync(WatchRequest request, CancellationToken cancellationToken = default)
     {
@@ -37,13 +35,5 @@ internal sealed class TypedStore<T>(IStore store, IValueSerializer<T> serializer
     {
         ArgumentNullException.ThrowIfNull(change);
         return new UpdateLoop<T>(this, serializer, key, options).RunAsync(change, cancellationToken);
-    }
-
-    private async IAsyncEnumerable<StoreItem<T>> ReadAllAsync(ScanOptions? options, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        await foreach (var item in store.ScanAsync(options, cancellationToken).ConfigureAwait(false))
-        {
-            yield return serializer.Read(item);
-        }
     }
 }

@@ -12,7 +12,7 @@ namespace OrleansStore.Client.Typed;
 /// <typeparam name="T">The type of the values.</typeparam>
 internal sealed class UpdateLoop<T>(IStore<T> store, IValueSerializer<T> serializer, StoreKey key, CallOptions? options)
 {
-    private readonly RoundsDeadline _deadline = new(options?.Timeout, "The deadline of the update passed between two rounds; nothing changed.");
+    private readonly RoundsDeadline _deadline = new(options?.Timeout, "The update timed out before it could write. Nothing was changed.");
 
     // Writes that got no answer and were then settled as not applied.
     private int _lostWrites;
@@ -37,12 +37,13 @@ internal sealed class UpdateLoop<T>(IStore<T> store, IValueSerializer<T> seriali
             if (_lostWrites == UpdateOutcome<T>.MaxLostWrites)
             {
                 throw new StoreException(
-                    ErrorCode.Unavailable, $"{_lostWrites} writes of the update got no answer; none of them took effect.", isTransient: true);
+                    ErrorCode.Unavailable, $"{_lostWrites} writes of the update timed out. None of them took effect.", isTransient: true);
             }
         }
 
         throw new StoreException(
-            ErrorCode.Throttled, $"Others changed the record first in each of {UpdateOutcome<T>.MaxRounds} rounds; nothing changed.", isTransient: true);
+            ErrorCode.Throttled, $"The update conflicted with other writes {UpdateOutcome<T>.MaxRounds} times in a row. Nothing was changed.",
+                isTransient: true);
     }
 
     // A session reads nearby by default. A change that writes nothing has no guard that would detect a stale read.

@@ -15,7 +15,8 @@ var placed = await shop.Transact()
     .Put(order, "three apples")
     .Put(message, "order 1 was placed")
     .CommitAsync();
-Console.WriteLine(placed is WriteOutcome.PreconditionFailed ? "the order was there already" : $"order and message at revision {placed.ThrowIfNotApplied().Revision}");
+Console.WriteLine(
+    placed is WriteOutcome.PreconditionFailed ? "the order was there already" : $"order and message at revision {placed.ThrowIfNotApplied().Revision}");
 
 // The relay sends what is in the outbox, then removes it if it is still what was sent. A crash in between sends it again.
 await foreach (var item in shop.ScanAsync(new ScanOptions { Prefix = customer.Key("outbox/").Bytes }))

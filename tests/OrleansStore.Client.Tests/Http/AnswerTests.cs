@@ -13,7 +13,9 @@ public sealed class AnswerTests
     [Fact]
     public void Answers_SkipMembersOfLaterReleases()
     {
-        var page = ScanAnswer.Read(Utf8("""{"later":[{"a":[1]}],"items":[{"later":{"b":null},"key":"a","revision":1,"size":2,"contentType":"x/y","value":"AQI="}],"next":null}"""), includesValues: true);
+        var page = ScanAnswer.Read(
+            Utf8("""{"later":[{"a":[1]}],"items":[{"later":{"b":null},"key":"a","revision":1,"size":2,"contentType":"x/y","value":"AQI="}],"next":null}"""),
+            includesValues: true);
         var write = WriteAnswer.Read(Utf8("""{"later":{},"revision":18446744073709551615,"durability":2,"operations":["deleted"]}"""));
         var problem = Problem.TryRead(Utf8("""{"later":[],"code":"throttled","failedGuard":{"index":3,"key":"a"}}"""));
 
@@ -74,8 +76,10 @@ public sealed class AnswerTests
     {
         string[] names =
         [
-            "bad-request", "cross-bucket", "key-too-large", "not-found", "precondition-failed", "value-too-large", "idempotency-mismatch", "request-expired", "unavailable", "throttled",
-            "disk-full", "outcome-unknown", "forbidden", "memory-full", "not-upgraded", "compacted", "out-of-range", "not-a-number", "lock-lost", "lock-held", "range-too-large",
+            "bad-request", "cross-bucket", "key-too-large", "not-found", "precondition-failed", "value-too-large", "idempotency-mismatch", "request-expired",
+            "unavailable", "throttled",
+            "disk-full", "outcome-unknown", "forbidden", "memory-full", "not-upgraded", "compacted", "out-of-range", "not-a-number", "lock-lost", "lock-held",
+            "range-too-large",
             "lease-ended", "lease-limit", "count-differs", "unsafe", "keyspace-not-found", "keyspace-differs", "keyspace-deleting", "quota-exceeded",
         ];
 

@@ -39,7 +39,8 @@ public sealed class EndpointDiscoveryTests
     [Fact]
     public async Task Search_PassesOverAddresses_WhereTheirDatacenterDoesNotAnswer()
     {
-        Serve("http://a", "dc1", ("dc2", "http://nobody"), ("dc3", "http://other"), ("dc4", "http://swapped"), ("dc5", "no address"), ("dc6", "http://u:p@x"), ("dc7", "http://x/path"), ("dc8", "ftp://x"));
+        Serve("http://a", "dc1", ("dc2", "http://nobody"), ("dc3", "http://other"), ("dc4", "http://swapped"), ("dc5", "no address"), ("dc6", "http://u:p@x"),
+            ("dc7", "http://x/path"), ("dc8", "ftp://x"));
         _answers["http://other/"] = new KnownEndpoints("s2", "dc3", []);
         Serve("http://swapped", "dc9");
         await SearchAsync(Create("http://a"));
@@ -72,7 +73,8 @@ public sealed class EndpointDiscoveryTests
 
     private string Learnt => string.Join(' ', _learnt);
 
-    private EndpointDiscovery Create(params string[] given) => new([.. given.Select(static address => new Uri(address))], _time, AskAsync, learnt => _learnt = learnt);
+    private EndpointDiscovery Create(params string[] given) =>
+        new([.. given.Select(static address => new Uri(address))], _time, AskAsync, learnt => _learnt = learnt);
 
     private ValueTask<KnownEndpoints?> AskAsync(Uri address, CancellationToken cancellationToken)
     {
@@ -80,7 +82,8 @@ public sealed class EndpointDiscoveryTests
         return new(_answers.GetValueOrDefault(address.ToString()));
     }
 
-    private void Serve(string address, string datacenter, params (string, string)[] endpoints) => _answers[new Uri(address).ToString()] = new KnownEndpoints(Store, datacenter, [.. endpoints]);
+    private void Serve(string address, string datacenter, params (string, string)[] endpoints) =>
+        _answers[new Uri(address).ToString()] = new KnownEndpoints(Store, datacenter, [.. endpoints]);
 
     private static async Task SearchAsync(EndpointDiscovery discovery)
     {

@@ -100,7 +100,8 @@ public sealed class EndpointSelectionTests : IAsyncDisposable
         return ValueTask.FromResult(_milliseconds[place] >= 0);
     }
 
-    private HttpStore Connect(EndpointSelection selection) => Scripted.Connect(_servers.Select(server => server.Address), options => options.Selection = selection, _time);
+    private HttpStore Connect(EndpointSelection selection) =>
+        Scripted.Connect(_servers.Select(server => server.Address), options => options.Selection = selection, _time);
 
     private async Task<int[]> ReadAsync(EndpointSelection selection, int reads)
     {

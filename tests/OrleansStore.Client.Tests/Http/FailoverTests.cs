@@ -157,7 +157,8 @@ public sealed class FailoverTests
         await store.GetAsync(Scripted.Key, new ReadOptions { Timeout = TimeSpan.FromSeconds(60) });
         await store.GetAsync(Scripted.Key, new ReadOptions { Timeout = TimeSpan.FromMilliseconds(500), Consistency = ReadConsistency.Eventual });
 
-        var told = server.Requests.Select(request => int.Parse(request.Headers["OrleansStore-Timeout"], System.Globalization.CultureInfo.InvariantCulture)).ToArray();
+        var told = server.Requests.Select(request => int.Parse(request.Headers["OrleansStore-Timeout"], System.Globalization.CultureInfo.InvariantCulture))
+            .ToArray();
         Assert.Equal([1900, 450], told);
         Assert.Equal(["/v1/kv/a", "/v1/kv/a?consistency=eventual"], server.Requests.Select(request => request.Target));
     }
@@ -191,7 +192,8 @@ public sealed class FailoverTests
         await using var server = Scripted.Silent(time, TimeSpan.FromMilliseconds(60));
         using var store = Scripted.Connect([server.Address], time: time);
 
-        var e = await Assert.ThrowsAsync<StoreException>(async () => await store.GetAsync(Scripted.Key, new ReadOptions { Timeout = TimeSpan.FromMilliseconds(60) }));
+        var e = await Assert.ThrowsAsync<StoreException>(
+            async () => await store.GetAsync(Scripted.Key, new ReadOptions { Timeout = TimeSpan.FromMilliseconds(60) }));
 
         Assert.Equal((ErrorCode.Unavailable, true), (e.Code, e.IsTransient));
     }
@@ -215,7 +217,8 @@ public sealed class FailoverTests
     [Fact]
     public async Task Connections_AreUsedAgain()
     {
-        await using var server = ScriptedServer.Answering(ScriptedReply.Put(1), ScriptedReply.Problem(412, "precondition-failed"), ScriptedReply.Problem(404, "not-found"), ScriptedReply.Value("x"));
+        await using var server = ScriptedServer.Answering(
+            ScriptedReply.Put(1), ScriptedReply.Problem(412, "precondition-failed"), ScriptedReply.Problem(404, "not-found"), ScriptedReply.Value("x"));
         using var store = Scripted.Connect(server);
 
         await store.PutAsync();

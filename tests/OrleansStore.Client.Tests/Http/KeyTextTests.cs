@@ -67,5 +67,6 @@ public sealed class KeyTextTests
     }
 
     private static string Dumb(byte[] bytes) => string.Concat(bytes.Select(b =>
-        char.IsAsciiLetterOrDigit((char)b) || (char)b is '-' or '.' or '_' or '~' or '/' ? ((char)b).ToString() : string.Create(CultureInfo.InvariantCulture, $"%{b:X2}")));
+        char.IsAsciiLetterOrDigit((char)b) || (char)b is '-' or '.' or '_' or '~' or '/' ? ((char)b).ToString()
+            : string.Create(CultureInfo.InvariantCulture, $"%{b:X2}")));
 }

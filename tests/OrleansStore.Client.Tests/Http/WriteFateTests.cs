@@ -6,7 +6,8 @@ namespace OrleansStore.Client.Tests.Http;
 [Trait("Category", "Integration")]
 public sealed class WriteFateTests
 {
-    public static readonly TheoryData<string> Losses = ["504", "reset", "truncated", "not json", "no revision", "redirect", "html 502", "empty 200", "unknown code", "too long", "no text", "no text in 503"];
+    public static readonly TheoryData<string> Losses =
+        ["504", "reset", "truncated", "not json", "no revision", "redirect", "html 502", "empty 200", "unknown code", "too long", "no text", "no text in 503"];
 
     [Theory, MemberData(nameof(Losses))]
     public async Task Write_IsSentAgainUnderItsId_WhenACopyIsLost(string loss)
@@ -142,7 +143,8 @@ public sealed class WriteFateTests
     [Fact]
     public async Task Write_TellsUpToWhichAllAreAnswered_AndLeavesTheSessionOfAnUnknownOne()
     {
-        await using var server = ScriptedServer.Answering(ScriptedReply.Put(1), ScriptedReply.Put(2), ScriptedReply.Problem(412, "precondition-failed"), ScriptedReply.Problem(504, "outcome-unknown"), ScriptedReply.Put(3));
+        await using var server = ScriptedServer.Answering(ScriptedReply.Put(1), ScriptedReply.Put(2), ScriptedReply.Problem(412, "precondition-failed"),
+            ScriptedReply.Problem(504, "outcome-unknown"), ScriptedReply.Put(3));
         using var store = Scripted.Connect(server);
 
         await store.PutAsync();
@@ -194,12 +196,16 @@ public sealed class WriteFateTests
         await using var server = ScriptedServer.Answering(ScriptedReply.Reset(), ScriptedReply.Of(200, answer).Truncated(5), ScriptedReply.Of(200, answer));
         using var store = Scripted.Connect(server);
 
-        var outcome = await store.Transact().When(Guard.RevisionIn(Scripted.Key, new Revision(3))).Put(Scripted.Key, "x").Delete(StoreKey.FromText("b")).CommitAsync();
+        var outcome = await store.Transact().When(Guard.RevisionIn(Scripted.Key, new Revision(3))).Put(Scripted.Key, "x").Delete(StoreKey.FromText("b"))
+            .CommitAsync();
 
         Assert.Equal((new Revision(4), 3), (outcome.ThrowIfNotApplied().Revision, outcome.ThrowIfNotApplied().DurableCopies));
         Assert.Equal(3, server.Requests.Count);
         Assert.Equal(
-            """{"guards":[{"key":"a","revision":3}],"then":[{"put":{"key":"a","value":"eA==","contentType":"text/plain; charset=utf-8"}},{"delete":{"key":"b"}}]}""",
+            """{"guards":[{"key":"a","revision":3}],"""
+            + """
+            "then":[{"put":{"key":"a","value":"eA==","contentType":"text/plain; charset=utf-8"}},{"delete":{"key":"b"}}]}
+            """,
             Assert.Single(server.Requests.Select(request => request.Text).Distinct()));
         Assert.Single(server.Requests.Select(request => request.RequestId).Distinct());
     }

@@ -21,7 +21,8 @@ internal sealed class FaultyStore(IStore store) : IStore
     public async ValueTask<WriteOutcome> CommitAsync(Transaction transaction, WriteOptions? options = null, CancellationToken cancellationToken = default) =>
         await OnCommit(transaction, options) ?? await store.CommitAsync(transaction, options, cancellationToken);
 
-    public IAsyncEnumerable<StoreItem> ScanAsync(ScanOptions? options = null, CancellationToken cancellationToken = default) => store.ScanAsync(options, cancellationToken);
+    public IAsyncEnumerable<StoreItem> ScanAsync(ScanOptions? options = null, CancellationToken cancellationToken = default) =>
+        store.ScanAsync(options, cancellationToken);
 
     public async ValueTask<OutcomeResult> GetOutcomeAsync(
         StoreKey key, RequestId requestId, OutcomeOptions? options = null, CancellationToken cancellationToken = default) =>

@@ -3,7 +3,9 @@ using System.Net.Sockets;
 
 namespace OrleansStore.Client.Tests.Support;
 
-/// <summary>Ports that nobody listens on. They lie below those that systems give to outgoing connections, so that none is taken between the look and the use.</summary>
+/// <summary>
+/// Ports that nobody listens on. They lie below those that systems give to outgoing connections, so that none is taken between the look and the use.
+/// </summary>
 internal static class FreePorts
 {
     private const int First = 20_000;
@@ -12,7 +14,8 @@ internal static class FreePorts
 
     private static readonly Lock Guard = new();
 
-    // Test runs side by side take from different blocks: each holds the files of its own open until it ends. So a port also stays free while the one who had it is started anew.
+    // Test runs side by side take from different blocks: each holds the files of its own open until it ends. So a port also stays free while the one who had it
+    // is started anew.
     private static readonly List<FileStream> Blocks = [];
     private static int _next;
     private static int _end;
@@ -45,7 +48,8 @@ internal static class FreePorts
         {
             try
             {
-                Blocks.Add(new FileStream(Path.Combine(Path.GetTempPath(), $"ostore-test-ports-{first}"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
+                Blocks.Add(new FileStream(
+                    Path.Combine(Path.GetTempPath(), $"ostore-test-ports-{first}"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
                 (_next, _end) = (first, first + BlockSize);
                 return;
             }

@@ -21,7 +21,8 @@ public sealed class RealStore : IAsyncLifetime, IDisposable
         var peers = Names.ToDictionary(name => name, _ => new PeerEndpoint("127.0.0.1", FreePorts.Take()));
         foreach (var name in Names)
         {
-            _datacenters.Add(await RealDatacenter.StartAsync(new EmbeddedOptions { Datacenter = name, Peers = peers, DataDirectory = _folder.Path, BucketCount = Buckets }));
+            _datacenters.Add(
+                await RealDatacenter.StartAsync(new EmbeddedOptions { Datacenter = name, Peers = peers, DataDirectory = _folder.Path, BucketCount = Buckets }));
         }
 
         Addresses = [.. _datacenters.Select(datacenter => datacenter.Address)];
@@ -39,8 +40,10 @@ public sealed class RealStore : IAsyncLifetime, IDisposable
     /// <summary>Has all datacenters say where clients reach them, and waits until each of them tells clients so.</summary>
     public async Task AnnounceAsync()
     {
-        await Until.TrueAsync("the store knows all addresses", async () => (await Task.WhenAll(_datacenters.Select(datacenter => datacenter.AnnounceAsync()))).All(isKnown => isKnown));
-        await Until.TrueAsync("all datacenters tell them", async () => (await Task.WhenAll(_datacenters.Select(datacenter => datacenter.CountEndpointsAsync()))).All(count => count == _datacenters.Count));
+        await Until.TrueAsync("the store knows all addresses",
+            async () => (await Task.WhenAll(_datacenters.Select(datacenter => datacenter.AnnounceAsync()))).All(isKnown => isKnown));
+        await Until.TrueAsync("all datacenters tell them",
+            async () => (await Task.WhenAll(_datacenters.Select(datacenter => datacenter.CountEndpointsAsync()))).All(count => count == _datacenters.Count));
     }
 
     /// <summary>Ends one datacenter for good.</summary>

@@ -1,6 +1,9 @@
 namespace OrleansStore.Client.Tests.Support;
 
-/// <summary>A clock that stands still while requests are under way, so that a slow machine misses no deadline. A pause ends at once and moves it on by its length; so does <see cref="Advance"/>.</summary>
+/// <summary>
+/// A clock that stands still while requests are under way, so that a slow machine misses no deadline. A pause ends at once and moves it on by its length; so
+/// does <see cref="Advance"/>.
+/// </summary>
 internal sealed class SteppedTime : TimeProvider
 {
     private readonly Lock _lock = new();

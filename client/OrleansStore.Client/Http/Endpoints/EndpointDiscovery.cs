@@ -10,12 +10,12 @@ namespace OrleansStore.Client.Http.Endpoints;
 /// </remarks>
 /// <param name="given">The addresses that the client was given.</param>
 /// <param name="time">The clock.</param>
-/// <param name="ask">Fetches the addresses from a datacenter; returns null if there is no valid response.</param>
+/// <param name="fetch">Fetches the addresses from a datacenter; returns null if there is no valid response.</param>
 /// <param name="learn">Receives the discovered addresses.</param>
 internal sealed class EndpointDiscovery(
     ImmutableArray<Uri> given,
     TimeProvider time,
-    Func<Uri, CancellationToken, ValueTask<KnownEndpoints?>> ask,
+    Func<Uri, CancellationToken, ValueTask<KnownEndpoints?>> fetch,
     Action<ImmutableArray<Uri>> learn)
 {
     /// <summary>How long a discovery result is used before it is refreshed.</summary>
@@ -24,7 +24,7 @@ internal sealed class EndpointDiscovery(
     /// <summary>The maximum number of discovered addresses.</summary>
     public const int MaxLearnt = 32;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
 
     private readonly long _origin = time.GetTimestamp();
     private long _nextTicks;
@@ -51,7 +51,7 @@ internal sealed class EndpointDiscovery(
         KnownEndpoints? known = null;
         foreach (var address in given.Concat(_learnt))
         {
-            if ((known is null || given.Contains(address)) && await AskAsync(address).ConfigureAwait(false) is { } answer)
+            if ((known is null || given.Contains(address)) && await FetchAsync(address).ConfigureAwait(false) is { } answer)
             {
                 known ??= answer;
                 _ = given.Contains(address) && reached.Add(answer.Datacenter);
@@ -68,7 +68,7 @@ internal sealed class EndpointDiscovery(
         {
             if (!reached.Contains(datacenter) && Uri.TryCreate(text, UriKind.Absolute, out var address) && IsAcceptable(address) && !given.Contains(address)
                 && (_learnt.Contains(address)
-                    || (await AskAsync(address).ConfigureAwait(false) is { } answer && answer.Store == known.Store && answer.Datacenter == datacenter)))
+                    || (await FetchAsync(address).ConfigureAwait(false) is { } answer && answer.Store == known.Store && answer.Datacenter == datacenter)))
             {
                 found.Add(address);
             }
@@ -83,9 +83,9 @@ internal sealed class EndpointDiscovery(
         && address.PathAndQuery == "/" && address.Fragment.Length == 0 && address.UserInfo.Length == 0
         && (!address.IsLoopback || given.Any(static each => each.IsLoopback));
 
-    private async ValueTask<KnownEndpoints?> AskAsync(Uri address)
+    private async ValueTask<KnownEndpoints?> FetchAsync(Uri address)
     {
-        using var end = new CancellationTokenSource(Patience, time);
-        return await ask(address, end.Token).ConfigureAwait(false);
+        using var end = new CancellationTokenSource(RequestTimeout, time);
+        return await fetch(address, end.Token).ConfigureAwait(false);
     }
 }

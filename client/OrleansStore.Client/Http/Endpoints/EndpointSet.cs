@@ -12,7 +12,7 @@ internal sealed partial class EndpointSet
     private readonly TimeProvider _time;
     private readonly LockedRandom _random;
     private readonly ILogger _logger;
-    private readonly Func<Endpoint, CancellationToken, ValueTask<bool>> _ask;
+    private readonly Func<Endpoint, CancellationToken, ValueTask<bool>> _probe;
     private readonly long _origin;
     private volatile EndpointList _current;
 
@@ -20,15 +20,15 @@ internal sealed partial class EndpointSet
     /// <param name="time">The clock.</param>
     /// <param name="random">Spreads probes.</param>
     /// <param name="logger">Logs when an endpoint fails and recovers.</param>
-    /// <param name="ask">Sends a cheap probe to an endpoint and returns whether it responded.</param>
+    /// <param name="probe">Sends a cheap probe to an endpoint and returns whether it responded.</param>
     public EndpointSet(
         StoreClientOptions options,
         TimeProvider time,
         LockedRandom random,
         ILogger logger,
-        Func<Endpoint, CancellationToken, ValueTask<bool>> ask)
+        Func<Endpoint, CancellationToken, ValueTask<bool>> probe)
     {
-        (_options, _time, _random, _logger, _ask, _origin) = (options, time, random, logger, ask, time.GetTimestamp());
+        (_options, _time, _random, _logger, _probe, _origin) = (options, time, random, logger, probe, time.GetTimestamp());
         _current = ListOf([.. options.Endpoints], []);
     }
 
@@ -65,7 +65,7 @@ internal sealed partial class EndpointSet
             .. addresses.Select(
                 (address, index) => new Endpoint(index, address, before.FirstOrDefault(each => each.Location == address)?.Health ?? CreateHealth()))
         ];
-        return new EndpointList(all, EndpointOrder.Create(_options.Selection, all.Length, _time, _random, (place, end) => _ask(all[place], end)));
+        return new EndpointList(all, EndpointOrder.Create(_options.Selection, all.Length, _time, _random, (place, end) => _probe(all[place], end)));
     }
 
     private EndpointHealth CreateHealth() => new(_options.FailuresBeforeRest, _options.EndpointRest, _options.MaxEndpointRest);
@@ -108,12 +108,12 @@ internal sealed partial class EndpointSet
         }
     }
 
-    [LoggerMessage(1, LogLevel.Warning, "Endpoint {Endpoint} fails; it is not used for {RestMilliseconds:F0} ms and then probed.")]
+    [LoggerMessage(1, LogLevel.Warning, "Endpoint {Endpoint} is failing. The client skips it for {RestMilliseconds:F0} ms and then probes it.")]
     private static partial void LogResting(ILogger logger, string endpoint, double restMilliseconds);
 
     [LoggerMessage(3, LogLevel.Information, "The endpoints of the store are now {Endpoints}.")]
     private static partial void LogEndpoints(ILogger logger, string endpoints);
 
-    [LoggerMessage(2, LogLevel.Information, "Endpoint {Endpoint} serves again.")]
+    [LoggerMessage(2, LogLevel.Information, "Endpoint {Endpoint} has recovered.")]
     private static partial void LogServing(ILogger logger, string endpoint);
 }

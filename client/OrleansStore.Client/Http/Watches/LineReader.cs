@@ -32,7 +32,7 @@ internal sealed class LineReader(Stream stream, int maxBytes, TimerPool timers, 
             }
 
             _searched = _end - _start;
-            MakeRoom();
+            EnsureFreeSpace();
             using var timer = timers.Start(maxSilence, cancellationToken);
             var read = await stream.ReadAsync(_buffer.AsMemory(_end), timer.Token).ConfigureAwait(false);
             if (read == 0)
@@ -44,7 +44,7 @@ internal sealed class LineReader(Stream stream, int maxBytes, TimerPool timers, 
         }
     }
 
-    private void MakeRoom()
+    private void EnsureFreeSpace()
     {
         if (_end < _buffer.Length)
         {

@@ -80,9 +80,9 @@ internal sealed class WatchConnection : IDisposable
         {
             try
             {
-                if (line.Length > 0 && WatchLine.Read(line.Span) is { } told)
+                if (line.Length > 0 && WatchLine.Read(line.Span) is { } received)
                 {
-                    return told;
+                    return received;
                 }
             }
             catch (Exception e) when (e is FormatException or JsonException or InvalidOperationException)

@@ -8,7 +8,7 @@ namespace OrleansStore.Client.Http.Watches;
 internal static class WatchLine
 {
     // The empty record that parsing fills in, member by member.
-    private static readonly StoreRecord Nothing = new()
+    private static readonly StoreRecord EmptyRecord = new()
     {
         Key = default,
         ValueBytes = 0,
@@ -41,7 +41,8 @@ internal static class WatchLine
             }
             else if (reader.ValueTextEquals("bucket"u8))
             {
-                bucket = BucketId.TryUnpack(JsonFields.Number(ref reader), out var id) ? id : throw new FormatException("The answer names no bucket.");
+                bucket = BucketId.TryUnpack(JsonFields.Number(ref reader), out var id) ? id
+                    : throw new FormatException("A watch event has an invalid bucket id.");
             }
             else if (reader.ValueTextEquals("revision"u8))
             {
@@ -98,7 +99,7 @@ internal static class WatchLine
         "progress" => WatchEventKind.Progress,
         "compacted" => WatchEventKind.Compacted,
         "unavailable" => WatchEventKind.Unavailable,
-        null => throw new FormatException("An event of the answer has no name."),
+        null => throw new FormatException("A watch event has no name."),
         _ => null,
     };
 
@@ -121,7 +122,7 @@ internal static class WatchLine
         string? type = null;
         StoreKey key = default;
         StoreRecord? previous = null;
-        var record = Nothing;
+        var record = EmptyRecord;
         while (JsonFields.Next(ref reader))
         {
             if (reader.ValueTextEquals("type"u8))
@@ -148,9 +149,9 @@ internal static class WatchLine
             "put" => RecordChangeKind.Put,
             "delete" => RecordChangeKind.Delete,
             "expire" => RecordChangeKind.Expire,
-            _ => throw new FormatException("The answer has a change of a type that this release does not know."),
+            _ => throw new FormatException($"A change has the unknown type '{type}'. Upgrade the client."),
         };
-        key = key.IsDefault ? throw new FormatException("A change in the answer has no key.") : key;
+        key = key.IsDefault ? throw new FormatException("A change has no key.") : key;
         return new RecordChange(kind, key, record.ModifyRevision, kind == RecordChangeKind.Put ? record with { Key = key } : null)
         {
             Previous = previous is null ? null : previous with { Key = key }
@@ -159,7 +160,7 @@ internal static class WatchLine
 
     private static StoreRecord ReadPrevious(ref Utf8JsonReader reader)
     {
-        var record = Nothing;
+        var record = EmptyRecord;
         JsonFields.Open(ref reader);
         while (JsonFields.Next(ref reader))
         {

@@ -34,16 +34,16 @@ internal sealed class WatchRun(CallEnvironment environment, WatchRequest request
             {
                 using (connection)
                 {
-                    while (await ReadAsync(connection, endpoint, cancellationToken).ConfigureAwait(false) is { } told)
+                    while (await ReadAsync(connection, endpoint, cancellationToken).ConfigureAwait(false) is { } received)
                     {
-                        yield return told;
+                        yield return received;
                     }
                 }
 
                 (_servedAt, _refusedSince) = (environment.Endpoints.Now, null);
                 _tried.Clear();
             }
-            else if (Judge(endpoint, fault!) is { } outage)
+            else if (HandleFailure(endpoint, fault!) is { } outage)
             {
                 yield return outage;
             }
@@ -59,7 +59,7 @@ internal sealed class WatchRun(CallEnvironment environment, WatchRequest request
     /// <summary>Handles a failed attempt to open the watch.</summary>
     /// <returns>The event that reports an outage, if one is due.</returns>
     /// <exception cref="StoreException">The watch has not begun in time, or a refusal has lasted.</exception>
-    private WatchEvent? Judge(Endpoint endpoint, StoreException fault)
+    private WatchEvent? HandleFailure(Endpoint endpoint, StoreException fault)
     {
         var (now, timeout) = (environment.Endpoints.Now, environment.Options.Timeout);
         _refusedSince ??= fault.IsTransient ? null : now;

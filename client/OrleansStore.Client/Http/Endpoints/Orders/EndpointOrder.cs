@@ -21,12 +21,12 @@ internal abstract class EndpointOrder
         int count,
         TimeProvider time,
         IRandomSource random,
-        Func<int, CancellationToken, ValueTask<bool>> ask) =>
+        Func<int, CancellationToken, ValueTask<bool>> probe) =>
         selection switch
     {
         // With one endpoint there is nothing to choose, and nothing to measure.
         _ when count == 1 => new RotatingOrder(1, static () => 0),
-        EndpointSelection.Nearest => new NearestOrder(count, time, ask),
+        EndpointSelection.Nearest => new NearestOrder(count, time, probe),
         EndpointSelection.RoundRobin => new RotatingOrder(count, new Turn(random.Next(count)).Next),
         EndpointSelection.Random => new RotatingOrder(count, () => random.Next(count)),
         EndpointSelection.LeastResponseTime => new FastestOrder(count),

@@ -8,14 +8,14 @@ namespace OrleansStore.Client.Http.Endpoints.Orders;
 /// </summary>
 /// <param name="count">How many endpoints there are.</param>
 /// <param name="time">The clock.</param>
-/// <param name="ask">Sends a cheap probe to the endpoint at an index and returns whether it responded.</param>
-internal sealed class NearestOrder(int count, TimeProvider time, Func<int, CancellationToken, ValueTask<bool>> ask) : EndpointOrder
+/// <param name="probe">Sends a cheap probe to the endpoint at an index and returns whether it responded.</param>
+internal sealed class NearestOrder(int count, TimeProvider time, Func<int, CancellationToken, ValueTask<bool>> probe) : EndpointOrder
 {
     /// <summary>How long a measurement is used before it is repeated.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    private const int Questions = 5;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private const int ProbesPerEndpoint = 5;
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
 
     // Group latencies into classes that are a factor of 1.5 wide. Otherwise requests would alternate between similar endpoints.
     private static readonly double Step = Math.Log(1.5);
@@ -54,17 +54,17 @@ internal sealed class NearestOrder(int count, TimeProvider time, Func<int, Cance
 
     private async Task<int> MeasureAsync(int place)
     {
-        using var end = new CancellationTokenSource(Patience, time);
+        using var end = new CancellationTokenSource(ProbeTimeout, time);
         var best = TimeSpan.MaxValue;
-        for (var i = 0; i < Questions && !end.IsCancellationRequested; i++)
+        for (var i = 0; i < ProbesPerEndpoint && !end.IsCancellationRequested; i++)
         {
-            var asked = time.GetTimestamp();
-            if (!await ask(place, end.Token).ConfigureAwait(false))
+            var sentAt = time.GetTimestamp();
+            if (!await probe(place, end.Token).ConfigureAwait(false))
             {
                 break;
             }
 
-            best = time.GetElapsedTime(asked) is var took && took < best ? took : best;
+            best = time.GetElapsedTime(sentAt) is var took && took < best ? took : best;
         }
 
         // Adding 1 keeps small fractions of a millisecond from affecting the class.
