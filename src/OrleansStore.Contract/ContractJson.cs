@@ -35,7 +35,7 @@ internal static class ContractJson
         {
             if (member.AssociatedParameter is { HasDefaultValue: true, DefaultValue: var omitted })
             {
-                member.ShouldSerialize = (_, value) => !Equals(value, omitted);
+                member.ShouldSerialize ??= (_, value) => !Equals(value, omitted);
             }
         }
     }

@@ -18,8 +18,7 @@ internal abstract class TextConverter<T>(Func<string, T> parse, Func<T, string> 
 internal sealed class KeyConverter() : TextConverter<StoreKey>(ValueText.ParseKey, static key => PercentEncoding.Encode(key.Bytes.Span));
 
 /// <summary>A duration such as <c>30s</c>.</summary>
-internal sealed class DurationConverter() : TextConverter<TimeSpan>(
-    ValueText.ParseDuration, static time => time == TimeSpan.Zero ? "0s" : Durations.Format(time));
+internal sealed class DurationConverter() : TextConverter<TimeSpan>(ValueText.ParseDuration, ValueText.Format);
 
 /// <summary>A time in the format of RFC 3339.</summary>
 internal sealed class WallTimeConverter() : TextConverter<WallTime>(ValueText.ParseTime, static time => time.ToString());

@@ -61,7 +61,7 @@ internal sealed record ObstacleEntry(string Code, string? Datacenter, int Bucket
 /// <param name="Ready">Whether it is ready for requests. Release 0.1 omits this member.</param>
 /// <param name="Reasons">Warnings, and the reasons why it is not ready. Release 0.1 omits this member.</param>
 /// <param name="Keyspaces">The keyspaces other than the default one, if there are any.</param>
-/// <param name="Engine">The engine that hosts its buckets.</param>
+/// <param name="Engine">The engine that hosts its buckets, or null if the application did not name it. Release 0.1 omits this member.</param>
 internal sealed record StatusAnswer(
     string Datacenter,
     string? StoreId,
@@ -72,7 +72,7 @@ internal sealed record StatusAnswer(
     bool? Ready = null,
     IReadOnlyList<ReasonEntry>? Reasons = null,
     [property: JsonPropertyOrder(2)] IReadOnlyList<KeyspaceHealthEntry>? Keyspaces = null,
-    [property: JsonPropertyOrder(4)] string? Engine = null);
+    [property: JsonPropertyOrder(4), JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Engine = null);
 
 /// <summary>A datacenter of the store.</summary>
 /// <param name="Id">Its number.</param>

@@ -38,6 +38,12 @@ internal static class StrictBody
         }
     }
 
+    /// <summary>Returns a duration of a body if it is in [<paramref name="min"/>, <paramref name="max"/>].</summary>
+    /// <exception cref="MalformedJsonException">It is outside that range.</exception>
+    public static TimeSpan CheckRange(TimeSpan time, TimeSpan min, TimeSpan max, string pointer) => time >= min && time <= max
+        ? time
+        : throw new MalformedJsonException($"The duration must be from {ValueText.Format(min)} to {ValueText.Format(max)}.", pointer);
+
     private static void CheckType(ref StrictJson json, JsonPropertyInfo member)
     {
         // Only a member with a setter can tell null from a missing value.

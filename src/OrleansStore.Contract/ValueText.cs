@@ -24,6 +24,8 @@ internal static class ValueText
         ? length
         : throw new MalformedJsonException("The value must be a duration such as 500ms, 30s, 10m, 24h or 7d.");
 
+    public static string Format(TimeSpan time) => time == TimeSpan.Zero ? "0s" : Durations.Format(time);
+
     /// <summary>Parses the time to live of a record.</summary>
     public static Expiry ParseTimeToLive(string text) => DurationText.TryReadTimeToLive(text, out var expiry)
         ? expiry

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
+using OrleansStore.Contract;
 using OrleansStore.Http.Problems;
 
 namespace OrleansStore.Http;
@@ -108,7 +109,7 @@ internal static class RequestHeaders
     {
         StringValues header = exchange.Headers.ContentType;
         contentType = header.Count == 1 ? header[0] : null;
-        return header.Count > 1 || !IsContentType(contentType ?? string.Empty)
+        return header.Count > 1 || !ValueText.IsContentType(contentType ?? string.Empty)
             ? Problem.BadRequest($"Content-Type must be given at most once, with at most {StoreLimits.MaxContentTypeBytes} characters of printable ASCII.")
             : null;
     }
@@ -136,8 +137,4 @@ internal static class RequestHeaders
     /// <summary>Whether a text can be an idempotency key.</summary>
     public static bool IsIdempotencyKey(string? text) =>
         text is { Length: >= 1 and <= RequestId.MaxKeyLength } && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
-
-    /// <summary>Whether a text can be the content type of a value.</summary>
-    public static bool IsContentType(string text) =>
-        text.Length <= StoreLimits.MaxContentTypeBytes && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 }

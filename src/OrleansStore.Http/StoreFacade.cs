@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Contract;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Listening;
@@ -151,7 +152,7 @@ internal sealed partial class StoreFacade : IDisposable
             await CheckAndHandleAsync(exchange);
             return;
         }
-        catch (Exception e) when (!exchange.Response.HasStarted && !exchange.IsAbandoned)
+        catch (Exception e) when (!exchange.Response.HasStarted && (!exchange.IsAbandoned || e is ProblemException or MalformedJsonException))
         {
             // The outermost handler: every exception gets the response that promises least about the outcome.
             problem = ProblemOf(exchange, e);
@@ -201,6 +202,10 @@ internal sealed partial class StoreFacade : IDisposable
             case BadHttpRequestException:
             case IOException when exchange is { IsProposed: false, Body: { IsStarted: true, IsCompleted: false } }:
                 return Problem.BadRequest("The body ended early, or its framing is wrong.") with { ClosesConnection = true };
+            case ProblemException refusal:
+                return refusal.Problem;
+            case MalformedJsonException mistake:
+                return Problem.Of(mistake);
             case StoreException store:
                 return ProblemDetails.Of(store, exchange.IsProposed);
             case OperationCanceledException when !exchange.IsProposed:

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Http.Administration;
 using OrleansStore.Http.Deletions;
 using OrleansStore.Http.Keyspaces;
 using OrleansStore.Http.KeyValue;

@@ -18,16 +18,4 @@ internal static class Texts
     public static string EntityTag(Revision revision) => string.Create(CultureInfo.InvariantCulture, $"\"{revision.Value}\"");
 
     public static string OfContentType(string contentType) => contentType.Length == 0 ? DefaultContentType : contentType;
-
-    public static string Of(OperationOutcome outcome) => outcome switch
-    {
-        OperationOutcome.Created => "created",
-        OperationOutcome.Replaced => "replaced",
-        OperationOutcome.Deleted or OperationOutcome.RangeDeleted => "deleted",
-        OperationOutcome.Missing => "missing",
-        OperationOutcome.Read => "read",
-        OperationOutcome.Incremented => "incremented",
-        OperationOutcome.Waiting => "waiting",
-        _ => "unknown",
-    };
 }

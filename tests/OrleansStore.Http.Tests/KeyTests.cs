@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
+using OrleansStore.Contract;
 using OrleansStore.Http.Tests.Support;
 
 namespace OrleansStore.Http.Tests;

@@ -71,7 +71,7 @@ public sealed class OperationsTests
         var store = new MemoryStore();
         await using var host = await TestHost.StartAsync(store);
         Assert.Equal(
-            """{"status":"ok-to-stop","detail":"dc1 may be stopped now. Stop it before you ask another datacenter: two that are asked at the same time may both hear yes.","datacenter":"dc1","bucketCount":0,"buckets":[],"obstacles":[]}""",
+            """{"status":"ok-to-stop","detail":"dc1 may be stopped now. Stop it before you check another datacenter, because two checks at the same time may both succeed.","datacenter":"dc1","bucketCount":0,"buckets":[],"obstacles":[]}""",
             (await host.GetAsync("/health/ok-to-stop")).Text.TrimEnd());
 
         store.StopAdvice = new StopAdvice(2, [new BucketId(1), new BucketId(3)], [new StopObstacle(StopObstacle.Joining, "dc2", 2, "dc2 joins.")]);

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Primitives;
+using OrleansStore.Contract;
 using OrleansStore.Http.Conditions;
 using OrleansStore.Http.Scans;
 using OrleansStore.Http.Targets;

@@ -1,30 +1,23 @@
-using System.Diagnostics.CodeAnalysis;
+using OrleansStore.Contract;
 using OrleansStore.Http.Problems;
-using OrleansStore.Http.Targets;
 
 namespace OrleansStore.Http.Leases;
 
 /// <summary>Parses the target of a lease request.</summary>
 internal static class LeaseTarget
 {
-    /// <summary>Names the lease that a record is to belong to.</summary>
+    /// <summary>The query parameter that attaches a record to a lease.</summary>
     public const string Parameter = "lease";
 
-    public const string Mistake = "lease must be an id as it was given with the lease: 32 hexadecimal digits.";
+    public const string Mistake = ValueText.InvalidLease;
 
-    /// <summary>Reads the target of a request.</summary>
-    public static bool TryRead(RequestTarget target, out LeaseId lease, [NotNullWhen(false)] out Problem? problem)
+    /// <summary>Returns the lease that the path names.</summary>
+    /// <exception cref="ProblemException">The id is invalid, or the request has a query.</exception>
+    public static LeaseId Read(Exchange exchange)
     {
-        lease = default;
-        ReadOnlySpan<char> path = target.Path;
-        path = path[Route.LeasePrefix.Length..];
+        exchange.ReadQuery();
+        var path = exchange.Target.Path[Route.LeasePrefix.Length..];
         path = path.EndsWith(Route.KeepAliveSuffix, StringComparison.Ordinal) ? path[..^Route.KeepAliveSuffix.Length] : path;
-        if (!QueryParameters.TryRead(target.Query, [], out _, out problem))
-        {
-            return false;
-        }
-
-        problem = LeaseId.TryParse(path, out lease) ? null : Problem.BadRequest(Mistake);
-        return problem is null;
+        return LeaseId.TryParse(path, out var lease) ? lease : throw ProblemException.BadRequest(Mistake);
     }
 }

@@ -1,102 +1,51 @@
-using Microsoft.AspNetCore.Http;
+using System.Buffers.Text;
+using System.Globalization;
+using OrleansStore.Contract;
 using OrleansStore.Http.Locks;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
-using OrleansStore.Service;
+using OrleansStore.Http.Targets;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Listings;
 
-/// <summary>GET and HEAD of the locks or the leases of a keyspace, one page at a time. Listing extends none of them.</summary>
+/// <summary>Lists the locks or the leases of a keyspace, one page at a time. Listing renews none of them. An empty parameter counts as not given.</summary>
 internal static class ListingHandler
 {
-    private const int ConcurrentReads = 16;
+    private const int DefaultLimit = 100;
 
     public static async Task ListLocksAsync(Exchange exchange)
     {
-        if (await ScanAsync(exchange, listsLocks: true) is not var (query, page))
-        {
-            return;
-        }
-
-        var (names, next) = CoordinationListing.SelectLocks(page.Records, page.Next?.ToArray(), query.Prefix, query.Limit);
-        List<LockState> locks = [];
-        foreach (var part in names.Chunk(ConcurrentReads))
-        {
-            var results = await Task.WhenAll(part.Select(name => DescribeAsync(exchange, name)));
-            if (Array.Find(results, static result => result.Status is not (ReadStatus.Found or ReadStatus.NotFound)) is { } failure)
-            {
-                await Reply.ProblemAsync(exchange, ProblemDetails.Of(failure.Status, failure.RetryAfter));
-                return;
-            }
-
-            // A lock without a record was released after the scan.
-            locks.AddRange(results.Select(static result => result.Record).OfType<StoreRecord>().Select(LockState.Of));
-        }
-
-        await Reply.JsonAsync(exchange, StatusCodes.Status200OK, (locks, next), static (json, content) =>
-        {
-            json.Writer.WriteStartObject();
-            json.Writer.WriteStartArray("items"u8);
-            foreach (var state in content.locks)
-            {
-                HeldLockHandler.WriteState(json.Writer, state);
-            }
-
-            json.Writer.WriteEndArray();
-            json.Writer.WriteString("next"u8, ListingQuery.CursorOf(content.next));
-            json.Writer.WriteEndObject();
-        });
+        var query = exchange.ReadQuery("limit", "cursor", Route.PrefixParameter);
+        var (limit, position) = (ReadLimit(query[0]), ReadCursor(query[1], CoordinationListing.LockPrefix));
+        ProblemException.ThrowIfAny(KeyText.TryReadBytes(query[2], Route.PrefixParameter, StoreLimits.MaxLockNameBytes, out var prefix));
+        var page = await exchange.ExecuteAsync(new ListLocksRequest(prefix, position, limit, exchange.Facade.Time), isWrite: false);
+        await AnswerAsync(exchange, page, HeldLockHandler.ToAnswer);
     }
 
     public static async Task ListLeasesAsync(Exchange exchange)
     {
-        if (await ScanAsync(exchange, listsLocks: false) is not var (query, page))
-        {
-            return;
-        }
-
-        var listed = CoordinationListing.SelectLeases(page.Records, page.Next?.ToArray(), query.Limit);
-        await Reply.JsonAsync(exchange, StatusCodes.Status200OK, listed, static (json, content) =>
-        {
-            json.Writer.WriteStartObject();
-            json.Writer.WriteStartArray("items"u8);
-            foreach (var (id, timeToLive) in content.Leases)
-            {
-                json.Writer.WriteStartObject();
-                json.Writer.WriteString("lease"u8, id.ToString());
-                json.Writer.WriteString("ttl"u8, Durations.Format(timeToLive));
-                json.Writer.WriteEndObject();
-            }
-
-            json.Writer.WriteEndArray();
-            json.Writer.WriteString("next"u8, ListingQuery.CursorOf(content.Next));
-            json.Writer.WriteEndObject();
-        });
+        var query = exchange.ReadQuery("limit", "cursor");
+        var (limit, position) = (ReadLimit(query[0]), ReadCursor(query[1], CoordinationListing.LeasePrefix));
+        var page = await exchange.ExecuteAsync(new ListLeasesRequest(position, limit), isWrite: false);
+        await AnswerAsync(exchange, page, static lease => new LeaseAnswer(lease.Id, lease.TimeToLive));
     }
 
-    /// <summary>Reads the query and scans the system records. If either fails, it answers the request and returns null.</summary>
-    private static async Task<(ListingQuery Query, ScanReply Page)?> ScanAsync(Exchange exchange, bool listsLocks)
+    private static Task AnswerAsync<T, TAnswer>(Exchange exchange, CoordinationPage<T> page, Func<T, TAnswer> toAnswer) => page.Status == ReadStatus.Found
+        ? Reply.JsonAsync(exchange, new PageAnswer<TAnswer>([.. page.Items.Select(toAnswer)], page.Next is { } next ? Base64Url.EncodeToString(next) : null))
+        : Reply.ProblemAsync(exchange, ProblemDetails.Of(page.Status, page.RetryAfter));
+
+    private static int ReadLimit(string? text) =>
+        string.IsNullOrEmpty(text) ? DefaultLimit
+        : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var limit) && limit is >= 1 and <= ScanRequest.MaxLimit ? limit
+        : throw ProblemException.BadRequest($"limit must be a whole number from 1 to {ScanRequest.MaxLimit}.");
+
+    /// <summary>Returns the position at which the page starts; empty for the first page.</summary>
+    private static byte[] ReadCursor(string? text, ReadOnlyMemory<byte> keyPrefix)
     {
-        if (!ListingQuery.TryRead(exchange.Target.Query, listsLocks, out var query, out var problem))
-        {
-            await Reply.ProblemAsync(exchange, problem);
-            return null;
-        }
-
-        var request = listsLocks ? CoordinationListing.ScanLocks(query.Position) : CoordinationListing.ScanLeases(query.Position);
-        var page = await exchange.Store.ScanAsync(request, exchange.Enter(isWrite: false), exchange.Http.RequestAborted);
-        if (page.Status != ReadStatus.Found)
-        {
-            await Reply.ProblemAsync(exchange, ProblemDetails.Of(page.Status, page.RetryAfter));
-            return null;
-        }
-
-        return (query, page);
-    }
-
-    private static async Task<ReadResult> DescribeAsync(Exchange exchange, StoreKey name)
-    {
-        var context = exchange.Enter(isWrite: false);
-        return (await exchange.Store.ReadAsync(LockToken.KeyOf(name), ReadConsistency.Linearizable, context, exchange.Http.RequestAborted)).Result;
+        var position = text is not null && Base64Url.IsValid(text, out var length) && length <= StoreLimits.MaxKeyBytes ? Base64Url.DecodeFromChars(text) : [];
+        return string.IsNullOrEmpty(text) || position.AsSpan().StartsWith(keyPrefix.Span)
+            ? position
+            : throw ProblemException.BadRequest("The cursor does not belong to this listing. Send the value of next from the previous page.");
     }
 }

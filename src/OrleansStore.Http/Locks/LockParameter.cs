@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Contract;
 using OrleansStore.Http.Problems;
 
 namespace OrleansStore.Http.Locks;
@@ -11,6 +12,6 @@ internal static class LockParameter
     public static Problem? Read(string? text, out ImmutableArray<LockToken> tokens)
     {
         tokens = [];
-        return text is null || LockToken.TryParseList(Uri.UnescapeDataString(text), out tokens) ? null : Problem.BadRequest(LockTarget.Mistake);
+        return text is null || LockToken.TryParseList(Uri.UnescapeDataString(text), out tokens) ? null : Problem.BadRequest(ValueText.InvalidLock);
     }
 }

@@ -1,4 +1,5 @@
-using OrleansStore.Service.Availability;
+using System.Text.Json.Nodes;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Http.Problems;
 
@@ -16,11 +17,8 @@ internal sealed record Problem(ProblemType Type, string Detail)
     /// <summary>The methods of the resource, for 405; else null.</summary>
     public string? Allow { get; init; }
 
-    /// <summary>The index in the request of the first guard that failed. Null if the request names no guards.</summary>
-    public int? FailedGuard { get; init; }
-
-    /// <summary>The key of <see cref="FailedGuard"/>, percent-encoded; else null.</summary>
-    public string? FailedKey { get; init; }
+    /// <summary>The first guard that failed. Null if the request names no guards.</summary>
+    public FailedGuardEntry? FailedGuard { get; init; }
 
     /// <summary>The first revision of the bucket that is still known, for <see cref="ProblemTypes.Compacted"/>; else null.</summary>
     public Revision? Oldest { get; init; }
@@ -29,13 +27,10 @@ internal sealed record Problem(ProblemType Type, string Detail)
     public WallTime? OldestTime { get; init; }
 
     /// <summary>Why the datacenter is not ready, for a readiness probe; else null.</summary>
-    public Readiness? Readiness { get; init; }
+    public IReadOnlyList<ReasonEntry>? Reasons { get; init; }
 
     /// <summary>The datacenter that must not be stopped and the reasons, for an ok-to-stop probe; else null.</summary>
-    public (string Datacenter, StopAdvice Advice)? StopAdvice { get; init; }
-
-    /// <summary>The current revision of <see cref="FailedKey"/>: 0 if it has no record, null if unknown.</summary>
-    public Revision? PresentRevision { get; init; }
+    public StopReport? Stop { get; init; }
 
     /// <summary>The fencing token of the holder of the requested lock, or null if unknown.</summary>
     public Revision? Holder { get; init; }
@@ -48,7 +43,16 @@ internal sealed record Problem(ProblemType Type, string Detail)
 
     public static Problem BadRequest(string detail) => new(ProblemTypes.BadRequest, detail);
 
-    public static Problem ValueTooLarge(long maxBytes) => new(ProblemTypes.ValueTooLarge, $"At most {maxBytes} bytes are taken.");
+    public static Problem ValueTooLarge(long maxBytes) =>
+        new(ProblemTypes.ValueTooLarge, $"The value or body is too long. At most {maxBytes} bytes are allowed.");
 
     public static Problem Throttled(string detail) => new(ProblemTypes.Throttled, detail);
+
+    public static Problem Of(MalformedJsonException mistake) => new(ProblemTypes.Of(mistake.Code)!, mistake.Message) { Pointer = mistake.Pointer };
+
+    /// <summary>Returns the body of the response.</summary>
+    public ProblemAnswer ToAnswer(string requestId) => new(
+        Type.Uri, Type.Title, Type.Status, Detail, Type.Code, requestId,
+        Oldest is { } revision ? JsonValue.Create(revision.Value) : JsonValue.Create(OldestTime?.ToString()),
+        Count, Pointer, FailedGuard, Holder, Reasons, Stop?.Datacenter, Stop?.BucketCount, Stop?.Buckets, Stop?.Obstacles);
 }

@@ -6,8 +6,8 @@ namespace OrleansStore.Http.Problems;
 /// <summary>Converts the statuses of the store into problems with a message for the caller.</summary>
 internal static class ProblemDetails
 {
-    private static readonly string Kept =
-        $"by default it has the last {Durations.Format(StoreLimits.MaxHistoryAge)} of changes, and less where much is written";
+    private static readonly string HistoryLimits =
+        $"By default it keeps the last {Durations.Format(StoreLimits.MaxHistoryAge)} of changes, or less if much is written.";
 
     /// <summary>The problem of a write that did not succeed.</summary>
     /// <param name="result">Its answer; not <see cref="WriteStatus.Applied"/>.</param>
@@ -23,10 +23,10 @@ internal static class ProblemDetails
         new(ProblemTypes.Of(status)!, status switch
         {
             ReadStatus.NotFound => "The key has no record.",
-            ReadStatus.Throttled => "A bound was reached, or a transaction keeps a key locked; retry after a delay. If it lasts, see /health/ready.",
+            ReadStatus.Throttled => "A limit was reached, or a transaction has locked a key. Retry after a delay. If this persists, see /health/ready.",
             _ when consistency == ReadConsistency.Bounded =>
-                "No leader could be asked in time, and the replicas that can be reached may be older than max-stale allows. consistency=eventual shows what they have.",
-            _ => "No replica that may answer could be reached in time.",
+                "No leader could be reached in time, and the reachable replicas may be older than max-stale allows. Use consistency=eventual to read them.",
+            _ => "No replica that can serve this read could be reached in time. Retry, or see /health/ready.",
         })
         {
             RetryAfter = retryAfter,
@@ -39,13 +39,13 @@ internal static class ProblemDetails
     public static Problem Of(ScanReply reply, ReadMoment moment, ReadConsistency consistency = ReadConsistency.Linearizable) => reply.Status switch
     {
         ReadStatus.Compacted when moment.Time is not null =>
-            new Problem(ProblemTypes.Compacted, $"The history reaches back to {reply.Oldest.Time} only: {Kept}.") { OldestTime = reply.Oldest.Time },
+            new Problem(ProblemTypes.Compacted, $"The history reaches back to {reply.Oldest.Time} only. {HistoryLimits}") { OldestTime = reply.Oldest.Time },
         ReadStatus.Compacted =>
-            new Problem(ProblemTypes.Compacted, $"The history reaches back to revision {reply.Oldest.Revision} only: {Kept}.")
+            new Problem(ProblemTypes.Compacted, $"The history reaches back to revision {reply.Oldest.Revision} only. {HistoryLimits}")
             {
                 Oldest = reply.Oldest.Revision
             },
-        ReadStatus.NotReached => Problem.BadRequest("The revision is still to come."),
+        ReadStatus.NotReached => Problem.BadRequest("The store has not reached that revision yet."),
         _ => Of(reply.Status, reply.RetryAfter, consistency),
     };
 
@@ -54,9 +54,9 @@ internal static class ProblemDetails
     public static Problem Of(OutcomeStatus status) =>
         new(ProblemTypes.Of(status)!, status switch
         {
-            OutcomeStatus.Throttled => "A bound was reached; nothing was settled. Ask again after a delay.",
-            OutcomeStatus.NotLeader or OutcomeStatus.Unavailable => "No leader with a quorum could be reached; nothing was settled. Ask again.",
-            _ => "The query got no answer in time. Asking again is harmless.",
+            OutcomeStatus.Throttled => "A limit was reached, so the outcome was not determined. Retry after a delay.",
+            OutcomeStatus.NotLeader or OutcomeStatus.Unavailable => "No leader with a quorum could be reached, so the outcome was not determined. Retry.",
+            _ => "The query timed out. It is safe to retry.",
         });
 
     /// <summary>The problem for an exception of the store.</summary>
@@ -71,13 +71,13 @@ internal static class ProblemDetails
     /// The problem for a write that was handed to the store and got no answer. It must not be reported as a failure (invariant "unknown is not failed").
     /// </summary>
     public static Problem FateUnknown() =>
-        new(ProblemTypes.OutcomeUnknown, "The write was handed on and its answer was lost. Retry only with the same Idempotency-Key, or ask /v1/outcomes.");
+        new(ProblemTypes.OutcomeUnknown, "The write was submitted, but its result was lost. Retry only with the same Idempotency-Key, or query /v1/outcomes.");
 
     private static string Describe(WriteResult result, string? shortage) =>
         result.Memory is { } memory ? Describe(memory)
         : result.Status == WriteStatus.DiskFull && shortage is not null
-            ? $"No datacenter has room for it: {shortage}. The write was not proposed; deletes are still taken."
-        : result.FailedStep is { } step ? $"{Describe(result.Status)} It is step {step} of the branch that the compares chose."
+            ? $"No datacenter has space for the write: {shortage}. The write was not proposed. Deletes are still accepted."
+        : result.FailedStep is { } step ? $"{Describe(result.Status)} The failed operation is step {step} of the selected branch."
         : Describe(result.Status);
 
     private static string Describe(MemoryUsage memory)
@@ -85,31 +85,32 @@ internal static class ProblemDetails
         var use = memory.LimitBytes == 0
             ? "Most datacenters have no memory left."
             : string.Create(CultureInfo.InvariantCulture, $"{memory.UsedBytes >> 20} MiB of the {memory.LimitBytes >> 20} MiB of memory are in use.");
-        return $"{use} The write was not proposed. Delete records, or give the datacenters more memory; deletes, and writes that make nothing larger, are still taken.";
+        return $"{use} The write was not proposed. Delete records, or give the datacenters more memory. "
+            + "Deletes, and writes that make nothing larger, are still accepted.";
     }
 
     private static string Describe(WriteStatus status) => status switch
     {
         WriteStatus.PreconditionFailed => "A condition of the request did not hold.",
         WriteStatus.LockLost => "The caller no longer holds the lock that protects this write. Stop, and take the lock again.",
-        WriteStatus.LockHeld => "Others hold the lock, and the request does not wait, or too many do.",
-        WriteStatus.LeaseEnded => "The lease that the record is to belong to has ended, or was never made.",
+        WriteStatus.LockHeld => "Others hold the lock. The request did not wait, its wait timed out, or the wait queue is full.",
+        WriteStatus.LeaseEnded => "The lease for this record has ended, or was never granted. Grant a new lease.",
         WriteStatus.LeaseLimit =>
             $"A lease has at most {StoreLimits.MaxLeaseRecords} records in a bucket, and a bucket at most {StoreLimits.MaxLeases} leases.",
         WriteStatus.QuotaExceeded => "The keyspace has used up its quota of bytes. Delete records, or raise the quota.",
-        WriteStatus.KeyspaceDeleting => "Somebody has begun to delete a keyspace of this transaction, so it takes no transactions with other keyspaces.",
+        WriteStatus.KeyspaceDeleting => "A keyspace of this transaction is being deleted, so it accepts no transactions that span keyspaces.",
         WriteStatus.NotLeader or WriteStatus.Unavailable => "No leader with a quorum could be reached. The write was not proposed.",
         WriteStatus.NotFound => "The key has no record; there was nothing to delete.",
         WriteStatus.RequestExpired =>
-            "The request id lies outside of what the store remembers. This copy changed nothing; whether an earlier one did can no longer be told.",
-        WriteStatus.NeverApplied => "An outcome query settled that this request never happens. Nothing changed; use a new id.",
-        WriteStatus.IdempotencyMismatch => "The Idempotency-Key was used before for a request with another content.",
-        WriteStatus.Throttled => "A bound was reached, or a transaction keeps a key locked. The write was not proposed; retry with the same id after a delay.",
-        WriteStatus.DiskFull => "The disk reserve is used up. The write was not proposed; deletes are still taken.",
-        WriteStatus.OutOfRange => "An increment would leave its bounds, or those of 64 bits. Nothing changed.",
-        WriteStatus.NotANumber => "An increment found a record whose value is no whole number in decimal digits. Nothing changed.",
+            "The store no longer remembers this request id. This attempt changed nothing, but the outcome of an earlier attempt is unknown.",
+        WriteStatus.NeverApplied => "An outcome query has cancelled this request id. Nothing changed. Use a new id.",
+        WriteStatus.IdempotencyMismatch => "The Idempotency-Key was used before for a different request. Use a new key.",
+        WriteStatus.Throttled => "A limit was reached, or a transaction has locked a key. The write was not proposed. Retry with the same id after a delay.",
+        WriteStatus.DiskFull => "The disk reserve is used up. The write was not proposed. Deletes are still accepted.",
+        WriteStatus.OutOfRange => "An increment would leave its bounds, or overflow 64 bits. Nothing changed.",
+        WriteStatus.NotANumber => "An increment found a record whose value is not a whole decimal number. Nothing changed.",
         WriteStatus.RangeTooLarge => $"A range that is compared or counted has more than {StoreLimits.MaxRangeRecords} records. Nothing was proposed.",
-        WriteStatus.NotUpgraded => "Not all datacenters know this kind of request yet: finish the upgrade first. Nothing was proposed.",
-        _ => "The write may still take effect. Retry only with the same Idempotency-Key, or ask /v1/outcomes with this requestId.",
+        WriteStatus.NotUpgraded => "Not all datacenters support this kind of request yet. Finish the upgrade first. Nothing was proposed.",
+        _ => "The write may still take effect. Retry only with the same Idempotency-Key, or query /v1/outcomes with this requestId.",
     };
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Http.Problems;
 
@@ -13,18 +14,18 @@ internal static class ProblemTypes
     public static readonly ProblemType CrossBucket = new("cross-bucket", 400, "The keys do not share a bucket.");
     public static readonly ProblemType RangeTooLarge = new("range-too-large", 400, "The range has too many records; nothing was proposed.");
     public static readonly ProblemType KeyTooLarge = new("key-too-large", 400, "The key is too long.");
-    public static readonly ProblemType Forbidden = new("forbidden", 403, "This is not allowed.");
-    public static readonly ProblemType NotFound = new("not-found", 404, "There is nothing here.");
+    public static readonly ProblemType Forbidden = new("forbidden", 403, "The caller is not allowed to do this.");
+    public static readonly ProblemType NotFound = new("not-found", 404, "The resource does not exist.");
     public static readonly ProblemType MethodNotAllowed = new("method-not-allowed", 405, "The resource does not have this method.");
     public static readonly ProblemType NotANumber = new("not-a-number", 409, "The record holds no number; nothing changed.");
-    public static readonly ProblemType Unsafe = new("unsafe", 409, "Copies of buckets that are needed would go; nothing changed.");
+    public static readonly ProblemType Unsafe = new("unsafe", 409, "The change would remove replicas that are needed; nothing changed.");
     public static readonly ProblemType KeyspaceNotFound = new("keyspace-not-found", 404, "There is no such keyspace.");
-    public static readonly ProblemType KeyspaceDiffers = new("keyspace-differs", 409, "There is another keyspace of that name; nothing changed.");
+    public static readonly ProblemType KeyspaceDiffers = new("keyspace-differs", 409, "A different keyspace has this name; nothing changed.");
     public static readonly ProblemType KeyspaceDeleting = new("keyspace-deleting", 409, "The keyspace is being deleted.");
     public static readonly ProblemType RequestExpired = new("request-expired", 410, "The request id can no longer be used.");
-    public static readonly ProblemType Compacted = new("compacted", 410, "The history does not reach back so far.");
+    public static readonly ProblemType Compacted = new("compacted", 410, "The history does not go back that far.");
     public static readonly ProblemType PreconditionFailed = new("precondition-failed", 412, "A precondition did not hold; nothing changed.");
-    public static readonly ProblemType CountDiffers = new("count-differs", 412, "There are not as many records as expected; nothing changed.");
+    public static readonly ProblemType CountDiffers = new("count-differs", 412, "The number of records is not as expected; nothing changed.");
     public static readonly ProblemType LockHeld = new("lock-held", 409, "Others hold the lock.");
     public static readonly ProblemType LockLost = new("lock-lost", 412, "The lock is lost; nothing changed.");
     public static readonly ProblemType LeaseEnded = new("lease-ended", 412, "The lease has ended; nothing changed.");
@@ -32,14 +33,14 @@ internal static class ProblemTypes
     public static readonly ProblemType QuotaExceeded = new("quota-exceeded", 409, "The keyspace has used up its quota; nothing was proposed.");
     public static readonly ProblemType OutOfRange = new("out-of-range", 412, "The number would leave its bounds; nothing changed.");
     public static readonly ProblemType ValueTooLarge = new("value-too-large", 413, "The value or body is too long.");
-    public static readonly ProblemType UnsupportedEncoding = new("unsupported-encoding", 415, "Bodies are taken without an encoding only.");
+    public static readonly ProblemType UnsupportedEncoding = new("unsupported-encoding", 415, "The body must not have a content encoding.");
     public static readonly ProblemType IdempotencyMismatch = new("idempotency-mismatch", 422, "The request id was used for another request.");
-    public static readonly ProblemType Internal = new("internal-error", 500, "The request failed because of a fault in this process.");
+    public static readonly ProblemType Internal = new("internal-error", 500, "The request failed because of an internal error.");
     public static readonly ProblemType Unavailable = new("unavailable", 503, "The store cannot serve this now; nothing was proposed.");
-    public static readonly ProblemType Throttled = new("throttled", 503, "A bound was reached; nothing was proposed.");
+    public static readonly ProblemType Throttled = new("throttled", 503, "A limit was reached; nothing was proposed.");
     public static readonly ProblemType DiskFull = new("disk-full", 503, "The disk reserve is used up; nothing was proposed.");
     public static readonly ProblemType MemoryFull = new("memory-full", 503, "The memory for records is used up; nothing was proposed.");
-    public static readonly ProblemType NotUpgraded = new("not-upgraded", 503, "Not all datacenters know this yet; nothing was proposed.");
+    public static readonly ProblemType NotUpgraded = new("not-upgraded", 503, "Not all datacenters support this yet; nothing was proposed.");
     public static readonly ProblemType OutcomeUnknown = new("outcome-unknown", 504, "The request may or may not have taken effect.");
 
     public static readonly ImmutableArray<ProblemType> All =
@@ -98,37 +99,5 @@ internal static class ProblemTypes
     };
 
     /// <summary>The problem for an error code. Null for environment errors, which say nothing about the outcome of a request.</summary>
-    public static ProblemType? Of(ErrorCode code) => code switch
-    {
-        ErrorCode.BadRequest => BadRequest,
-        ErrorCode.CrossBucket => CrossBucket,
-        ErrorCode.KeyTooLarge => KeyTooLarge,
-        ErrorCode.NotFound => NotFound,
-        ErrorCode.PreconditionFailed => PreconditionFailed,
-        ErrorCode.LockLost => LockLost,
-        ErrorCode.LockHeld => LockHeld,
-        ErrorCode.LeaseEnded => LeaseEnded,
-        ErrorCode.LeaseLimit => LeaseLimit,
-        ErrorCode.QuotaExceeded => QuotaExceeded,
-        ErrorCode.ValueTooLarge => ValueTooLarge,
-        ErrorCode.IdempotencyMismatch => IdempotencyMismatch,
-        ErrorCode.RequestExpired => RequestExpired,
-        ErrorCode.Compacted => Compacted,
-        ErrorCode.Unavailable => Unavailable,
-        ErrorCode.Throttled => Throttled,
-        ErrorCode.DiskFull => DiskFull,
-        ErrorCode.MemoryFull => MemoryFull,
-        ErrorCode.NotUpgraded => NotUpgraded,
-        ErrorCode.OutOfRange => OutOfRange,
-        ErrorCode.NotANumber => NotANumber,
-        ErrorCode.RangeTooLarge => RangeTooLarge,
-        ErrorCode.CountDiffers => CountDiffers,
-        ErrorCode.Unsafe => Unsafe,
-        ErrorCode.KeyspaceNotFound => KeyspaceNotFound,
-        ErrorCode.KeyspaceDiffers => KeyspaceDiffers,
-        ErrorCode.KeyspaceDeleting => KeyspaceDeleting,
-        ErrorCode.OutcomeUnknown => OutcomeUnknown,
-        ErrorCode.Forbidden => Forbidden,
-        _ => null,
-    };
+    public static ProblemType? Of(ErrorCode code) => WireNames.Of(code) is { } name ? All.Single(type => type.Code == name) : null;
 }

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using OrleansStore.Http.Targets;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Http.Replies;
 
@@ -9,15 +9,8 @@ internal static class JsonText
     /// <summary>Writes a member with a percent-encoded key.</summary>
     public static void WriteKey(Utf8JsonWriter writer, ReadOnlySpan<byte> name, StoreKey key)
     {
-        writer.WritePropertyName(name);
-        WriteKey(writer, key);
-    }
-
-    /// <summary>Writes a key as an element of an array.</summary>
-    public static void WriteKey(Utf8JsonWriter writer, StoreKey key)
-    {
         Span<byte> text = stackalloc byte[3 * StoreLimits.MaxKeyBytes];
-        writer.WriteStringValue(text[..PercentEncoding.Encode(key.Bytes.Span, text)]);
+        writer.WriteString(name, text[..PercentEncoding.Encode(key.Bytes.Span, text)]);
     }
 
     /// <summary>Writes the members that describe a record in a listing, except its value.</summary>
@@ -69,7 +62,7 @@ internal static class JsonText
         writer.WriteStartArray("operations"u8);
         foreach (var outcome in result.Operations)
         {
-            writer.WriteStringValue(Texts.Of(outcome));
+            writer.WriteStringValue(WireNames.Of(outcome));
         }
 
         writer.WriteEndArray();

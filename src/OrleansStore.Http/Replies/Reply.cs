@@ -1,8 +1,8 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Contract;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Budgets;
-using OrleansStore.Http.Observation;
 using OrleansStore.Http.Problems;
 
 namespace OrleansStore.Http.Replies;
@@ -10,7 +10,18 @@ namespace OrleansStore.Http.Replies;
 /// <summary>Sends answers.</summary>
 internal static class Reply
 {
-    /// <summary>Sends a JSON answer of known length.</summary>
+    /// <summary>Sends a body of the JSON contract.</summary>
+    public static Task JsonAsync<T>(Exchange exchange, T body, int status = StatusCodes.Status200OK, string contentType = Texts.Json) =>
+        JsonAsync(exchange, status, body, static (reply, content) => ContractJson.Write(reply.Writer, content), contentType);
+
+    /// <summary>Answers with status 204.</summary>
+    public static Task NoContentAsync(Exchange exchange)
+    {
+        Start(exchange, StatusCodes.Status204NoContent);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Sends a JSON answer that is written token by token, as those of the hot paths are.</summary>
     /// <typeparam name="T">The type of the data.</typeparam>
     /// <param name="exchange">The request.</param>
     /// <param name="status">The HTTP status.</param>
@@ -128,70 +139,7 @@ internal static class Reply
             headers.Allow = problem.Allow;
         }
 
-        await JsonAsync(
-            exchange, problem.Type.Status, (problem, exchange.RequestId),
-            static (reply, content) => Write(reply, content.problem, content.RequestId), Texts.ProblemJson);
-    }
-
-    private static void Write(JsonReply reply, Problem problem, string requestId)
-    {
-        var writer = reply.Writer;
-        writer.WriteStartObject();
-        writer.WriteString("type"u8, problem.Type.Uri);
-        writer.WriteString("title"u8, problem.Type.Title);
-        writer.WriteNumber("status"u8, problem.Type.Status);
-        writer.WriteString("detail"u8, problem.Detail);
-        writer.WriteString("code"u8, problem.Type.Code);
-        writer.WriteString("requestId"u8, requestId);
-        if (problem.Oldest is { } oldest)
-        {
-            writer.WriteNumber("oldest"u8, oldest.Value);
-        }
-
-        if (problem.OldestTime is { } time)
-        {
-            writer.WriteString("oldest"u8, time.ToString());
-        }
-
-        if (problem.Count is { } count)
-        {
-            writer.WriteNumber("count"u8, count);
-        }
-
-        if (problem.Pointer is not null)
-        {
-            writer.WriteString("pointer"u8, problem.Pointer);
-        }
-
-        if (problem.FailedGuard is { } index)
-        {
-            writer.WriteStartObject("failedGuard"u8);
-            writer.WriteNumber("index"u8, index);
-            writer.WriteString("key"u8, problem.FailedKey);
-            if (problem.PresentRevision is { } present)
-            {
-                writer.WriteNumber("revision"u8, present.Value);
-            }
-
-            writer.WriteEndObject();
-        }
-
-        if (problem.Holder is { } holder)
-        {
-            writer.WriteNumber("holder"u8, holder.Value);
-        }
-
-        if (problem.Readiness is { } readiness)
-        {
-            ReadinessJson.WriteReasons(writer, readiness);
-        }
-
-        if (problem.StopAdvice is var (datacenter, advice))
-        {
-            StopHandler.Write(writer, datacenter, advice);
-        }
-
-        writer.WriteEndObject();
+        await JsonAsync(exchange, problem.ToAnswer(exchange.RequestId), problem.Type.Status, Texts.ProblemJson);
     }
 
     private static string RetrySeconds(TimeSpan delay) =>

@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
+using OrleansStore.Contract;
 using OrleansStore.Http.Problems;
 
 namespace OrleansStore.Http.Targets;
@@ -49,9 +50,8 @@ internal static class KeyText
         PercentEncoding.Decode(text, maxBytes, out bytes) switch
         {
             PercentDecoding.Decoded => null,
-            PercentDecoding.BadEscape => Problem.BadRequest($"The {name} has a percent sign without two hexadecimal digits after it."),
-            PercentDecoding.BadCharacter => Problem.BadRequest($"The {name} has a character that must be percent-encoded."),
-            _ => new Problem(ProblemTypes.KeyTooLarge, $"The {name} is longer than {maxBytes} bytes."),
+            var failure => new Problem(
+                failure == PercentDecoding.TooLong ? ProblemTypes.KeyTooLarge : ProblemTypes.BadRequest, PercentEncoding.Describe(failure, name, maxBytes)),
         };
 
     private static bool Finish(byte[] bytes, [NotNullWhen(false)] ref Problem? problem, out StoreKey key)

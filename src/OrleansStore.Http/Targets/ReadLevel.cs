@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using OrleansStore.Contract;
 using OrleansStore.Http.Problems;
 
 namespace OrleansStore.Http.Targets;

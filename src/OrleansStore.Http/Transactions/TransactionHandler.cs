@@ -1,89 +1,44 @@
-using Microsoft.AspNetCore.Http;
+using OrleansStore.Contract;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.KeyValue;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
-using OrleansStore.Http.Targets;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Transactions;
 
-/// <summary>POST of a mini-transaction.</summary>
+/// <summary>Runs a transaction.</summary>
 internal static class TransactionHandler
 {
     public static async Task HandleAsync(Exchange exchange)
     {
-        var facade = exchange.Facade;
-        var problem = QueryParameters.TryRead(exchange.Target.Query, [], out _, out var queryProblem)
-            ? RequestHeaders.RefuseEncodings(exchange) ?? RequestHeaders.ReadIdentity(exchange)
-            : queryProblem;
-        var body = problem is null ? await BodyReader.ReadAsync(exchange, facade.Options.MaxJsonBodyBytes) : new BodyResult([], problem);
-        if (body.Problem is not null)
-        {
-            await Reply.ProblemAsync(exchange, body.Problem);
-            return;
-        }
-
-        ParsedTransaction parsed;
-        try
-        {
-            parsed = new TransactionReader(facade.Options.MaxValueBytes).Read(body.Bytes);
-        }
-        catch (MalformedJsonException e)
-        {
-            await Reply.ProblemAsync(exchange, e.ToProblem());
-            return;
-        }
-
-        await WriteAsync(exchange, parsed);
-    }
-
-    private static async Task WriteAsync(Exchange exchange, ParsedTransaction parsed)
-    {
-        if (exchange.Remaining <= TimeSpan.Zero)
-        {
-            await Reply.ProblemAsync(exchange, BodyReader.TooSlow);
-            return;
-        }
-
-        var transaction = parsed.Transaction;
-        var reply = await exchange.Store.WriteAsync(transaction, exchange.Identity, exchange.Enter(isWrite: true), exchange.Http.RequestAborted);
+        var options = exchange.Facade.Options;
+        var body = await exchange.ReadBodyAsync(options.MaxJsonBodyBytes, hasIdentity: true);
+        var parsed = new TransactionReader(options.MaxValueBytes, ValueText.ParseKey, ValueText.ParseTimeToLive).Read(body);
+        var reply = exchange.Remaining > TimeSpan.Zero
+            ? await exchange.ExecuteAsync(new WriteRequest(parsed.Transaction, exchange.Identity), isWrite: true)
+            : throw new ProblemException(BodyReader.TooSlow);
         exchange.Identify(reply.Bucket, reply.RequestId);
 
         // A delete that found nothing is not a failure here. The outcome of each operation reports it.
-        if (reply.Result.Status is not (WriteStatus.Applied or WriteStatus.NotFound))
-        {
-            await Reply.ProblemAsync(exchange, await ExplainAsync(exchange, ProblemDetails.Of(reply.Result, exchange.Store.Shortage), reply.Result, parsed));
-            return;
-        }
-
-        if (parsed.HasResults)
-        {
-            await TransactionAnswer.WriteAsync(exchange, reply, parsed);
-            return;
-        }
-
-        await Reply.JsonAsync(exchange, StatusCodes.Status200OK, (reply, exchange.RequestId), static (json, content) =>
-        {
-            json.Writer.WriteStartObject();
-            JsonText.WriteFate(json.Writer, content.reply.Result, content.reply.Bucket, content.RequestId);
-            JsonText.WriteOperations(json.Writer, content.reply.Result);
-            json.Writer.WriteEndObject();
-        });
+        var result = reply.Result;
+        await (result.Status is not (WriteStatus.Applied or WriteStatus.NotFound) ? RefuseAsync(exchange, result, parsed)
+            : parsed.HasResults ? TransactionResults.WriteAsync(exchange, reply, parsed)
+            : Reply.JsonAsync(
+                exchange,
+                new TransactionAnswer(result.Revision, reply.Bucket.Packed, result.DurableCopies, exchange.RequestId, Operations: result.Operations)));
     }
 
-    private static async ValueTask<Problem> ExplainAsync(Exchange exchange, Problem problem, WriteResult result, ParsedTransaction parsed)
+    private static async Task RefuseAsync(Exchange exchange, WriteResult result, ParsedTransaction parsed)
     {
-        if (result.FailedGuard is not { } failed || failed < 0 || failed >= parsed.GuardPlaces.Length)
+        var problem = ProblemDetails.Of(result, exchange.Store.Shortage);
+        if (result.FailedGuard is >= 0 and int failed && failed < parsed.GuardPlaces.Length)
         {
-            return problem;
+            var guard = parsed.Transaction.Guards[failed];
+            var revision = await PresentRecord.FindRevisionAsync(exchange, guard.Key, guard.Keyspace);
+            problem = problem with { FailedGuard = new(parsed.GuardPlaces[failed], PercentEncoding.Encode(guard.Key.Bytes.Span), revision) };
         }
 
-        var key = parsed.Transaction.Guards[failed].Key;
-        return problem with
-        {
-            FailedGuard = parsed.GuardPlaces[failed],
-            FailedKey = PercentEncoding.Encode(key.Bytes.Span),
-            PresentRevision = await PresentRecord.FindRevisionAsync(exchange, key, parsed.Transaction.Guards[failed].Keyspace),
-        };
+        await Reply.ProblemAsync(exchange, problem);
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using OrleansStore.Contract;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Targets;
 

@@ -1,11 +1,13 @@
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Contract;
 using OrleansStore.Http.Replies;
 using OrleansStore.Service;
 
 namespace OrleansStore.Http.Transactions;
 
 /// <summary>Writes the response to an executed transaction: the branch that ran, and the result of each step.</summary>
-internal static class TransactionAnswer
+/// <remarks>It has the format of <see cref="TransactionAnswer"/>, but is streamed because the values that it contains may be large.</remarks>
+internal static class TransactionResults
 {
     // This much fits in the server's buffers, so it is not counted against the budget.
     private const int FreeBytes = 32 * 1024;
@@ -14,19 +16,19 @@ internal static class TransactionAnswer
     {
         var answers = exchange.Facade.Answers;
         var bytes = reply.Result.Steps.Sum(static step => step.Records.Sum(static record => (long)record.Value.Length));
-        var room = bytes <= FreeBytes ? 0 : answers.Take(bytes, bytes);
+        var reserved = bytes <= FreeBytes ? 0 : answers.Take(bytes, bytes);
         try
         {
             // The transaction has been executed, so a lack of memory for its read results must not be reported as a failure.
-            await WriteAsync(exchange, reply, parsed, hasRoom: bytes <= FreeBytes || room > 0);
+            await WriteAsync(exchange, reply, parsed, hasMemory: bytes <= FreeBytes || reserved > 0);
         }
         finally
         {
-            answers.Return(room);
+            answers.Return(reserved);
         }
     }
 
-    private static async Task WriteAsync(Exchange exchange, StoreReply<WriteResult> reply, ParsedTransaction parsed, bool hasRoom)
+    private static async Task WriteAsync(Exchange exchange, StoreReply<WriteResult> reply, ParsedTransaction parsed, bool hasMemory)
     {
         Reply.Start(exchange, StatusCodes.Status200OK).ContentType = Texts.Json;
         var stream = new JsonStream(exchange);
@@ -45,11 +47,11 @@ internal static class TransactionAnswer
             stream.Writer.WriteStartObject();
             if (!StepResult.IsGivenWith(result.Operations[i]))
             {
-                stream.Writer.WriteString("outcome"u8, Texts.Of(result.Operations[i]));
+                stream.Writer.WriteString("outcome"u8, WireNames.Of(result.Operations[i]));
             }
             else
             {
-                await WriteStepAsync(stream, result.Operations[i], result.Steps[i], hasRoom);
+                await WriteStepAsync(stream, result.Operations[i], result.Steps[i], hasMemory);
             }
 
             stream.Writer.WriteEndObject();
@@ -60,7 +62,7 @@ internal static class TransactionAnswer
         await stream.CompleteAsync();
     }
 
-    private static async ValueTask WriteStepAsync(JsonStream stream, OperationOutcome outcome, StepResult step, bool hasRoom)
+    private static async ValueTask WriteStepAsync(JsonStream stream, OperationOutcome outcome, StepResult step, bool hasMemory)
     {
         if (step.IsCompacted)
         {
@@ -75,7 +77,7 @@ internal static class TransactionAnswer
         }
 
         stream.Writer.WriteStartArray("items"u8);
-        foreach (var record in hasRoom ? step.Records : [])
+        foreach (var record in hasMemory ? step.Records : [])
         {
             stream.Writer.WriteStartObject();
             JsonText.WriteRecord(stream.Writer, record);
@@ -90,7 +92,7 @@ internal static class TransactionAnswer
         }
 
         stream.Writer.WriteEndArray();
-        if (step.HasMore || (!hasRoom && !step.Records.IsEmpty))
+        if (step.HasMore || (!hasMemory && !step.Records.IsEmpty))
         {
             stream.Writer.WriteBoolean("more"u8, true);
         }

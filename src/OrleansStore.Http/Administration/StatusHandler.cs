@@ -1,0 +1,56 @@
+using Microsoft.AspNetCore.Http;
+using OrleansStore.Contract;
+using OrleansStore.Http.Keyspaces;
+using OrleansStore.Http.Replies;
+using OrleansStore.Service.Peers;
+using OrleansStore.Service.Requests;
+using OrleansStore.Service.Status;
+
+namespace OrleansStore.Http.Administration;
+
+/// <summary>Shows this datacenter's view of the store. Wakes no bucket.</summary>
+internal static class StatusHandler
+{
+    public static async Task HandleAsync(Exchange exchange)
+    {
+        exchange.ReadQuery();
+        var status = await exchange.AdministerAsync(new StatusRequest());
+        Reply.Start(exchange, StatusCodes.Status200OK).ContentType = Texts.Json;
+        if (!exchange.IsHead)
+        {
+            // The answer grows with the number of buckets, so a caller that stops reading must be disconnected.
+            var stream = new JsonStream(exchange);
+            ContractJson.Write(stream.Writer, ToAnswer(status, exchange.Facade.Options.Engine));
+            await stream.CompleteAsync();
+        }
+    }
+
+    private static StatusAnswer ToAnswer(StoreStatus status, string? engine) => new(
+        status.Datacenter,
+        status.StoreId == StoreId.None ? null : status.StoreId.ToString(),
+        status.Epoch.Value,
+        [.. status.Datacenters.Select(static datacenter => new DatacenterEntry(datacenter.Id.Value, datacenter.Name, datacenter.Weight))],
+        [.. status.Links.Select(link => ToEntry(link, status.Datacenters.FirstOrDefault(each => each.Id == link.Peer)?.Name ?? link.Peer.ToString()))],
+        [.. status.Buckets.Select(ToEntry)],
+        status.Readiness.IsReady,
+        HealthHandler.ReasonsOf(status.Readiness),
+        status.Keyspaces.IsEmpty ? null : [.. status.Keyspaces.Select(ToEntry)],
+        engine);
+
+    private static LinkEntry ToEntry(LinkStatus link, string peer) => new(
+        peer, link.State switch { LinkState.Up => "up", LinkState.Refused => "refused", _ => "down" }, link.Reason, Milliseconds(link.RoundTrip),
+        Milliseconds(link.Skew), link.QueuedBytes, link.Refused, link.Bytes.Sent, link.Bytes.Received);
+
+    private static BucketEntry ToEntry(BucketStatus bucket) => new(
+        bucket.Id.Packed, bucket.Primary, bucket.Leader, bucket.Term.Value, bucket.Commit.Value, bucket.Applied.Value, bucket.State, bucket.Replicas);
+
+    private static KeyspaceHealthEntry ToEntry(KeyspaceHealth health)
+    {
+        var keyspace = KeyspaceHandler.ToAnswer(health.Keyspace);
+        return new(
+            keyspace.Name, keyspace.Id, keyspace.Buckets, keyspace.Primary, keyspace.State, health.Keyspace.Policy.ToString(), health.Led,
+            health.WithoutMajority, health.Unreachable, keyspace.FollowsCallers);
+    }
+
+    private static double? Milliseconds(TimeSpan? time) => time is { } value ? Math.Round(value.TotalMilliseconds, 3) : null;
+}
