@@ -4,7 +4,7 @@ using OrleansStore.Service.Engine;
 
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>Sends attempts (copies) of a request one after another, until one is answered or the request times out.</summary>
+/// <summary>Sends attempts of a request one after another, until one is answered or the request times out.</summary>
 /// <remarks>
 /// At most one attempt is awaited at a time. The timeout bounds the number of attempts, because there is a pause between rounds over the replicas. The async
 /// methods on the request path, here and in the router, pool their state machines, which otherwise account for a sixth of a write's allocations.
@@ -13,55 +13,55 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
 {
     /// <summary>Performs a request.</summary>
     /// <param name="plan">Chooses the replica for each attempt.</param>
-    /// <param name="fate">Creates the attempts and evaluates their results.</param>
+    /// <param name="tracker">Creates the attempts and evaluates their results.</param>
     /// <param name="context">The caller.</param>
     /// <param name="clock">The deadline of the request.</param>
     /// <returns>The result, or the best known failure if the request times out.</returns>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<TResult> CallAsync<TResult>(RoutePlan plan, RequestFate<TResult> fate, RequestContext context, RequestClock clock)
+    public async ValueTask<TResult> CallAsync<TResult>(RoutePlan plan, RequestTracker<TResult> tracker, RequestContext context, RequestClock clock)
         where TResult : class
     {
         while (true)
         {
-            clock.ThrowIfCallerGaveUp();
+            clock.ThrowIfCallerCancelled();
             var now = client.Now;
-            if (now >= clock.LastCopy || clock.Token.IsCancellationRequested)
+            if (now >= clock.LastAttempt || clock.Token.IsCancellationRequested)
             {
-                return fate.GiveUp();
+                return tracker.GiveUp();
             }
 
             var verdict = AttemptVerdict.NotServed;
             var isReachable = plan.TryNext(out var hop);
             if (isReachable)
             {
-                verdict = await TryAsync(plan, fate, hop, now, context, clock);
+                verdict = await TryAsync(plan, tracker, hop, now, context, clock);
                 if (verdict == AttemptVerdict.Settled)
                 {
-                    return fate.Answer!;
+                    return tracker.Answer!;
                 }
 
                 metrics.CountRetry(verdict);
             }
 
-            if ((!isReachable || plan.IsPauseDue || verdict == AttemptVerdict.Throttled) && !await TryPauseAsync(plan, fate, verdict, clock))
+            if ((!isReachable || plan.IsPauseDue || verdict == AttemptVerdict.Throttled) && !await TryPauseAsync(plan, tracker, verdict, clock))
             {
-                return fate.GiveUp();
+                return tracker.GiveUp();
             }
         }
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<AttemptVerdict> TryAsync<TResult>(
-        RoutePlan plan, RequestFate<TResult> fate, RouteHop hop, MonotonicTime now, RequestContext context, RequestClock clock)
+        RoutePlan plan, RequestTracker<TResult> tracker, RouteHop hop, MonotonicTime now, RequestContext context, RequestClock clock)
         where TResult : class
     {
-        var end = now + plan.TimeFor(hop, clock.LastCopy - now);
-        var deadline = end < clock.LastCopy ? end : clock.LastCopy;
-        var copy = fate.CreateCopy(deadline);
+        var end = now + plan.TimeFor(hop, clock.LastAttempt - now);
+        var deadline = end < clock.LastAttempt ? end : clock.LastAttempt;
+        var request = tracker.CreateAttempt(deadline);
         var call = await SendAsync(
-            hop, plan.Bucket, plan.IsOverQuota && copy is WriteRequest or PartRequest ? copy with { IsOverQuota = true } : copy, context, clock);
-        var verdict = fate.Judge(call);
+            hop, plan.Bucket, plan.IsOverQuota && request is WriteRequest or PartRequest ? request with { IsOverQuota = true } : request, context, clock);
+        var verdict = tracker.Judge(call);
         plan.Note(hop, verdict, new DatacenterId(call.Reply.Leader.Datacenter), usedItsTime: client.Now >= end);
         if (verdict == AttemptVerdict.Settled && (call.Reply.Applied != LogIndex.None || call.Reply is { Read: null, Page: null }))
         {
@@ -74,44 +74,44 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<CallResult> SendAsync(
-        RouteHop hop, BucketId bucket, Buckets.Replicas.BucketRequest copy, RequestContext context, RequestClock clock)
+        RouteHop hop, BucketId bucket, Buckets.Replicas.BucketRequest request, RequestContext context, RequestClock clock)
     {
         try
         {
             if (hop.Relay == DatacenterId.None)
             {
-                return await client.CallAsync(hop.Target, bucket, copy, context, clock.Token);
+                return await client.CallAsync(hop.Target, bucket, request, context, clock.Token);
             }
 
             metrics.CountRelay();
-            return await client.RelayAsync(hop.Relay, hop.Target, bucket, copy, context, clock.Token);
+            return await client.RelayAsync(hop.Relay, hop.Target, bucket, request, context, clock.Token);
         }
         catch (OperationCanceledException) when (clock.Token.IsCancellationRequested)
         {
             // The attempt may still take effect.
-            clock.ThrowIfCallerGaveUp();
+            clock.ThrowIfCallerCancelled();
             return new CallResult(CallStatus.Lost);
         }
     }
 
     /// <returns>False if no time would be left for another attempt, or a throttled request has used up its retries.</returns>
-    private async ValueTask<bool> TryPauseAsync<TResult>(RoutePlan plan, RequestFate<TResult> fate, AttemptVerdict verdict, RequestClock clock)
+    private async ValueTask<bool> TryPauseAsync<TResult>(RoutePlan plan, RequestTracker<TResult> tracker, AttemptVerdict verdict, RequestClock clock)
         where TResult : class
     {
         var pause = plan.Pause(random);
         if (verdict == AttemptVerdict.Throttled)
         {
             // If an earlier attempt may be in flight, keep retrying until the deadline. Giving up would leave the outcome unknown.
-            if (fate.ThrottledCount > options.MaxThrottledRetries && !fate.MayBeUnderWay)
+            if (tracker.ThrottledCount > options.MaxThrottledRetries && !tracker.MayBeInFlight)
             {
                 return false;
             }
 
             // Wait for the delay that the replica requested, plus jitter.
-            pause += fate.RetryAfter;
+            pause += tracker.RetryAfter;
         }
 
-        if (pause >= clock.LastCopy - client.Now)
+        if (pause >= clock.LastAttempt - client.Now)
         {
             return false;
         }
@@ -123,7 +123,7 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
         }
         catch (OperationCanceledException) when (clock.Token.IsCancellationRequested)
         {
-            clock.ThrowIfCallerGaveUp();
+            clock.ThrowIfCallerCancelled();
             return false;
         }
     }

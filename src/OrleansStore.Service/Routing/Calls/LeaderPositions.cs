@@ -42,13 +42,13 @@ internal sealed class LeaderPositions
 
     /// <summary>Records the applied index of a leader that may serve reads.</summary>
     /// <param name="bucket">The bucket.</param>
-    /// <param name="askedAt">The start of the query, or an earlier time.</param>
+    /// <param name="sentAt">The start of the query, or an earlier time.</param>
     /// <param name="index">The leader's applied index in the response.</param>
-    public void Note(BucketId bucket, MonotonicTime askedAt, LogIndex index) => _positions.AddOrUpdate(
+    public void Note(BucketId bucket, MonotonicTime sentAt, LogIndex index) => _positions.AddOrUpdate(
         bucket,
-        static (_, told) => told,
-        static (_, known, told) => told.AskedAt > known.AskedAt ? told : known,
-        new Position(askedAt, askedAt, index));
+        static (_, latest) => latest,
+        static (_, known, latest) => latest.AskedAt > known.AskedAt ? latest : known,
+        new Position(sentAt, sentAt, index));
 
     private readonly record struct Position(MonotonicTime AskedAt, MonotonicTime RenewalBegunAt, LogIndex Index);
 }

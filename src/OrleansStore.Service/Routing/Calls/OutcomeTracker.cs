@@ -3,9 +3,9 @@ using OrleansStore.Buckets.Replicas;
 namespace OrleansStore.Service.Routing.Calls;
 
 /// <summary>Tracks the attempts of an outcome query. Retries are safe: the first attempt fixes the outcome, and later ones return it.</summary>
-internal sealed class OutcomeFate(RequestId id, WallTime? firstSent, RouterOptions options) : RequestFate<OutcomeResult>(options)
+internal sealed class OutcomeTracker(RequestId id, WallTime? firstSent, RouterOptions options) : RequestTracker<OutcomeResult>(options)
 {
-    public override BucketRequest CreateCopy(MonotonicTime deadline) => new OutcomeRequest(id, firstSent, deadline);
+    public override BucketRequest CreateAttempt(MonotonicTime deadline) => new OutcomeRequest(id, firstSent, deadline);
 
     protected override AttemptVerdict JudgeReply(in BucketReply reply) => reply.Outcome is not { } outcome ? AttemptVerdict.Lost : outcome.Status switch
     {
@@ -17,5 +17,5 @@ internal sealed class OutcomeFate(RequestId id, WallTime? firstSent, RouterOptio
     };
 
     protected override OutcomeResult GiveUp(bool wasThrottled, TimeSpan retryAfter) => new(
-        MayBeUnderWay ? OutcomeStatus.Unknown : wasThrottled ? OutcomeStatus.Throttled : OutcomeStatus.Unavailable);
+        MayBeInFlight ? OutcomeStatus.Unknown : wasThrottled ? OutcomeStatus.Throttled : OutcomeStatus.Unavailable);
 }

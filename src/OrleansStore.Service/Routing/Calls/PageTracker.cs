@@ -8,9 +8,9 @@ namespace OrleansStore.Service.Routing.Calls;
 /// <param name="after">
 /// As <see cref="BucketRequest.After"/>. If it is set, a replica that is too far behind ends the read, and the caller asks the leader instead.
 /// </param>
-internal sealed class PageFate(ScanRequest scan, RouterOptions options, LogIndex after = default) : RequestFate<ScanPage>(options)
+internal sealed class PageTracker(ScanRequest scan, RouterOptions options, LogIndex after = default) : RequestTracker<ScanPage>(options)
 {
-    public override BucketRequest CreateCopy(MonotonicTime deadline) => new PageRequest(scan, deadline) { After = after };
+    public override BucketRequest CreateAttempt(MonotonicTime deadline) => new PageRequest(scan, deadline) { After = after };
 
     protected override AttemptVerdict JudgeReply(in BucketReply reply) => reply.Page is not { } page ? AttemptVerdict.Lost : page.Status switch
     {

@@ -3,9 +3,9 @@ using OrleansStore.Buckets.Replicas;
 namespace OrleansStore.Service.Routing.Calls;
 
 /// <summary>Tracks the attempts of a read-only transaction in one bucket. A lost attempt is harmless.</summary>
-internal sealed class QueryFate(Transaction transaction, Revision? since, RouterOptions options) : RequestFate<WriteResult>(options)
+internal sealed class QueryTracker(Transaction transaction, Revision? since, RouterOptions options) : RequestTracker<WriteResult>(options)
 {
-    public override BucketRequest CreateCopy(MonotonicTime deadline) => new QueryRequest(transaction, since, deadline);
+    public override BucketRequest CreateAttempt(MonotonicTime deadline) => new QueryRequest(transaction, since, deadline);
 
     protected override AttemptVerdict JudgeReply(in BucketReply reply) => reply.Query is not { } answer ? AttemptVerdict.Lost : answer.Status switch
     {

@@ -9,9 +9,10 @@ namespace OrleansStore.Service.Routing.Calls;
 /// <param name="after">
 /// As <see cref="BucketRequest.After"/>. If it is set, a replica that is too far behind ends the read, and the caller asks the leader instead.
 /// </param>
-internal sealed class ReadFate(StoreKey key, ReadConsistency consistency, RouterOptions options, LogIndex after = default) : RequestFate<ReadResult>(options)
+internal sealed class ReadTracker(StoreKey key, ReadConsistency consistency, RouterOptions options, LogIndex after = default)
+    : RequestTracker<ReadResult>(options)
 {
-    public override BucketRequest CreateCopy(MonotonicTime deadline) => new ReadRequest(key, consistency, deadline) { After = after };
+    public override BucketRequest CreateAttempt(MonotonicTime deadline) => new ReadRequest(key, consistency, deadline) { After = after };
 
     protected override AttemptVerdict JudgeReply(in BucketReply reply) => reply.Read is not { } read ? AttemptVerdict.Lost : read.Status switch
     {

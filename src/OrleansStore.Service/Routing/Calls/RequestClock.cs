@@ -16,14 +16,14 @@ internal sealed class RequestClock : IDisposable
     public RequestClock(MonotonicTime now, TimeSpan timeout, TimeSpan answerMargin, TimeProvider time, CancellationToken caller)
     {
         var margin = answerMargin < timeout / 5 ? answerMargin : timeout / 5;
-        LastCopy = now + (timeout - margin);
+        LastAttempt = now + (timeout - margin);
         _caller = caller;
         _end = new CancellationTokenSource(timeout, time);
         _registration = caller.UnsafeRegister(static end => ((CancellationTokenSource)end!).Cancel(), _end);
     }
 
     /// <summary>The deadline for replicas, after which no attempt is sent. The remaining time allows their refusal to arrive.</summary>
-    public MonotonicTime LastCopy { get; }
+    public MonotonicTime LastAttempt { get; }
 
     /// <summary>Ends all waiting.</summary>
     public CancellationToken Token => _end.Token;
@@ -33,7 +33,7 @@ internal sealed class RequestClock : IDisposable
 
     /// <summary>Throws if the caller has cancelled.</summary>
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
-    public void ThrowIfCallerGaveUp() => _caller.ThrowIfCancellationRequested();
+    public void ThrowIfCallerCancelled() => _caller.ThrowIfCancellationRequested();
 
     /// <inheritdoc/>
     public void Dispose()

@@ -2,9 +2,9 @@ using OrleansStore.Service.Engine;
 
 namespace OrleansStore.Service.Routing.Calls;
 
-/// <summary>Tracks the outcome (fate) of one request across its consecutive attempts.</summary>
+/// <summary>Tracks the outcome of one request across its consecutive attempts.</summary>
 /// <typeparam name="TResult">Its answer.</typeparam>
-internal abstract class RequestFate<TResult>(RouterOptions options)
+internal abstract class RequestTracker<TResult>(RouterOptions options)
     where TResult : class
 {
     private bool _wasThrottled;
@@ -13,7 +13,7 @@ internal abstract class RequestFate<TResult>(RouterOptions options)
     /// <summary>Whether an attempt may have taken effect, or may still do so, without the router knowing.</summary>
     // Invariant "unknown is not failed": once this is true, only the state machine's stored result for this id resolves it. A refusal of another attempt does
     // not.
-    public bool MayBeUnderWay { get; private set; }
+    public bool MayBeInFlight { get; private set; }
 
     /// <summary>The number of throttled attempts.</summary>
     public int ThrottledCount { get; private set; }
@@ -28,7 +28,7 @@ internal abstract class RequestFate<TResult>(RouterOptions options)
 
     /// <summary>Creates the next attempt.</summary>
     /// <param name="deadline">The time at which the replica abandons it.</param>
-    public abstract Buckets.Replicas.BucketRequest CreateCopy(MonotonicTime deadline);
+    public abstract Buckets.Replicas.BucketRequest CreateAttempt(MonotonicTime deadline);
 
     /// <summary>Evaluates the result of an attempt.</summary>
     public AttemptVerdict Judge(in CallResult call)
@@ -39,7 +39,7 @@ internal abstract class RequestFate<TResult>(RouterOptions options)
             CallStatus.NotSent => AttemptVerdict.NotServed,
             _ => AttemptVerdict.Lost,
         };
-        MayBeUnderWay |= verdict == AttemptVerdict.Lost;
+        MayBeInFlight |= verdict == AttemptVerdict.Lost;
         ThrottledCount += verdict == AttemptVerdict.Throttled ? 1 : 0;
         _wasThrottled = verdict == AttemptVerdict.Throttled;
         return verdict;

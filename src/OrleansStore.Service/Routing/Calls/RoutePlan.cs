@@ -123,19 +123,19 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
     {
         // A datacenter without free capacity rarely leads, so it is tried last in the first round. One that has just refused or timed out is retried
         // immediately only if there is no other.
-        return (!anyReplica && _pauses == 0 && TryProbe(_refused, needsRoom: true, out hop))
-            || TryProbe(_refused, needsRoom: false, out hop)
-            || TryProbe(DatacenterId.None, needsRoom: false, out hop);
+        return (!anyReplica && _pauses == 0 && TryProbe(_refused, needsFreeSpace: true, out hop))
+            || TryProbe(_refused, needsFreeSpace: false, out hop)
+            || TryProbe(DatacenterId.None, needsFreeSpace: false, out hop);
     }
 
-    private bool TryProbe(DatacenterId except, bool needsRoom, out RouteHop hop)
+    private bool TryProbe(DatacenterId except, bool needsFreeSpace, out RouteHop hop)
     {
         var ring = map.SearchOrderOf(bucket);
         for (var i = 0; i < ring.Length; i++)
         {
             var place = (_next + i) % ring.Length;
             var candidate = ring[anyReplica ? LocalFirst(ring, place) : place];
-            if (candidate != except && client.IsReachable(candidate) && (!needsRoom || client.HasRoom(candidate)))
+            if (candidate != except && client.IsReachable(candidate) && (!needsFreeSpace || client.HasRoom(candidate)))
             {
                 _next = (place + 1) % ring.Length;
                 hop = new RouteHop(candidate, DatacenterId.None, IsKnownLeader: anyReplica);

@@ -9,9 +9,9 @@ namespace OrleansStore.Service.Routing.Calls;
 /// The result is a vote or <see cref="VoteStatus.None"/>. The latter has <see cref="WriteStatus.OutcomeUnknown"/> if an attempt may be in flight; with any
 /// other status, no attempt will ever arrive.
 /// </remarks>
-internal sealed class PartFate(BucketCommand command, bool waits, RouterOptions options) : RequestFate<Vote>(options)
+internal sealed class VoteTracker(BucketCommand command, bool waits, RouterOptions options) : RequestTracker<Vote>(options)
 {
-    public override BucketRequest CreateCopy(MonotonicTime deadline) => new PartRequest(command, waits, deadline);
+    public override BucketRequest CreateAttempt(MonotonicTime deadline) => new PartRequest(command, waits, deadline);
 
     protected override AttemptVerdict JudgeReply(in BucketReply reply) => reply.Vote is not { } vote ? AttemptVerdict.Lost
         : vote.Status != VoteStatus.None ? Settle(vote)
@@ -21,14 +21,14 @@ internal sealed class PartFate(BucketCommand command, bool waits, RouterOptions 
             WriteStatus.Unavailable => AttemptVerdict.NotServed,
             WriteStatus.Throttled => Throttle(vote.Result.RetryAfter),
             WriteStatus.OutcomeUnknown => AttemptVerdict.Lost,
-            WriteStatus.RequestExpired => Settle(MayBeUnderWay ? None(WriteStatus.OutcomeUnknown, TimeSpan.Zero) : vote),
+            WriteStatus.RequestExpired => Settle(MayBeInFlight ? None(WriteStatus.OutcomeUnknown, TimeSpan.Zero) : vote),
 
             // The refusal applies only to this attempt.
-            _ => MayBeUnderWay ? Throttle(vote.Result.RetryAfter) : Settle(vote),
+            _ => MayBeInFlight ? Throttle(vote.Result.RetryAfter) : Settle(vote),
         };
 
     protected override Vote GiveUp(bool wasThrottled, TimeSpan retryAfter) =>
-        None(MayBeUnderWay ? WriteStatus.OutcomeUnknown : wasThrottled ? WriteStatus.Throttled : WriteStatus.Unavailable, retryAfter);
+        None(MayBeInFlight ? WriteStatus.OutcomeUnknown : wasThrottled ? WriteStatus.Throttled : WriteStatus.Unavailable, retryAfter);
 
     private static Vote None(WriteStatus status, TimeSpan retryAfter) =>
         new(VoteStatus.None, new WriteResult(status, Revision.None) { RetryAfter = retryAfter });

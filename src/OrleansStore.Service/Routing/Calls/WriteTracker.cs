@@ -4,21 +4,21 @@ using OrleansStore.Service.Routing.Sessions;
 namespace OrleansStore.Service.Routing.Calls;
 
 /// <summary>Tracks the attempts of a write under one request id.</summary>
-internal sealed class WriteFate : RequestFate<WriteResult>
+internal sealed class WriteTracker : RequestTracker<WriteResult>
 {
     // The time for a new snapshot to replace the log and free disk space.
-    private static readonly TimeSpan RoomReturnsAfter = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan FreeSpaceDelay = TimeSpan.FromMilliseconds(300);
 
     private readonly Transaction _transaction;
     private readonly RequestIdentity _callers;
     private readonly WriteTicket? _ticket;
 
     /// <summary>Tracks a write with a caller-supplied id. The caller may also send attempts through other datacenters.</summary>
-    public WriteFate(Transaction transaction, RequestIdentity callers, RouterOptions options)
+    public WriteTracker(Transaction transaction, RequestIdentity callers, RouterOptions options)
         : base(options) => (_transaction, _callers) = (transaction, callers);
 
     /// <summary>A write under an id that this router has chosen.</summary>
-    public WriteFate(Transaction transaction, WriteTicket ticket, RouterOptions options)
+    public WriteTracker(Transaction transaction, WriteTicket ticket, RouterOptions options)
         : base(options) => (_transaction, _ticket) = (transaction, ticket);
 
     /// <summary>Whether the result applies only to the last attempt, while an earlier one may still take effect.</summary>
@@ -32,8 +32,8 @@ internal sealed class WriteFate : RequestFate<WriteResult>
     public bool IsAnswerUncertain => Answer?.Status switch
     {
         // This refusal is never remembered, and a caller that chose the id may send attempts through other datacenters.
-        WriteStatus.LeaseEnded => MayBeUnderWay || _ticket is null,
-        WriteStatus.PreconditionFailed or WriteStatus.LockLost or WriteStatus.LockHeld => MayBeUnderWay && _ticket is not null && Answer.DurableCopies == 0,
+        WriteStatus.LeaseEnded => MayBeInFlight || _ticket is null,
+        WriteStatus.PreconditionFailed or WriteStatus.LockLost or WriteStatus.LockHeld => MayBeInFlight && _ticket is not null && Answer.DurableCopies == 0,
         _ => false,
     };
 
@@ -45,7 +45,7 @@ internal sealed class WriteFate : RequestFate<WriteResult>
         // so JudgeReply does not return that status if one may be in flight.
         _ticket is not null && Answer is { Status: WriteStatus.NeverApplied or WriteStatus.RequestExpired };
 
-    public override BucketRequest CreateCopy(MonotonicTime deadline) =>
+    public override BucketRequest CreateAttempt(MonotonicTime deadline) =>
         new WriteRequest(_ticket?.Identity ?? _callers, _transaction, deadline, RemembersRejection: _ticket is null);
 
     protected override AttemptVerdict JudgeReply(in BucketReply reply) => reply.Write is not { } write ? AttemptVerdict.Lost : write.Status switch
@@ -55,21 +55,21 @@ internal sealed class WriteFate : RequestFate<WriteResult>
         WriteStatus.OutOfRange or WriteStatus.NotANumber or WriteStatus.LeaseEnded or WriteStatus.LeaseLimit => Settle(write),
 
         // This attempt came too late, and the outcome of an earlier one can no longer be determined.
-        WriteStatus.RequestExpired => Settle(MayBeUnderWay ? Unknown : write),
+        WriteStatus.RequestExpired => Settle(MayBeInFlight ? Unknown : write),
         WriteStatus.NotLeader => AttemptVerdict.NotLeader,
         WriteStatus.Unavailable => AttemptVerdict.NotServed,
         WriteStatus.Throttled => Throttle(write.RetryAfter),
 
         // Deletes may use a part of the disk reserve. If that is used up, retry: the next snapshots free the space of earlier deletes.
-        WriteStatus.DiskFull when ThrottledCount < Options.MaxThrottledRetries && OnlyDeletes => Throttle(RoomReturnsAfter),
+        WriteStatus.DiskFull when ThrottledCount < Options.MaxThrottledRetries && OnlyDeletes => Throttle(FreeSpaceDelay),
 
         // The refusal applies only to this attempt. If an earlier one was proposed, a retry finds its result even while the disk is full.
         WriteStatus.DiskFull or WriteStatus.MemoryFull or WriteStatus.NotUpgraded or WriteStatus.RangeTooLarge or WriteStatus.QuotaExceeded =>
-            MayBeUnderWay ? Throttle(write.RetryAfter) : Settle(write),
+            MayBeInFlight ? Throttle(write.RetryAfter) : Settle(write),
         _ => AttemptVerdict.Lost,
     };
 
-    protected override WriteResult GiveUp(bool wasThrottled, TimeSpan retryAfter) => MayBeUnderWay
+    protected override WriteResult GiveUp(bool wasThrottled, TimeSpan retryAfter) => MayBeInFlight
         ? Unknown
         : new WriteResult(wasThrottled ? WriteStatus.Throttled : WriteStatus.Unavailable, Revision.None) { RetryAfter = retryAfter };
 

@@ -3,7 +3,7 @@ namespace OrleansStore.Service.Routing.Deletions;
 /// <summary>Performs a command of a deletion by prefix whose locks are in other buckets than the records.</summary>
 /// <remarks>
 /// A range cannot be deleted in a transaction over several buckets. So this class reads the next keys of the range and deletes them by name, in a transaction
-/// with the locks. A repeated command finds other keys than the first copy did. It then asks for the outcome of its id, so that no record is counted twice.
+/// with the locks. A repeated command finds other keys than the first attempt did. It then asks for the outcome of its id, so that no record is counted twice.
 /// </remarks>
 /// <param name="readAsync">Reads a page of the bucket.</param>
 /// <param name="writeAsync">Performs a transaction under the id of the command.</param>
@@ -46,7 +46,7 @@ internal sealed class FencedDeletion(
         };
     }
 
-    // Whether more records follow depends only on the remembered answer, so that every copy of the request ends after the same command.
+    // Whether more records follow depends only on the remembered answer, so that every attempt of the request ends after the same command.
     private static WriteResult AsRangeDeletion(WriteResult result) => result.Status is not (WriteStatus.Applied or WriteStatus.NotFound) ? result : result with
     {
         Status = WriteStatus.Applied,

@@ -72,9 +72,9 @@ internal sealed partial class KeyspaceRouter
         // The commands of all buckets meet in the bucket of the lock, where their ids must differ.
         id = RequestId.ForKey($"{id.Key}-{bucket.Number:x}");
         var fenced = new FencedDeletion(
-            page => _caller.CallAsync(Plan(), new PageFate(page, _options), context, clock),
+            page => _caller.CallAsync(Plan(), new PageTracker(page, _options), context, clock),
             async batch => (await TransactAsync(SplitTransaction.Create(MapOf, batch), new RequestIdentity(id), context, clock, cancellationToken)).Result,
-            () => _caller.CallAsync(Plan(), new OutcomeFate(id, _client.Wall, _options), context, clock));
+            () => _caller.CallAsync(Plan(), new OutcomeTracker(id, _client.Wall, _options), context, clock));
         return await fenced.RunAsync(command);
 
         RoutePlan Plan() => PlanFor(deletion.Map, bucket, ReadConsistency.Linearizable);
@@ -129,7 +129,7 @@ internal sealed partial class KeyspaceRouter
     private async ValueTask<PrefixDeletionResult> CountAsync(PendingDeletion deletion)
     {
         var count = new PrefixCount(deletion.Buckets, ScanParallelism, (bucket, page) =>
-            _caller.CallAsync(PlanFor(deletion.Map, bucket, page.Consistency), new PageFate(page, _options), deletion.Context, deletion.Clock));
+            _caller.CallAsync(PlanFor(deletion.Map, bucket, page.Consistency), new PageTracker(page, _options), deletion.Context, deletion.Clock));
         var (number, fault) = await count.RunAsync(deletion.Request.Namespace, deletion.Request.Prefix);
         return fault is null ? new PrefixDeletionResult(WriteStatus.Applied, number)
             : new PrefixDeletionResult(fault.Status == ReadStatus.Throttled ? WriteStatus.Throttled : WriteStatus.Unavailable, 0)
@@ -139,7 +139,7 @@ internal sealed partial class KeyspaceRouter
     }
 
     private ValueTask<WriteResult> WriteAsync(PendingDeletion deletion, BucketId bucket, Transaction command, RequestId id) => _caller.CallAsync(
-        PlanFor(deletion.Map, bucket, ReadConsistency.Linearizable), new WriteFate(command, new RequestIdentity(id), _options), deletion.Context,
+        PlanFor(deletion.Map, bucket, ReadConsistency.Linearizable), new WriteTracker(command, new RequestIdentity(id), _options), deletion.Context,
         deletion.Clock);
 
     private sealed record PendingDeletion(

@@ -12,7 +12,7 @@ internal sealed partial class KeyspaceRouter
         var times = new TimeSpan?[leases.Length];
         using var clock = StartClock(_client.Now, context, cancellationToken);
         var map = _map;
-        var parts = Enumerable.Range(0, leases.Length).GroupBy(index => HomeOf(map, leases[index]))
+        var parts = Enumerable.Range(0, leases.Length).GroupBy(index => OwnerOf(map, leases[index]))
             .SelectMany(static group => group.Chunk(LeaseId.MaxInKeepAliveKey), static (group, indexes) => (group.Key, indexes)).ToArray();
         var next = -1;
         await Task.WhenAll(Enumerable.Range(0, Math.Min(LeaseParallelism, parts.Length)).Select(async _ =>
@@ -28,7 +28,7 @@ internal sealed partial class KeyspaceRouter
         {
             var key = LeaseId.KeepAliveKeyOf([.. indexes.Select(index => leases[index])]);
             var answer = await _caller.CallAsync(
-                PlanFor(map, owner, ReadConsistency.Linearizable), new ReadFate(key, ReadConsistency.Linearizable, _options), context, clock);
+                PlanFor(map, owner, ReadConsistency.Linearizable), new ReadTracker(key, ReadConsistency.Linearizable, _options), context, clock);
             if (answer.Status is not (ReadStatus.Found or ReadStatus.NotFound))
             {
                 return;

@@ -3,7 +3,7 @@ using OrleansStore.Service.Routing.Calls;
 
 namespace OrleansStore.Service.Routing.Keyspaces;
 
-/// <content>Leases. A write contacts the owning bucket (home) of a lease only if its own bucket does not know the lease yet.</content>
+/// <content>Leases. A write contacts the owning bucket of a lease only if its own bucket does not know the lease yet.</content>
 internal sealed partial class KeyspaceRouter
 {
     // The first pause for a lease reference to reach a bucket, and the pause from which the lease's owning bucket is asked again too.
@@ -14,10 +14,10 @@ internal sealed partial class KeyspaceRouter
     private const int LeaseParallelism = 16;
 
     /// <summary>Performs a write under one id. If the bucket does not know a lease of the write, registers the lease there and retries.</summary>
-    private async ValueTask<WriteResult> CallAsync(PendingWrite write, WriteFate fate)
+    private async ValueTask<WriteResult> CallAsync(PendingWrite write, WriteTracker tracker)
     {
-        var result = await _caller.CallAsync(write.Plan, fate, write.Context, write.Clock);
-        return result.Status == WriteStatus.LeaseEnded ? await OpenLeasesAsync(write, fate, result)
+        var result = await _caller.CallAsync(write.Plan, tracker, write.Context, write.Clock);
+        return result.Status == WriteStatus.LeaseEnded ? await OpenLeasesAsync(write, tracker, result)
             : result.Status == WriteStatus.NeverApplied && await HasEndedLeaseAsync(write) ? new WriteResult(WriteStatus.LeaseEnded, result.Revision)
             : result;
     }
@@ -29,8 +29,8 @@ internal sealed partial class KeyspaceRouter
         foreach (var lease in LeasesOf(write.Transaction))
         {
             var found = await _caller.CallAsync(
-                PlanFor(map, HomeOf(map, lease), ReadConsistency.Linearizable), new ReadFate(lease.Key, ReadConsistency.Linearizable, _options), write.Context,
-                write.Clock);
+                PlanFor(map, OwnerOf(map, lease), ReadConsistency.Linearizable), new ReadTracker(lease.Key, ReadConsistency.Linearizable, _options),
+                write.Context, write.Clock);
             if (found.Status == ReadStatus.NotFound)
             {
                 return true;
@@ -44,7 +44,7 @@ internal sealed partial class KeyspaceRouter
         : transaction.AllOperations.Where(static step => step.Owner is { Kind: RecordOwnerKind.Lease }).Select(static step => new LeaseId(step.Owner!.Value.Id))
             .Distinct();
 
-    private async ValueTask<WriteResult> OpenLeasesAsync(PendingWrite write, WriteFate fate, WriteResult refusal)
+    private async ValueTask<WriteResult> OpenLeasesAsync(PendingWrite write, WriteTracker tracker, WriteResult refusal)
     {
         var leases = LeasesOf(write.Transaction).ToArray();
         var result = refusal;
@@ -54,19 +54,19 @@ internal sealed partial class KeyspaceRouter
             {
                 foreach (var lease in leases)
                 {
-                    var noted = await NoteAsync(lease, write);
-                    if (noted.Status != WriteStatus.Applied)
+                    var registered = await RegisterBucketAsync(lease, write);
+                    if (registered.Status != WriteStatus.Applied)
                     {
-                        return noted.Status == WriteStatus.PreconditionFailed ? refusal
-                            : fate.MayBeUnderWay || noted.Status == WriteStatus.OutcomeUnknown ? fate.GiveUp()
-                            : noted;
+                        return registered.Status == WriteStatus.PreconditionFailed ? refusal
+                            : tracker.MayBeInFlight || registered.Status == WriteStatus.OutcomeUnknown ? tracker.GiveUp()
+                            : registered;
                     }
                 }
             }
 
-            if (pause >= write.Clock.LastCopy - _client.Now)
+            if (pause >= write.Clock.LastAttempt - _client.Now)
             {
-                return fate.GiveUp();
+                return tracker.GiveUp();
             }
 
             try
@@ -75,47 +75,48 @@ internal sealed partial class KeyspaceRouter
             }
             catch (OperationCanceledException) when (write.Clock.Token.IsCancellationRequested)
             {
-                write.Clock.ThrowIfCallerGaveUp();
-                return fate.GiveUp();
+                write.Clock.ThrowIfCallerCancelled();
+                return tracker.GiveUp();
             }
 
             // Reuse the id, because a refusal for an unknown lease is not remembered.
-            result = await _caller.CallAsync(write.Plan, fate, write.Context, write.Clock);
+            result = await _caller.CallAsync(write.Plan, tracker, write.Context, write.Clock);
         }
 
         return result;
     }
 
     /// <summary>Registers the write's bucket with the lease's owning bucket, which then sends it an outbox message about the lease.</summary>
-    private ValueTask<WriteResult> NoteAsync(LeaseId lease, PendingWrite write)
+    private ValueTask<WriteResult> RegisterBucketAsync(LeaseId lease, PendingWrite write)
     {
         var map = _map;
-        var note = Transaction.Of(Operation.Put(lease.KeyOf(write.Plan.Bucket), default), Guard.Exists(lease.Key));
+        var registration = Transaction.Of(Operation.Put(lease.KeyOf(write.Plan.Bucket), default), Guard.Exists(lease.Key));
         return _caller.CallAsync(
-            PlanFor(map, HomeOf(map, lease), ReadConsistency.Linearizable), new WriteFate(note, default(RequestIdentity), _options), write.Context,
+            PlanFor(map, OwnerOf(map, lease), ReadConsistency.Linearizable), new WriteTracker(registration, default(RequestIdentity), _options), write.Context,
             write.Clock);
     }
 
-    private static BucketId HomeOf(PlacementMap map, LeaseId lease) => map.BucketOf(NamespaceId.System, lease.Key.Bytes.Span);
+    private static BucketId OwnerOf(PlacementMap map, LeaseId lease) => map.BucketOf(NamespaceId.System, lease.Key.Bytes.Span);
 
     /// <summary>Adds the lease's records in other buckets to the state from its owning bucket.</summary>
     /// <returns>The combined state, or the result of a bucket that could not be read.</returns>
-    private async ValueTask<ReadResult> DescribeLeaseAsync(LeaseId lease, ReadResult home, RequestContext context, RequestClock clock)
+    private async ValueTask<ReadResult> DescribeLeaseAsync(LeaseId lease, ReadResult owner, RequestContext context, RequestClock clock)
     {
         var map = _map;
-        var known = LeaseState.Of(home.Record!);
+        var known = LeaseState.Of(owner.Record!);
         var (count, keys, bytes) = (known.KeyCount, known.Keys.ToBuilder(), known.Keys.Sum(static key => key.Bytes.Length));
         for (ReadOnlyMemory<byte>? start = ReadOnlyMemory<byte>.Empty; start is { } from;)
         {
             var request = new ScanRequest(NamespaceId.System, lease.BucketsPrefix.Bytes, from, limit: LeaseParallelism, includeValues: false);
-            var page = await _caller.CallAsync(PlanFor(map, HomeOf(map, lease), ReadConsistency.Linearizable), new PageFate(request, _options), context, clock);
+            var page = await _caller.CallAsync(
+                PlanFor(map, OwnerOf(map, lease), ReadConsistency.Linearizable), new PageTracker(request, _options), context, clock);
             if (page.Status != ReadStatus.Found)
             {
                 return new ReadResult(page.Status, null, Revision.None, LogIndex.None) { RetryAfter = page.RetryAfter };
             }
 
             var answers = page.Records.Select(record => _caller.CallAsync(
-                PlanFor(map, BucketOf(record.Key), ReadConsistency.Linearizable), new ReadFate(lease.StateKey, ReadConsistency.Linearizable, _options),
+                PlanFor(map, BucketOf(record.Key), ReadConsistency.Linearizable), new ReadTracker(lease.StateKey, ReadConsistency.Linearizable, _options),
                 context, clock).AsTask()).ToArray();
             foreach (var answer in answers)
             {
@@ -137,9 +138,9 @@ internal sealed partial class KeyspaceRouter
         }
 
         keys.Sort();
-        return home with { Record = new LeaseState(known.TimeToLive, count, keys.ToImmutable()) { Remaining = known.Remaining }.InPlaceOf(home.Record!) };
+        return owner with { Record = new LeaseState(known.TimeToLive, count, keys.ToImmutable()) { Remaining = known.Remaining }.InPlaceOf(owner.Record!) };
 
-        static BucketId BucketOf(StoreKey note) =>
-            LeaseId.IsBucket(note, out _, out var bucket) ? bucket : throw new CorruptionException("A bucket reference of a lease is malformed.");
+        static BucketId BucketOf(StoreKey reference) =>
+            LeaseId.IsBucket(reference, out _, out var bucket) ? bucket : throw new CorruptionException("A bucket reference of a lease is malformed.");
     }
 }

@@ -23,6 +23,6 @@ internal sealed partial class KeyspaceRouter : IErrandCarrier
         var context = new RequestContext(DeliveryTimeout, InternalPrincipal.Store);
         using var clock = StartClock(_client.Now, context, cancellationToken);
         return await _caller.CallAsync(
-            PlanFor(_map, target, ReadConsistency.Linearizable), new WriteFate(delivery, default(RequestIdentity), _options), context, clock);
+            PlanFor(_map, target, ReadConsistency.Linearizable), new WriteTracker(delivery, default(RequestIdentity), _options), context, clock);
     }
 }

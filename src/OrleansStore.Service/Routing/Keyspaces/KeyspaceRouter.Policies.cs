@@ -13,12 +13,12 @@ namespace OrleansStore.Service.Routing.Keyspaces;
 /// </content>
 internal sealed partial class KeyspaceRouter
 {
-    private const int SurveyParallelism = 64;
+    private const int StatisticsParallelism = 64;
 
     // The approximate size of a record without its key and value.
     private const int RecordOverheadBytes = 64;
 
-    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StatisticsTimeout = TimeSpan.FromSeconds(5);
 
     // Each router stores its request rate under this prefix, followed by its datacenter, a slash and a random number.
     private static readonly byte[] CallersPrefix = [.. "c{callers}"u8];
@@ -35,8 +35,8 @@ internal sealed partial class KeyspaceRouter
 
     public async ValueTask<KeyspaceUsage> GetUsageAsync(CancellationToken cancellationToken)
     {
-        var surveys = await AskAllBucketsAsync(
-            bucket => SurveyAsync(bucket, ReadConsistency.Linearizable, cancellationToken), isFailure: static survey => survey is null);
+        var surveys = await QueryAllBucketsAsync(
+            bucket => ReadStatisticsAsync(bucket, ReadConsistency.Linearizable, cancellationToken), isFailure: static survey => survey is null);
         return surveys.Contains(null)
             ? throw new StoreException(ErrorCode.Unavailable, "Not all buckets of the keyspace reported their size in time.", isTransient: true)
             : new KeyspaceUsage(surveys.Sum(static survey => survey!.Value.Bytes), surveys.Sum(static survey => survey!.Value.Records));
@@ -87,7 +87,8 @@ internal sealed partial class KeyspaceRouter
         List<BucketSurvey?> surveys = [];
         try
         {
-            surveys = await AskAllBucketsAsync(bucket => SurveyAsync(bucket, ReadConsistency.Eventual, CancellationToken.None), isFailure: static _ => false);
+            surveys = await QueryAllBucketsAsync(
+                bucket => ReadStatisticsAsync(bucket, ReadConsistency.Eventual, CancellationToken.None), isFailure: static _ => false);
         }
         finally
         {
@@ -96,10 +97,10 @@ internal sealed partial class KeyspaceRouter
     }
 
     /// <summary>Asks the buckets of the keyspace in their order, some at a time, until one fails.</summary>
-    private async Task<List<T>> AskAllBucketsAsync<T>(Func<BucketId, Task<T>> ask, Predicate<T> isFailure)
+    private async Task<List<T>> QueryAllBucketsAsync<T>(Func<BucketId, Task<T>> ask, Predicate<T> isFailure)
     {
         var (map, answers) = (_map, new List<T>());
-        foreach (var some in map.AllBuckets.Where(bucket => bucket.Keyspace == map.Keyspace).Chunk(SurveyParallelism))
+        foreach (var some in map.AllBuckets.Where(bucket => bucket.Keyspace == map.Keyspace).Chunk(StatisticsParallelism))
         {
             var next = await Task.WhenAll(some.Select(ask));
             answers.AddRange(next);
@@ -112,9 +113,9 @@ internal sealed partial class KeyspaceRouter
         return answers;
     }
 
-    private async Task<BucketSurvey?> SurveyAsync(BucketId bucket, ReadConsistency consistency, CancellationToken cancellationToken)
+    private async Task<BucketSurvey?> ReadStatisticsAsync(BucketId bucket, ReadConsistency consistency, CancellationToken cancellationToken)
     {
-        var context = new RequestContext(SurveyTimeout, InternalPrincipal.Store);
+        var context = new RequestContext(StatisticsTimeout, InternalPrincipal.Store);
         using var clock = StartClock(_client.Now, context, cancellationToken);
         return await ReadAsync(_map, bucket, BucketSurvey.Key, consistency, context, clock) is { Record: { } record }
             ? BucketSurvey.Read(record.Value.Span)
@@ -155,7 +156,7 @@ internal sealed partial class KeyspaceRouter
         var bucket = _map.BucketOf(key.Namespace, key.Bytes.Span);
         await DeliverAsync(bucket, Transaction.Of(Operation.Put(key, value, expiry: Expiry.After(3 * CallerCensus.Window))), CancellationToken.None);
 
-        var context = new RequestContext(SurveyTimeout, InternalPrincipal.Store);
+        var context = new RequestContext(StatisticsTimeout, InternalPrincipal.Store);
         using var clock = StartClock(_client.Now, context, CancellationToken.None);
         var page = await ReadPageAsync(_map, bucket, new ScanRequest(NamespaceId.System, CallersPrefix, limit: ScanRequest.MaxLimit), context, clock);
         return (page.Records.Where(record => record.Key.Bytes.Span.StartsWith(local)).Sum(RateOf), page.Records.Sum(RateOf));

@@ -22,17 +22,17 @@ internal sealed partial class KeyspaceRouter
         if (FindNeeded(map, bucket, consistency, context) is { } needed)
         {
             var nearby = consistency == ReadConsistency.Bounded ? ReadConsistency.Eventual : consistency;
-            var result = await _caller.CallAsync(PlanFor(map, bucket, nearby), new ReadFate(key, nearby, _options, needed), context, clock);
+            var result = await _caller.CallAsync(PlanFor(map, bucket, nearby), new ReadTracker(key, nearby, _options, needed), context, clock);
             if (result.Status != ReadStatus.NotLeader)
             {
                 return result;
             }
         }
 
-        var askedAt = _client.Now;
+        var sentAt = _client.Now;
         var answer = await _caller.CallAsync(
-            PlanFor(map, bucket, ReadConsistency.Linearizable), new ReadFate(key, ReadConsistency.Linearizable, _options), context, clock);
-        NoteLeader(bucket, consistency, askedAt, answer.Status, answer.AppliedIndex);
+            PlanFor(map, bucket, ReadConsistency.Linearizable), new ReadTracker(key, ReadConsistency.Linearizable, _options), context, clock);
+        RecordLeaderPosition(bucket, consistency, sentAt, answer.Status, answer.AppliedIndex);
         return answer;
     }
 
@@ -41,17 +41,17 @@ internal sealed partial class KeyspaceRouter
         if (FindNeeded(map, bucket, request.Consistency, context) is { } needed)
         {
             var nearby = request.Consistency == ReadConsistency.Bounded ? request.At(ReadConsistency.Eventual) : request;
-            var page = await _caller.CallAsync(PlanFor(map, bucket, nearby.Consistency), new PageFate(nearby, _options, needed), context, clock);
+            var page = await _caller.CallAsync(PlanFor(map, bucket, nearby.Consistency), new PageTracker(nearby, _options, needed), context, clock);
             if (page.Status != ReadStatus.NotLeader)
             {
                 return page;
             }
         }
 
-        var askedAt = _client.Now;
+        var sentAt = _client.Now;
         var answer = await _caller.CallAsync(
-            PlanFor(map, bucket, ReadConsistency.Linearizable), new PageFate(request.At(ReadConsistency.Linearizable), _options), context, clock);
-        NoteLeader(bucket, request.Consistency, askedAt, answer.Status, answer.AppliedIndex);
+            PlanFor(map, bucket, ReadConsistency.Linearizable), new PageTracker(request.At(ReadConsistency.Linearizable), _options), context, clock);
+        RecordLeaderPosition(bucket, request.Consistency, sentAt, answer.Status, answer.AppliedIndex);
         return answer;
     }
 
@@ -70,21 +70,21 @@ internal sealed partial class KeyspaceRouter
             return seen;
         }
 
-        var young = _leaderPositions.Find(bucket, _client.Now, context.MaxStaleness, out var isRenewalDue);
+        var recent = _leaderPositions.Find(bucket, _client.Now, context.MaxStaleness, out var isRenewalDue);
         if (isRenewalDue)
         {
             // Not awaited. If the refresh fails, a later read asks the leader itself.
             _ = RenewAsync(map, bucket);
         }
 
-        return young > seen ? young : young is null ? null : seen;
+        return recent > seen ? recent : recent is null ? null : seen;
     }
 
-    private void NoteLeader(BucketId bucket, ReadConsistency consistency, MonotonicTime askedAt, ReadStatus status, LogIndex applied)
+    private void RecordLeaderPosition(BucketId bucket, ReadConsistency consistency, MonotonicTime sentAt, ReadStatus status, LogIndex applied)
     {
         if (consistency == ReadConsistency.Bounded && status is ReadStatus.Found or ReadStatus.NotFound && applied != LogIndex.None)
         {
-            _leaderPositions.Note(bucket, askedAt, applied);
+            _leaderPositions.Note(bucket, sentAt, applied);
         }
     }
 

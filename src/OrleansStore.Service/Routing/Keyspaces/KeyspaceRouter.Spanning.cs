@@ -18,14 +18,14 @@ internal sealed partial class KeyspaceRouter
     /// </summary>
     /// <returns>False if a bucket did not detach in time.</returns>
     internal async Task<bool> TryDetachAsync(CancellationToken cancellationToken) =>
-        !(await AskAllBucketsAsync(bucket => TryDetachAsync(bucket, cancellationToken), isFailure: static isDetached => !isDetached)).Contains(false);
+        !(await QueryAllBucketsAsync(bucket => TryDetachAsync(bucket, cancellationToken), isFailure: static isDetached => !isDetached)).Contains(false);
 
     private async Task<bool> TryDetachAsync(BucketId bucket, CancellationToken cancellationToken)
     {
         // The bucket's statistics show whether it is sealed, even if this attempt was refused.
         var seal = await DeliverAsync(bucket, BucketSurvey.Seal(bucket.Keyspace), cancellationToken);
         var since = _client.Now;
-        while (seal.Status != WriteStatus.Unavailable && await SurveyAsync(bucket, ReadConsistency.Linearizable, cancellationToken) is { } survey)
+        while (seal.Status != WriteStatus.Unavailable && await ReadStatisticsAsync(bucket, ReadConsistency.Linearizable, cancellationToken) is { } survey)
         {
             if (survey.IsDetached || seal.Status != WriteStatus.Applied || _client.Now - since > DetachTimeout)
             {

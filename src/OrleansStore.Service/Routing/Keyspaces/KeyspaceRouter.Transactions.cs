@@ -12,7 +12,7 @@ namespace OrleansStore.Service.Routing.Keyspaces;
 internal sealed partial class KeyspaceRouter
 {
     // The timeout for sending the decision to all participants. A participant that misses it queries the others.
-    private static readonly TimeSpan TellTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DecisionTimeout = TimeSpan.FromSeconds(5);
 
     // Notifications of finished attempts are collected for this long and sent in one batch.
     private static readonly TimeSpan FinishDelay = TimeSpan.FromSeconds(1);
@@ -34,14 +34,14 @@ internal sealed partial class KeyspaceRouter
             return;
         }
 
-        var context = new RequestContext(TellTimeout, InternalPrincipal.Store);
+        var context = new RequestContext(DecisionTimeout, InternalPrincipal.Store);
         using var clock = StartClock(_client.Now, context, cancellationToken);
         ImmutableArray<(BucketId Bucket, PartId Id)> all =
             [(bucket, settlement.Id), .. settlement.Others.Select(other => (other.Bucket, settlement.Id with { Made = other.Made }))];
         var verdict = settlement.IsCommitted ? PartVerdict.Commit : await FindVerdictAsync(all, settlement.IsLate, context, clock);
         if (verdict is { } found)
         {
-            await TellAsync(all, found, context, clock);
+            await SendDecisionAsync(all, found, context, clock);
         }
     }
 
@@ -52,10 +52,10 @@ internal sealed partial class KeyspaceRouter
     {
         // Use ascending order, like a sequential prepare. If that is still waiting at one bucket, the later ones are not prepared yet and must not be forced to
         // vote no.
-        var (question, verdict) = (isLate ? PartVerdict.Settle : PartVerdict.Ask, (PartVerdict?)PartVerdict.Commit);
+        var (query, verdict) = (isLate ? PartVerdict.Settle : PartVerdict.Ask, (PartVerdict?)PartVerdict.Commit);
         foreach (var (bucket, id) in all.Skip(1))
         {
-            var vote = await ResolveAsync(bucket, new ResolveCommand(WallTime.Zero, id, question), context, clock);
+            var vote = await ResolveAsync(bucket, new ResolveCommand(WallTime.Zero, id, query), context, clock);
             if (vote.Status == VoteStatus.No)
             {
                 return PartVerdict.Abort;
@@ -63,7 +63,7 @@ internal sealed partial class KeyspaceRouter
 
             if (vote.Status == VoteStatus.None)
             {
-                (question, verdict) = (PartVerdict.Ask, null);
+                (query, verdict) = (PartVerdict.Ask, null);
             }
         }
 
@@ -72,12 +72,12 @@ internal sealed partial class KeyspaceRouter
 
     private ValueTask<Vote> AskAsync(BucketId bucket, BucketCommand command, bool waits, RequestContext context, RequestClock clock) =>
         FindPlan(bucket) is { } plan
-            ? _caller.CallAsync(plan, new PartFate(command, waits, _options), context, clock)
+            ? _caller.CallAsync(plan, new VoteTracker(command, waits, _options), context, clock)
             : new(new Vote(VoteStatus.None, NoKeyspace));
 
     private RoutePlan? FindPlan(BucketId bucket) => RouterOf(bucket) is { } router ? router.PlanFor(router._map, bucket, ReadConsistency.Linearizable) : null;
 
-    private async Task TellAsync(ImmutableArray<(BucketId Bucket, PartId Id)> all, PartVerdict verdict, RequestContext context, RequestClock clock)
+    private async Task SendDecisionAsync(ImmutableArray<(BucketId Bucket, PartId Id)> all, PartVerdict verdict, RequestContext context, RequestClock clock)
     {
         var answers = await Task.WhenAll(
             all.Select(part => ResolveAsync(part.Bucket, new ResolveCommand(WallTime.Zero, part.Id, verdict), context, clock).AsTask()));
@@ -103,7 +103,7 @@ internal sealed partial class KeyspaceRouter
         await Task.Delay(FinishDelay, _time);
         while (finished.Take() is { IsEmpty: false } taken)
         {
-            var context = new RequestContext(TellTimeout, InternalPrincipal.Store);
+            var context = new RequestContext(DecisionTimeout, InternalPrincipal.Store);
             using var clock = StartClock(_client.Now, context, CancellationToken.None);
             await AskAsync(bucket, new ResolveCommand(WallTime.Zero, taken[0], PartVerdict.Ask, taken), waits: false, context, clock);
         }
@@ -133,7 +133,9 @@ internal sealed partial class KeyspaceRouter
         }
 
         ValueTask<WriteResult> QueryAsync(TransactionShare share, Revision? since) =>
-            FindPlan(share.Bucket) is { } plan ? _caller.CallAsync(plan, new QueryFate(share.Transaction, since, _options), context, clock) : new(NoKeyspace);
+            FindPlan(share.Bucket) is { } plan
+                ? _caller.CallAsync(plan, new QueryTracker(share.Transaction, since, _options), context, clock)
+                : new(NoKeyspace);
     }
 
     private sealed class TransactionPort(KeyspaceRouter router, RequestContext context, RequestClock clock) : ITransactionPort
@@ -151,10 +153,10 @@ internal sealed partial class KeyspaceRouter
 
         public ValueTask<Vote> AskAsync(BucketId bucket, BucketCommand command, bool waits) => router.AskAsync(bucket, command, waits, context, clock);
 
-        public void Tell(SplitTransaction split, PartId[] ids, PartVerdict verdict) =>
+        public void SendDecision(SplitTransaction split, PartId[] ids, PartVerdict verdict) =>
 
             // Not awaited: the task has its own timeout, and a participant that misses the decision asks for it.
-            _ = TellAsync([.. split.Shares.Select((share, i) => (share.Bucket, ids[i]))], verdict);
+            _ = SendDecisionAsync([.. split.Shares.Select((share, i) => (share.Bucket, ids[i]))], verdict);
 
         public async ValueTask<WriteResult?> OpenLeasesAsync(TransactionShare share)
         {
@@ -166,16 +168,16 @@ internal sealed partial class KeyspaceRouter
             var write = new PendingWrite(share.Transaction, own.PlanFor(own._map, share.Bucket, ReadConsistency.Linearizable), context, clock);
             foreach (var lease in LeasesOf(share.Transaction))
             {
-                var noted = await own.NoteAsync(lease, write);
-                if (noted.Status != WriteStatus.Applied)
+                var registered = await own.RegisterBucketAsync(lease, write);
+                if (registered.Status != WriteStatus.Applied)
                 {
                     return new WriteResult(
-                        noted.Status == WriteStatus.PreconditionFailed ? WriteStatus.LeaseEnded
-                            : noted.Status == WriteStatus.OutcomeUnknown ? WriteStatus.Unavailable
-                            : noted.Status,
+                        registered.Status == WriteStatus.PreconditionFailed ? WriteStatus.LeaseEnded
+                            : registered.Status == WriteStatus.OutcomeUnknown ? WriteStatus.Unavailable
+                            : registered.Status,
                         Revision.None)
                     {
-                        RetryAfter = noted.RetryAfter,
+                        RetryAfter = registered.RetryAfter,
                     };
                 }
             }
@@ -188,7 +190,7 @@ internal sealed partial class KeyspaceRouter
             // A random backoff lets conflicting transactions finish before this one retries.
             var longest = router._options.FirstRetryDelay * Math.Min(1 << Math.Min(attempt, 5), 20);
             var pause = longest * ((1 + router._random.Next(1024)) / 1024.0);
-            if (pause >= clock.LastCopy - router._client.Now)
+            if (pause >= clock.LastAttempt - router._client.Now)
             {
                 return false;
             }
@@ -204,11 +206,11 @@ internal sealed partial class KeyspaceRouter
             }
         }
 
-        private async Task TellAsync(ImmutableArray<(BucketId Bucket, PartId Id)> all, PartVerdict verdict)
+        private async Task SendDecisionAsync(ImmutableArray<(BucketId Bucket, PartId Id)> all, PartVerdict verdict)
         {
-            var own = new RequestContext(TellTimeout, InternalPrincipal.Store);
+            var own = new RequestContext(DecisionTimeout, InternalPrincipal.Store);
             using var time = router.StartClock(router._client.Now, own, CancellationToken.None);
-            await router.TellAsync(all, verdict, own, time);
+            await router.SendDecisionAsync(all, verdict, own, time);
         }
     }
 }

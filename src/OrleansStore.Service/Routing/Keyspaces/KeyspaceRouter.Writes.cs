@@ -39,7 +39,7 @@ internal sealed partial class KeyspaceRouter
         var bucket = BucketOf(key);
         using var clock = StartClock(_client.Now, context, cancellationToken);
         var plan = PlanFor(_map, bucket, ReadConsistency.Linearizable);
-        return new(bucket, requestId, await _caller.CallAsync(plan, new OutcomeFate(requestId, firstSent, _options), context, clock));
+        return new(bucket, requestId, await _caller.CallAsync(plan, new OutcomeTracker(requestId, firstSent, _options), context, clock));
     }
 
     public WriteResult ThrottledWrite() => new(WriteStatus.Throttled, Revision.None) { RetryAfter = _options.ThrottleDelay };
@@ -54,9 +54,9 @@ internal sealed partial class KeyspaceRouter
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<WriteResult> WriteAsync(PendingWrite write, RequestIdentity identity)
     {
-        var fate = new WriteFate(write.Transaction, identity, _options);
-        var result = await CallAsync(write, fate);
-        return fate.IsAnswerUncertain ? await SettleAsync(write, identity.Id, result) : result;
+        var tracker = new WriteTracker(write.Transaction, identity, _options);
+        var result = await CallAsync(write, tracker);
+        return tracker.IsAnswerUncertain ? await SettleAsync(write, identity.Id, result) : result;
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -70,14 +70,14 @@ internal sealed partial class KeyspaceRouter
                 return (RequestId.None, ThrottledWrite());
             }
 
-            var fate = new WriteFate(write.Transaction, ticket, _options);
+            var tracker = new WriteTracker(write.Transaction, ticket, _options);
             WriteResult? result = null;
             var isIdSpent = false;
             try
             {
-                result = await CallAsync(write, fate);
-                result = fate.IsAnswerUncertain ? await SettleAsync(write, ticket.Id, result) : result;
-                isIdSpent = fate.IsIdSpent;
+                result = await CallAsync(write, tracker);
+                result = tracker.IsAnswerUncertain ? await SettleAsync(write, ticket.Id, result) : result;
+                isIdSpent = tracker.IsIdSpent;
             }
             finally
             {
@@ -107,7 +107,7 @@ internal sealed partial class KeyspaceRouter
     /// <param name="rejection">The leader's rejection.</param>
     private async ValueTask<WriteResult> SettleAsync(PendingWrite write, RequestId id, WriteResult rejection)
     {
-        var outcome = await _caller.CallAsync(write.Plan, new OutcomeFate(id, firstSent: null, _options), write.Context, write.Clock);
+        var outcome = await _caller.CallAsync(write.Plan, new OutcomeTracker(id, firstSent: null, _options), write.Context, write.Clock);
         return outcome.Status switch
         {
             OutcomeStatus.Applied or OutcomeStatus.Rejected when outcome.Result is { } result => result,

@@ -14,7 +14,7 @@ internal sealed class FinishedParts
 
     private readonly Lock _lock = new();
     private readonly List<PartId> _parts = [];
-    private bool _isTold;
+    private bool _isScheduled;
 
     /// <summary>Adds an attempt.</summary>
     /// <returns>Whether the caller must start to notify the bucket.</returns>
@@ -27,8 +27,8 @@ internal sealed class FinishedParts
                 _parts.Add(part);
             }
 
-            var begins = !_isTold;
-            _isTold = true;
+            var begins = !_isScheduled;
+            _isScheduled = true;
             return begins;
         }
     }
@@ -41,7 +41,7 @@ internal sealed class FinishedParts
             var count = Math.Min(_parts.Count, ResolveCommand.MaxFinished);
             ImmutableArray<PartId> taken = [.. _parts[..count]];
             _parts.RemoveRange(0, count);
-            _isTold = count > 0;
+            _isScheduled = count > 0;
             return taken;
         }
     }

@@ -25,7 +25,7 @@ internal interface ITransactionPort
     ValueTask<Vote> AskAsync(BucketId bucket, BucketCommand command, bool waits);
 
     /// <summary>Starts to send the decision on an attempt to all participants, without waiting.</summary>
-    void Tell(SplitTransaction split, PartId[] ids, PartVerdict verdict);
+    void SendDecision(SplitTransaction split, PartId[] ids, PartVerdict verdict);
 
     /// <summary>Registers the leases that a share names in its bucket.</summary>
     /// <returns>The failure; null if another attempt may succeed.</returns>

@@ -18,7 +18,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
 {
     // How long the leaders of prepared buckets leave the decision to this router. Concurrent votes take one round trip, and a sequential prepare is found
     // waiting in the next bucket.
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(750);
+    private static readonly TimeSpan ResolveAfter = TimeSpan.FromMilliseconds(750);
 
     // The placeholder for a bucket to which nothing was sent.
     private static readonly Vote Unsent = new(VoteStatus.None, new WriteResult(WriteStatus.Unavailable, Revision.None));
@@ -40,7 +40,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
             if (Array.TrueForAll(votes, static vote => vote.Status is VoteStatus.Yes or VoteStatus.Committed))
             {
                 var revision = CommitOnlyWriterAsync(ids);
-                port.Tell(split, ids, PartVerdict.Commit);
+                port.SendDecision(split, ids, PartVerdict.Commit);
                 return split.Merge(Array.ConvertAll(votes, static vote => vote.Result), await revision);
             }
 
@@ -50,7 +50,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
                 return new WriteResult(WriteStatus.OutcomeUnknown, Revision.None);
             }
 
-            port.Tell(split, ids, PartVerdict.Abort);
+            port.SendDecision(split, ids, PartVerdict.Abort);
             var result = await ExplainAsync(votes);
             if (result is not null)
             {
@@ -177,7 +177,7 @@ internal sealed class TransactionRun(SplitTransaction split, RequestIdentity ide
         }
 
         return new PrepareCommand(
-            WallTime.Zero, new TransactionPart(ids[share], others.MoveToImmutable(), Patience, identity, split.Shares[share].Transaction));
+            WallTime.Zero, new TransactionPart(ids[share], others.MoveToImmutable(), ResolveAfter, identity, split.Shares[share].Transaction));
     }
 
     /// <summary>Returns the final failure, or the result of an earlier attempt that committed; null if another attempt may succeed.</summary>
