@@ -4,9 +4,9 @@ using OrleansStore.Silo.Settings;
 
 // The server keeps serving and stops normally if its log cannot be written.
 Console.SetError(MessageWriter.ForStandardError());
-if (SettingsEncoding.FindMistake(ProcessText.ReadArguments(args), ProcessText.FindInvalidVariables()) is { } mistake)
+if (SettingsEncoding.FindError(ProcessText.ReadArguments(args), ProcessText.FindInvalidVariables()) is { } error)
 {
-    Console.Error.WriteLine(mistake);
+    Console.Error.WriteLine(error);
     return (int)ExitCode.BadSettings;
 }
 

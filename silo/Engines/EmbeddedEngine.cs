@@ -20,7 +20,7 @@ internal sealed class EmbeddedEngine(EmbeddedDatacenter datacenter) : IDatacente
     public static async Task<IDatacenterEngine> StartAsync(EmbeddedSettings settings, ILoggerFactory loggers, TimeProvider time) =>
         new EmbeddedEngine(await EmbeddedDatacenter.StartAsync(settings.Engine, loggers, time));
 
-    public Task StopAsync(TimeSpan patience) => datacenter.StopAsync(patience);
+    public Task StopAsync(TimeSpan timeout) => datacenter.StopAsync(timeout);
 
     public ValueTask DisposeAsync() => datacenter.DisposeAsync();
 }

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using OrleansStore.Silo.Hosting;
+using OrleansStore.Silo.Limits;
 using OrleansStore.Silo.Settings;
 
 namespace OrleansStore.Silo.Engines;
@@ -12,7 +12,7 @@ internal static class EngineStart
     /// <param name="callers">The resource limits for clients; not owned.</param>
     /// <param name="loggers">Where to log; not owned.</param>
     /// <param name="time">The clocks.</param>
-    /// <exception cref="Exception">Any exception that <see cref="Failure"/> classifies.</exception>
+    /// <exception cref="Exception">The engine could not start. The host maps the exception to an exit code.</exception>
     public static Task<IDatacenterEngine> RunAsync(
         DatacenterSettings settings, CallerLimits callers, ILoggerFactory loggers, TimeProvider time) => settings switch
     {

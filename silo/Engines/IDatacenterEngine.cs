@@ -19,6 +19,6 @@ internal interface IDatacenterEngine : IAsyncDisposable
     Task Completion { get; }
 
     /// <summary>Stops gracefully: transfers leadership to other datacenters and finishes their pending requests.</summary>
-    /// <param name="patience">How long to wait for requests in flight.</param>
-    Task StopAsync(TimeSpan patience);
+    /// <param name="timeout">How long to wait for requests in flight.</param>
+    Task StopAsync(TimeSpan timeout);
 }

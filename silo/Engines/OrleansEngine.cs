@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Service;
 using OrleansStore.Service.Replicas;
-using OrleansStore.Silo.Hosting;
+using OrleansStore.Silo.Limits;
 using OrleansStore.Silo.Settings;
 
 namespace OrleansStore.Silo.Engines;
@@ -44,7 +44,7 @@ internal sealed class OrleansEngine(OrleansDatacenter datacenter) : IDatacenterE
     }
 
     // The parameter is unused because the store options contain the same stop timeout.
-    public Task StopAsync(TimeSpan patience) => datacenter.StopAsync();
+    public Task StopAsync(TimeSpan timeout) => datacenter.StopAsync();
 
     public ValueTask DisposeAsync() => datacenter.DisposeAsync();
 }

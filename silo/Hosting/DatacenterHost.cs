@@ -12,6 +12,7 @@ using OrleansStore.Http.Hosting;
 using OrleansStore.Service;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Silo.Engines;
+using OrleansStore.Silo.Limits;
 using OrleansStore.Silo.Settings;
 
 namespace OrleansStore.Silo.Hosting;
@@ -89,8 +90,8 @@ internal sealed class DatacenterHost : IAsyncDisposable
     }
 
     /// <summary>Stops the engine gracefully: transfers leadership to other datacenters and finishes their pending requests.</summary>
-    /// <param name="patience">How long to wait for requests in flight.</param>
-    public Task StopEngineAsync(TimeSpan patience) => _engine.StopAsync(patience);
+    /// <param name="timeout">How long to wait for requests in flight.</param>
+    public Task StopEngineAsync(TimeSpan timeout) => _engine.StopAsync(timeout);
 
     /// <summary>Immediately stops everything that is still running.</summary>
     public async ValueTask DisposeAsync()

@@ -10,7 +10,7 @@ internal sealed class IdleMemory : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
-    private readonly RestDetector _rest = new();
+    private readonly IdleDetector _rest = new();
     private readonly Func<IEnumerable<BucketActivity>> _activity;
     private readonly ITimer _timer;
 
@@ -19,12 +19,12 @@ internal sealed class IdleMemory : IDisposable
     public IdleMemory(Func<IEnumerable<BucketActivity>> activity, TimeProvider time)
     {
         _activity = activity;
-        _timer = time.CreateTimer(_ => Look(), null, Interval, Interval);
+        _timer = time.CreateTimer(_ => Check(), null, Interval, Interval);
     }
 
     public void Dispose() => _timer.Dispose();
 
-    private void Look()
+    private void Check()
     {
         var all = _activity().Aggregate(static (sum, next) => new BucketActivity(sum.InMemory + next.InMemory, sum.Awake + next.Awake));
         if (_rest.IsCollectionDue(all, GC.GetTotalAllocatedBytes(), GC.GetTotalMemory(forceFullCollection: false)))

@@ -11,7 +11,7 @@ namespace OrleansStore.Silo.Hosting;
 /// </remarks>
 internal sealed class MemoryGuard : IDisposable
 {
-    private static readonly byte[] Words =
+    private static readonly byte[] Message =
         "The process ends because it has run out of memory. Started again it serves what it held; then delete records, or give it more memory (--memory-limit, the container's limit, or a larger machine).\n"u8.ToArray();
 
     private readonly Stream _errors = Console.OpenStandardError();
@@ -34,7 +34,7 @@ internal sealed class MemoryGuard : IDisposable
             return;
         }
 
-        _errors.Write(Words);
+        _errors.Write(Message);
         _errors.Flush();
         if (OperatingSystem.IsWindows())
         {

@@ -1,4 +1,5 @@
 using OrleansStore.Datacenters.Time;
+using OrleansStore.Silo.Limits;
 using OrleansStore.Silo.Settings;
 
 namespace OrleansStore.Silo.Hosting;
@@ -7,8 +8,8 @@ namespace OrleansStore.Silo.Hosting;
 internal static class SiloProcess
 {
     // Together below the 10 s that service managers commonly grant between SIGTERM and SIGKILL.
-    private static readonly TimeSpan RequestPatience = TimeSpan.FromSeconds(6);
-    private static readonly TimeSpan EnginePatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan EngineTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Runs until a signal asks the process to stop or a datacenter cannot go on.</summary>
     /// <param name="settings">The settings of the process.</param>
@@ -44,7 +45,7 @@ internal static class SiloProcess
             return ExitCode.Stopped;
 
             Task<DatacenterHost?> StartOneAsync(DatacenterSettings datacenter, TimeSpan? limit) => new StartRetry(signals.Requested, loggers, time)
-                .RunAsync(() => DatacenterHost.StartAsync(datacenter, RequestPatience, callers, loggers, time), limit);
+                .RunAsync(() => DatacenterHost.StartAsync(datacenter, RequestTimeout, callers, loggers, time), limit);
         }
         catch (Exception exception)
         {
@@ -99,7 +100,7 @@ internal static class SiloProcess
         onRequestsStopped();
         foreach (var host in hosts)
         {
-            await host.StopEngineAsync(EnginePatience);
+            await host.StopEngineAsync(EngineTimeout);
         }
     }
 }

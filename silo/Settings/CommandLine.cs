@@ -5,10 +5,10 @@ namespace OrleansStore.Silo.Settings;
 internal static class CommandLine
 {
     /// <summary>Whether help is requested. If so, all other arguments are ignored.</summary>
-    public static bool AsksForHelp(IEnumerable<string> arguments) => arguments.Any(argument => argument is "--help" or "-h" or "-?");
+    public static bool IsHelpRequested(IEnumerable<string> arguments) => arguments.Any(argument => argument is "--help" or "-h" or "-?");
 
     /// <summary>Whether the version is asked for.</summary>
-    public static bool AsksForVersion(IEnumerable<string> arguments) => arguments.Contains("--version");
+    public static bool IsVersionRequested(IEnumerable<string> arguments) => arguments.Contains("--version");
 
     /// <summary>Reads the flags.</summary>
     public static void Read(IReadOnlyList<string> arguments, RawSettings settings)
@@ -21,13 +21,13 @@ internal static class CommandLine
             var flag = equals < 0 ? argument : argument[..equals];
             if (SettingDefinitions.All.FirstOrDefault(candidate => candidate.Flag == flag) is not { } definition)
             {
-                settings.Mistakes.Add($"{argument} is not a flag of this program.");
+                settings.Errors.Add($"{argument} is not a flag of this program.");
                 continue;
             }
 
             if (!seen.Add(flag))
             {
-                settings.Mistakes.Add($"{flag} is given more than once.");
+                settings.Errors.Add($"{flag} is given more than once.");
             }
 
             string value;
@@ -45,7 +45,7 @@ internal static class CommandLine
             }
             else
             {
-                settings.Mistakes.Add($"{flag} needs a value: {flag} {definition.Placeholder}.");
+                settings.Errors.Add($"{flag} needs a value: {flag} {definition.Placeholder}.");
                 continue;
             }
 

@@ -51,7 +51,7 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
         var clustering = _values.OneOf<ClusteringKind>(SettingDefinitions.Clustering) ?? ClusteringKind.Localhost;
         if (clustering == ClusteringKind.Postgres && facts.Postgres is null)
         {
-            raw.Mistakes.Add(
+            raw.Errors.Add(
                 $"{raw.Find(SettingDefinitions.Clustering)} needs {SettingDefinitions.Storage.Flag} postgres: files belong to one silo, several share a database.");
         }
 
@@ -91,9 +91,9 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
         };
 
         // The engine checks its own rules; its messages are passed on.
-        foreach (var mistake in options.Validate().Where(mistake => !raw.Mistakes.Contains(mistake)))
+        foreach (var error in options.Validate().Where(error => !raw.Errors.Contains(error)))
         {
-            raw.Mistakes.Add(mistake);
+            raw.Errors.Add(error);
         }
 
         return new OrleansSettings(options, http);
@@ -125,7 +125,7 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
                 var (one, other) = (ranges[i], ranges[j]);
                 if (one.First > 0 && other.First > 0 && Math.Abs(one.First - other.First) < count)
                 {
-                    raw.Mistakes.Add(count == 1
+                    raw.Errors.Add(count == 1
                         ? $"The {one.Name} port and the {other.Name} port are both {one.First}."
                         : $"The {one.Name} ports {one.First} to {one.First + count - 1} and the {other.Name} ports {other.First} to {other.First + count - 1} overlap.");
                 }

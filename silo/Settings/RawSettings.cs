@@ -6,7 +6,7 @@ internal sealed class RawSettings
     private readonly Dictionary<string, SettingValue> _values = [];
 
     /// <summary>One sentence per mistake, in the order they were seen.</summary>
-    public List<string> Mistakes { get; } = [];
+    public List<string> Errors { get; } = [];
 
     /// <summary>Adds a value unless the setting already has one. Sources are read in descending order of precedence.</summary>
     public void Add(SettingDefinition definition, SettingValue value) => _values.TryAdd(definition.Name, value);

@@ -89,12 +89,12 @@ internal sealed class SettingsBinder
         var text = _values.Text(SettingDefinitions.Postgres);
         if (isPostgres && text is null)
         {
-            _raw.Mistakes.Add($"{_raw.Find(SettingDefinitions.Storage)} needs {SettingDefinitions.Postgres.Flag} {SettingDefinitions.Postgres.Placeholder}.");
+            _raw.Errors.Add($"{_raw.Find(SettingDefinitions.Storage)} needs {SettingDefinitions.Postgres.Flag} {SettingDefinitions.Postgres.Placeholder}.");
         }
         else if (!isPostgres && text is not null)
         {
             // Do not print the value, because it may contain a password.
-            _raw.Mistakes.Add($"{_raw.Find(SettingDefinitions.Postgres)?.Source} belongs to {SettingDefinitions.Storage.Flag} postgres, which is not given.");
+            _raw.Errors.Add($"{_raw.Find(SettingDefinitions.Postgres)?.Source} belongs to {SettingDefinitions.Storage.Flag} postgres, which is not given.");
         }
 
         return isPostgres ? text : null;
@@ -117,7 +117,7 @@ internal sealed class SettingsBinder
             return value.Text == "orleans";
         }
 
-        _raw.Mistakes.Add($"{value} is not right: it must be embedded or orleans.");
+        _raw.Errors.Add($"{value} is not right: it must be embedded or orleans.");
         return false;
     }
 
@@ -125,7 +125,7 @@ internal sealed class SettingsBinder
     {
         if (_facts.Postgres is { } postgres && !postgres.Contains(PostgresConnectionText.DatacenterPlaceholder, StringComparison.Ordinal))
         {
-            _raw.Mistakes.Add(
+            _raw.Errors.Add(
                 $"Three datacenters in one process need a database each: {SettingDefinitions.Postgres.Flag} must hold {PostgresConnectionText.DatacenterPlaceholder}, which stands for dc1, dc2 and dc3.");
         }
 
@@ -140,7 +140,7 @@ internal sealed class SettingsBinder
         var peer = _values.FirstPort(SettingDefinitions.PeerPort, count, min: 1) ?? DefaultPeerPort;
         if (http > 0 && Math.Abs(http - peer) < count)
         {
-            _raw.Mistakes.Add($"The HTTP ports {http} to {http + count - 1} and the peer ports {peer} to {peer + count - 1} overlap.");
+            _raw.Errors.Add($"The HTTP ports {http} to {http + count - 1} and the peer ports {peer} to {peer + count - 1} overlap.");
         }
 
         var peers = new Dictionary<string, PeerEndpoint>();
@@ -199,14 +199,14 @@ internal sealed class SettingsBinder
         {
             Datacenters = [.. options.Peers.Keys.Order(StringComparer.Ordinal).Select((name, i) => new Datacenter(new DatacenterId((ushort)(i + 1)), name))],
         };
-        _raw.Mistakes.AddRange(options.Validate().Concat(Topology.Validate(draft)));
+        _raw.Errors.AddRange(options.Validate().Concat(Topology.Validate(draft)));
     }
 
     private void Require(SettingDefinition definition, SettingValue because)
     {
         if (_raw.Find(definition) is null)
         {
-            _raw.Mistakes.Add($"{because} needs {definition.Flag} {definition.Placeholder}.");
+            _raw.Errors.Add($"{because} needs {definition.Flag} {definition.Placeholder}.");
         }
     }
 
@@ -216,7 +216,7 @@ internal sealed class SettingsBinder
         {
             if (_raw.Find(definition) is { } value)
             {
-                _raw.Mistakes.Add($"{value} {reason}.");
+                _raw.Errors.Add($"{value} {reason}.");
             }
         }
     }

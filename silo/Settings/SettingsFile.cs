@@ -18,7 +18,7 @@ internal static class SettingsFile
     {
         if (!File.Exists(named.Text))
         {
-            settings.Mistakes.Add($"{named} is not right: there is no such file.");
+            settings.Errors.Add($"{named} is not right: there is no such file.");
         }
 
         Read(named.Text, settings);
@@ -37,7 +37,7 @@ internal static class SettingsFile
             using var document = JsonDocument.Parse(ToUtf8(File.ReadAllBytes(path)), Lenient);
             if (document.RootElement.ValueKind != JsonValueKind.Object)
             {
-                settings.Mistakes.Add($"{path} holds {document.RootElement.ValueKind}; it must hold an object.");
+                settings.Errors.Add($"{path} holds {document.RootElement.ValueKind}; it must hold an object.");
             }
             else if (document.RootElement.TryGetProperty(Section, out var section))
             {
@@ -46,12 +46,12 @@ internal static class SettingsFile
         }
         catch (Exception exception) when (exception is JsonException or IOException or UnauthorizedAccessException)
         {
-            settings.Mistakes.Add($"{path} cannot be read: {exception.Message}");
+            settings.Errors.Add($"{path} cannot be read: {exception.Message}");
         }
         catch (InvalidOperationException exception)
         {
             // The parser accepts invalid Unicode and throws only when the text is read.
-            settings.Mistakes.Add($"{path} holds a text that cannot be read: {exception.Message}");
+            settings.Errors.Add($"{path} holds a text that cannot be read: {exception.Message}");
         }
     }
 
@@ -59,7 +59,7 @@ internal static class SettingsFile
     {
         if (section.ValueKind != JsonValueKind.Object)
         {
-            settings.Mistakes.Add($"{path}: {Section} is {section.ValueKind}; it must be an object.");
+            settings.Errors.Add($"{path}: {Section} is {section.ValueKind}; it must be an object.");
             return;
         }
 
@@ -68,11 +68,11 @@ internal static class SettingsFile
             if (SettingDefinitions.All.FirstOrDefault(candidate => candidate.Name.Equals(property.Name, StringComparison.OrdinalIgnoreCase))
                 is not { } definition)
             {
-                settings.Mistakes.Add($"{path}: {Section}:{property.Name} is not a setting of this program.");
+                settings.Errors.Add($"{path}: {Section}:{property.Name} is not a setting of this program.");
             }
             else if (definition == SettingDefinitions.Config)
             {
-                settings.Mistakes.Add($"{path}: {Section}:{property.Name} cannot be given in a file.");
+                settings.Errors.Add($"{path}: {Section}:{property.Name} cannot be given in a file.");
             }
             else if (TextOf(property.Value, definition) is { } text)
             {
@@ -80,7 +80,7 @@ internal static class SettingsFile
             }
             else
             {
-                settings.Mistakes.Add($"{path}: {Section}:{property.Name} is {property.Value.ValueKind}, which this setting cannot be.");
+                settings.Errors.Add($"{path}: {Section}:{property.Name} is {property.Value.ValueKind}, which this setting cannot be.");
             }
         }
     }

@@ -12,12 +12,12 @@ internal static class SettingsReader
     /// <param name="file">The path of <c>appsettings.json</c>; it need not exist.</param>
     public static SettingsReading Read(IReadOnlyList<string> arguments, IDictionary variables, string file)
     {
-        if (CommandLine.AsksForHelp(arguments))
+        if (CommandLine.IsHelpRequested(arguments))
         {
             return new SettingsReading(null, null, HelpText.Create());
         }
 
-        if (CommandLine.AsksForVersion(arguments))
+        if (CommandLine.IsVersionRequested(arguments))
         {
             return new SettingsReading(null, null, $"OrleansStore {Version()}");
         }
@@ -32,12 +32,12 @@ internal static class SettingsReader
 
         SettingsFile.Read(file, raw);
         var settings = new SettingsBinder(raw).Bind();
-        return raw.Mistakes.Count == 0 ? new SettingsReading(settings, null, null) : new SettingsReading(null, Complain(raw.Mistakes), null);
+        return raw.Errors.Count == 0 ? new SettingsReading(settings, null, null) : new SettingsReading(null, Complain(raw.Errors), null);
     }
 
-    private static string Complain(List<string> mistakes) => mistakes.Count == 1
-        ? $"{mistakes[0]} See --help."
-        : $"{mistakes.Count} mistakes in the settings (see --help):{string.Concat(mistakes.Select(mistake => $"{Environment.NewLine}- {mistake}"))}";
+    private static string Complain(List<string> errors) => errors.Count == 1
+        ? $"{errors[0]} See --help."
+        : $"{errors.Count} mistakes in the settings (see --help):{string.Concat(errors.Select(error => $"{Environment.NewLine}- {error}"))}";
 
     // Without the hash of the commit, which builds append after a plus sign.
     private static string Version() =>

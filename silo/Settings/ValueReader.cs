@@ -91,7 +91,7 @@ internal sealed class ValueReader(RawSettings raw)
         {
             if (!peers.TryAdd(name, endpoint))
             {
-                raw.Mistakes.Add($"{raw.Find(definition)!.Value.Source} names {name} twice: {peers[name]} and {endpoint}.");
+                raw.Errors.Add($"{raw.Find(definition)!.Value.Source} names {name} twice: {peers[name]} and {endpoint}.");
             }
         }
 
@@ -133,7 +133,7 @@ internal sealed class ValueReader(RawSettings raw)
             }
             else
             {
-                raw.Mistakes.Add($"{value.Source} has the part \"{part}\"; each must be NAME=HOST:PORT with a port in [1, 65535].");
+                raw.Errors.Add($"{value.Source} has the part \"{part}\"; each must be NAME=HOST:PORT with a port in [1, 65535].");
             }
         }
     }
@@ -178,7 +178,7 @@ internal sealed class ValueReader(RawSettings raw)
         var result = parse(value.Text);
         if (result is null)
         {
-            raw.Mistakes.Add($"{value} is not right: it {rule}.");
+            raw.Errors.Add($"{value} is not right: it {rule}.");
         }
 
         return result;

@@ -5,7 +5,7 @@ namespace OrleansStore;
 internal static class CoordinationListing
 {
     // More bytes than the fence and the nonce that follow the name in the key of a queue entry.
-    private const int BeyondPlaceBytes = (2 * sizeof(ulong)) + 1;
+    private const int BeyondEntryBytes = (2 * sizeof(ulong)) + 1;
 
     /// <summary>The key prefix of the queue entries of all locks.</summary>
     public static ReadOnlyMemory<byte> LockPrefix { get; } = "L"u8.ToArray();
@@ -37,7 +37,7 @@ internal static class CoordinationListing
                 return (names, afterQueue);
             }
 
-            afterQueue = [.. LockToken.LineOf(key).Span, .. Enumerable.Repeat(byte.MaxValue, BeyondPlaceBytes)];
+            afterQueue = [.. LockToken.LineOf(key).Span, .. Enumerable.Repeat(byte.MaxValue, BeyondEntryBytes)];
             if (LockToken.OfKey(key).Name is var name && name.Bytes.Span.StartsWith(prefix.Span))
             {
                 names.Add(name);

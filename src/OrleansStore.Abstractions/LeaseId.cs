@@ -25,9 +25,9 @@ public readonly record struct LeaseId(UInt128 Value)
     private const int TextLength = 32;
     private const int KeyBytes = TextLength + 3;
     private const int IdBytes = 16;
-    private const byte KeepAliveMark = (byte)'k';
-    private const byte StateMark = (byte)'i';
-    private const byte BucketMark = (byte)'b';
+    private const byte KeepAliveTag = (byte)'k';
+    private const byte StateTag = (byte)'i';
+    private const byte BucketTag = (byte)'b';
 
     /// <summary>The maximum number of leases that one key names for their keep-alive.</summary>
     public const int MaxInKeepAliveKey = 1 + ((StoreLimits.MaxKeyBytes - KeyBytes - 1) / IdBytes);
@@ -38,7 +38,7 @@ public readonly record struct LeaseId(UInt128 Value)
     public StoreKey Key => KeyWith([]);
 
     /// <summary>The keep-alive key. A linearizable read of it renews the lease and returns its record, or no record if the lease has ended.</summary>
-    public StoreKey KeepAliveKey => KeyWith([KeepAliveMark]);
+    public StoreKey KeepAliveKey => KeyWith([KeepAliveTag]);
 
     /// <summary>
     /// Returns the keep-alive key for several leases with the same home bucket. Decode the result of reading it with <see cref="LeaseState.ReadKept"/>.
@@ -49,7 +49,7 @@ public readonly record struct LeaseId(UInt128 Value)
         ArgumentOutOfRangeException.ThrowIfZero(leases.Length);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(leases.Length, MaxInKeepAliveKey);
         var suffix = new byte[1 + ((leases.Length - 1) * IdBytes)];
-        suffix[0] = KeepAliveMark;
+        suffix[0] = KeepAliveTag;
         for (var i = 1; i < leases.Length; i++)
         {
             BinaryPrimitives.WriteUInt128BigEndian(suffix.AsSpan(1 + ((i - 1) * IdBytes)), leases[i].Value);
@@ -59,10 +59,10 @@ public readonly record struct LeaseId(UInt128 Value)
     }
 
     /// <summary>The key whose linearizable read returns a <see cref="LeaseState"/> without renewing the lease.</summary>
-    public StoreKey StateKey => KeyWith([StateMark]);
+    public StoreKey StateKey => KeyWith([StateTag]);
 
     /// <summary>The key prefix of the records that list the buckets with records of this lease.</summary>
-    public StoreKey BucketsPrefix => KeyWith([BucketMark]);
+    public StoreKey BucketsPrefix => KeyWith([BucketTag]);
 
     /// <summary>The owner that a record attached to this lease carries.</summary>
     public RecordOwner Owner => new(RecordOwnerKind.Lease, Value);
@@ -71,7 +71,7 @@ public readonly record struct LeaseId(UInt128 Value)
     public StoreKey KeyOf(BucketId bucket)
     {
         Span<byte> suffix = stackalloc byte[1 + sizeof(ulong)];
-        suffix[0] = BucketMark;
+        suffix[0] = BucketTag;
         BinaryPrimitives.WriteUInt64BigEndian(suffix[1..], bucket.Packed);
         return KeyWith(suffix);
     }
@@ -94,13 +94,13 @@ public readonly record struct LeaseId(UInt128 Value)
     public static bool IsLease(StoreKey key) => TryRead(key, out _, out var rest) && rest.IsEmpty;
 
     /// <summary>Whether a key is a lease's <see cref="KeepAliveKey"/>.</summary>
-    public static bool IsKeepAlive(StoreKey key, out LeaseId lease) => TryRead(key, out lease, out var rest) && rest is [KeepAliveMark];
+    public static bool IsKeepAlive(StoreKey key, out LeaseId lease) => TryRead(key, out lease, out var rest) && rest is [KeepAliveTag];
 
     /// <summary>Whether a key is one that <see cref="KeepAliveKeyOf"/> gives for several leases.</summary>
     public static bool AreKeepAlives(StoreKey key, out ImmutableArray<LeaseId> leases)
     {
         leases = [];
-        if (!TryRead(key, out var first, out var rest) || rest.Length <= 1 || rest[0] != KeepAliveMark || (rest.Length - 1) % IdBytes != 0)
+        if (!TryRead(key, out var first, out var rest) || rest.Length <= 1 || rest[0] != KeepAliveTag || (rest.Length - 1) % IdBytes != 0)
         {
             return false;
         }
@@ -117,13 +117,13 @@ public readonly record struct LeaseId(UInt128 Value)
     }
 
     /// <summary>Whether a key is a lease's <see cref="StateKey"/>.</summary>
-    public static bool IsState(StoreKey key, out LeaseId lease) => TryRead(key, out lease, out var rest) && rest is [StateMark];
+    public static bool IsState(StoreKey key, out LeaseId lease) => TryRead(key, out lease, out var rest) && rest is [StateTag];
 
     /// <summary>Whether a key registers a bucket as having records of a lease.</summary>
     public static bool IsBucket(StoreKey key, out LeaseId lease, out BucketId bucket)
     {
         bucket = default;
-        return TryRead(key, out lease, out var rest) && rest.Length == 1 + sizeof(ulong) && rest[0] == BucketMark
+        return TryRead(key, out lease, out var rest) && rest.Length == 1 + sizeof(ulong) && rest[0] == BucketTag
             && BucketId.TryUnpack(BinaryPrimitives.ReadUInt64BigEndian(rest[1..]), out bucket);
     }
 

@@ -17,7 +17,7 @@ public readonly struct LockToken : IEquatable<LockToken>
 {
     private const byte Tag = (byte)'L';
     private const int HeaderBytes = 3;
-    private const int PlaceBytes = 2 * sizeof(ulong);
+    private const int EntrySuffixBytes = 2 * sizeof(ulong);
 
     /// <summary>Creates a token.</summary>
     /// <param name="name">
@@ -56,7 +56,7 @@ public readonly struct LockToken : IEquatable<LockToken>
         get
         {
             var name = Name.Bytes.Span;
-            var key = new byte[HeaderBytes + name.Length + PlaceBytes];
+            var key = new byte[HeaderBytes + name.Length + EntrySuffixBytes];
             key[0] = Tag;
             BinaryPrimitives.WriteUInt16BigEndian(key.AsSpan(1), (ushort)name.Length);
             name.CopyTo(key.AsSpan(HeaderBytes));
@@ -84,15 +84,15 @@ public readonly struct LockToken : IEquatable<LockToken>
     /// <param name="name">The lock's name, a slice of <paramref name="key"/>, if the result is true.</param>
     public static bool TryGetName(ReadOnlySpan<byte> key, out ReadOnlySpan<byte> name)
     {
-        var isPlace = key.Length > HeaderBytes + PlaceBytes && key[0] == Tag
-            && BinaryPrimitives.ReadUInt16BigEndian(key[1..]) == key.Length - HeaderBytes - PlaceBytes
-            && key.Length <= HeaderBytes + StoreLimits.MaxLockNameBytes + PlaceBytes;
-        name = isPlace ? key[HeaderBytes..^PlaceBytes] : default;
+        var isPlace = key.Length > HeaderBytes + EntrySuffixBytes && key[0] == Tag
+            && BinaryPrimitives.ReadUInt16BigEndian(key[1..]) == key.Length - HeaderBytes - EntrySuffixBytes
+            && key.Length <= HeaderBytes + StoreLimits.MaxLockNameBytes + EntrySuffixBytes;
+        name = isPlace ? key[HeaderBytes..^EntrySuffixBytes] : default;
         return isPlace;
     }
 
     /// <summary>Returns the key prefix that all queue entries of the lock share.</summary>
-    public static ReadOnlyMemory<byte> LineOf(StoreKey place) => place.Bytes[..^PlaceBytes];
+    public static ReadOnlyMemory<byte> LineOf(StoreKey place) => place.Bytes[..^EntrySuffixBytes];
 
     /// <summary>Parses the key of a queue entry.</summary>
     /// <exception cref="ArgumentException">The key is not the key of a queue entry.</exception>
@@ -103,10 +103,10 @@ public readonly struct LockToken : IEquatable<LockToken>
             throw new ArgumentException("The key belongs to no lock.", nameof(key));
         }
 
-        var place = key.Bytes.Span[^PlaceBytes..];
+        var place = key.Bytes.Span[^EntrySuffixBytes..];
         var fence = new Revision(BinaryPrimitives.ReadUInt64BigEndian(place));
         return new LockToken(
-            new StoreKey(NamespaceId.Default, key.Bytes[HeaderBytes..^PlaceBytes]), fence, BinaryPrimitives.ReadUInt64BigEndian(place[sizeof(ulong)..]));
+            new StoreKey(NamespaceId.Default, key.Bytes[HeaderBytes..^EntrySuffixBytes]), fence, BinaryPrimitives.ReadUInt64BigEndian(place[sizeof(ulong)..]));
     }
 
     /// <summary>Reads the text that <see cref="ToString"/> writes.</summary>

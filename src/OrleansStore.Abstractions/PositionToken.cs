@@ -109,7 +109,8 @@ internal static class PositionToken
         return false;
     }
 
-    private static uint Check(ReadOnlySpan<byte> bytes)
+    /// <summary>The 32-bit FNV-1a hash, which detects a token that was mistyped or truncated.</summary>
+    public static uint Check(ReadOnlySpan<byte> bytes)
     {
         var hash = 2166136261u;
         foreach (var b in bytes)

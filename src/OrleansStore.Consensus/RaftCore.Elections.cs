@@ -36,7 +36,7 @@ public sealed partial class RaftCore
     public bool IsSpared => Spared.Contains(Id);
 
     // This delay exceeds the election timeout of the other replicas, including the last one in the campaign order.
-    private int SparedTicks => IsSpared || Stateless.Contains(Id) ? 2 * _options.ElectionTimeoutTicks : 0;
+    private int LowPriorityTicks => IsSpared || Stateless.Contains(Id) ? 2 * _options.ElectionTimeoutTicks : 0;
 
     /// <summary>Whether this replica could become leader now: it votes, it may lead, and no snapshot is being installed.</summary>
     public bool IsPromotable =>
@@ -106,7 +106,7 @@ public sealed partial class RaftCore
             return;
         }
 
-        if (_electionElapsedTicks >= _electionTimeoutTicks + SparedTicks || Insists())
+        if (_electionElapsedTicks >= _electionTimeoutTicks + LowPriorityTicks || Insists())
         {
             _electionElapsedTicks = 0;
             StartCampaign(isTransfer: false);
@@ -143,7 +143,7 @@ public sealed partial class RaftCore
         if (_options.PreVote && !isTransfer)
         {
             BecomePreCandidate();
-            AskForVotes(RaftMessageType.PreVote, RaftMessageType.PreVoteResponse, _term.Next, isTransfer: false);
+            RequestVotes(RaftMessageType.PreVote, RaftMessageType.PreVoteResponse, _term.Next, isTransfer: false);
         }
         else
         {
@@ -154,10 +154,10 @@ public sealed partial class RaftCore
     private void RunForElection(bool isTransfer)
     {
         BecomeCandidate();
-        AskForVotes(RaftMessageType.Vote, RaftMessageType.VoteResponse, _term, isTransfer);
+        RequestVotes(RaftMessageType.Vote, RaftMessageType.VoteResponse, _term, isTransfer);
     }
 
-    private void AskForVotes(RaftMessageType request, RaftMessageType response, Term term, bool isTransfer)
+    private void RequestVotes(RaftMessageType request, RaftMessageType response, Term term, bool isTransfer)
     {
         var last = _log.LastEntry;
         foreach (var member in _tracker.Members)
@@ -170,7 +170,7 @@ public sealed partial class RaftCore
             // Like any other vote, the replica's own vote counts only once it is durable.
             Send(member.Id == Id
                 ? new RaftMessage { Type = response, To = Id, Term = term }
-                : TellingCommit(
+                : WithCommitIndex(
                     new RaftMessage { Type = request, To = member.Id, Term = term, Index = last.Index, LogTerm = last.Term, IsTransfer = isTransfer }));
         }
     }
@@ -195,7 +195,7 @@ public sealed partial class RaftCore
         : _options.CheckQuorum && _leader != ReplicaId.None && _electionElapsedTicks < _options.ElectionTimeoutTicks;
 
     /// <summary>Adds this replica's commit index, and the term of that entry, to a vote request or response.</summary>
-    private RaftMessage TellingCommit(RaftMessage message) => _options.VotesTellCommit && _log.TermAt(_log.Commit) is { } term
+    private RaftMessage WithCommitIndex(RaftMessage message) => _options.VotesCarryCommitIndex && _log.TermAt(_log.Commit) is { } term
         ? message with { Commit = _log.Commit, Context = term.Value }
         : message;
 
@@ -208,7 +208,7 @@ public sealed partial class RaftCore
     /// </remarks>
     private void LearnCommit(in RaftMessage message)
     {
-        if (!_options.VotesTellCommit || _role == RaftRole.Leader || message.Commit <= _log.Commit
+        if (!_options.VotesCarryCommitIndex || _role == RaftRole.Leader || message.Commit <= _log.Commit
             || !_log.Contains(new EntryId(new Term(message.Context), message.Commit)))
         {
             return;
@@ -237,7 +237,7 @@ public sealed partial class RaftCore
             || (isPreVote && request.Term > _term);
         var isUpToDate = _log.IsUpToDate(new EntryId(request.LogTerm, request.Index));
         var grants = canVote && isUpToDate && !IsBlank;
-        Send(TellingCommit(new RaftMessage
+        Send(WithCommitIndex(new RaftMessage
         {
             Type = isPreVote ? RaftMessageType.PreVoteResponse : RaftMessageType.VoteResponse,
             To = request.From,

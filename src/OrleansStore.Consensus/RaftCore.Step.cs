@@ -74,7 +74,7 @@ public sealed partial class RaftCore
         {
             // Without a response, a candidate with an old term and a higher priority could keep asking forever.
             LearnCommit(message);
-            Send(TellingCommit(new RaftMessage { Type = RaftMessageType.PreVoteResponse, To = message.From, Term = _term, Reject = true }));
+            Send(WithCommitIndex(new RaftMessage { Type = RaftMessageType.PreVoteResponse, To = message.From, Term = _term, Reject = true }));
         }
     }
 

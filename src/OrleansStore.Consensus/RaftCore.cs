@@ -51,10 +51,10 @@ public sealed partial class RaftCore
     /// <exception cref="InvariantViolationException">The stored state is inconsistent.</exception>
     public RaftCore(RaftOptions options, RaftStartState state, ISnapshotSource snapshots, IRandomSource random, MonotonicTime now)
     {
-        var mistakes = options.Validate();
-        if (mistakes.Count > 0)
+        var errors = options.Validate();
+        if (errors.Count > 0)
         {
-            throw new ArgumentException(string.Join(' ', mistakes), nameof(options));
+            throw new ArgumentException(string.Join(' ', errors), nameof(options));
         }
 
         _options = options;

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Consensus;
@@ -93,7 +92,7 @@ public sealed class RaftOptions
     internal bool PreVote { get; init; } = true;
 
     /// <summary>Whether vote requests and responses carry the sender's commit index.</summary>
-    internal bool VotesTellCommit { get; init; } = true;
+    internal bool VotesCarryCommitIndex { get; init; } = true;
 
     /// <summary>Whether a leader that does not hear from a majority steps down (Raft thesis, section 6.2).</summary>
     internal bool CheckQuorum { get; init; } = true;
@@ -134,7 +133,7 @@ public sealed class RaftOptions
         ForwardProposals = ForwardProposals,
         DelayCommitNotices = DelayCommitNotices,
         PreVote = PreVote,
-        VotesTellCommit = VotesTellCommit,
+        VotesCarryCommitIndex = VotesCarryCommitIndex,
         CheckQuorum = CheckQuorum,
         Lease = Lease,
         ValidateConfigChanges = ValidateConfigChanges,
@@ -144,46 +143,37 @@ public sealed class RaftOptions
     /// <summary>Returns all validation errors, each with the offending values; empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate()
     {
-        var mistakes = new List<string>();
-        Require(Id != ReplicaId.None, $"Id must not be 0.");
-        Require(TickInterval > TimeSpan.Zero, $"TickInterval = {TickInterval} must be above 0.");
-        Require(HeartbeatTicks > 0, $"HeartbeatTicks = {HeartbeatTicks} must be above 0.");
-        Require(ElectionTimeoutTicks > HeartbeatTicks, $"ElectionTimeoutTicks = {ElectionTimeoutTicks} must be above HeartbeatTicks = {HeartbeatTicks}.");
-        Require(ElectionJitterTicks > 0, $"ElectionJitterTicks = {ElectionJitterTicks} must be above 0, or replicas campaign together for ever.");
-        Require(Priority >= 0, $"Priority = {Priority} must not be negative.");
-        Require(PriorityDelayTicks >= 0, $"PriorityDelayTicks = {PriorityDelayTicks} must not be negative.");
-        Require(MaxClockDrift is > 0 and < 1, $"MaxClockDrift = {MaxClockDrift} must lie between 0 and 1.");
-        Require(MaxAppendBytes > 0, $"MaxAppendBytes = {MaxAppendBytes} must be above 0.");
-        Require(MaxInflightMessages > 0, $"MaxInflightMessages = {MaxInflightMessages} must be above 0.");
-        Require(
+        var errors = new List<string>();
+        errors.Require(Id != ReplicaId.None, $"Id must not be 0.");
+        errors.Require(TickInterval > TimeSpan.Zero, $"TickInterval = {TickInterval} must be above 0.");
+        errors.Require(HeartbeatTicks > 0, $"HeartbeatTicks = {HeartbeatTicks} must be above 0.");
+        errors.Require(ElectionTimeoutTicks > HeartbeatTicks, $"ElectionTimeoutTicks = {ElectionTimeoutTicks} must be above HeartbeatTicks = {HeartbeatTicks}.");
+        errors.Require(ElectionJitterTicks > 0, $"ElectionJitterTicks = {ElectionJitterTicks} must be above 0, or replicas campaign together for ever.");
+        errors.Require(Priority >= 0, $"Priority = {Priority} must not be negative.");
+        errors.Require(PriorityDelayTicks >= 0, $"PriorityDelayTicks = {PriorityDelayTicks} must not be negative.");
+        errors.Require(MaxClockDrift is > 0 and < 1, $"MaxClockDrift = {MaxClockDrift} must lie between 0 and 1.");
+        errors.Require(MaxAppendBytes > 0, $"MaxAppendBytes = {MaxAppendBytes} must be above 0.");
+        errors.Require(MaxInflightMessages > 0, $"MaxInflightMessages = {MaxInflightMessages} must be above 0.");
+        errors.Require(
             MaxInflightBytes == 0 || MaxInflightBytes >= MaxAppendBytes,
             $"MaxInflightBytes = {MaxInflightBytes} must be 0 or at least MaxAppendBytes = {MaxAppendBytes}.");
-        Require(MaxUncommittedBytes > 0, $"MaxUncommittedBytes = {MaxUncommittedBytes} must be above 0.");
-        Require(MaxApplyingBytes > 0, $"MaxApplyingBytes = {MaxApplyingBytes} must be above 0.");
+        errors.Require(MaxUncommittedBytes > 0, $"MaxUncommittedBytes = {MaxUncommittedBytes} must be above 0.");
+        errors.Require(MaxApplyingBytes > 0, $"MaxApplyingBytes = {MaxApplyingBytes} must be above 0.");
         if (Lease == LeasePolicy.Promise)
         {
             var electionTimeout = TickInterval * ElectionTimeoutTicks;
-            Require(
+            errors.Require(
                 LeaseDuration * (1 + MaxClockDrift) <= electionTimeout,
                 $"LeaseDuration = {LeaseDuration} plus the drift of {MaxClockDrift * 100} % must not exceed the election timeout of {electionTimeout}, or voters refuse a candidate after a real failure.");
-            Require(
+            errors.Require(
                 TickInterval * HeartbeatTicks * 2 <= TrustedLeaseDuration,
                 $"HeartbeatTicks = {HeartbeatTicks} of {TickInterval} must fit twice into the trusted lease of {TrustedLeaseDuration}, or one lost heartbeat ends the lease.");
-            Require(
+            errors.Require(
                 ElectionTimeoutTicks > 2 * IdleHeartbeatTicks,
                 $"IdleHeartbeatTicks = {IdleHeartbeatTicks} must fit twice into ElectionTimeoutTicks = {ElectionTimeoutTicks}, or one lost heartbeat starts an election.");
         }
 
-        Require(Lease != LeasePolicy.QuorumCheck || CheckQuorum, $"A lease by quorum check needs the quorum check.");
-        return mistakes;
-
-        // The message is formatted only on failure, because the options are validated every time a replica is loaded.
-        void Require(bool condition, [InterpolatedStringHandlerArgument(nameof(condition))] InvariantMessage mistake)
-        {
-            if (!condition)
-            {
-                mistakes.Add(mistake.ToString());
-            }
-        }
+        errors.Require(Lease != LeasePolicy.QuorumCheck || CheckQuorum, $"A lease by quorum check needs the quorum check.");
+        return errors;
     }
 }

@@ -1,5 +1,6 @@
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Topologies;
+using OrleansStore.Diagnostics;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
 using OrleansStore.Storage;
@@ -63,35 +64,22 @@ public sealed class DatacenterOptions
     /// <summary>Returns all errors, each with the offending values. The list is empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate()
     {
-        List<string> mistakes = [];
+        List<string> errors = [];
         var names = string.Join(", ", Datacenters.Order(StringComparer.Ordinal));
-        if (!Datacenters.Contains(Datacenter))
+        errors.Require(Datacenters.Contains(Datacenter), $"The peers ({names}) must name this datacenter, {Datacenter}.");
+        errors.Require(Primary is null || Datacenters.Contains(Primary), $"The primary datacenter {Primary} must be one of the peers ({names}).");
+        errors.Require(
+            BucketCount is not { } count || Placement.BucketCount.TryCreate(count, out _),
+            $"The bucket count {BucketCount} must be a power of two in [{Placement.BucketCount.Min}, {Placement.BucketCount.Max}].");
+        errors.Require(Join is null || TopologyText.Read(Join) is not null, $"The text to join with is not one that a store gave, or not all of it.");
+
+        if (Postgres is { } text && PostgresConnectionText.FindMistake(PostgresConnectionText.For(text, Datacenter)) is { } error)
         {
-            mistakes.Add($"The peers ({names}) must name this datacenter, {Datacenter}.");
+            errors.Add($"The PostgreSQL connection string is not right: {error}.");
         }
 
-        if (Primary is { } primary && !Datacenters.Contains(primary))
-        {
-            mistakes.Add($"The primary datacenter {primary} must be one of the peers ({names}).");
-        }
-
-        if (BucketCount is { } count && !Placement.BucketCount.TryCreate(count, out _))
-        {
-            mistakes.Add($"The bucket count {count} must be a power of two in [{Placement.BucketCount.Min}, {Placement.BucketCount.Max}].");
-        }
-
-        if (Join is not null && TopologyText.Read(Join) is null)
-        {
-            mistakes.Add("The text to join with is not one that a store gave, or not all of it.");
-        }
-
-        if (Postgres is { } text && PostgresConnectionText.FindMistake(PostgresConnectionText.For(text, Datacenter)) is { } mistake)
-        {
-            mistakes.Add($"The PostgreSQL connection string is not right: {mistake}.");
-        }
-
-        mistakes.AddRange(Buckets.Validate());
-        mistakes.AddRange(Router.Validate());
-        return mistakes;
+        errors.AddRange(Buckets.Validate());
+        errors.AddRange(Router.Validate());
+        return errors;
     }
 }

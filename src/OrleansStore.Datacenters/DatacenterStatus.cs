@@ -14,8 +14,8 @@ namespace OrleansStore.Datacenters;
 internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink, DatacenterOptions options, TimeProvider time) : IStoreStatusSource
 {
     // An upgrade takes two rounds, in each of which all datacenters persist their agreement and notify each other.
-    private static readonly TimeSpan RisePatience = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan RiseInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan UpgradeTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan UpgradePollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly DatacenterChanges _changes = new(silo, uplink, new DatacenterAddresses(options, uplink.Topology), time);
     private readonly KeyspaceChanges _keyspaces = new(silo, uplink, time);
@@ -85,10 +85,10 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
         return _keyspaces.FindLatestEpochAsync();
     }
 
-    public ValueTask<KeyspaceStatus> PutKeyspaceAsync(KeyspaceWish wish, CancellationToken cancellationToken)
+    public ValueTask<KeyspaceStatus> PutKeyspaceAsync(KeyspaceWish spec, CancellationToken cancellationToken)
     {
         RequireFormed();
-        return new(_keyspaces.PutAsync(wish, cancellationToken));
+        return new(_keyspaces.PutAsync(spec, cancellationToken));
     }
 
     public ValueTask DeleteKeyspaceAsync(string name, CancellationToken cancellationToken)
@@ -108,14 +108,14 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
 
         for (var since = time.GetTimestamp(); version.IsPending; version = await uplink.GetVersionAsync())
         {
-            if (time.GetElapsedTime(since) > RisePatience)
+            if (time.GetElapsedTime(since) > UpgradeTimeout)
             {
                 throw new StoreException(
                     ErrorCode.Unavailable, "Not all datacenters have recorded the new level of their data yet; ask again.", isTransient: true);
             }
 
-            uplink.RaiseFloors();
-            await Task.Delay(RiseInterval, time, cancellationToken);
+            uplink.FinalizeUpgrade();
+            await Task.Delay(UpgradePollInterval, time, cancellationToken);
         }
 
         return version;

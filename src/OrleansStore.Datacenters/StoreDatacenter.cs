@@ -1,17 +1,17 @@
 using Microsoft.Extensions.Logging;
-using OrleansStore.Datacenters.Uplinks;
-using OrleansStore.Datacenters.Homes;
+using OrleansStore.Datacenters.DataDirectories;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Datacenters.Topologies;
+using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
-using OrleansStore.Service.Status;
 using OrleansStore.Service.Routing.Access;
+using OrleansStore.Service.Status;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Datacenters;
@@ -31,12 +31,12 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
     // How often a restore marker is written while there are writes. Markers reveal that a backup taken from a running process is outdated. Only the leaders can
     // detect the loss of writes after the last marker.
-    private const int WatchesPerMark = 5;
+    private const int ChecksPerMarker = 5;
 
     private readonly DatacenterOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly IDatacenterHome _home;
+    private readonly IDataDirectory _home;
     private readonly IDatacenterUplink _uplink;
     private readonly BucketSilo _silo;
     private readonly StoreRouter _router;
@@ -49,10 +49,10 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private ITimer? _watch;
     private Task? _retiring;
     private int _watches;
-    private long _markedAppends;
+    private long _appendsAtLastMarker;
 
     private StoreDatacenter(
-        DatacenterOptions options, DatacenterEnvironment environment, IDatacenterHome home, IDatacenterUplink uplink, IActivationGate gate, uint? callTag)
+        DatacenterOptions options, DatacenterEnvironment environment, IDataDirectory home, IDatacenterUplink uplink, IActivationGate gate, uint? callTag)
     {
         _options = options;
         _time = environment.Time;
@@ -134,9 +134,9 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     internal static async Task<StoreDatacenter> StartAsync(
         DatacenterOptions options, Func<DatacenterMap, Task<IPeerTransport>> listen, IActivationGate gate, DatacenterEnvironment environment)
     {
-        IDatacenterHome home = options.Postgres is { } connectionString
-            ? await PostgresDatacenterHome.OpenAsync(options, connectionString, isShared: false, environment)
-            : await FolderHome.OpenAsync(options, environment);
+        IDataDirectory home = options.Postgres is { } connectionString
+            ? await PostgresDataDirectory.OpenAsync(options, connectionString, isShared: false, environment)
+            : await FolderDataDirectory.OpenAsync(options, environment);
         return await StartAsync(options, gate, callTag: null, environment, home, async (topology, local) =>
             await OwnUplink.OpenAsync(home.Formation, topology, local, listen, options.Links, environment));
     }
@@ -165,11 +165,11 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(time);
         var environment = CreateEnvironment(options, loggers, time);
         var connectionString = options.Postgres ?? throw new ArgumentException("Silos that share a datacenter need a database to share.", nameof(options));
-        var home = await PostgresDatacenterHome.OpenAsync(options, connectionString, isShared: true, environment);
+        var home = await PostgresDataDirectory.OpenAsync(options, connectionString, isShared: true, environment);
         return await StartAsync(options, gate, cluster.Self.Tag, environment, home, async (topology, local) =>
         {
             // Report inconsistencies at startup, not only when this silo takes over the links.
-            HomeChecks.RequireConsistent(home.Formation, await home.Formation.ReadAsync(), topology, local.Id, environment.Program);
+            DataDirectoryChecks.RequireConsistent(home.Formation, await home.Formation.ReadAsync(), topology, local.Id, environment.Program);
             return new SharedUplink(home, topology, local, listen, cluster, options.Links, environment);
         });
     }
@@ -230,7 +230,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
             await watch.DisposeAsync();
         }
 
-        await ObserveAsync(_makingRoom);
+        await ObserveAsync(_freeingSpace);
         await ObserveAsync(_retiring ?? Task.CompletedTask);
         await _silo.DisposeAsync();
         (_background as IDisposable)?.Dispose();
@@ -242,7 +242,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         new(time, loggers.CreateLogger($"OrleansStore.{options.Datacenter}"));
 
     private static async Task<StoreDatacenter> StartAsync(
-        DatacenterOptions options, IActivationGate gate, uint? callTag, DatacenterEnvironment environment, IDatacenterHome home,
+        DatacenterOptions options, IActivationGate gate, uint? callTag, DatacenterEnvironment environment, IDataDirectory home,
         Func<Topology, Datacenter, Task<IDatacenterUplink>> open)
     {
         try
@@ -260,7 +260,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         }
     }
 
-    private static async Task<Topology> ProposeTopologyAsync(DatacenterOptions options, IFormationHome home)
+    private static async Task<Topology> ProposeTopologyAsync(DatacenterOptions options, IFormationStorage home)
     {
         // Unspecified settings default to those of the existing store, so a restart need not repeat them. Until a store exists, the settings can still be
         // changed.
@@ -372,7 +372,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     {
         // Each check visits all buckets, so the interval grows from 100 ms for 64 buckets to two seconds for 65,536.
         var interval = TimeSpan.FromMilliseconds(Math.Max(MinJoinCheckInterval.TotalMilliseconds, BucketCount / 32));
-        var told = _time.GetTimestamp();
+        var reported = _time.GetTimestamp();
         while (_uplink.IsJoining && !_uplink.IsRemoved)
         {
             await Task.Delay(interval, _time, _stop.Token);
@@ -380,9 +380,9 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
             {
                 LogJoined(Name);
             }
-            else if (_time.GetElapsedTime(told) >= JoinReportInterval)
+            else if (_time.GetElapsedTime(reported) >= JoinReportInterval)
             {
-                told = _time.GetTimestamp();
+                reported = _time.GetTimestamp();
                 LogJoins(Name, _uplink.Progress.Settled, _uplink.Progress.Total);
             }
         }
@@ -394,21 +394,21 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private void Watch(IReplicaStorage storage)
     {
         RetireIfRemoved();
-        MakeRoomIfShort(storage);
+        FreeSpaceIfLow(storage);
         var appends = storage.Statistics.Appends;
-        if (++_watches % WatchesPerMark != 0)
+        if (++_watches % ChecksPerMarker != 0)
         {
             return;
         }
 
-        if (appends != _markedAppends)
+        if (appends != _appendsAtLastMarker)
         {
-            _markedAppends = appends;
-            _uplink.Mark();
+            _appendsAtLastMarker = appends;
+            _uplink.RequestRestoreMarker();
         }
         else
         {
-            _uplink.CheckFloors();
+            _uplink.CheckUpgrade();
         }
     }
 

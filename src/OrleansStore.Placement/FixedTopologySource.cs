@@ -2,6 +2,7 @@ namespace OrleansStore.Placement;
 
 /// <summary>A topology source whose topology never changes. Only tests use it.</summary>
 /// <param name="topology">The value that <see cref="Current"/> always returns.</param>
+[Obsolete("Only the store's own tests use this type. Implement ITopologySource instead.", DiagnosticId = "OSTORE900")]
 public sealed class FixedTopologySource(Topology topology) : ITopologySource
 {
     /// <inheritdoc/>

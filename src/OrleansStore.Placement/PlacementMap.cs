@@ -164,16 +164,16 @@ public sealed class PlacementMap
     public DatacenterId PrimaryOf(BucketId bucket) => DatacentersOf(bucket)[0];
 
     /// <summary>Computes the placement under the goals that are needed: the first, the last, and those under which keyspaces were created.</summary>
-    private static Dictionary<int, BucketPlaces> Replay(Topology topology, HashSet<int> needed)
+    private static Dictionary<int, BucketAssignments> Replay(Topology topology, HashSet<int> needed)
     {
         var (goals, placement) = (topology.PastGoals.Add(topology.Goal), RingPlacement.OfFounders(topology));
-        var places = new Dictionary<int, BucketPlaces> { [0] = BucketPlaces.Of(topology, goals[0], placement) };
+        var places = new Dictionary<int, BucketAssignments> { [0] = BucketAssignments.Of(topology, goals[0], placement) };
         for (var i = 1; i < goals.Length; i++)
         {
             placement = placement.Next(goals[i]);
             if (i == goals.Length - 1 || needed.Contains(i))
             {
-                places.Add(i, BucketPlaces.Of(topology, goals[i], placement));
+                places.Add(i, BucketAssignments.Of(topology, goals[i], placement));
             }
         }
 

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Numerics;
 using System.Text;
+using OrleansStore.Diagnostics;
 using OrleansStore.Placement.Hashing;
 using OrleansStore.Placement.Keyspaces;
 
@@ -93,7 +94,7 @@ internal static class TopologyCodec
 
         var bytes = stream.ToArray();
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(8), bytes.Length);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan()[^ChecksumBytes..], Checksum(bytes.AsSpan()[..^ChecksumBytes]));
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan()[^ChecksumBytes..], Castagnoli.Append(0, bytes.AsSpan()[..^ChecksumBytes]));
         return bytes;
     }
 
@@ -134,7 +135,7 @@ internal static class TopologyCodec
         }
 
         var expected = BinaryPrimitives.ReadUInt32LittleEndian(bytes[^ChecksumBytes..]);
-        var actual = Checksum(bytes[..^ChecksumBytes]);
+        var actual = Castagnoli.Append(0, bytes[..^ChecksumBytes]);
         if (expected != actual)
         {
             throw Damage($"checksum {actual:x8} where {expected:x8} was written");
@@ -180,25 +181,10 @@ internal static class TopologyCodec
         var errors = drafts.SelectMany(draft => TopologyRules.Check(draft)).ToList();
         var ids = pastGoals.SelectMany(each => each.Datacenters).Select(datacenter => datacenter.Id)
             .Concat(datacenters.Select(datacenter => datacenter.Id)).ToList();
-        if (bucketCountLog2 > BitOperations.Log2(BucketCount.Max))
-        {
-            errors.Add($"The bucket count is 2 to the power of {bucketCountLog2}.");
-        }
-
-        if (epoch == Epoch.None)
-        {
-            errors.Add("The epoch is 0.");
-        }
-
-        if (pastGoals.Count > Topology.MaxPastGoals)
-        {
-            errors.Add($"There are {pastGoals.Count} past goals, but at most {Topology.MaxPastGoals} are kept.");
-        }
-
-        if (ids.Count > 0 && ids.Max() > lastDatacenter)
-        {
-            errors.Add($"Datacenter {ids.Max()} stands above {lastDatacenter}, the highest number ever given.");
-        }
+        errors.Require(bucketCountLog2 <= BitOperations.Log2(BucketCount.Max), $"The bucket count is 2 to the power of {bucketCountLog2}.");
+        errors.Require(epoch != Epoch.None, $"The epoch is 0.");
+        errors.Require(pastGoals.Count <= Topology.MaxPastGoals, $"There are {pastGoals.Count} past goals, but at most {Topology.MaxPastGoals} are kept.");
+        errors.Require(ids.Count == 0 || ids.Max() <= lastDatacenter, $"Datacenter {ids.Max()} stands above {lastDatacenter}, the highest number ever given.");
 
         errors.AddRange(keyspaces.Check(pastGoals.Count + 1));
         errors.AddRange(keyspaces.CheckHolders(datacenters));
@@ -387,15 +373,4 @@ internal static class TopologyCodec
     }
 
     internal static CorruptionException Damage(string what) => new($"Stored topology: {what}");
-
-    private static uint Checksum(ReadOnlySpan<byte> bytes)
-    {
-        var crc = uint.MaxValue;
-        foreach (var value in bytes)
-        {
-            crc = BitOperations.Crc32C(crc, value);
-        }
-
-        return ~crc;
-    }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Placement;
 
@@ -9,32 +10,25 @@ internal static class TopologyRules
     public static ImmutableArray<string> Check(TopologyDraft draft)
     {
         var errors = ImmutableArray.CreateBuilder<string>();
-        if (!BucketCount.TryCreate(draft.BucketCount, out _))
-        {
-            errors.Add($"BucketCount={draft.BucketCount} must be a power of two in [{BucketCount.Min}, {BucketCount.Max}].");
-        }
-
-        if (draft.ReplicationFactor is < 1 or > Topology.MaxReplicationFactor)
-        {
-            errors.Add($"ReplicationFactor={draft.ReplicationFactor} must be in [1, {Topology.MaxReplicationFactor}].");
-        }
+        errors.Require(
+            BucketCount.TryCreate(draft.BucketCount, out _),
+            $"BucketCount={draft.BucketCount} must be a power of two in [{BucketCount.Min}, {BucketCount.Max}].");
+        errors.Require(
+            draft.ReplicationFactor is >= 1 and <= Topology.MaxReplicationFactor,
+            $"ReplicationFactor={draft.ReplicationFactor} must be in [1, {Topology.MaxReplicationFactor}].");
 
         var datacenters = draft.Datacenters.IsDefault ? [] : draft.Datacenters;
-        if (datacenters.Length is < 1 or > Topology.MaxDatacenters)
-        {
-            errors.Add($"There are {datacenters.Length} datacenters, but there must be 1 to {Topology.MaxDatacenters}.");
-        }
+        errors.Require(
+            datacenters.Length is >= 1 and <= Topology.MaxDatacenters,
+            $"There are {datacenters.Length} datacenters, but there must be 1 to {Topology.MaxDatacenters}.");
 
         CheckDatacenters(datacenters, errors);
-        if (datacenters.Length > 0 && datacenters.All(datacenter => datacenter.IsDraining))
-        {
-            errors.Add("All datacenters are being drained, but one at least must hold the buckets.");
-        }
-
-        if (draft.PrimaryDatacenter != DatacenterId.None && !datacenters.Any(datacenter => datacenter.Id == draft.PrimaryDatacenter && !datacenter.IsDraining))
-        {
-            errors.Add($"PrimaryDatacenter={draft.PrimaryDatacenter} is none of the datacenters that hold buckets ({string.Join(", ", datacenters.Where(datacenter => !datacenter.IsDraining).Select(datacenter => datacenter.Id))}).");
-        }
+        errors.Require(
+            datacenters.IsEmpty || datacenters.Any(datacenter => !datacenter.IsDraining),
+            $"All datacenters are being drained, but one at least must hold the buckets.");
+        errors.Require(
+            draft.PrimaryDatacenter == DatacenterId.None || datacenters.Any(datacenter => datacenter.Id == draft.PrimaryDatacenter && !datacenter.IsDraining),
+            $"PrimaryDatacenter={draft.PrimaryDatacenter} is none of the datacenters that hold buckets ({string.Join(", ", datacenters.Where(datacenter => !datacenter.IsDraining).Select(datacenter => datacenter.Id))}).");
 
         return errors.ToImmutable();
     }
@@ -43,10 +37,9 @@ internal static class TopologyRules
     public static ImmutableArray<string> CheckSuccessor(Topology current, TopologyDraft draft)
     {
         var errors = Check(draft).ToBuilder();
-        if (draft.BucketCount != current.BucketCount.Value)
-        {
-            errors.Add($"BucketCount={draft.BucketCount} cannot replace {current.BucketCount}: it is fixed when the store is created.");
-        }
+        errors.Require(
+            draft.BucketCount == current.BucketCount.Value,
+            $"BucketCount={draft.BucketCount} cannot replace {current.BucketCount}: it is fixed when the store is created.");
 
         foreach (var datacenter in draft.Datacenters.IsDefault ? [] : draft.Datacenters)
         {
@@ -90,10 +83,9 @@ internal static class TopologyRules
                 errors.Add($"The name {name} is given to two datacenters (names are compared regardless of case).");
             }
 
-            if (weight is < 1 or > Datacenter.MaxWeight)
-            {
-                errors.Add($"Datacenter {id} ({name}) has weight {weight}, but it must be in [1, {Datacenter.MaxWeight}].");
-            }
+            errors.Require(
+                weight is >= 1 and <= Datacenter.MaxWeight,
+                $"Datacenter {id} ({name}) has weight {weight}, but it must be in [1, {Datacenter.MaxWeight}].");
 
             if (datacenter.Region is { } region && !IsName(region))
             {

@@ -1,3 +1,5 @@
+using OrleansStore.Diagnostics;
+
 namespace OrleansStore.Storage;
 
 /// <summary>The limits of file storage.</summary>
@@ -84,31 +86,20 @@ public sealed class StorageOptions
     public void Validate()
     {
         List<string> errors = [];
-        Require(SegmentBytes >= 4096, $"SegmentBytes is {SegmentBytes}; it must be at least 4096");
-        Require(MaxBatchBytes is >= 4096 and <= 64 << 20, $"MaxBatchBytes is {MaxBatchBytes}; it must be in [4096, {64 << 20}]");
-        Require(ZeroAheadBytes is >= 0 and <= 16 << 20, $"ZeroAheadBytes is {ZeroAheadBytes}; it must be in [0, {16 << 20}]");
-        Require(MinRetainedBytes >= 2 * SegmentBytes, $"MinRetainedBytes is {MinRetainedBytes}; it must be at least two segments of {SegmentBytes}");
-        Require(MaxRetainedFactor >= 2, $"MaxRetainedFactor is {MaxRetainedFactor}; it must be at least 2");
-        Require(
+        errors.Require(SegmentBytes >= 4096, $"SegmentBytes is {SegmentBytes}; it must be at least 4096");
+        errors.Require(MaxBatchBytes is >= 4096 and <= 64 << 20, $"MaxBatchBytes is {MaxBatchBytes}; it must be in [4096, {64 << 20}]");
+        errors.Require(ZeroAheadBytes is >= 0 and <= 16 << 20, $"ZeroAheadBytes is {ZeroAheadBytes}; it must be in [0, {16 << 20}]");
+        errors.Require(MinRetainedBytes >= 2 * SegmentBytes, $"MinRetainedBytes is {MinRetainedBytes}; it must be at least two segments of {SegmentBytes}");
+        errors.Require(MaxRetainedFactor >= 2, $"MaxRetainedFactor is {MaxRetainedFactor}; it must be at least 2");
+        errors.Require(
             CopyBudgetBytes >= 4096 && CopyBudgetBytes <= MaxBatchBytes,
             $"CopyBudgetBytes is {CopyBudgetBytes}; it must be in [4096, MaxBatchBytes = {MaxBatchBytes}]");
-        Require(IdleSealDelay > TimeSpan.Zero, $"IdleSealDelay is {IdleSealDelay}; it must be positive");
-        Require(SpaceCheckInterval > TimeSpan.Zero, $"SpaceCheckInterval is {SpaceCheckInterval}; it must be positive");
-        Require(ReservePercent is >= 0 and <= 50, $"ReservePercent is {ReservePercent}; it must be in [0, 50]");
-        Require(MinReserveBytes >= 0, $"MinReserveBytes is {MinReserveBytes}; it must not be negative");
-        Require(MaxReserveBytes >= MinReserveBytes, $"MaxReserveBytes is {MaxReserveBytes}; it must be at least MinReserveBytes = {MinReserveBytes}");
-        Require(MaxReservePercent is >= 1 and <= 100, $"MaxReservePercent is {MaxReservePercent}; it must be in [1, 100]");
-        if (errors.Count > 0)
-        {
-            throw new ArgumentException(string.Join("; ", errors) + ".");
-        }
-
-        void Require(bool condition, string error)
-        {
-            if (!condition)
-            {
-                errors.Add(error);
-            }
-        }
+        errors.Require(IdleSealDelay > TimeSpan.Zero, $"IdleSealDelay is {IdleSealDelay}; it must be positive");
+        errors.Require(SpaceCheckInterval > TimeSpan.Zero, $"SpaceCheckInterval is {SpaceCheckInterval}; it must be positive");
+        errors.Require(ReservePercent is >= 0 and <= 50, $"ReservePercent is {ReservePercent}; it must be in [0, 50]");
+        errors.Require(MinReserveBytes >= 0, $"MinReserveBytes is {MinReserveBytes}; it must not be negative");
+        errors.Require(MaxReserveBytes >= MinReserveBytes, $"MaxReserveBytes is {MaxReserveBytes}; it must be at least MinReserveBytes = {MinReserveBytes}");
+        errors.Require(MaxReservePercent is >= 1 and <= 100, $"MaxReservePercent is {MaxReservePercent}; it must be in [1, 100]");
+        errors.ThrowIfAny();
     }
 }

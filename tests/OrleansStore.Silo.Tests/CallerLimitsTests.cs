@@ -1,4 +1,4 @@
-using OrleansStore.Silo.Hosting;
+using OrleansStore.Silo.Limits;
 
 namespace OrleansStore.Silo.Tests;
 

@@ -1,4 +1,4 @@
-using OrleansStore.Silo.Hosting;
+using OrleansStore.Silo.Limits;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Silo.Tests;
@@ -35,13 +35,13 @@ public sealed class DescriptorWatchTests
     {
         using var watch = Watch();
         _free = null;
-        Pass(DescriptorWatch.Patience);
+        Pass(DescriptorWatch.MaxWait);
 
         // One that was free in between begins the time anew.
         _free = Limit - 1;
         Pass(DescriptorWatch.Interval);
         _free = null;
-        Pass(DescriptorWatch.Patience);
+        Pass(DescriptorWatch.MaxWait);
         Assert.False(watch.Completion.IsCompleted);
         Pass(DescriptorWatch.Interval);
         var reason = await Assert.ThrowsAsync<IOException>(() => watch.Completion);

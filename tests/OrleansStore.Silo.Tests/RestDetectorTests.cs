@@ -14,25 +14,25 @@ public sealed class RestDetectorTests
     [Fact]
     public void Collection_IsDue_OnceTheProcessSleepsAfterItWasBusy()
     {
-        var rest = new RestDetector();
-        Assert.False(rest.IsCollectionDue(Awake, RestDetector.BusyBytes, Heap));
-        for (var look = 1; look < RestDetector.LooksAsleep; look++)
+        var rest = new IdleDetector();
+        Assert.False(rest.IsCollectionDue(Awake, IdleDetector.BusyBytes, Heap));
+        for (var look = 1; look < IdleDetector.LooksAsleep; look++)
         {
-            Assert.False(rest.IsCollectionDue(Asleep, RestDetector.BusyBytes, Heap));
+            Assert.False(rest.IsCollectionDue(Asleep, IdleDetector.BusyBytes, Heap));
         }
 
-        Assert.True(rest.IsCollectionDue(Asleep, RestDetector.BusyBytes, Heap));
-        Assert.False(rest.IsCollectionDue(Asleep, RestDetector.BusyBytes, Heap));
+        Assert.True(rest.IsCollectionDue(Asleep, IdleDetector.BusyBytes, Heap));
+        Assert.False(rest.IsCollectionDue(Asleep, IdleDetector.BusyBytes, Heap));
     }
 
     // With a million keys it would stop for a second, every few minutes.
     [Fact]
     public void Collection_IsNotDue_WhileTheStoreIsUsedALittle()
     {
-        var rest = new RestDetector();
+        var rest = new IdleDetector();
         for (var look = 1; look < 100; look++)
         {
-            Assert.False(rest.IsCollectionDue(look % RestDetector.LooksAsleep != 0 ? Asleep : Awake, look * RestDetector.QuietBytes, Heap));
+            Assert.False(rest.IsCollectionDue(look % IdleDetector.LooksAsleep != 0 ? Asleep : Awake, look * IdleDetector.QuietBytes, Heap));
         }
     }
 
@@ -40,10 +40,10 @@ public sealed class RestDetectorTests
     [Fact]
     public void Collection_IsNotDue_WhileMuchIsReadFromBucketsThatSleep()
     {
-        var rest = new RestDetector();
+        var rest = new IdleDetector();
         for (var look = 1; look < 100; look++)
         {
-            Assert.False(rest.IsCollectionDue(Asleep, look * (RestDetector.QuietBytes + 1), Heap));
+            Assert.False(rest.IsCollectionDue(Asleep, look * (IdleDetector.QuietBytes + 1), Heap));
         }
     }
 
@@ -51,8 +51,8 @@ public sealed class RestDetectorTests
     [Fact]
     public void Collection_IsDue_OnceReplicasHaveLeftMemory()
     {
-        var rest = new RestDetector();
-        for (var look = 0; look < 2 * RestDetector.LooksAsleep; look++)
+        var rest = new IdleDetector();
+        for (var look = 0; look < 2 * IdleDetector.LooksAsleep; look++)
         {
             Assert.False(rest.IsCollectionDue(Asleep, 0, Heap));
         }
@@ -64,13 +64,13 @@ public sealed class RestDetectorTests
     [Fact]
     public void Collection_IsNotDue_WhereItWouldGiveLittleOrTakeTooLong()
     {
-        var rest = new RestDetector();
-        for (var look = 0; look < RestDetector.LooksAsleep; look++)
+        var rest = new IdleDetector();
+        for (var look = 0; look < IdleDetector.LooksAsleep; look++)
         {
-            Assert.False(rest.IsCollectionDue(Asleep, RestDetector.BusyBytes - 1, Heap));
+            Assert.False(rest.IsCollectionDue(Asleep, IdleDetector.BusyBytes - 1, Heap));
         }
 
-        Assert.False(rest.IsCollectionDue(Asleep, RestDetector.BusyBytes, RestDetector.MaxHeapBytes + 1));
-        Assert.True(rest.IsCollectionDue(Asleep, RestDetector.BusyBytes, RestDetector.MaxHeapBytes));
+        Assert.False(rest.IsCollectionDue(Asleep, IdleDetector.BusyBytes, IdleDetector.MaxHeapBytes + 1));
+        Assert.True(rest.IsCollectionDue(Asleep, IdleDetector.BusyBytes, IdleDetector.MaxHeapBytes));
     }
 }

@@ -11,20 +11,20 @@ internal sealed class MemoryDatabase(Func<TimeSpan> now)
     private readonly SortedDictionary<BucketId, Row> _rows = [];
     private readonly Dictionary<ClaimId, Claim> _claims = [];
     private readonly Dictionary<(BucketId Bucket, ClaimId Claim), WriterEpoch> _holders = [];
-    private HomeRow _home;
+    private IdentityRow _home;
     private (ClaimId Claim, long Number)? _links;
     private long _lastLinks;
 
-    public HomeRow ReadHome() => _home;
+    public IdentityRow ReadHome() => _home;
 
-    public bool WriteHome(ClaimId claim, HomeRow row)
+    public bool WriteHome(ClaimId claim, IdentityRow row)
     {
         if (!_claims.ContainsKey(claim))
         {
             return false;
         }
 
-        _home = new HomeRow(row.Record ?? _home.Record, row.Identity ?? _home.Identity);
+        _home = new IdentityRow(row.Record ?? _home.Record, row.Identity ?? _home.Identity);
         return true;
     }
 
@@ -56,7 +56,7 @@ internal sealed class MemoryDatabase(Func<TimeSpan> now)
             return WipeOutcome.InUse;
         }
 
-        _home = new HomeRow(record, null);
+        _home = new IdentityRow(record, null);
         foreach (var (bucket, row) in _rows.ToArray())
         {
             _rows[bucket] = new Row { Replica = new StoredReplica { Writer = new ReplicaWriter(bucket, new WriterEpoch(row.Replica.Writer.Epoch.Value + 1)) } };

@@ -22,9 +22,9 @@ internal sealed class MemoryDatabaseClient(MemoryDatabase database, Func<ValueTa
 
     public ValueTask<WipeOutcome> WipeAsync(ClaimId claim, byte[]? record, CancellationToken cancellationToken) => CallAsync(() => database.Wipe(claim, record));
 
-    public ValueTask<HomeRow> ReadHomeAsync(CancellationToken cancellationToken) => CallAsync(database.ReadHome);
+    public ValueTask<IdentityRow> ReadIdentityRowAsync(CancellationToken cancellationToken) => CallAsync(database.ReadHome);
 
-    public ValueTask<bool> WriteHomeAsync(ClaimId claim, HomeRow row, CancellationToken cancellationToken) => CallAsync(() => database.WriteHome(claim, row));
+    public ValueTask<bool> WriteIdentityRowAsync(ClaimId claim, IdentityRow row, CancellationToken cancellationToken) => CallAsync(() => database.WriteHome(claim, row));
 
     public ValueTask<string?> TakeClaimAsync(ClaimId claim, string owner, bool isExclusive, TimeSpan duration, CancellationToken cancellationToken) =>
         CallAsync(() => database.TakeClaim(claim, owner, isExclusive, duration));

@@ -71,7 +71,7 @@ public static class CommandCodec
             case SetPolicyCommand policy:
                 policy.Write(ref writer);
                 break;
-            case SetStatelessCommand stateless:
+            case SetLogOnlyReplicasCommand stateless:
                 stateless.Write(ref writer);
                 break;
             case ResolveCommand resolve:
@@ -116,7 +116,7 @@ public static class CommandCodec
                 CommandKind.Prepare => new PrepareCommand(stamp, PartCodec.Read(ref reader, bytes)),
                 CommandKind.Resolve => ReadResolve(ref reader, stamp),
                 CommandKind.SetPolicy => SetPolicyCommand.Read(ref reader, stamp),
-                CommandKind.SetStateless => SetStatelessCommand.Read(ref reader, stamp),
+                CommandKind.SetStateless => SetLogOnlyReplicasCommand.Read(ref reader, stamp),
                 _ => new RaiseFeatureLevelCommand(stamp, reader.ReadUInt16("feature level")),
             };
             reader.RequireEnd();
@@ -140,7 +140,7 @@ public static class CommandCodec
         PrepareCommand prepare => PartCodec.Measure(prepare.Part),
         ResolveCommand resolve => 2 + (PartCodec.IdBytes * (1 + resolve.Finished.Length)),
         SetPolicyCommand => SetPolicyCommand.BodyBytes,
-        SetStatelessCommand stateless => stateless.BodyBytes,
+        SetLogOnlyReplicasCommand stateless => stateless.BodyBytes,
         _ => 0,
     };
 

@@ -1,4 +1,4 @@
-using OrleansStore.Buckets.Binary;
+using System.IO.Hashing;
 
 namespace OrleansStore.Buckets.Commands;
 
@@ -8,9 +8,9 @@ internal readonly record struct Fingerprint(UInt128 Value)
 {
     public const int Bytes = 16;
 
-    private const ulong HighSeed = 0x4F72_6C65_616E_7331;
-    private const ulong LowSeed = 0x4F72_6C65_616E_7332;
+    private const long HighSeed = 0x4F72_6C65_616E_7331;
+    private const long LowSeed = 0x4F72_6C65_616E_7332;
 
     public static Fingerprint Of(ReadOnlySpan<byte> content) =>
-        new(new UInt128(XxHash64.Compute(content, HighSeed), XxHash64.Compute(content, LowSeed)));
+        new(new UInt128(XxHash64.HashToUInt64(content, HighSeed), XxHash64.HashToUInt64(content, LowSeed)));
 }

@@ -1,25 +1,25 @@
 using OrleansStore.Buckets.Binary;
-using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Buckets.Commands;
 
 /// <summary>Puts a later policy of the keyspace in force. An earlier one changes nothing.</summary>
-internal sealed class SetPolicyCommand(WallTime stamp, BucketPolicy policy) : BucketCommand(CommandKind.SetPolicy, stamp)
+internal sealed class SetPolicyCommand(WallTime stamp, Epoch epoch, TimeSpan defaultTimeToLive, TimeSpan historyAge, long historyBytes)
+    : BucketCommand(CommandKind.SetPolicy, stamp)
 {
     public const int BodyBytes = 4 * sizeof(ulong);
 
-    public BucketPolicy Policy => policy;
+    public (Epoch Epoch, TimeSpan DefaultTimeToLive, TimeSpan HistoryAge, long HistoryBytes) Policy => (epoch, defaultTimeToLive, historyAge, historyBytes);
 
-    public static SetPolicyCommand Read(ref SpanReader reader, WallTime stamp) => new(stamp, new BucketPolicy(
-        new Epoch(reader.ReadUInt64("epoch")), ReadTime(ref reader, "default time to live"), ReadTime(ref reader, "history age"),
-        ReadNumber(ref reader, "history bytes", long.MaxValue)));
+    public static SetPolicyCommand Read(ref SpanReader reader, WallTime stamp) => new(
+        stamp, new Epoch(reader.ReadUInt64("epoch")), ReadTime(ref reader, "default time to live"), ReadTime(ref reader, "history age"),
+        ReadNumber(ref reader, "history bytes", long.MaxValue));
 
     public void Write(ref SpanWriter writer)
     {
-        writer.Write(policy.Epoch.Value);
-        writer.Write((ulong)policy.DefaultTimeToLive.TotalMilliseconds);
-        writer.Write((ulong)policy.HistoryAge.TotalMilliseconds);
-        writer.Write((ulong)policy.HistoryBytes);
+        writer.Write(epoch.Value);
+        writer.Write((ulong)defaultTimeToLive.TotalMilliseconds);
+        writer.Write((ulong)historyAge.TotalMilliseconds);
+        writer.Write((ulong)historyBytes);
     }
 
     private static TimeSpan ReadTime(ref SpanReader reader, string field) =>

@@ -27,7 +27,7 @@ public static class TransactionCodec
     private const int KeyOverheadBytes = 6;
 
     // No transaction has so many guards.
-    private const byte ExtendedMark = 255;
+    private const byte ExtendedFlag = 255;
 
     /// <summary>The length of the encoding in bytes.</summary>
     public static int Measure(Transaction transaction)
@@ -71,7 +71,7 @@ public static class TransactionCodec
         var writer = new SpanWriter(destination);
         if (transaction.IsExtended)
         {
-            writer.Write(ExtendedMark);
+            writer.Write(ExtendedFlag);
         }
 
         writer.Write((byte)transaction.Guards.Length);
@@ -106,7 +106,7 @@ public static class TransactionCodec
         {
             var reader = new SpanReader(bytes.Span, Subject);
             var guardCount = reader.ReadByte("guard count");
-            var isExtended = guardCount == ExtendedMark;
+            var isExtended = guardCount == ExtendedFlag;
             guardCount = isExtended ? reader.ReadByte("guard count") : guardCount;
             var operationCount = reader.ReadByte("operation count");
             var otherwiseCount = isExtended ? reader.ReadByte("size of the second branch") : 0;

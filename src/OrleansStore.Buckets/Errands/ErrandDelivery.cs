@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.Errands;
 
@@ -16,7 +17,7 @@ public sealed record ErrandDelivery(BucketId Target, ErrandMark Previous, Errand
     /// <param name="source">The bucket that sends it.</param>
     public Transaction ToTransaction(BucketId source)
     {
-        var inbox = ErrandKeys.InboxOf(source);
+        var inbox = OutboxKeys.InboxOf(source);
         return new Transaction(
             [Previous.IsErrand ? Guard.ValueEquals(inbox, Previous.Encode()) : Guard.NotExists(inbox)],
             [.. Operations, Operation.Put(inbox, Last.Encode())],

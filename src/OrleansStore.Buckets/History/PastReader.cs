@@ -1,5 +1,4 @@
 using OrleansStore.Buckets.Records;
-using OrleansStore.Buckets.Steps;
 
 namespace OrleansStore.Buckets.History;
 

@@ -21,7 +21,7 @@ internal static class AnswerCodec
     public const int MaxBytes = HeaderBytes + 1 + (StoreLimits.MaxOperations * (1 + sizeof(long)));
 
     private const int HeaderBytes = 9;
-    private const byte OtherwiseMark = 128;
+    private const byte ElseBranchFlag = 128;
 
     public static int Measure(WriteResult answer) => HeaderBytes + answer.Status switch
     {
@@ -34,7 +34,7 @@ internal static class AnswerCodec
     public static void Write(WriteResult answer, Span<byte> destination)
     {
         var writer = new SpanWriter(destination);
-        writer.Write((byte)((byte)answer.Status | (answer.Succeeded ? 0 : OtherwiseMark)));
+        writer.Write((byte)((byte)answer.Status | (answer.Succeeded ? 0 : ElseBranchFlag)));
         writer.Write(answer.Revision.Value);
         switch (answer.Status)
         {
@@ -58,12 +58,12 @@ internal static class AnswerCodec
     public static WriteResult Read(ref SpanReader reader)
     {
         var mark = reader.ReadByte("status");
-        var status = (WriteStatus)(mark & ~OtherwiseMark);
+        var status = (WriteStatus)(mark & ~ElseBranchFlag);
         var isDecided = status is WriteStatus.Applied or WriteStatus.NotFound or WriteStatus.PreconditionFailed or WriteStatus.NeverApplied
             or WriteStatus.OutOfRange or WriteStatus.NotANumber
             or WriteStatus.LockLost or WriteStatus.LockHeld or WriteStatus.LeaseLimit;
-        reader.Require(isDecided && (mark < OtherwiseMark || status == WriteStatus.Applied), "status", mark);
-        var answer = new WriteResult(status, new Revision(reader.ReadUInt64("revision"))) { Succeeded = mark < OtherwiseMark };
+        reader.Require(isDecided && (mark < ElseBranchFlag || status == WriteStatus.Applied), "status", mark);
+        var answer = new WriteResult(status, new Revision(reader.ReadUInt64("revision"))) { Succeeded = mark < ElseBranchFlag };
         switch (status)
         {
             case WriteStatus.PreconditionFailed:

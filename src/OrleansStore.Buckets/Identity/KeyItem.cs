@@ -24,8 +24,6 @@ internal readonly struct KeyItem(byte[] bytes)
 
     public WallTime RememberedAt => new(BinaryPrimitives.ReadInt64BigEndian(Bytes.AsSpan(TimeOffset)));
 
-    public ReadOnlySpan<byte> Key => Bytes.AsSpan(KeyOffset, Bytes[0]);
-
     /// <summary>The request's fingerprint, followed by its encoded result.</summary>
     public ReadOnlyMemory<byte> Memory => Bytes.AsMemory(KeyOffset + Bytes[0]);
 

@@ -6,9 +6,6 @@ namespace OrleansStore.Buckets.Locks;
 /// <summary>Finds the lock records among all records.</summary>
 internal static class LockRecords
 {
-    /// <summary>Whether a record or tombstone is an entry in a lock's wait queue.</summary>
-    public static bool IsLock(PackedRecord record) => record.Namespace == NamespaceId.System && LockToken.TryGetName(record.Key.Span, out _);
-
     /// <summary>Returns a cursor positioned before the first lock record.</summary>
     public static TreeCursor<ByKey> Begin(RecordReader records)
     {
@@ -27,7 +24,7 @@ internal static class LockRecords
                 break;
             }
 
-            if (IsLock(record))
+            if (record.IsLockEntry)
             {
                 return true;
             }

@@ -61,12 +61,12 @@ internal static class PartCodec
     public static TransactionPart Read(ref SpanReader reader, ReadOnlyMemory<byte> bytes)
     {
         var id = ReadId(ref reader);
-        var patience = TimeSpan.FromMilliseconds(reader.ReadUInt32("patience"));
+        var timeout = TimeSpan.FromMilliseconds(reader.ReadUInt32("patience"));
         var others = ReadOthers(ref reader);
         var identity = RequestIdCodec.Read(ref reader);
         var start = reader.Offset;
         _ = reader.Take(reader.Remaining, "transaction");
-        return new TransactionPart(id, others, patience, identity, TransactionCodec.Decode(bytes[start..]));
+        return new TransactionPart(id, others, timeout, identity, TransactionCodec.Decode(bytes[start..]));
     }
 
     public static ImmutableArray<Participant> ReadOthers(ref SpanReader reader)

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using System.Text;
 using OrleansStore.Buckets.Binary;
 
@@ -98,6 +99,9 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
 
     internal byte[] Item => _bytes;
 
+    /// <summary>Whether this record is an entry in the wait queue of a lock.</summary>
+    internal bool IsLockEntry => Namespace == NamespaceId.System && LockToken.TryGetName(Key.Span, out _);
+
     private int ContentTypeOffset => NamespaceOffset(_bytes) + NamespaceBytes + KeyLength(_bytes);
 
     private int ValueOffset => ContentTypeOffset + _bytes[ContentTypeLengthOffset];
@@ -163,7 +167,7 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
     public override bool Equals(object? obj) => obj is PackedRecord other && Equals(other);
 
     /// <inheritdoc/>
-    public override int GetHashCode() => unchecked((int)XxHash64.Compute(_bytes));
+    public override int GetHashCode() => unchecked((int)XxHash64.HashToUInt64(_bytes));
 
     /// <summary>Packs a record.</summary>
     internal static PackedRecord Pack(Operation put, Revision create, Revision modify, ulong version, WallTime? expiresAt)

@@ -13,15 +13,13 @@ internal sealed class RecordTable
 
     // Invariant: exactly the items of _records that have an owner.
     private OwnedRecords _owned = new();
-    private OwnRecordCounts _own;
-
-    public int Count => _records.Count;
+    private SystemRecordCounts _own;
 
     /// <summary>The bytes of all packed records.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>The counts of system records.</summary>
-    public OwnRecordCounts Own => _own;
+    public SystemRecordCounts Own => _own;
 
     /// <summary>The records that belong to leases.</summary>
     public OwnedRecords Owned => _owned;

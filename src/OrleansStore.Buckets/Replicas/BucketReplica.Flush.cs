@@ -41,7 +41,7 @@ public sealed partial class BucketReplica
             RaiseLevelIfDue();
             ProposeAll();
             RefuseReadsOfOldTerm();
-            AskForReads();
+            RequestReadIndex();
             while (_core.HasReady)
             {
                 var ready = _idleReadys.TryPop(out var idle) ? idle : new Ready();
@@ -52,7 +52,7 @@ public sealed partial class BucketReplica
             AnswerConfirmedReads();
             AnswerConfirmedWrites();
             AnswerLockWaiters();
-            SendErrands();
+            SendOutboxMessages();
             ObserveVotes();
             EndCatchUpIfDue();
         }
@@ -289,7 +289,7 @@ public sealed partial class BucketReplica
         }
         else if (result.Vote is { } vote)
         {
-            Tell(proposal.Token, vote, request);
+            ReplyWithVote(proposal.Token, vote, request);
         }
         else if (result.Write is { } write)
         {

@@ -186,7 +186,7 @@ public sealed partial class BucketReplica
     }
 
     /// <summary>Records the log indexes of the proposed expiries. Those that were not appended are scheduled again.</summary>
-    private void ConcludeLeaseEnds(ProposeResult result)
+    private void RecordProposedLeaseExpiries(ProposeResult result)
     {
         if (_unproposedLeaseEnds.Count == 0)
         {

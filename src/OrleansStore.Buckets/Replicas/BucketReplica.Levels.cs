@@ -22,16 +22,16 @@ public sealed partial class BucketReplica
     /// </remarks>
     public ushort LevelOfProposals => Math.Max(FeatureFloor, _state.FeatureLevel);
 
-    private bool IsRiseMissing => _core.Role == RaftRole.Leader && FeatureFloor > _state.FeatureLevel && _raised != (_core.Term, FeatureFloor);
+    private bool IsUpgradePending => _core.Role == RaftRole.Leader && FeatureFloor > _state.FeatureLevel && _raised != (_core.Term, FeatureFloor);
 
     // A sleeping leader is not woken for an upgrade, which instead accompanies its next command. A new leader first applies the entries of earlier terms, which
     // may already contain the upgrade.
-    private bool IsRiseDue => IsRiseMissing && _core.Hibernation == HibernationPhase.Awake && _appliedTerm == _core.Term;
+    private bool IsUpgradeDue => IsUpgradePending && _core.Hibernation == HibernationPhase.Awake && _appliedTerm == _core.Term;
 
     /// <summary>Inserts the upgrade before the commands of this turn.</summary>
     private void RaiseLevelIfDue()
     {
-        if (IsRiseDue || (IsRiseMissing && _unproposed.Count > 0))
+        if (IsUpgradeDue || (IsUpgradePending && _unproposed.Count > 0))
         {
             _raised = (_core.Term, FeatureFloor);
             _unproposed.Insert(0, (new PendingProposal(0, null, Term.None), CommandCodec.Encode(new RaiseFeatureLevelCommand(ReadBucketTime(), FeatureFloor))));

@@ -18,7 +18,7 @@ namespace OrleansStore.Buckets.Replicas;
 public sealed partial class BucketReplica
 {
     // How long a wait queue entry survives after its owner's last poll. Owners poll twice a second.
-    private static readonly TimeSpan WaiterPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WaiterTimeout = TimeSpan.FromSeconds(5);
 
     // How long a waiter's poll is held. It is shorter than the silence that a caller interprets as a lost leader.
     private static readonly TimeSpan MaxAnswerDelay = TimeSpan.FromMilliseconds(500);
@@ -44,7 +44,7 @@ public sealed partial class BucketReplica
     // When that term began here.
     private MonotonicTime _leadsSince;
     private MonotonicTime? _neededLeaderAt;
-    private bool _hasLineMoved;
+    private bool _hasQueueMoved;
 
     // The delay ends when the replica sleeps. Otherwise it would be woken at once, replay the old locks in its log, and never stay asleep.
     private bool IsAlwaysDue =>
@@ -101,7 +101,7 @@ public sealed partial class BucketReplica
         var place = new StoreKey(record.Namespace, record.Key);
         var isHeld = _state.HoldsLock(place);
         var timeToLive = LockState.TimeToLiveOf(record.Value.Span);
-        _lockDeadlines.Extend(place, _time.Now + (isHeld || timeToLive < WaiterPatience ? timeToLive : WaiterPatience));
+        _lockDeadlines.Extend(place, _time.Now + (isHeld || timeToLive < WaiterTimeout ? timeToLive : WaiterTimeout));
         _lockCheckpoints.Schedule(place, _time.Now + (isHeld ? timeToLive / 2 : CheckpointDelay));
         return isHeld;
     }
@@ -149,10 +149,10 @@ public sealed partial class BucketReplica
 
         foreach (ref readonly var change in events)
         {
-            if (!LockRecords.IsLock(change.Record))
+            if (!change.Record.IsLockEntry)
             {
                 ObserveLease(change);
-                ObserveErrand(change);
+                ObserveOutboxChange(change);
                 continue;
             }
 
@@ -165,7 +165,7 @@ public sealed partial class BucketReplica
                 var place = new StoreKey(change.Record.Namespace, change.Record.Key);
                 _lockDeadlines.Remove(place);
                 _lockCheckpoints.Remove(place);
-                _hasLineMoved = true;
+                _hasQueueMoved = true;
             }
         }
     }
@@ -222,14 +222,14 @@ public sealed partial class BucketReplica
             }
         }
 
-        _hasLineMoved = false;
+        _hasQueueMoved = false;
     }
 
     private bool TryAnswerWaiter((ulong Token, ReadRequest Request, MonotonicTime Since) waiter)
     {
         var place = waiter.Request.Key;
         var isDue = _time.Now - waiter.Since >= MaxAnswerDelay || _time.Now + (2 * _options.Raft.TickInterval) >= waiter.Request.Deadline
-            || (_hasLineMoved && (!_state.Records.TryGet(place, out _) || _state.HoldsLock(place)));
+            || (_hasQueueMoved && (!_state.Records.TryGet(place, out _) || _state.HoldsLock(place)));
         if (isDue)
         {
             // Even a waiter whose turn has come must ask again: its caller may have gone since this read arrived.

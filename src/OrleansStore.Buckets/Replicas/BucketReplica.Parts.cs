@@ -14,7 +14,7 @@ public sealed partial class BucketReplica
 {
     // How long the sender has to resolve a part while other requests wait for its keys, the interval between attempts to resolve it, and the maximum number of
     // concurrent attempts.
-    private static readonly TimeSpan SettlePatience = TimeSpan.FromMilliseconds(150);
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromMilliseconds(150);
     private static readonly TimeSpan SettleRetryDelay = TimeSpan.FromMilliseconds(400);
     private const int MaxSettlements = 32;
 
@@ -51,17 +51,17 @@ public sealed partial class BucketReplica
         {
             AcceptPrepare(token, request, part);
         }
-        else if (request.Command is ResolveCommand { Finished.IsEmpty: true } question && _state.FindVote(question.Id) is { } known
-            && (known.Status != VoteStatus.Yes || question.Verdict is PartVerdict.Settle or PartVerdict.Ask))
+        else if (request.Command is ResolveCommand { Finished.IsEmpty: true } query && _state.FindVote(query.Id) is { } known
+            && (known.Status != VoteStatus.Yes || query.Verdict is PartVerdict.Settle or PartVerdict.Ask))
         {
             // A vote in the log is permanent, so any replica may report it.
-            Tell(token, known);
+            ReplyWithVote(token, known);
         }
         else if (request.Command is ResolveCommand { Verdict: PartVerdict.Settle } late
             && _blocked.Exists(waiter => waiter.Request is PartRequest { Command: PrepareCommand prepare } && prepare.Part.Id == late.Id))
         {
             // The prepare request is queued here, so its sender is still active.
-            Tell(token, new Vote(VoteStatus.None, new WriteResult(WriteStatus.LockHeld, Revision.None)));
+            ReplyWithVote(token, new Vote(VoteStatus.None, new WriteResult(WriteStatus.LockHeld, Revision.None)));
         }
         else if (request.Command is ResolveCommand { Verdict: PartVerdict.Settle } && LevelOfProposals >= FeatureLevels.Coordination && MayStillArrive())
         {
@@ -75,7 +75,7 @@ public sealed partial class BucketReplica
         }
         else
         {
-            Tell(token, new Vote(VoteStatus.None, new WriteResult(WriteStatus.NotUpgraded, Revision.None)));
+            ReplyWithVote(token, new Vote(VoteStatus.None, new WriteResult(WriteStatus.NotUpgraded, Revision.None)));
         }
     }
 
@@ -83,11 +83,11 @@ public sealed partial class BucketReplica
     {
         if (_state.FindVote(part.Id, part) is { } known)
         {
-            Tell(token, known, request);
+            ReplyWithVote(token, known, request);
         }
         else if (FindPartObstacle(request, part) is { } obstacle)
         {
-            Tell(token, new Vote(VoteStatus.None, new WriteResult(obstacle, Revision.None) { RetryAfter = _options.ThrottleDelay }));
+            ReplyWithVote(token, new Vote(VoteStatus.None, new WriteResult(obstacle, Revision.None) { RetryAfter = _options.ThrottleDelay }));
         }
         else if (!IsKeyTaken(part.Transaction))
         {
@@ -238,7 +238,7 @@ public sealed partial class BucketReplica
         foreach (var prepared in _state.PreparedParts)
         {
             var isLate = prepared.SettleAt <= now;
-            if (isLate || (_blocked.Count > 0 && now - (prepared.SettleAt + -prepared.Part.Patience) >= SettlePatience))
+            if (isLate || (_blocked.Count > 0 && now - (prepared.SettleAt + -prepared.Part.Patience) >= SettleTimeout))
             {
                 Settle(new PartSettlement(prepared.Part.Id, prepared.Part.Others, isCommitted: false, isLate));
             }
@@ -264,7 +264,7 @@ public sealed partial class BucketReplica
         }
     }
 
-    private void Tell(ulong token, Vote vote, BucketRequest? request = null)
+    private void ReplyWithVote(ulong token, Vote vote, BucketRequest? request = null)
     {
         var isYes = vote.Status is VoteStatus.Yes or VoteStatus.Committed;
         var reply = new BucketReply(token)

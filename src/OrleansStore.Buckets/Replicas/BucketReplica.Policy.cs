@@ -8,7 +8,7 @@ namespace OrleansStore.Buckets.Replicas;
 public sealed partial class BucketReplica
 {
     // A voter that takes longer is no longer waited for until it has caught up with that write.
-    private static readonly TimeSpan VoterPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan VoterTimeout = TimeSpan.FromSeconds(1);
 
     // Responses to committed writes that are waiting for the other voters, in log order.
     private readonly Queue<(LogIndex Index, MonotonicTime Until, BucketReply Reply)> _unconfirmed = new();
@@ -30,7 +30,7 @@ public sealed partial class BucketReplica
         if (_unproposed.Count > 0 && IsPolicyMissing && LevelOfProposals >= FeatureLevels.Coordination)
         {
             _proposedPolicy = (_core.Term, Policy.Epoch);
-            _unproposed.Insert(0, (new PendingProposal(0, null, Term.None), CommandCodec.Encode(new SetPolicyCommand(ReadBucketTime(), Policy))));
+            _unproposed.Insert(0, (new PendingProposal(0, null, Term.None), CommandCodec.Encode(Policy.ToCommand(ReadBucketTime()))));
         }
     }
 
@@ -43,7 +43,7 @@ public sealed partial class BucketReplica
     {
         if (AwaitsAllVoters)
         {
-            var until = _time.Now + VoterPatience;
+            var until = _time.Now + VoterTimeout;
             _unconfirmed.Enqueue((_applied, until < request.Deadline ? until : request.Deadline, reply));
         }
         else

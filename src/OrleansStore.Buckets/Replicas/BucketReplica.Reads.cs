@@ -16,15 +16,15 @@ public sealed partial class BucketReplica
     private readonly List<(ulong Token, BucketRequest Request)> _unasked = [];
 
     // Reads whose round is under way, by round.
-    private readonly Dictionary<ulong, List<(ulong Token, BucketRequest Request)>> _asked = [];
+    private readonly Dictionary<ulong, List<(ulong Token, BucketRequest Request)>> _readsByRound = [];
 
     // Reads that may be answered once their index is applied.
     private readonly List<(LogIndex Index, ulong Token, BucketRequest Request)> _confirmed = [];
     private ulong _lastRound;
-    private int _askedCount;
-    private Term _askedTerm;
+    private int _requestedReadCount;
+    private Term _requestedTerm;
 
-    private int PendingReads => _unasked.Count + _askedCount + _confirmed.Count + _lockWaiters.Count;
+    private int PendingReads => _unasked.Count + _requestedReadCount + _confirmed.Count + _lockWaiters.Count;
 
     // Invariant "lease safety". The core's applied index advances only when this replica acknowledges entries, so the two indexes must agree.
     private bool CanReadNow => _applied == _core.AppliedIndex && _core.HasLeaseForReads(_time.Now);
@@ -41,7 +41,7 @@ public sealed partial class BucketReplica
         }
     }
 
-    private void AskForReads()
+    private void RequestReadIndex()
     {
         if (_unasked.Count == 0)
         {
@@ -61,15 +61,15 @@ public sealed partial class BucketReplica
             return;
         }
 
-        _asked.Add(round, reads);
-        _askedCount += reads.Count;
-        _askedTerm = _core.Term;
+        _readsByRound.Add(round, reads);
+        _requestedReadCount += reads.Count;
+        _requestedTerm = _core.Term;
     }
 
     /// <summary>Rejects the reads of an earlier term. The core has discarded their rounds, even if this replica is the leader again.</summary>
     private void RefuseReadsOfOldTerm()
     {
-        if (_asked.Count > 0 && _askedTerm != _core.Term)
+        if (_readsByRound.Count > 0 && _requestedTerm != _core.Term)
         {
             RefuseReads();
         }
@@ -77,9 +77,9 @@ public sealed partial class BucketReplica
 
     private void ConfirmReads(ReadState confirmed)
     {
-        if (_asked.Remove(confirmed.RequestId, out var reads))
+        if (_readsByRound.Remove(confirmed.RequestId, out var reads))
         {
-            _askedCount -= reads.Count;
+            _requestedReadCount -= reads.Count;
             foreach (var (token, request) in reads)
             {
                 _confirmed.Add((confirmed.Index, token, request));
@@ -109,24 +109,24 @@ public sealed partial class BucketReplica
     /// <summary>Rejects the reads whose round can no longer complete. Confirmed reads stay, because their index is valid under any leader.</summary>
     private void RefuseReads()
     {
-        foreach (var (token, request) in _asked.Values.SelectMany(reads => reads).Concat(_unasked))
+        foreach (var (token, request) in _readsByRound.Values.SelectMany(reads => reads).Concat(_unasked))
         {
             Refuse(token, request, Refusal.NotLeader);
         }
 
-        _asked.Clear();
+        _readsByRound.Clear();
         _unasked.Clear();
-        _askedCount = 0;
+        _requestedReadCount = 0;
     }
 
     private void ExpireReads()
     {
-        foreach (var (round, reads) in _asked)
+        foreach (var (round, reads) in _readsByRound)
         {
-            _askedCount -= reads.RemoveAll(IsExpired);
+            _requestedReadCount -= reads.RemoveAll(IsExpired);
             if (reads.Count == 0)
             {
-                _asked.Remove(round);
+                _readsByRound.Remove(round);
             }
         }
 
@@ -154,7 +154,7 @@ public sealed partial class BucketReplica
 
         if (request is ReadRequest { Key: var key } && key == BucketSurvey.Key)
         {
-            Reply(token, _state.Survey().ToRecord());
+            Reply(token, _state.GetStatistics().ToRecord());
             return;
         }
 

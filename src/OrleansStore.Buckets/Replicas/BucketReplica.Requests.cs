@@ -1,7 +1,7 @@
 using OrleansStore.Buckets.Commands;
-using OrleansStore.Buckets.Errands;
 using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 
@@ -130,7 +130,7 @@ public sealed partial class BucketReplica
             // The key may have been forgotten, so the write must not be applied. Settling that in the log also stops attempts that are still in flight.
             Enqueue(token, request, new SettleOutcomeCommand(command.Stamp, request.Identity.Id, made));
         }
-        else if (RefusesWritesWith is { } status && (RefusesDeletes || (!ErrandKeys.IsDelivery(request.Transaction) && !BucketSurvey.IsSeal(request.Transaction)
+        else if (RefusesWritesWith is { } status && (RefusesDeletes || (!OutboxKeys.IsDelivery(request.Transaction) && !BucketSurvey.IsSeal(request.Transaction)
             && (status == WriteStatus.MemoryFull ? MakesLarger(request.Transaction) : !OnlyDeletes(request.Transaction)))))
         {
             Effects.Replies.Add(new BucketReply(
@@ -224,7 +224,7 @@ public sealed partial class BucketReplica
         }
 
         _unproposed.Clear();
-        ConcludeLeaseEnds(result);
+        RecordProposedLeaseExpiries(result);
         _lockCheckpoints.ObserveProposals(_core.LastEntry.Index);
     }
 

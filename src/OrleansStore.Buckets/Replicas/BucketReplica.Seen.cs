@@ -4,7 +4,7 @@ namespace OrleansStore.Buckets.Replicas;
 public sealed partial class BucketReplica
 {
     // The highest index for which this replica has requested the leader's commit index.
-    private LogIndex _askedUpTo;
+    private LogIndex _requestedUpTo;
 
     /// <summary>Answers a read now, or once the state includes the index that the client has seen.</summary>
     private void AnswerHere(ulong token, BucketRequest request)
@@ -43,11 +43,11 @@ public sealed partial class BucketReplica
         }
 
         _confirmed.Add((request.After, token, request));
-        if (request.After > _askedUpTo)
+        if (request.After > _requestedUpTo)
         {
             // The leader normally sends its commit index only with other messages, so request it. If the request is lost, the next append or heartbeat carries
             // it.
-            _askedUpTo = request.After;
+            _requestedUpTo = request.After;
             _core.ReadIndex(_time.Now, ++_lastRound);
         }
     }

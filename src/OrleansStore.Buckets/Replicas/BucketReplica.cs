@@ -48,10 +48,10 @@ public sealed partial class BucketReplica : ISnapshotSource
         BucketReplicaOptions options, RaftStartState start, BucketState state, RaftSnapshot? snapshot, WallTime? dueTime, IRandomSource random,
         ReplicaTime time)
     {
-        var mistakes = options.Validate();
-        if (mistakes.Count > 0)
+        var errors = options.Validate();
+        if (errors.Count > 0)
         {
-            throw new ArgumentException(string.Join(' ', mistakes), nameof(options));
+            throw new ArgumentException(string.Join(' ', errors), nameof(options));
         }
 
         _options = options;
@@ -190,7 +190,7 @@ public sealed partial class BucketReplica : ISnapshotSource
 
     /// <summary>Whether <see cref="Flush"/> would have something to do.</summary>
     public bool HasWork =>
-        _core.HasReady || !Effects.IsEmpty || _unproposed.Count > 0 || _unasked.Count > 0 || IsRiseDue || IsBlockedRetryDue
+        _core.HasReady || !Effects.IsEmpty || _unproposed.Count > 0 || _unasked.Count > 0 || IsUpgradeDue || IsBlockedRetryDue
             || (_isSnapshotWanted && !_isTakingSnapshot);
 
     /// <summary>Accounts for ticks that were skipped. Call this before passing in any later input.</summary>
@@ -202,7 +202,7 @@ public sealed partial class BucketReplica : ISnapshotSource
         Observe(time);
 
         // Do this before the group may sleep, or the witness would retain entries that are no longer needed.
-        ServeStateless();
+        ServeLogOnlyReplicas();
 
         // Do this before ticking the core. A heartbeat from the same tick that followed the hibernation handshake would wake the members again.
         HibernateIfIdle();
@@ -212,7 +212,7 @@ public sealed partial class BucketReplica : ISnapshotSource
         HandOverIfUnfit();
         ExpireRequests();
         AdvanceTimeIfDue();
-        SendErrands();
+        SendOutboxMessages();
         SettleParts();
         AnswerConfirmedWrites();
     }

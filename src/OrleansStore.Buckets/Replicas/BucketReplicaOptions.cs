@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using OrleansStore.Consensus;
 using OrleansStore.Diagnostics;
 
@@ -47,24 +46,15 @@ public sealed class BucketReplicaOptions
     /// <summary>Returns all errors, each with the offending values. The list is empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate()
     {
-        var mistakes = new List<string>(Raft.Validate());
-        Require(Raft.AsyncStorageWrites, $"Raft.AsyncStorageWrites must be on.");
-        Require(MaxPendingRequests > 0, $"MaxPendingRequests = {MaxPendingRequests} must be above 0.");
-        Require(ThrottleDelay > TimeSpan.Zero, $"ThrottleDelay = {ThrottleDelay} must be above 0.");
-        Require(HibernateAfter > TimeSpan.Zero, $"HibernateAfter = {HibernateAfter} must be above 0.");
-        Require(StallPatience > TimeSpan.Zero, $"StallPatience = {StallPatience} must be above 0.");
-        Require(MinSnapshotLogBytes > 0, $"MinSnapshotLogBytes = {MinSnapshotLogBytes} must be above 0.");
-        Require(TrailingLogBytes >= 0, $"TrailingLogBytes = {TrailingLogBytes} must not be negative.");
-        Require(MaxWriteBytes > 0, $"MaxWriteBytes = {MaxWriteBytes} must be above 0.");
-        return mistakes;
-
-        // The message is formatted only on failure, because every replica validates its options on activation.
-        void Require(bool condition, [InterpolatedStringHandlerArgument(nameof(condition))] InvariantMessage mistake)
-        {
-            if (!condition)
-            {
-                mistakes.Add(mistake.ToString());
-            }
-        }
+        var errors = new List<string>(Raft.Validate());
+        errors.Require(Raft.AsyncStorageWrites, $"Raft.AsyncStorageWrites must be on.");
+        errors.Require(MaxPendingRequests > 0, $"MaxPendingRequests = {MaxPendingRequests} must be above 0.");
+        errors.Require(ThrottleDelay > TimeSpan.Zero, $"ThrottleDelay = {ThrottleDelay} must be above 0.");
+        errors.Require(HibernateAfter > TimeSpan.Zero, $"HibernateAfter = {HibernateAfter} must be above 0.");
+        errors.Require(StallPatience > TimeSpan.Zero, $"StallPatience = {StallPatience} must be above 0.");
+        errors.Require(MinSnapshotLogBytes > 0, $"MinSnapshotLogBytes = {MinSnapshotLogBytes} must be above 0.");
+        errors.Require(TrailingLogBytes >= 0, $"TrailingLogBytes = {TrailingLogBytes} must not be negative.");
+        errors.Require(MaxWriteBytes > 0, $"MaxWriteBytes = {MaxWriteBytes} must be above 0.");
+        return errors;
     }
 }

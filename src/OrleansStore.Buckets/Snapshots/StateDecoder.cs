@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using OrleansStore.Buckets.Binary;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.History;
@@ -22,7 +23,7 @@ public sealed class StateDecoder
     // Key items are the largest: length, time, text, fingerprint, answer with all outcomes.
     private const int MaxAnswerItemBytes = KeyItem.KeyOffset + RequestId.MaxKeyLength + Fingerprint.Bytes + AnswerCodec.MaxBytes;
 
-    private XxHash64 _hash = new(0);
+    private readonly XxHash64 _hash = new();
     private BucketState? _state;
     private StateSection _section = StateSection.Header;
 
@@ -163,7 +164,7 @@ public sealed class StateDecoder
             StateSection.Records or StateSection.History => PackedRecord.MaxBytes,
             StateSection.Sessions => SessionItem.TotalBytes,
             StateSection.Parts => PartItem.MaxBytes,
-            StateSection.Settings => CommandCodec.MaxOverheadBytes + SetStatelessCommand.MaxBodyBytes,
+            StateSection.Settings => CommandCodec.MaxOverheadBytes + SetLogOnlyReplicasCommand.MaxBodyBytes,
             _ => MaxAnswerItemBytes,
         };
         var length = reader.ReadLength("item length", _section == StateSection.Sessions ? max : 1, max);
@@ -264,10 +265,10 @@ public sealed class StateDecoder
         var level = reader.ReadUInt16("feature level");
         reader.Require(version != 0, "format version", 0);
         reader.Require(level != 0, "feature level", 0);
-        if (version > StateFormat.HollowVersion || level > FeatureLevels.Supported)
+        if (version > StateFormat.LogOnlyVersion || level > FeatureLevels.Supported)
         {
             throw new UnknownStateFormatException(
-                $"The state has format version {version} and feature level {level}; this version knows {StateFormat.HollowVersion} and {FeatureLevels.Supported}.");
+                $"The state has format version {version} and feature level {level}; this version knows {StateFormat.LogOnlyVersion} and {FeatureLevels.Supported}.");
         }
 
         var limits = BucketLimits.Read(ref reader);
@@ -276,14 +277,14 @@ public sealed class StateDecoder
         _previousRevision = new Revision(reader.ReadUInt64("compacted revision"));
         _state = BucketState.BeginRestore(limits, level, appliedTime, revision);
         _state.RestoreHorizons(_previousRevision, reader.ReadWallTime("time of forgotten keys"));
-        _state.IsHollow = version == StateFormat.HollowVersion;
+        _state.IsHollow = version == StateFormat.LogOnlyVersion;
         reader.RequireEnd();
         return version;
     }
 
     private void TakeHash(byte[] bytes)
     {
-        var expected = _hash.Current;
+        var expected = _hash.GetCurrentHashAsUInt64();
         var actual = BinaryPrimitives.ReadUInt64LittleEndian(bytes);
         if (actual != expected)
         {

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using OrleansStore.Buckets.Binary;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.History;
@@ -16,7 +17,7 @@ public sealed class StateEncoder
 {
     private readonly BucketView _view;
     private readonly byte[] _small = new byte[StateFormat.HeaderBytes];
-    private XxHash64 _hash = new(0);
+    private readonly XxHash64 _hash = new();
     private TreeCursor<ByKey> _records;
     private TreeCursor<SessionById> _sessions;
     private TreeCursor<SessionResultBySequence> _results;
@@ -52,7 +53,7 @@ public sealed class StateEncoder
 
     /// <summary>The hash at the end of the encoding; equal for equal states.</summary>
     /// <exception cref="InvalidOperationException">Not all bytes were written.</exception>
-    public ulong Hash => IsCompleted ? _hash.Current : throw new InvalidOperationException("The state is not encoded to its end yet.");
+    public ulong Hash => IsCompleted ? _hash.GetCurrentHashAsUInt64() : throw new InvalidOperationException("The state is not encoded to its end yet.");
 
     /// <summary>Writes the next bytes.</summary>
     /// <param name="destination">The buffer to write to. It is filled completely unless the encoding ends.</param>
@@ -132,15 +133,15 @@ public sealed class StateEncoder
                 StateSection.Keys => (ulong)_view.Keys.Count,
                 StateSection.Parts => (ulong)_view.Parts.Count,
                 StateSection.History => (ulong)_view.History.Count,
-                _ => _hash.Current,
+                _ => _hash.GetCurrentHashAsUInt64(),
             });
         }
     }
 
     private bool LoadSetting() => _settingsWritten++ switch
     {
-        0 => LoadItem(CommandCodec.Encode(new SetPolicyCommand(WallTime.Zero, _view.Policy))),
-        1 => LoadItem(CommandCodec.Encode(new SetStatelessCommand(WallTime.Zero, _view.Stateless))),
+        0 => LoadItem(CommandCodec.Encode(_view.Policy.ToCommand(WallTime.Zero))),
+        1 => LoadItem(CommandCodec.Encode(_view.Stateless.ToCommand(WallTime.Zero))),
         _ => false,
     };
 

@@ -27,17 +27,16 @@ internal static class StateFormat
     public const uint Magic = 0x5342_534F;
     public const ushort Version = 1;
     public const ushort SettingsVersion = 2;
-    public const ushort HollowVersion = 3;
+    public const ushort LogOnlyVersion = 3;
     public const int SettingCount = 2;
     public const int HeaderBytes = 8 + StateMachine.BucketLimits.EncodedBytes + (4 * sizeof(ulong));
     public const int CountBytes = sizeof(ulong);
     public const int ItemHeaderBytes = sizeof(uint);
     public const int EventHeaderBytes = sizeof(uint) + 1 + sizeof(long);
-    public const int HashBytes = sizeof(ulong);
 
     /// <summary>The lowest format version that can hold a state.</summary>
     public static ushort VersionOf(BucketView view) =>
-        view.IsHollow ? HollowVersion : view.Policy != default || !view.Stateless.IsEmpty ? SettingsVersion : Version;
+        view.IsHollow ? LogOnlyVersion : view.Policy != default || !view.Stateless.IsEmpty ? SettingsVersion : Version;
 
     /// <summary>Returns the section that follows the given one.</summary>
     public static StateSection Next(StateSection section, ushort featureLevel) =>

@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Binary;
+using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.StateMachine;
 
@@ -76,21 +77,12 @@ public sealed record BucketLimits
         CheckCount(nameof(MaxKeyForgetsPerCommand), MaxKeyForgetsPerCommand, 2);
         return errors;
 
-        void CheckTime(string name, TimeSpan value, TimeSpan min, TimeSpan max)
-        {
-            if (value < min || value > max || value.Ticks % TimeSpan.TicksPerMillisecond != 0)
-            {
-                errors.Add($"{name} is {value}; it must be whole milliseconds in [{min}, {max}].");
-            }
-        }
+        void CheckTime(string name, TimeSpan value, TimeSpan min, TimeSpan max) => errors.Require(
+            value >= min && value <= max && value.Ticks % TimeSpan.TicksPerMillisecond == 0,
+            $"{name} is {value}; it must be whole milliseconds in [{min}, {max}].");
 
-        void CheckCount(string name, long value, int min)
-        {
-            if (value < min || value > int.MaxValue)
-            {
-                errors.Add($"{name} is {value}; it must be in [{min}, {int.MaxValue}].");
-            }
-        }
+        void CheckCount(string name, long value, int min) =>
+            errors.Require(value >= min && value <= int.MaxValue, $"{name} is {value}; it must be in [{min}, {int.MaxValue}].");
     }
 
     internal void Write(ref SpanWriter writer)

@@ -1,3 +1,5 @@
+using OrleansStore.Buckets.Commands;
+
 namespace OrleansStore.Buckets.StateMachine;
 
 /// <summary>
@@ -11,4 +13,6 @@ public readonly record struct BucketPolicy(Epoch Epoch, TimeSpan DefaultTimeToLi
 {
     /// <summary>Whether it changes nothing.</summary>
     public bool IsEmpty => this with { Epoch = default } == default;
+
+    internal SetPolicyCommand ToCommand(WallTime stamp) => new(stamp, Epoch, DefaultTimeToLive, HistoryAge, HistoryBytes);
 }

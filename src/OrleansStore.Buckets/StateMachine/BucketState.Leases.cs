@@ -16,7 +16,7 @@ public sealed partial class BucketState
     public int LeaseCount => _records.Own.Leases;
 
     /// <summary>Whether the bucket has locks, leases, outbox messages or prepared parts that only an awake leader can expire or complete.</summary>
-    internal bool NeedsLeader => _records.Own is { Locks: > 0 } or { Errands: > 0 } or { OpenLeases: > 0 } || _parts.Prepared.Count > 0;
+    internal bool NeedsLeader => _records.Own is { Locks: > 0 } or { OutboxMessages: > 0 } or { OpenLeases: > 0 } || _parts.Prepared.Count > 0;
 
     /// <summary>Returns the leases that this bucket owns. Enumerate them before the next command.</summary>
     internal IEnumerable<PackedLease> ReadLeases() =>
@@ -91,7 +91,7 @@ public sealed partial class BucketState
     /// </summary>
     private void FollowPut(StoreKey key, bool replaces)
     {
-        if (key.Namespace == NamespaceId.System && LeaseId.IsBucket(key, out var lease, out var bucket) && !(replaces && ErrandsFor(bucket).Any()))
+        if (key.Namespace == NamespaceId.System && LeaseId.IsBucket(key, out var lease, out var bucket) && !(replaces && OutboxMessagesFor(bucket).Any()))
         {
             Send(bucket, Operation.Put(LeaseReference.KeyOf(lease), default));
         }
@@ -106,7 +106,7 @@ public sealed partial class BucketState
         }
 
         var key = new StoreKey(removed.Namespace, removed.Key);
-        if (LockRecords.IsLock(removed))
+        if (removed.IsLockEntry)
         {
             DeleteRecord(LockCheckpoint.KeyOf(key));
         }

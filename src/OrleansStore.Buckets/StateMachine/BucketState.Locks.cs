@@ -11,13 +11,13 @@ public sealed partial class BucketState
     public int LockCount => _records.Own.Locks;
 
     /// <summary>Whether this queue entry holds the lock.</summary>
-    public bool HoldsLock(StoreKey place) => LockLine.IsHeldFrom(Records, place);
+    public bool HoldsLock(StoreKey place) => LockQueue.IsHeldFrom(Records, place);
 
     /// <summary>Returns the record of a lock's first holder with a <see cref="LockState"/> as its value, or null if the lock is free.</summary>
     /// <param name="key">As <see cref="LockToken.KeyOf"/> gives it.</param>
     public StoreRecord? DescribeLock(StoreKey key)
     {
-        var line = LockLine.Of(Records, key);
+        var line = LockQueue.Of(Records, key);
         return line.Count == 0
             ? null
             : line.First.ToRecord() with { Value = LockState.WithCounts(line.First.Value.Span, line.Holders, line.Count - line.Holders) };
@@ -56,16 +56,16 @@ public sealed partial class BucketState
 
     private bool IsRefused(Operation request)
     {
-        var line = LockLine.Of(Records, request.Key);
-        return !line.HasRoomFor(request.Permits) && (!request.Waits || line.Count >= StoreLimits.MaxLockLine);
+        var line = LockQueue.Of(Records, request.Key);
+        return !line.HasCapacityFor(request.Permits) && (!request.Waits || line.Count >= StoreLimits.MaxLockLine);
     }
 
     private WriteResult TakeLock(Operation request)
     {
-        var isFree = LockLine.Of(Records, request.Key).HasRoomFor(request.Permits);
+        var isFree = LockQueue.Of(Records, request.Key).HasCapacityFor(request.Permits);
         var revision = BeginChange();
-        var asked = LockToken.OfKey(request.Key);
-        var place = new LockToken(asked.Name, revision, asked.Nonce).Key;
+        var requested = LockToken.OfKey(request.Key);
+        var place = new LockToken(requested.Name, revision, requested.Nonce).Key;
         var value = LockState.Encode(AppliedTime, TimeSpan.FromMilliseconds(request.Expiry.Milliseconds), request.Value.Span);
         var record = PackedRecord.Pack(
             Operation.Put(place, value, flags: (uint)request.Permits), create: revision, modify: revision, version: 1, expiresAt: null);

@@ -29,7 +29,7 @@ public sealed partial class BucketState
         ? _parts.FindUnfinished(AppliedTime).Concat(_parts.FindAllUnfinished().Where(part => Leaves(own, part.Others)))
         : _parts.FindUnfinished(AppliedTime);
 
-    internal BucketSurvey Survey() => new(
+    internal BucketSurvey GetStatistics() => new(
         RecordBytes - _records.Own.Bytes,
         Records.Count - _records.Own.Records,
         IsDetached: BucketSurvey.FindSeal(Records) is { } own
@@ -113,10 +113,10 @@ public sealed partial class BucketState
             return CreateVote(VoteStatus.None, new WriteResult(WriteStatus.RequestExpired, Revision));
         }
 
-        var recollection = Recall(part.Identity, part.Content, AppliedTime);
-        if (recollection.Admission is not (Admission.New or Admission.Throttled))
+        var lookup = Recall(part.Identity, part.Content, AppliedTime);
+        if (lookup.Admission is not (Admission.New or Admission.Throttled))
         {
-            return Refuse(part.Id, isInTime, ReadAgain(part.Transaction, Answer(recollection)));
+            return Refuse(part.Id, isInTime, ReadAgain(part.Transaction, Answer(lookup)));
         }
 
         if (!isInTime || _parts.Count >= PartTable.MaxParts)
@@ -126,7 +126,7 @@ public sealed partial class BucketState
         }
 
         // Check locks before guards, because a locked record may be stale.
-        if (recollection.Admission == Admission.Throttled || IsBlocked(part.Transaction) || IsPending(part.Identity.Id) || IsHeldBack(part.Transaction))
+        if (lookup.Admission == Admission.Throttled || IsBlocked(part.Transaction) || IsPending(part.Identity.Id) || IsHeldBack(part.Transaction))
         {
             return Refuse(part.Id, isInTime, new WriteResult(WriteStatus.Throttled, Revision));
         }
@@ -177,7 +177,7 @@ public sealed partial class BucketState
 
         if (_parts.FindPrepared(command.Id) is { } prepared && command.Verdict is PartVerdict.Commit or PartVerdict.Abort)
         {
-            return Conclude(prepared, command.Verdict);
+            return CommitOrAbort(prepared, command.Verdict);
         }
 
         if (FindVote(command.Id) is { } known)
@@ -197,7 +197,7 @@ public sealed partial class BucketState
             : Refuse(command.Id, isInTime: true, new WriteResult(WriteStatus.Throttled, Revision));
     }
 
-    private Vote Conclude(PreparedPart prepared, PartVerdict verdict)
+    private Vote CommitOrAbort(PreparedPart prepared, PartVerdict verdict)
     {
         var part = prepared.Part;
         if (verdict == PartVerdict.Abort)

@@ -69,7 +69,7 @@ public sealed partial class BucketState
     {
         if (guard.Kind == GuardKind.HoldsLock)
         {
-            return LockLine.IsHeldFrom(Records, guard.Key);
+            return LockQueue.IsHeldFrom(Records, guard.Key);
         }
 
         if (guard.Kind is GuardKind.Compare or GuardKind.CompareRange)

@@ -21,13 +21,13 @@ public sealed partial class BucketState
 
         // Use the applied time, not the command's stamp. A session that is too old now stays too old, but one that would be too old at the stamp may still be
         // opened by an earlier command in flight.
-        var recollection = Recall(command, AppliedTime);
-        return recollection.Admission switch
+        var lookup = Recall(command, AppliedTime);
+        return lookup.Admission switch
         {
             // A session from the future is refused now, but perhaps no longer when the command is applied.
             Admission.Expired when command.Identity.Id.Session.Created > AppliedTime => null,
             Admission.New or Admission.Throttled => null,
-            _ => ReadAgain(command.Transaction, Answer(recollection)),
+            _ => ReadAgain(command.Transaction, Answer(lookup)),
         };
     }
 
@@ -38,10 +38,10 @@ public sealed partial class BucketState
             _sessions.Touch(command.Identity, AppliedTime);
         }
 
-        var recollection = Recall(command, AppliedTime);
-        if (recollection.Admission != Admission.New)
+        var lookup = Recall(command, AppliedTime);
+        if (lookup.Admission != Admission.New)
         {
-            return new ApplyResult(ReadAgain(command.Transaction, Answer(recollection)), null, IsRepeat: recollection.Answer is not null, default);
+            return new ApplyResult(ReadAgain(command.Transaction, Answer(lookup)), null, IsRepeat: lookup.Answer is not null, default);
         }
 
         if (IsBlocked(command.Transaction) || IsPending(command.Identity.Id))
@@ -69,15 +69,15 @@ public sealed partial class BucketState
             _sessions.Touch(identity, AppliedTime);
         }
 
-        var recollection = Recall(identity, content: null, AppliedTime);
-        if (recollection.Admission == Admission.Throttled)
+        var lookup = Recall(identity, content: null, AppliedTime);
+        if (lookup.Admission == Admission.Throttled)
         {
             return new OutcomeResult(OutcomeStatus.Throttled);
         }
 
-        if (recollection.Admission != Admission.New)
+        if (lookup.Admission != Admission.New)
         {
-            return Outcome(recollection.Answer);
+            return Outcome(lookup.Answer);
         }
 
         // Without a send time the request could be of any age, so assume that it may have been forgotten (invariant "unknown is not failed").
@@ -98,12 +98,12 @@ public sealed partial class BucketState
         _ => new OutcomeResult(OutcomeStatus.Rejected, answer),
     };
 
-    private Recollection Recall(TransactionCommand command, WallTime now) =>
+    private DeduplicationLookup Recall(TransactionCommand command, WallTime now) =>
         command.Identity.Id.Form == RequestIdForm.None
-            ? new Recollection(Admission.New)
+            ? new DeduplicationLookup(Admission.New)
             : Recall(command.Identity, command.Content, now);
 
-    private Recollection Recall(RequestIdentity identity, Fingerprint? content, WallTime now) =>
+    private DeduplicationLookup Recall(RequestIdentity identity, Fingerprint? content, WallTime now) =>
         identity.Id.Form == RequestIdForm.Session
             ? _sessions.Recall(identity, content, now)
             : _keys.Recall(identity.Id.Key!, content);
@@ -120,9 +120,9 @@ public sealed partial class BucketState
         }
     }
 
-    private WriteResult Answer(Recollection recollection) => recollection.Admission switch
+    private WriteResult Answer(DeduplicationLookup lookup) => lookup.Admission switch
     {
-        Admission.Answered => recollection.Answer!,
+        Admission.Answered => lookup.Answer!,
         Admission.Expired => new WriteResult(WriteStatus.RequestExpired, Revision),
         Admission.Mismatch => new WriteResult(WriteStatus.IdempotencyMismatch, Revision),
         _ => new WriteResult(WriteStatus.Throttled, Revision),

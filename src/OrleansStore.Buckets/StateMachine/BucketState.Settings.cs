@@ -22,7 +22,7 @@ public sealed partial class BucketState
     private int MaxHistoryEvents => (int)Math.Clamp(Policy.HistoryBytes / HistoryBytesPerEvent, Limits.MaxHistoryEvents, int.MaxValue);
 
     /// <summary>A state with the same settings and nothing else.</summary>
-    internal BucketState ToHollow() => new(Limits) { FeatureLevel = FeatureLevel, Policy = Policy, Stateless = Stateless, IsHollow = true };
+    internal BucketState ToLogOnly() => new(Limits) { FeatureLevel = FeatureLevel, Policy = Policy, Stateless = Stateless, IsHollow = true };
 
     /// <summary>Applies a command that changes a setting, and ignores every other one.</summary>
     internal void ApplySetting(BucketCommand command)
@@ -33,9 +33,10 @@ public sealed partial class BucketState
                 FeatureLevel = Math.Max(FeatureLevel, raise.Level);
                 break;
             case SetPolicyCommand { Policy: var policy } when policy.Epoch > Policy.Epoch:
-                Policy = policy;
+                Policy = new BucketPolicy(policy.Epoch, policy.DefaultTimeToLive, policy.HistoryAge, policy.HistoryBytes);
                 break;
-            case SetStatelessCommand { Members: var members }:
+            case SetLogOnlyReplicasCommand { Members: var (witness, held, unfilled) }:
+                var members = new StatelessMembers(witness, held, unfilled);
                 Stateless = members.IsEmpty ? StatelessMembers.None : members;
                 break;
         }

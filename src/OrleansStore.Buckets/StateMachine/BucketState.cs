@@ -1,7 +1,5 @@
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.History;
-using OrleansStore.Buckets.Identity;
-using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Diagnostics;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Consensus.Membership;
 
 namespace OrleansStore.Buckets.StateMachine;
@@ -29,4 +30,6 @@ public sealed record StatelessMembers(ReplicaId Witness, LogIndex Held, Immutabl
 
     /// <inheritdoc/>
     public override string ToString() => $"witness {Witness}, held {Held}, unfilled [{string.Join(' ', Unfilled)}]";
+
+    internal SetLogOnlyReplicasCommand ToCommand(WallTime stamp) => new(stamp, Witness, Held, Unfilled);
 }

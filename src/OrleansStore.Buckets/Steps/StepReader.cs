@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.Steps;

@@ -7,20 +7,20 @@ namespace OrleansStore.Consensus.Leases;
 internal sealed class LeaderLease(TimeSpan trustedDuration)
 {
     // Only messages sent after this time count toward the lease. Invariant: MonotonicTime.Never once TimeoutNow was sent in this term.
-    private MonotonicTime _floor = MonotonicTime.Never;
+    private MonotonicTime _validAfter = MonotonicTime.Never;
 
     /// <summary>Resets the lease for a new term, in which no message was sent before <paramref name="now"/>.</summary>
-    public void BeginTerm(MonotonicTime now) => _floor = new MonotonicTime(now.Ticks - 1);
+    public void BeginTerm(MonotonicTime now) => _validAfter = new MonotonicTime(now.Ticks - 1);
 
     /// <summary>Ends the lease for the rest of the term, because a leadership transfer is about to override the voters' promises.</summary>
-    public void Forfeit() => _floor = MonotonicTime.Never;
+    public void Forfeit() => _validAfter = MonotonicTime.Never;
 
     /// <summary>Ends the lease until a majority confirms a message sent after <paramref name="now"/>.</summary>
     public void Release(MonotonicTime now)
     {
-        if (now > _floor)
+        if (now > _validAfter)
         {
-            _floor = now;
+            _validAfter = now;
         }
     }
 
@@ -33,6 +33,6 @@ internal sealed class LeaderLease(TimeSpan trustedDuration)
     public MonotonicTime? EndAt(MonotonicTime now, ProgressTracker tracker, ReplicaId self)
     {
         // The lease starts when the message was sent, not when the response arrived, because the voters made their promises in between.
-        return now > _floor && tracker.ConfirmedSend(self, now, _floor) is { } sent ? sent + trustedDuration : null;
+        return now > _validAfter && tracker.ConfirmedSend(self, now, _validAfter) is { } sent ? sent + trustedDuration : null;
     }
 }

@@ -25,18 +25,18 @@ public sealed class EpochRegister
     // factor.
     private const int MaxStretch = 8;
 
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _timeout;
     private readonly IRandomSource _random;
 
     // The latest state received from each other datacenter in the current epoch.
-    private readonly Dictionary<ReplicaId, RegisterState> _heard = [];
+    private readonly Dictionary<ReplicaId, RegisterState> _peerStates = [];
 
     // All datacenters, if they include no majority of the acceptors; otherwise empty. Valid for the current epoch only.
     private HashSet<ReplicaId> _heirs = [];
 
     // The current attempt of this process. A restart discards it and never reuses its ballot.
     // Invariant: the proposed value is null if and only if there is no attempt.
-    private RegisterValue? _wish;
+    private RegisterValue? _proposed;
     private Ballot _ballot;
     private MonotonicTime _attemptEnds;
     private int _stretch;
@@ -52,7 +52,7 @@ public sealed class EpochRegister
         ArgumentNullException.ThrowIfNull(stored);
         ArgumentNullException.ThrowIfNull(random);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(patience, TimeSpan.Zero);
-        (Id, State, Durable, _patience, _random) = (id, stored, stored, patience, random);
+        (Id, State, Durable, _timeout, _random) = (id, stored, stored, patience, random);
     }
 
     /// <summary>This datacenter, in its current incarnation.</summary>
@@ -65,7 +65,7 @@ public sealed class EpochRegister
     public RegisterState Durable { get; private set; }
 
     /// <summary>Whether this datacenter has a proposal in progress.</summary>
-    public bool IsProposing => _wish is not null;
+    public bool IsProposing => _proposed is not null;
 
     /// <summary>Whether this datacenter takes part in the choice of the next value.</summary>
     public bool IsAcceptor => TakesPart(Id);
@@ -90,13 +90,13 @@ public sealed class EpochRegister
             return false;
         }
 
-        (_wish, _stretch) = (next, 1);
+        (_proposed, _stretch) = (next, 1);
         BeginAttempt(now);
         return true;
     }
 
     /// <summary>Abandons the proposal. Its value may still be chosen if other acceptors have accepted it.</summary>
-    public void Withdraw() => _wish = null;
+    public void Withdraw() => _proposed = null;
 
     /// <summary>Processes the state received from another datacenter.</summary>
     /// <param name="from">The sender, in its current incarnation.</param>
@@ -109,13 +109,13 @@ public sealed class EpochRegister
             Enter(told.Epoch, told.Value);
         }
 
-        if (told.Epoch < State.Epoch || from == Id || (_heard.TryGetValue(from, out var last) && !told.IsAfter(last)))
+        if (told.Epoch < State.Epoch || from == Id || (_peerStates.TryGetValue(from, out var last) && !told.IsAfter(last)))
         {
             return;
         }
 
         Invariant.Check(told.Value.Equals(State.Value), $"epoch {told.Epoch} has two values: {from} and {Id} hold different ones");
-        _heard[from] = told;
+        _peerStates[from] = told;
         if (IsAcceptor && TakesPart(from))
         {
             Follow(told);
@@ -142,17 +142,17 @@ public sealed class EpochRegister
             return;
         }
 
-        foreach (var (from, told) in _heard.OrderBy(static each => each.Key).ToArray())
+        foreach (var (from, reported) in _peerStates.OrderBy(static each => each.Key).ToArray())
         {
             if (_heirs.Contains(from))
             {
                 // The sender will not repeat this state, so process it now.
-                Follow(told);
+                Follow(reported);
             }
             else
             {
                 // Together with a delayed message, this state could form a majority of lost acceptors for a value that the others have never seen.
-                _heard.Remove(from);
+                _peerStates.Remove(from);
             }
         }
 
@@ -184,21 +184,21 @@ public sealed class EpochRegister
         // The new ballot exceeds every ballot promised here, and it is sent only once it is durable. Otherwise, a restarted process could use one ballot for
         // two values.
         _ballot = new Ballot(State.Promised.Round + 1, Id);
-        _attemptEnds = now + (_patience * _stretch * (1 + (_random.Next(1024) / 1024.0)));
+        _attemptEnds = now + (_timeout * _stretch * (1 + (_random.Next(1024) / 1024.0)));
         State = State with { Promised = _ballot };
     }
 
-    private void Follow(RegisterState told)
+    private void Follow(RegisterState reported)
     {
         // Accept the value at the lower ballot first, because the higher promise would forbid accepting it afterwards.
-        if (told.AcceptedAt > State.AcceptedAt && told.AcceptedAt >= State.Promised)
+        if (reported.AcceptedAt > State.AcceptedAt && reported.AcceptedAt >= State.Promised)
         {
-            State = State with { Promised = told.AcceptedAt, AcceptedAt = told.AcceptedAt, Accepted = told.Accepted };
+            State = State with { Promised = reported.AcceptedAt, AcceptedAt = reported.AcceptedAt, Accepted = reported.Accepted };
         }
 
-        if (told.Promised > State.Promised)
+        if (reported.Promised > State.Promised)
         {
-            State = State with { Promised = told.Promised };
+            State = State with { Promised = reported.Promised };
         }
     }
 
@@ -208,22 +208,22 @@ public sealed class EpochRegister
         {
             Enter(State.Epoch.Next, chosen);
         }
-        else if (IsProposing && State.Promised == _ballot && State.AcceptedAt != _ballot && IsQuorum(told => told.Promised == _ballot))
+        else if (IsProposing && State.Promised == _ballot && State.AcceptedAt != _ballot && IsQuorum(reported => reported.Promised == _ballot))
         {
             // A value that a majority has accepted may already be chosen. The acceptors that promised this ballot report what they accepted, and this attempt
             // must adopt the value with the highest ballot.
-            var highest = Told().Where(told => told.Promised == _ballot).MaxBy(told => told.AcceptedAt)!;
-            State = State with { AcceptedAt = _ballot, Accepted = highest.Accepted ?? _wish };
+            var highest = KnownStates().Where(reported => reported.Promised == _ballot).MaxBy(reported => reported.AcceptedAt)!;
+            State = State with { AcceptedAt = _ballot, Accepted = highest.Accepted ?? _proposed };
         }
     }
 
     private RegisterValue? FindChosen()
     {
-        foreach (var told in Told())
+        foreach (var reported in KnownStates())
         {
-            if (told.Accepted is not null && IsQuorum(other => other.AcceptedAt == told.AcceptedAt))
+            if (reported.Accepted is not null && IsQuorum(other => other.AcceptedAt == reported.AcceptedAt))
             {
-                return told.Accepted;
+                return reported.Accepted;
             }
         }
 
@@ -233,28 +233,28 @@ public sealed class EpochRegister
     private void Enter(Epoch epoch, RegisterValue value)
     {
         State = new RegisterState(epoch, value);
-        _heard.Clear();
+        _peerStates.Clear();
         _heirs = [];
-        _wish = null;
+        _proposed = null;
     }
 
     private bool TakesPart(ReplicaId id) => IsOrphaned ? _heirs.Contains(id) : State.Value.IsAcceptor(id);
 
-    private bool IsQuorum(Func<RegisterState, bool> condition) => Told().Count(condition) >= (IsOrphaned ? _heirs.Count : State.Value.Majority);
+    private bool IsQuorum(Func<RegisterState, bool> condition) => KnownStates().Count(condition) >= (IsOrphaned ? _heirs.Count : State.Value.Majority);
 
     /// <summary>Returns the known durable states of the current epoch's acceptors, including this datacenter.</summary>
-    private IEnumerable<RegisterState> Told()
+    private IEnumerable<RegisterState> KnownStates()
     {
         if (IsAcceptor && Durable.Epoch == State.Epoch)
         {
             yield return Durable;
         }
 
-        foreach (var (from, told) in _heard)
+        foreach (var (from, reported) in _peerStates)
         {
             if (TakesPart(from))
             {
-                yield return told;
+                yield return reported;
             }
         }
     }

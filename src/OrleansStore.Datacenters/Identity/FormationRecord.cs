@@ -82,10 +82,10 @@ internal sealed record FormationRecord
     public bool IsRemoved { get; init; }
 
     /// <summary>The minimum feature levels of this datacenter's data and of the store.</summary>
-    public FeatureFloors Floors { get; init; } = FeatureFloors.Initial;
+    public MinimumFeatureLevels MinimumLevels { get; init; } = MinimumFeatureLevels.Initial;
 
     /// <summary>The pending upgrade of the floor.</summary>
-    public PendingRise Rise { get; init; }
+    public ScheduledUpgrade Upgrade { get; init; }
 
     /// <summary>
     /// The local state of the register through which the topology is agreed, or null if no change has been attempted. It is set only after the floor has been
@@ -114,31 +114,31 @@ internal sealed record FormationRecord
     public byte[] Encode(bool isReadByOne = false)
     {
         var topology = Topology.Encode();
-        var version = Floors == FeatureFloors.Initial ? FirstVersion : FormatVersion;
+        var version = MinimumLevels == MinimumFeatureLevels.Initial ? FirstVersion : FormatVersion;
         Invariant.Check(version != FirstVersion || Register is null, "a release that does not know the register could open the data");
         var register = Register?.Encode() ?? [];
         var bytes = new byte[
-            HeaderBytesOf(version) + (PairBytes * (Founders.Length + Known.Length)) + topology.Length + register.Length + HomeFrame.ChecksumBytes];
+            HeaderBytesOf(version) + (PairBytes * (Founders.Length + Known.Length)) + topology.Length + register.Length + FormationFrame.ChecksumBytes];
         var target = bytes.AsSpan();
         target[6] = (byte)Phase;
 
         // The first release treats a cleared flag as an unfinished set-up, completes it at startup, and thereby drops the fields that it does not know. Running
         // that release therefore always resets the upgrade delay, even if no peer noticed. This is not done if several silos read the record, because a silo of
         // that release would wait for the others to finish the set-up.
-        var isSetUpAside = isReadByOne && IsSetUp && Rise != PendingRise.None && version == FirstVersion;
+        var isSetUpAside = isReadByOne && IsSetUp && Upgrade != ScheduledUpgrade.None && version == FirstVersion;
         target[7] = (byte)((IsSetUp && !isSetUpAside ? SetUpFlag : 0) | (IsRemoved ? RemovedFlag : 0));
         BinaryPrimitives.WriteUInt64LittleEndian(target[12..], Incarnation);
         BinaryPrimitives.WriteUInt128LittleEndian(target[20..], StoreId.Value);
         BinaryPrimitives.WriteUInt16LittleEndian(target[36..], Datacenter.Value);
         BinaryPrimitives.WriteUInt16LittleEndian(target[38..], (ushort)Founders.Length);
         BinaryPrimitives.WriteUInt16LittleEndian(target[40..], (ushort)Known.Length);
-        BinaryPrimitives.WriteUInt16LittleEndian(target[42..], (ushort)(Rise.Packed | (isSetUpAside ? SetUpBit : 0)));
+        BinaryPrimitives.WriteUInt16LittleEndian(target[42..], (ushort)(Upgrade.Packed | (isSetUpAside ? SetUpBit : 0)));
         BinaryPrimitives.WriteInt32LittleEndian(target[44..], topology.Length);
         if (version != FirstVersion)
         {
-            BinaryPrimitives.WriteUInt16LittleEndian(target[48..], Floors.Own);
-            BinaryPrimitives.WriteUInt16LittleEndian(target[50..], Floors.Store);
-            Encoding.ASCII.GetBytes(Floors.NeededRelease, target[52..]);
+            BinaryPrimitives.WriteUInt16LittleEndian(target[48..], MinimumLevels.Own);
+            BinaryPrimitives.WriteUInt16LittleEndian(target[50..], MinimumLevels.Store);
+            Encoding.ASCII.GetBytes(MinimumLevels.NeededRelease, target[52..]);
         }
 
         target = target[HeaderBytesOf(version)..];
@@ -151,7 +151,7 @@ internal sealed record FormationRecord
 
         topology.CopyTo(target);
         register.CopyTo(target[topology.Length..]);
-        HomeFrame.Seal(bytes, Magic, version);
+        FormationFrame.Seal(bytes, Magic, version);
         return bytes;
     }
 
@@ -159,7 +159,7 @@ internal sealed record FormationRecord
     /// <exception cref="StoreException">Its format is newer.</exception>
     public static FormationRecord Decode(string path, ReadOnlySpan<byte> source)
     {
-        var version = HomeFrame.Check(path, source, Magic, FirstHeaderBytes, "a formation record");
+        var version = FormationFrame.Check(path, source, Magic, FirstHeaderBytes, "a formation record");
         if (version is < FirstVersion or > FormatVersion)
         {
             throw new StoreException(
@@ -183,7 +183,7 @@ internal sealed record FormationRecord
         var (founders, known) = (BinaryPrimitives.ReadUInt16LittleEndian(source[38..]), BinaryPrimitives.ReadUInt16LittleEndian(source[40..]));
         var topologyBytes = BinaryPrimitives.ReadInt32LittleEndian(source[44..]);
         var headerBytes = HeaderBytesOf(BinaryPrimitives.ReadUInt16LittleEndian(source[4..]));
-        var registerBytes = source.Length - ((long)headerBytes + (PairBytes * (founders + known)) + topologyBytes + HomeFrame.ChecksumBytes);
+        var registerBytes = source.Length - ((long)headerBytes + (PairBytes * (founders + known)) + topologyBytes + FormationFrame.ChecksumBytes);
         if (source[7] > (SetUpFlag | RemovedFlag) || topologyBytes < 0 || registerBytes < 0 || (registerBytes > 0 && headerBytes == FirstHeaderBytes))
         {
             throw new ArgumentException(
@@ -191,11 +191,11 @@ internal sealed record FormationRecord
         }
 
         var rest = source[headerBytes..];
-        var rise = BinaryPrimitives.ReadUInt16LittleEndian(source[42..]);
+        var upgrade = BinaryPrimitives.ReadUInt16LittleEndian(source[42..]);
         return new FormationRecord
         {
             Phase = (FormationPhase)source[6],
-            IsSetUp = (source[7] & SetUpFlag) != 0 || (rise & SetUpBit) != 0,
+            IsSetUp = (source[7] & SetUpFlag) != 0 || (upgrade & SetUpBit) != 0,
             IsRemoved = (source[7] & RemovedFlag) != 0,
             Incarnation = BinaryPrimitives.ReadUInt64LittleEndian(source[12..]),
             StoreId = new StoreId(BinaryPrimitives.ReadUInt128LittleEndian(source[20..])),
@@ -203,27 +203,27 @@ internal sealed record FormationRecord
             Founders = ReadPairs(ref rest, founders),
             Known = ReadPairs(ref rest, known),
             Topology = Topology.Decode(rest[..topologyBytes]),
-            Register = registerBytes == 0 ? null : RegisterState.Decode(rest[topologyBytes..^HomeFrame.ChecksumBytes]),
-            Rise = new PendingRise((ushort)(rise & ~SetUpBit)),
-            Floors = headerBytes == FirstHeaderBytes ? FeatureFloors.Initial : ReadFloors(source),
+            Register = registerBytes == 0 ? null : RegisterState.Decode(rest[topologyBytes..^FormationFrame.ChecksumBytes]),
+            Upgrade = new ScheduledUpgrade((ushort)(upgrade & ~SetUpBit)),
+            MinimumLevels = headerBytes == FirstHeaderBytes ? MinimumFeatureLevels.Initial : ReadMinimumLevels(source),
         };
     }
 
     private static int HeaderBytesOf(ushort version) => version == FirstVersion ? FirstHeaderBytes : HeaderBytes;
 
-    private static FeatureFloors ReadFloors(ReadOnlySpan<byte> source)
+    private static MinimumFeatureLevels ReadMinimumLevels(ReadOnlySpan<byte> source)
     {
-        var floors = new FeatureFloors(
+        var levels = new MinimumFeatureLevels(
             BinaryPrimitives.ReadUInt16LittleEndian(source[48..]), BinaryPrimitives.ReadUInt16LittleEndian(source[50..]), ReadNeededRelease(source));
-        return floors.Store >= FeatureFloors.Initial.Store && floors.Own >= floors.Store && floors.Own > FeatureFloors.Initial.Own
-            ? floors
-            : throw new ArgumentException($"floor {floors.Own} with {floors.Store} for the store");
+        return levels.Store >= MinimumFeatureLevels.Initial.Store && levels.Own >= levels.Store && levels.Own > MinimumFeatureLevels.Initial.Own
+            ? levels
+            : throw new ArgumentException($"floor {levels.Own} with {levels.Store} for the store");
     }
 
     private static string ReadNeededRelease(ReadOnlySpan<byte> source) => Encoding.ASCII.GetString(source[52..HeaderBytes].TrimEnd((byte)0));
 
     private static string AdviceFor(ReadOnlySpan<byte> source) =>
-        source.Length >= HeaderBytes + HomeFrame.ChecksumBytes && ReadNeededRelease(source) is { Length: > 0 } release
+        source.Length >= HeaderBytes + FormationFrame.ChecksumBytes && ReadNeededRelease(source) is { Length: > 0 } release
             ? $" Start release {release} or a later one."
             : string.Empty;
 

@@ -11,11 +11,11 @@ internal static class HistoryComparison
 {
     /// <summary>Finds a datacenter that remembers a restore marker that the local history does not contain.</summary>
     /// <param name="own">The local history.</param>
-    /// <param name="told">The latest report of each peer.</param>
+    /// <param name="reported">The latest report of each peer.</param>
     /// <returns>Null if no peer has seen a later state.</returns>
-    public static DatacenterId? FindWitness(HomeHistory own, IReadOnlyDictionary<DatacenterId, PeerHistory> told)
+    public static DatacenterId? FindWitness(RestoreHistory own, IReadOnlyDictionary<DatacenterId, PeerHistory> reported)
     {
-        foreach (var (datacenter, history) in told.OrderBy(each => each.Key))
+        foreach (var (datacenter, history) in reported.OrderBy(each => each.Key))
         {
             if (!own.Holds(history.Remembered))
             {
@@ -29,19 +29,19 @@ internal static class HistoryComparison
     /// <summary>Records the restore markers of the peers.</summary>
     /// <param name="own">The local history.</param>
     /// <param name="heard">The peers that hold the store.</param>
-    /// <param name="told">The latest report of each peer.</param>
+    /// <param name="reported">The latest report of each peer.</param>
     /// <returns>The updated history, or <paramref name="own"/> itself if nothing is new.</returns>
-    public static HomeHistory Learn(HomeHistory own, IReadOnlyDictionary<DatacenterId, PeerIdentity> heard, IReadOnlyDictionary<DatacenterId, PeerHistory> told)
+    public static RestoreHistory Learn(RestoreHistory own, IReadOnlyDictionary<DatacenterId, PeerIdentity> heard, IReadOnlyDictionary<DatacenterId, PeerHistory> reported)
     {
-        foreach (var (datacenter, history) in told.OrderBy(each => each.Key))
+        foreach (var (datacenter, history) in reported.OrderBy(each => each.Key))
         {
             var incarnation = heard[datacenter].Incarnation;
-            var known = own.MarkOf(datacenter, incarnation);
+            var known = own.MarkerOf(datacenter, incarnation);
 
             // The remembered marker is the evidence of a restore, so replace it only after the peer has confirmed that its history contains it.
             if (!history.IsSilent && known != history.Own && (known == HistoryMark.None || known == history.Confirmed))
             {
-                own = own.Remember(new RememberedMark(datacenter, incarnation, history.Own));
+                own = own.Remember(new RememberedMarker(datacenter, incarnation, history.Own));
             }
         }
 
@@ -61,11 +61,11 @@ internal static class HistoryComparison
     /// <param name="own">The datacenter that was restored.</param>
     /// <param name="topology">The topology.</param>
     /// <param name="heard">The connected peers.</param>
-    /// <param name="told">The latest report of each peer.</param>
+    /// <param name="reported">The latest report of each peer.</param>
     public static bool CanJoinAnew(
-        DatacenterId own, Topology topology, IReadOnlyDictionary<DatacenterId, PeerIdentity> heard, IReadOnlyDictionary<DatacenterId, PeerHistory> told)
+        DatacenterId own, Topology topology, IReadOnlyDictionary<DatacenterId, PeerIdentity> heard, IReadOnlyDictionary<DatacenterId, PeerHistory> reported)
     {
-        var intact = told.Where(each => !each.Value.IsSilent && heard[each.Key].Phase == FormationPhase.Member).ToList();
+        var intact = reported.Where(each => !each.Value.IsSilent && heard[each.Key].Phase == FormationPhase.Member).ToList();
         var all = intact.Aggregate(0UL, (bits, each) => bits | BitOf(each.Key));
         if (intact.Exists(each => ((each.Value.Compared | BitOf(each.Key)) & all) != all))
         {

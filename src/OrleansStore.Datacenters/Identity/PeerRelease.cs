@@ -31,11 +31,11 @@ public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFlo
 
     /// <summary>Returns the release information that can be inferred from a link's feature level alone.</summary>
     /// <param name="linkLevel">The level that the datacenter announced in its hello.</param>
-    /// <param name="floors">The known floors of the store.</param>
-    internal static PeerRelease Of(uint linkLevel, FeatureFloors floors) => linkLevel < PeerIdentity.ReleaseLevel
+    /// <param name="levels">The known floors of the store.</param>
+    internal static PeerRelease Of(uint linkLevel, MinimumFeatureLevels levels) => linkLevel < PeerIdentity.ReleaseLevel
         ? new PeerRelease(FeatureLevels.Initial, FeatureLevels.Initial, FeatureLevels.Initial, 0, string.Empty)
         : new PeerRelease(
-            linkLevel < PeerIdentity.RestoreLevel ? FeatureLevels.Coordination : FeatureLevels.Supported, floors.Store, floors.Store, 0, string.Empty);
+            linkLevel < PeerIdentity.RestoreLevel ? FeatureLevels.Coordination : FeatureLevels.Supported, levels.Store, levels.Store, 0, string.Empty);
 
     internal byte[] Encode()
     {

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Text;
-using OrleansStore.Datacenters.Links;
 using OrleansStore.Placement;
 
 namespace OrleansStore.Datacenters.Identity;
@@ -22,7 +21,7 @@ namespace OrleansStore.Datacenters.Identity;
 /// <param name="Epoch">The epoch of the sender's topology.</param>
 /// <param name="Sender">The sender, which is one of <paramref name="Datacenters"/>.</param>
 /// <param name="Datacenters">The datacenters of that topology.</param>
-internal sealed record Roster(StoreId StoreId, Epoch Epoch, PeerName Sender, ImmutableArray<PeerName> Datacenters)
+internal sealed record Roster(StoreId StoreId, Epoch Epoch, RosterEntry Sender, ImmutableArray<RosterEntry> Datacenters)
 {
     public const int MaxBytes = HeaderBytes + (Topology.MaxDatacenters * (EntryBytes + Datacenter.MaxNameLength));
 
@@ -32,7 +31,7 @@ internal sealed record Roster(StoreId StoreId, Epoch Epoch, PeerName Sender, Imm
 
     public static Roster Of(StoreId store, Topology topology, DatacenterId sender)
     {
-        ImmutableArray<PeerName> datacenters = [.. topology.Datacenters.Select(static datacenter => new PeerName(datacenter.Id, datacenter.Name))];
+        ImmutableArray<RosterEntry> datacenters = [.. topology.Datacenters.Select(static datacenter => new RosterEntry(datacenter.Id, datacenter.Name))];
         return new Roster(store, topology.Epoch, datacenters.Single(datacenter => datacenter.Datacenter == sender), datacenters);
     }
 
@@ -98,9 +97,9 @@ internal sealed record Roster(StoreId StoreId, Epoch Epoch, PeerName Sender, Imm
 
     private static string Join(IEnumerable<string> names) => string.Join(", ", names);
 
-    private static ImmutableArray<PeerName> ReadDatacenters(ReadOnlySpan<byte> source)
+    private static ImmutableArray<RosterEntry> ReadDatacenters(ReadOnlySpan<byte> source)
     {
-        var datacenters = ImmutableArray.CreateBuilder<PeerName>();
+        var datacenters = ImmutableArray.CreateBuilder<RosterEntry>();
         while (!source.IsEmpty)
         {
             // The names end up in logs and messages, so they must be printable.
@@ -110,7 +109,7 @@ internal sealed record Roster(StoreId StoreId, Epoch Epoch, PeerName Sender, Imm
                 throw new CorruptionException($"Entry {datacenters.Count + 1} of a roster has no valid name.");
             }
 
-            datacenters.Add(new PeerName(new DatacenterId(BinaryPrimitives.ReadUInt16LittleEndian(source)), Encoding.ASCII.GetString(name)));
+            datacenters.Add(new RosterEntry(new DatacenterId(BinaryPrimitives.ReadUInt16LittleEndian(source)), Encoding.ASCII.GetString(name)));
             source = source[(EntryBytes + name.Length)..];
         }
 
@@ -120,3 +119,6 @@ internal sealed record Roster(StoreId StoreId, Epoch Epoch, PeerName Sender, Imm
     private string? DescribeSurplus(Roster other) =>
         Names.Except(other.Names).ToArray() is { Length: > 0 } names ? $"{Sender.Name} lists {Join(names)}, which {other.Sender.Name} does not" : null;
 }
+
+/// <summary>The number and name of a datacenter in a <see cref="Roster"/>.</summary>
+internal readonly record struct RosterEntry(DatacenterId Datacenter, string Name);

@@ -6,8 +6,8 @@ namespace OrleansStore.Datacenters.Identity;
 /// <content>Detects lost durable writes by comparing the local history with the restore markers that the peers remember.</content>
 public sealed partial class StoreFormation
 {
-    // The latest history report of each connected peer. The keys are a subset of those in _heard.
-    private readonly Dictionary<DatacenterId, PeerHistory> _told = [];
+    // The latest history report of each connected peer. The keys are a subset of those in _peerIdentities.
+    private readonly Dictionary<DatacenterId, PeerHistory> _peerHistories = [];
 
     // The marker of this datacenter that each connected peer remembers, once it has been found in the local history.
     private readonly Dictionary<DatacenterId, HistoryMark> _confirmed = [];
@@ -20,16 +20,16 @@ public sealed partial class StoreFormation
     private readonly List<Founder> _forgetful = [];
 
     // Invariant: not null while the home holds a store.
-    private volatile HomeHistory? _history;
-    private volatile string? _doubt;
+    private volatile RestoreHistory? _history;
+    private volatile string? _suspicion;
     private string? _forgotten;
-    private bool _isMarkDue;
+    private bool _isMarkerDue;
 
     // Whether the outdated flag still has to be written, because the disk was full.
     private bool _isOutdatedUnwritten;
 
     // A datacenter that has lost data, or may have, sends no payloads, because its votes and acknowledgements could contradict earlier ones.
-    private bool IsSilent => _doubt is not null || _history?.IsOutdated == true;
+    private bool IsSilent => _suspicion is not null || _history?.IsOutdated == true;
 
     /// <inheritdoc/>
     public PeerHistory? HistoryFor(PeerIdentity peer)
@@ -42,15 +42,15 @@ public sealed partial class StoreFormation
 
         var compared = _confirmed.Keys.Aggregate(0UL, (bits, datacenter) => bits | HistoryComparison.BitOf(datacenter));
         return new PeerHistory(
-            history.Last, history.MarkOf(peer.Datacenter, peer.Incarnation), _confirmed.GetValueOrDefault(peer.Datacenter), compared, IsSilent);
+            history.Last, history.MarkerOf(peer.Datacenter, peer.Incarnation), _confirmed.GetValueOrDefault(peer.Datacenter), compared, IsSilent);
     }
 
     /// <inheritdoc/>
     public void OnHistory(PeerIdentity peer, PeerHistory history)
     {
         ArgumentNullException.ThrowIfNull(peer);
-        _told[peer.Datacenter] = history;
-        if (history.IsSilent && _doubt is not null)
+        _peerHistories[peer.Datacenter] = history;
+        if (history.IsSilent && _suspicion is not null)
         {
             _silentPeers.Add(peer.Datacenter);
         }
@@ -72,7 +72,7 @@ public sealed partial class StoreFormation
             return $"{_own.Name} is silent: {_waitsFor}";
         }
 
-        if (!hasSpoken && FindFloorObstacle(peer) is { } obstacle)
+        if (!hasSpoken && FindFeatureLevelObstacle(peer) is { } obstacle)
         {
             return obstacle;
         }
@@ -82,17 +82,17 @@ public sealed partial class StoreFormation
             return null;
         }
 
-        return !_told.TryGetValue(peer.Datacenter, out var told) ? $"{peer.Name} has not told its history yet"
-            : told.IsSilent ? $"{peer.Name} was put back to an earlier time, or may have been; it waits to know, or to join anew"
-            : !told.Remembered.IsOfSameStart(history.Last) ? $"{peer.Name} does not remember this start yet"
-            : !history.MarkOf(peer.Datacenter, peer.Incarnation).IsOfSameStart(told.Own) ? $"this start of {peer.Name} is not recorded yet"
+        return !_peerHistories.TryGetValue(peer.Datacenter, out var reported) ? $"{peer.Name} has not told its history yet"
+            : reported.IsSilent ? $"{peer.Name} was put back to an earlier time, or may have been; it waits to know, or to join anew"
+            : !reported.Remembered.IsOfSameStart(history.Last) ? $"{peer.Name} does not remember this start yet"
+            : !history.MarkerOf(peer.Datacenter, peer.Incarnation).IsOfSameStart(reported.Own) ? $"this start of {peer.Name} is not recorded yet"
             : null;
     }
 
     /// <summary>Schedules a new restore marker, because there were writes since the last one. Called on the links' scheduler.</summary>
-    internal void Mark()
+    internal void RequestRestoreMarker()
     {
-        _isMarkDue = true;
+        _isMarkerDue = true;
         Step();
     }
 
@@ -124,7 +124,7 @@ public sealed partial class StoreFormation
         if (stored is not null && await _home.IsAcceptedAsync())
         {
             LogAcceptedByOperator(_logger, _own.Name);
-            _home.ClearDoubt();
+            _home.ClearSuspicion();
             stored = stored.ToAccepted();
         }
         else if (stored is { IsOutdated: true })
@@ -133,21 +133,21 @@ public sealed partial class StoreFormation
             _waitsFor = OutdatedText;
             return;
         }
-        else if (stored is not null && await _home.FindDoubtAsync() is { } doubt)
+        else if (stored is not null && await _home.FindSuspicionAsync() is { } suspicion)
         {
             // The check is repeated here because the server may have failed over since the home was opened.
             if (!HistoryComparison.IsHarmless(Topology))
             {
-                LogDoubt(_logger, _own.Name, _home.RecordPath, doubt);
-                (_history, _doubt, _waitsFor) = (stored, doubt, $"all other datacenters must say first whether they know of a later time, because {doubt}");
+                LogSuspectDatabase(_logger, _own.Name, _home.RecordPath, suspicion);
+                (_history, _suspicion, _waitsFor) = (stored, suspicion, $"all other datacenters must say first whether they know of a later time, because {suspicion}");
                 return;
             }
 
-            LogAccepted(_logger, _own.Name, doubt);
-            _home.ClearDoubt();
+            LogAccepted(_logger, _own.Name, suspicion);
+            _home.ClearSuspicion();
         }
 
-        var next = stored is null ? HomeHistory.Create(_record.Incarnation, _random.NextUInt64()) : stored.Begin(_random.NextUInt64());
+        var next = stored is null ? RestoreHistory.Create(_record.Incarnation, _random.NextUInt64()) : stored.Begin(_random.NextUInt64());
         await _home.WriteHistoryAsync(next);
         _history = next;
     }
@@ -178,9 +178,9 @@ public sealed partial class StoreFormation
         }
 
         var isHarmless = HistoryComparison.IsHarmless(Topology);
-        if (HistoryComparison.FindWitness(history, _told) is { } witness)
+        if (HistoryComparison.FindWitness(history, _peerHistories) is { } witness)
         {
-            var (name, mark) = (_heard[witness].Name, _told[witness].Remembered);
+            var (name, mark) = (_peerIdentities[witness].Name, _peerHistories[witness].Remembered);
             var reason = $"{name} remembers {mark} of it, which is not in {_home.RecordPath} any more";
             if (!isHarmless)
             {
@@ -195,38 +195,38 @@ public sealed partial class StoreFormation
         }
 
         // Decide everything before the first await, because peers can connect and disconnect during it.
-        var verdict = _doubt is null ? DoubtVerdict.Wait : DoubtDecider.Decide(history.IsClosed, _own.Datacenter, Topology, _heard, _told, _silentPeers.Count);
-        if (verdict == DoubtVerdict.JoinAnew)
+        var verdict = _suspicion is null ? SuspectDatabaseVerdict.Wait : SuspectDatabaseDecider.Decide(history.IsClosed, _own.Datacenter, Topology, _peerIdentities, _peerHistories, _silentPeers.Count);
+        if (verdict == SuspectDatabaseVerdict.JoinAnew)
         {
-            return await TurnOutdatedAsync($"its database has no record of a clean stop and may lack the last writes, because {_doubt}");
+            return await TurnOutdatedAsync($"its database has no record of a clean stop and may lack the last writes, because {_suspicion}");
         }
 
         var isNews = TakeConfirmed();
-        var next = HistoryComparison.Learn(history, _heard, _told);
+        var next = HistoryComparison.Learn(history, _peerIdentities, _peerHistories);
         if (next.Remembered.Length > history.Remembered.Length)
         {
-            next = HistoryComparison.Learn(history.WithoutRemoved(Topology), _heard, _told);
+            next = HistoryComparison.Learn(history.WithoutRemoved(Topology), _peerIdentities, _peerHistories);
         }
 
         var forgetful = _forgetful.ToArray();
         foreach (var (datacenter, incarnation) in forgetful.Where(IsPresent))
         {
-            next = next.Remember(new RememberedMark(datacenter, incarnation, HistoryMark.Unreachable));
+            next = next.Remember(new RememberedMarker(datacenter, incarnation, HistoryMark.Unreachable));
         }
 
         _forgetful.Clear();
-        var isCleared = verdict is DoubtVerdict.Continue or DoubtVerdict.ContinueWithWarning;
+        var isCleared = verdict is SuspectDatabaseVerdict.Continue or SuspectDatabaseVerdict.ContinueWithWarning;
         if (isCleared)
         {
-            _home.ClearDoubt();
+            _home.ClearSuspicion();
             next = next.Begin(_random.NextUInt64());
         }
-        else if (_isMarkDue && _doubt is null)
+        else if (_isMarkerDue && _suspicion is null)
         {
             next = next.Advance();
         }
 
-        _isMarkDue = false;
+        _isMarkerDue = false;
         if (!ReferenceEquals(next, history))
         {
             try
@@ -237,7 +237,7 @@ public sealed partial class StoreFormation
             {
                 // Nothing was recorded, so keep the changes for the next attempt.
                 _forgetful.AddRange(forgetful);
-                _isMarkDue = true;
+                _isMarkerDue = true;
                 throw;
             }
 
@@ -246,8 +246,8 @@ public sealed partial class StoreFormation
 
         if (isCleared)
         {
-            _doubt = null;
-            if (verdict == DoubtVerdict.Continue)
+            _suspicion = null;
+            if (verdict == SuspectDatabaseVerdict.Continue)
             {
                 LogCleared(_logger, _own.Name);
             }
@@ -267,22 +267,22 @@ public sealed partial class StoreFormation
     }
 
     private bool IsPresent(Founder incarnation) =>
-        _book.Members.Any(member => member.Datacenter == incarnation.Datacenter && member.Current == incarnation.Incarnation);
+        _incarnations.Members.Any(member => member.Datacenter == incarnation.Datacenter && member.Current == incarnation.Incarnation);
 
     /// <returns>Whether there is something new to report to a peer.</returns>
     private bool TakeConfirmed()
     {
         var isNews = false;
-        foreach (var (datacenter, told) in _told)
+        foreach (var (datacenter, reported) in _peerHistories)
         {
-            isNews |= !_confirmed.TryGetValue(datacenter, out var confirmed) || confirmed != told.Remembered;
-            _confirmed[datacenter] = told.Remembered;
+            isNews |= !_confirmed.TryGetValue(datacenter, out var confirmed) || confirmed != reported.Remembered;
+            _confirmed[datacenter] = reported.Remembered;
         }
 
         return isNews;
     }
 
-    private async ValueTask SaveHistoryAsync(HomeHistory history)
+    private async ValueTask SaveHistoryAsync(RestoreHistory history)
     {
         try
         {
@@ -309,7 +309,7 @@ public sealed partial class StoreFormation
 
         // Go silent first, because the write can take a long time. No link is up from here on.
         var outdated = _history!.ToOutdated();
-        (_history, _doubt, _waitsFor) = (outdated, null, OutdatedText);
+        (_history, _suspicion, _waitsFor) = (outdated, null, OutdatedText);
         OwnChanged?.Invoke(this, EventArgs.Empty);
         try
         {
@@ -328,7 +328,7 @@ public sealed partial class StoreFormation
 
     private async ValueTask<bool> JoinAnewIfPossibleAsync()
     {
-        if (!HistoryComparison.CanJoinAnew(_own.Datacenter, Topology, _heard, _told))
+        if (!HistoryComparison.CanJoinAnew(_own.Datacenter, Topology, _peerIdentities, _peerHistories))
         {
             if (TakeConfirmed())
             {

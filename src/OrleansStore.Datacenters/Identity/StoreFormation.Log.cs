@@ -20,7 +20,7 @@ public sealed partial class StoreFormation
 
     [LoggerMessage(6106, LogLevel.Warning, "{Own}: {Home} may have forgotten writes that it had confirmed: {Doubt}. The datacenter waits for all others. "
         + "If one of them is lost for good, see `ostore database accept` in infra/docs/postgres.md")]
-    private static partial void LogDoubt(ILogger logger, string own, string home, string doubt);
+    private static partial void LogSuspectDatabase(ILogger logger, string own, string home, string doubt);
 
     [LoggerMessage(6107, LogLevel.Information, "{Own} has its latest data: no other datacenter has seen a later state")]
     private static partial void LogCleared(ILogger logger, string own);
@@ -40,15 +40,15 @@ public sealed partial class StoreFormation
     private static partial void LogAccepted(ILogger logger, string own, string reason);
 
     [LoggerMessage(6109, LogLevel.Warning, "{Own} has no room to record what it has heard of the other datacenters; it tries again: {Reason}")]
-    private static partial void LogNoRoom(ILogger logger, string own, string reason);
+    private static partial void LogDiskFull(ILogger logger, string own, string reason);
 
     [LoggerMessage(
         6110, LogLevel.Information,
         "{Own}: all datacenters run releases that know feature level {Level}. The data rise to it after {Due}, or with `ostore upgrade finalize`; until then the release before may come back")]
-    private static partial void LogRiseBegins(ILogger logger, string own, ushort level, DateTimeOffset due);
+    private static partial void LogUpgradeScheduled(ILogger logger, string own, ushort level, DateTimeOffset due);
 
     [LoggerMessage(EventId = 6111, Message = "{Own}: the data are at feature level {Level} from now on; releases before {Release} cannot open them")]
-    private static partial void LogFloorRose(ILogger logger, LogLevel severity, string own, ushort level, string release);
+    private static partial void LogUpgraded(ILogger logger, LogLevel severity, string own, ushort level, string release);
 
     [LoggerMessage(6115, LogLevel.Warning, "{Own} cannot write its formation record. Its links are down until the database is available again: {Reason}")]
     private static partial void LogInterrupted(ILogger logger, string own, string reason);

@@ -10,11 +10,11 @@ public sealed partial class StoreFormation
     private static readonly TimeSpan AttemptInterval = TimeSpan.FromSeconds(1);
 
     // Whether the last step failed because of a full disk or another transient problem, and when the next attempt is due.
-    private bool _lacksRoom;
+    private bool _isDiskFull;
     private bool _triesAgain;
     private MonotonicTime _nextAttempt;
 
-    private bool _isWaitTold;
+    private bool _isWaitLogged;
 
     // Whether the store was formed or joined since this object was created.
     private bool _isNew;
@@ -23,7 +23,7 @@ public sealed partial class StoreFormation
     public void OnTick(MonotonicTime now)
     {
         _now = now;
-        var isDue = now >= _nextAttempt && (_lacksRoom || _triesAgain || _record.Register is not null);
+        var isDue = now >= _nextAttempt && (_isDiskFull || _triesAgain || _record.Register is not null);
         if (isDue)
         {
             _triesAgain = false;
@@ -79,15 +79,15 @@ public sealed partial class StoreFormation
                 _mustStepAgain |= await StepAsync();
             }
 
-            _lacksRoom = false;
+            _isDiskFull = false;
         }
         catch (Exception exception) when (_own.HoldsStore && exception is DiskFullException or StoreException { Code: ErrorCode.DiskFull })
         {
             // The stored state is unchanged, because a file is replaced only once the new one is complete. The links stay up, and their ticks retry the step.
-            if (!_lacksRoom)
+            if (!_isDiskFull)
             {
-                _lacksRoom = true;
-                LogNoRoom(_logger, _own.Name, exception.Message);
+                _isDiskFull = true;
+                LogDiskFull(_logger, _own.Name, exception.Message);
             }
         }
         catch (OperationCanceledException stopped)
@@ -140,7 +140,7 @@ public sealed partial class StoreFormation
             return await LearnAsync() || await CompareAsync() || await RaiseAsync() || await AgreeAsync();
         }
 
-        var decision = FormationDecider.Decide(_own, _peers, _heard);
+        var decision = FormationDecider.Decide(_own, _peers, _peerIdentities);
         if (!IsFirstTopology && decision.Kind is FormationStep.Propose or FormationStep.Promise)
         {
             // A changed topology belongs to an existing store, so an empty folder with that topology must join instead of founding a store.
@@ -152,8 +152,8 @@ public sealed partial class StoreFormation
             if (_waitsFor != decision.Reason)
             {
                 // Only the first reason, which names the missing peers, is logged at Information level. Later reasons are intermediate steps.
-                LogWaits(_logger, _isWaitTold ? LogLevel.Debug : LogLevel.Information, _own.Name, decision.Reason);
-                (_waitsFor, _isWaitTold) = (decision.Reason, true);
+                LogWaits(_logger, _isWaitLogged ? LogLevel.Debug : LogLevel.Information, _own.Name, decision.Reason);
+                (_waitsFor, _isWaitLogged) = (decision.Reason, true);
             }
 
             return false;
@@ -172,8 +172,8 @@ public sealed partial class StoreFormation
             Phase = phase,
             StoreId = storeId,
             Founders = decision.Founders,
-            Known = holds ? MemberBook.FirstKnown(decision.Founders, _own) : [],
-            Rise = holds ? RiseOfNewData() : PendingRise.None,
+            Known = holds ? KnownIncarnations.FirstKnown(decision.Founders, _own) : [],
+            Upgrade = holds ? UpgradeOfNewData() : ScheduledUpgrade.None,
         });
         await SetUpAsync();
         _isNew = holds;
@@ -185,18 +185,18 @@ public sealed partial class StoreFormation
     /// <summary>Records new incarnations.</summary>
     private async ValueTask<bool> LearnAsync()
     {
-        var book = _book.Learn(_heard.Values);
-        if (book is null)
+        var incarnations = _incarnations.Learn(_peerIdentities.Values);
+        if (incarnations is null)
         {
             return false;
         }
 
-        if (!book.Known.AsSpan().SequenceEqual(_record.Known.AsSpan()))
+        if (!incarnations.Known.AsSpan().SequenceEqual(_record.Known.AsSpan()))
         {
-            await SaveAsync(_record with { Known = book.Known });
+            await SaveAsync(_record with { Known = incarnations.Known });
         }
 
-        _book = book;
+        _incarnations = incarnations;
         MembersChanged?.Invoke(this, EventArgs.Empty);
         return true;
     }
@@ -235,7 +235,7 @@ public sealed partial class StoreFormation
         var own = Identify(_record);
         Invariant.Check(own.Incarnation == _own.Incarnation, $"the incarnation moved from {_own.Incarnation} to {own.Incarnation}");
         _own = own;
-        _book = MemberBook.Of(_record);
+        _incarnations = KnownIncarnations.Of(_record);
         OwnChanged?.Invoke(this, EventArgs.Empty);
         if (own.HoldsStore)
         {

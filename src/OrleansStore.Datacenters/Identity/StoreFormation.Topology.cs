@@ -9,10 +9,10 @@ namespace OrleansStore.Datacenters.Identity;
 public sealed partial class StoreFormation : IRosterExchange
 {
     // Longer than the datacenters need to write a file and exchange messages.
-    private static readonly TimeSpan AttemptPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(1);
 
     // A new store raises its feature level to that of its release automatically, at the next periodic check.
-    private static readonly TimeSpan FloorPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan FeatureLevelTimeout = TimeSpan.FromSeconds(3);
 
     // The register states received since the last step. Invariant: this field and those below are accessed only on the links' scheduler.
     private readonly Dictionary<DatacenterId, (ReplicaId Id, RegisterState State)> _unheard = [];
@@ -68,7 +68,7 @@ public sealed partial class StoreFormation : IRosterExchange
             return;
         }
 
-        (_change, _refuseAt) = (change, _now + FloorPatience);
+        (_change, _refuseAt) = (change, _now + FeatureLevelTimeout);
         Step();
     }
 
@@ -84,7 +84,7 @@ public sealed partial class StoreFormation : IRosterExchange
 
     /// <summary>The datacenters that can be reached, this one included, and the topology that each has on its disk. Called on the links' scheduler.</summary>
     internal IReadOnlyDictionary<DatacenterId, Epoch> ListEpochs() =>
-        _heard.Where(static peer => peer.Value.HoldsStore).Select(static peer => (peer.Key, peer.Value.Epoch))
+        _peerIdentities.Where(static peer => peer.Value.HoldsStore).Select(static peer => (peer.Key, peer.Value.Epoch))
             .Append((_own.Datacenter, _own.Epoch)).ToDictionary();
 
     /// <returns>Whether a step was taken, in which case more steps may follow.</returns>
@@ -95,7 +95,7 @@ public sealed partial class StoreFormation : IRosterExchange
             return await RecordRemovalAsync();
         }
 
-        if (IsSilent || _record.Floors.Store < FeatureLevels.Coordination)
+        if (IsSilent || _record.MinimumLevels.Store < FeatureLevels.Coordination)
         {
             // A datacenter may be running a release that does not support topology changes. A new store reaches the required level within moments.
             if (_change is { } early && _now >= _refuseAt)
@@ -182,7 +182,7 @@ public sealed partial class StoreFormation : IRosterExchange
                 new RegisterValue(_own.Founders.Select(static founder => ReplicaId.Create(founder.Datacenter.Value, founder.Incarnation)),
                     _record.Topology.Encode()))
             : null;
-        return state is null ? null : new EpochRegister(ReplicaId.Create(_own.Datacenter.Value, _own.Incarnation), state, AttemptPatience, _random);
+        return state is null ? null : new EpochRegister(ReplicaId.Create(_own.Datacenter.Value, _own.Incarnation), state, AttemptTimeout, _random);
     }
 
     private void Propose(EpochRegister register)
@@ -244,7 +244,7 @@ public sealed partial class StoreFormation : IRosterExchange
     {
         var present = _register!.State.Value;
         List<ReplicaId> found = [];
-        foreach (var member in _book.Members.Where(member => next.Find(member.Datacenter) is not null))
+        foreach (var member in _incarnations.Members.Where(member => next.Find(member.Datacenter) is not null))
         {
             if (present.IsAcceptor(member.Replica) || HoldsTopology(member))
             {
@@ -264,13 +264,13 @@ public sealed partial class StoreFormation : IRosterExchange
     {
         var topology = _record.Topology;
         ReplicaId[] members =
-            [.. _book.Members.Where(member => topology.Find(member.Datacenter) is not null && HoldsTopology(member)).Select(static member => member.Replica)];
+            [.. _incarnations.Members.Where(member => topology.Find(member.Datacenter) is not null && HoldsTopology(member)).Select(static member => member.Replica)];
         return members.Length == topology.Datacenters.Length ? members : [];
     }
 
     private bool HoldsTopology(MemberIncarnation member) => member.Datacenter == _own.Datacenter
         ? _own.Phase == FormationPhase.Member
-        : _heard.TryGetValue(member.Datacenter, out var peer) && peer.Incarnation == member.Current
+        : _peerIdentities.TryGetValue(member.Datacenter, out var peer) && peer.Incarnation == member.Current
             && peer.Phase == FormationPhase.Member && peer.Epoch == _record.Topology.Epoch;
 
     /// <exception cref="StoreException">The topology is too large for the register.</exception>
@@ -289,7 +289,7 @@ public sealed partial class StoreFormation : IRosterExchange
         ? ListAllMembers()[0] == register.Id
         : register.State.Value.Acceptors.FirstOrDefault(acceptor =>
             acceptor == register.Id
-            || (_heard.TryGetValue(new DatacenterId(acceptor.Datacenter), out var peer) && peer.Incarnation == acceptor.Incarnation)) == register.Id;
+            || (_peerIdentities.TryGetValue(new DatacenterId(acceptor.Datacenter), out var peer) && peer.Incarnation == acceptor.Incarnation)) == register.Id;
 
     /// <returns>False if the topology in <paramref name="register"/> no longer has this datacenter. Nothing is saved then.</returns>
     private async ValueTask<bool> TrySaveAsync(RegisterState register)

@@ -16,22 +16,22 @@ namespace OrleansStore.Datacenters.Identity;
 /// </remarks>
 public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
 {
-    private readonly IFormationHome _home;
+    private readonly IFormationStorage _home;
     private readonly IRandomSource _random;
     private readonly ILogger _logger;
     private Dictionary<DatacenterId, string> _peers;
-    private readonly Dictionary<DatacenterId, PeerIdentity> _heard = [];
+    private readonly Dictionary<DatacenterId, PeerIdentity> _peerIdentities = [];
     private readonly TaskCompletionSource<PeerIdentity> _formed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile FormationRecord _record;
     private volatile PeerIdentity _own;
-    private volatile MemberBook _book;
+    private volatile KnownIncarnations _incarnations;
     private volatile string _waitsFor = "the links have not started";
     private volatile Exception? _failure;
     private TaskCompletionSource? _joinCompleted;
     private bool _isStepping;
     private bool _mustStepAgain;
 
-    private StoreFormation(IFormationHome home, FormationRecord record, IRandomSource random, ILogger logger, TimeProvider time, ProgramRelease program)
+    private StoreFormation(IFormationStorage home, FormationRecord record, IRandomSource random, ILogger logger, TimeProvider time, ProgramRelease program)
     {
         (_time, _program, _supported) = (time, program, program.Supported);
         _home = home;
@@ -39,7 +39,7 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
         _random = random;
         _logger = logger;
         _own = Identify(record);
-        _book = MemberBook.Of(record);
+        _incarnations = KnownIncarnations.Of(record);
         _peers = PeersOf(record);
     }
 
@@ -70,7 +70,7 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
     public bool HasFailed => _failure is not null;
 
     /// <inheritdoc/>
-    public ImmutableArray<MemberIncarnation> Members => _book.Members;
+    public ImmutableArray<MemberIncarnation> Members => _incarnations.Members;
 
     /// <inheritdoc/>
     public ImmutableArray<Founder> Founders => _own.HoldsStore ? _own.Founders : [];
@@ -95,7 +95,7 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
     {
         ArgumentNullException.ThrowIfNull(files);
         ArgumentNullException.ThrowIfNull(folder);
-        return await OpenAsync(new FolderFormationHome(files, folder), configured, datacenter, random, logger, time, ProgramRelease.Current);
+        return await OpenAsync(new FolderFormationStorage(files, folder), configured, datacenter, random, logger, time, ProgramRelease.Current);
     }
 
     /// <summary>Opens a folder with the system's wall clock.</summary>
@@ -105,7 +105,7 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
 
     /// <summary>Opens any home, which is a locked folder or a claimed database.</summary>
     internal static async ValueTask<StoreFormation> OpenAsync(
-        IFormationHome home, Topology configured, DatacenterId datacenter, IRandomSource random, ILogger logger, TimeProvider time, ProgramRelease program)
+        IFormationStorage home, Topology configured, DatacenterId datacenter, IRandomSource random, ILogger logger, TimeProvider time, ProgramRelease program)
     {
         ArgumentNullException.ThrowIfNull(configured);
         ArgumentNullException.ThrowIfNull(random);
@@ -116,7 +116,7 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
         }
 
         var stored = await home.ReadAsync();
-        HomeChecks.RequireConsistent(home, stored, configured, datacenter, program);
+        DataDirectoryChecks.RequireConsistent(home, stored, configured, datacenter, program);
         var isFixed = stored is not null && stored.Phase != FormationPhase.Empty;
         var record = isFixed ? stored! : new FormationRecord
         {
@@ -143,12 +143,12 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
     public string? Judge(PeerIdentity peer)
     {
         ArgumentNullException.ThrowIfNull(peer);
-        if (_book.FindRetired(peer) is { } current)
+        if (_incarnations.FindRetired(peer) is { } current)
         {
             return $"incarnation differs: {peer.Name} comes with {peer.Incarnation}, which {current} has replaced; empty its folder or database, and it joins anew";
         }
 
-        if (peer.FeatureLevel < PeerIdentity.HistoryLevel && _history?.MarkOf(peer.Datacenter, peer.Incarnation) == HistoryMark.Unreachable)
+        if (peer.FeatureLevel < PeerIdentity.HistoryLevel && _history?.MarkerOf(peer.Datacenter, peer.Incarnation) == HistoryMark.Unreachable)
         {
             // Later releases receive this in the history report and handle it themselves.
             return $"incarnation {peer.Incarnation} of {peer.Name} lacks entries that it had acknowledged; empty its folder or database, and it joins anew";
@@ -160,7 +160,7 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
         }
 
         // A second process that was started by mistake with another folder must not retire a live member. A dead member's link soon times out.
-        return _heard.TryGetValue(peer.Datacenter, out var present) && present.HoldsStore && present.Incarnation != peer.Incarnation
+        return _peerIdentities.TryGetValue(peer.Datacenter, out var present) && present.HoldsStore && present.Incarnation != peer.Incarnation
             ? $"incarnation differs: {peer.Name} comes with {peer.Incarnation}, while {present.Incarnation} is connected"
             : IdentityComparison.FirstDifference(_own, peer) is { } difference ? difference + FindSettings(peer) : null;
     }
@@ -196,15 +196,15 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
     public void OnHello(PeerIdentity peer)
     {
         ArgumentNullException.ThrowIfNull(peer);
-        _heard[peer.Datacenter] = peer;
+        _peerIdentities[peer.Datacenter] = peer;
         Step();
     }
 
     /// <inheritdoc/>
     public void OnLost(DatacenterId peer)
     {
-        _heard.Remove(peer);
-        _told.Remove(peer);
+        _peerIdentities.Remove(peer);
+        _peerHistories.Remove(peer);
         _releases.Remove(peer);
         _confirmed.Remove(peer);
         _silentPeers.Remove(peer);

@@ -15,12 +15,12 @@ internal static class VersionReport
     public static StoreVersion Create(
         FormationRecord record, ProgramRelease program, ushort supported, Func<DatacenterId, PeerRelease?> find, DateTimeOffset now)
     {
-        var own = new PeerRelease(supported, record.Floors.Own, record.Floors.Store, 0, program.Name);
-        return new StoreVersion(record.Topology.Find(record.Datacenter)!.Name, record.Floors.Store, program.Supported, [
+        var own = new PeerRelease(supported, record.MinimumLevels.Own, record.MinimumLevels.Store, 0, program.Name);
+        return new StoreVersion(record.Topology.Find(record.Datacenter)!.Name, record.MinimumLevels.Store, program.Supported, [
             .. record.Topology.Datacenters.Select(datacenter => Describe(datacenter.Name, datacenter.Id == record.Datacenter ? own : find(datacenter.Id))),
         ])
         {
-            RisesAt = IsWaiting(record, program, now) && record.Rise.Level != 0 ? record.Rise.DueAt(now) : null,
+            RisesAt = IsWaiting(record, program, now) && record.Upgrade.Level != 0 ? record.Upgrade.DueAt(now) : null,
         };
     }
 
@@ -32,15 +32,15 @@ internal static class VersionReport
             return null;
         }
 
-        var rise = record.Rise.Level != 0
-            ? $"They rise to {record.Rise.Level} after {record.Rise.DueAt(now).ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture)}, or with `ostore upgrade finalize`"
+        var upgrade = record.Upgrade.Level != 0
+            ? $"They rise to {record.Upgrade.Level} after {record.Upgrade.DueAt(now).ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture)}, or with `ostore upgrade finalize`"
             : "They rise when all datacenters run releases that know more";
-        return $"The data are still at feature level {record.Floors.Own}, so that the release before can come back. {rise}.";
+        return $"The data are still at feature level {record.MinimumLevels.Own}, so that the release before can come back. {upgrade}.";
     }
 
     // New data are upgraded immediately, because no older release has used them.
     private static bool IsWaiting(FormationRecord record, ProgramRelease program, DateTimeOffset now) =>
-        record.Floors.Own < program.Supported && record.Rise.DueLevel(now) == 0;
+        record.MinimumLevels.Own < program.Supported && record.Upgrade.DueLevel(now) == 0;
 
     private static DatacenterVersion Describe(string name, PeerRelease? release) => release is null
         ? new DatacenterVersion(name, null, null, null)

@@ -1,3 +1,4 @@
+using OrleansStore.Diagnostics;
 using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Datacenters.Links;
@@ -78,39 +79,28 @@ public sealed class LinkOptions
     {
         const int MaxFrameBytes = FrameFormat.HeaderBytes + IPeerLinks.MaxPayloadBytes;
         List<string> errors = [];
-        Require(
+        errors.Require(
             HeartbeatInterval >= TimeSpan.FromMilliseconds(10) && HeartbeatInterval <= TimeSpan.FromSeconds(5),
             $"HeartbeatInterval is {HeartbeatInterval}; it must be in [10 ms, 5 s]");
-        Require(
+        errors.Require(
             SilenceTimeout >= 4 * HeartbeatInterval,
             $"SilenceTimeout is {SilenceTimeout}; it must be at least four times HeartbeatInterval = {HeartbeatInterval}");
-        Require(BulkStallTimeout >= SilenceTimeout, $"BulkStallTimeout is {BulkStallTimeout}; it must be at least SilenceTimeout = {SilenceTimeout}");
-        Require(HandshakeTimeout >= HeartbeatInterval, $"HandshakeTimeout is {HandshakeTimeout}; it must be at least HeartbeatInterval = {HeartbeatInterval}");
-        Require(MinReconnectDelay > TimeSpan.Zero, $"MinReconnectDelay is {MinReconnectDelay}; it must be positive");
-        Require(
+        errors.Require(BulkStallTimeout >= SilenceTimeout, $"BulkStallTimeout is {BulkStallTimeout}; it must be at least SilenceTimeout = {SilenceTimeout}");
+        errors.Require(HandshakeTimeout >= HeartbeatInterval, $"HandshakeTimeout is {HandshakeTimeout}; it must be at least HeartbeatInterval = {HeartbeatInterval}");
+        errors.Require(MinReconnectDelay > TimeSpan.Zero, $"MinReconnectDelay is {MinReconnectDelay}; it must be positive");
+        errors.Require(
             MaxReconnectDelay >= MinReconnectDelay,
             $"MaxReconnectDelay is {MaxReconnectDelay}; it must be at least MinReconnectDelay = {MinReconnectDelay}");
-        Require(
+        errors.Require(
             RefusedRetryDelay >= MaxReconnectDelay,
             $"RefusedRetryDelay is {RefusedRetryDelay}; it must be at least MaxReconnectDelay = {MaxReconnectDelay}");
-        Require(ControlQueueBytes >= MaxFrameBytes, $"ControlQueueBytes is {ControlQueueBytes}; it must be at least {MaxFrameBytes}, the largest frame");
-        Require(BulkQueueBytes >= MaxFrameBytes, $"BulkQueueBytes is {BulkQueueBytes}; it must be at least {MaxFrameBytes}, the largest frame");
-        Require(BulkBytesPerSecond is >= 64 << 10 and <= 1L << 40, $"BulkBytesPerSecond is {BulkBytesPerSecond}; it must be in [65536, {1L << 40}]");
-        Require(BulkBurstBytes is >= 16 << 10 and <= 1 << 30, $"BulkBurstBytes is {BulkBurstBytes}; it must be in [16384, {1 << 30}]");
-        Require(MaxFlushBytes is >= 4096 and <= 4 << 20, $"MaxFlushBytes is {MaxFlushBytes}; it must be in [4096, {4 << 20}]");
-        Require(MaxPendingHandshakes > 0, $"MaxPendingHandshakes is {MaxPendingHandshakes}; it must be positive");
-        Require(MaxClockSkew > TimeSpan.Zero, $"MaxClockSkew is {MaxClockSkew}; it must be positive");
-        if (errors.Count > 0)
-        {
-            throw new ArgumentException(string.Join("; ", errors) + ".");
-        }
-
-        void Require(bool condition, string error)
-        {
-            if (!condition)
-            {
-                errors.Add(error);
-            }
-        }
+        errors.Require(ControlQueueBytes >= MaxFrameBytes, $"ControlQueueBytes is {ControlQueueBytes}; it must be at least {MaxFrameBytes}, the largest frame");
+        errors.Require(BulkQueueBytes >= MaxFrameBytes, $"BulkQueueBytes is {BulkQueueBytes}; it must be at least {MaxFrameBytes}, the largest frame");
+        errors.Require(BulkBytesPerSecond is >= 64 << 10 and <= 1L << 40, $"BulkBytesPerSecond is {BulkBytesPerSecond}; it must be in [65536, {1L << 40}]");
+        errors.Require(BulkBurstBytes is >= 16 << 10 and <= 1 << 30, $"BulkBurstBytes is {BulkBurstBytes}; it must be in [16384, {1 << 30}]");
+        errors.Require(MaxFlushBytes is >= 4096 and <= 4 << 20, $"MaxFlushBytes is {MaxFlushBytes}; it must be in [4096, {4 << 20}]");
+        errors.Require(MaxPendingHandshakes > 0, $"MaxPendingHandshakes is {MaxPendingHandshakes}; it must be positive");
+        errors.Require(MaxClockSkew > TimeSpan.Zero, $"MaxClockSkew is {MaxClockSkew}; it must be positive");
+        errors.ThrowIfAny();
     }
 }

@@ -17,9 +17,9 @@ internal sealed class LinkSession : IFrameSink
     private LinkConnection? _bulk;
     private Task _bulkRun = Task.CompletedTask;
     private PeerIdentity _announced;
-    private PeerHistory? _toldHistory;
-    private PeerRelease? _toldRelease;
-    private RegisterState? _toldTopology;
+    private PeerHistory? _sentHistory;
+    private PeerRelease? _sentRelease;
+    private RegisterState? _sentTopology;
     private Goodbye? _end;
 
     /// <summary>
@@ -109,14 +109,14 @@ internal sealed class LinkSession : IFrameSink
     }
 
     /// <summary>Sends our view of both histories, unless the peer already has it or does not support the frame.</summary>
-    public void Tell(PeerHistory? history)
+    public void SendIfChanged(PeerHistory? history)
     {
-        if (!IsStarted || history is null || history == _toldHistory || Peer.FeatureLevel < PeerIdentity.HistoryLevel)
+        if (!IsStarted || history is null || history == _sentHistory || Peer.FeatureLevel < PeerIdentity.HistoryLevel)
         {
             return;
         }
 
-        _toldHistory = history;
+        _sentHistory = history;
         if (!_control.Queue.TryWrite(FrameType.History, history.Encode()))
         {
             Close(new Goodbye(IsRefusal: false, "the control queue has no room for a history"));
@@ -124,14 +124,14 @@ internal sealed class LinkSession : IFrameSink
     }
 
     /// <summary>Sends our program and data versions, unless the peer already has them or does not support the frame.</summary>
-    public void Tell(PeerRelease? release)
+    public void SendIfChanged(PeerRelease? release)
     {
-        if (!IsStarted || release is null || release == _toldRelease || Peer.FeatureLevel < PeerIdentity.ReleaseLevel)
+        if (!IsStarted || release is null || release == _sentRelease || Peer.FeatureLevel < PeerIdentity.ReleaseLevel)
         {
             return;
         }
 
-        _toldRelease = release;
+        _sentRelease = release;
         if (!_control.Queue.TryWrite(FrameType.Release, release.Encode()))
         {
             Close(new Goodbye(IsRefusal: false, "the control queue has no room for a release"));
@@ -139,14 +139,14 @@ internal sealed class LinkSession : IFrameSink
     }
 
     /// <summary>Sends the local state of the topology register, unless the peer already has it or does not support the frame.</summary>
-    public void Tell(RegisterState? topology)
+    public void SendIfChanged(RegisterState? topology)
     {
-        if (!IsStarted || topology is null || topology == _toldTopology || Peer.FeatureLevel < PeerIdentity.ReleaseLevel)
+        if (!IsStarted || topology is null || topology == _sentTopology || Peer.FeatureLevel < PeerIdentity.ReleaseLevel)
         {
             return;
         }
 
-        _toldTopology = topology;
+        _sentTopology = topology;
         if (!_control.Queue.TryWrite(FrameType.Topology, topology.Encode()))
         {
             Close(new Goodbye(IsRefusal: false, "the control queue has no room for a topology"));

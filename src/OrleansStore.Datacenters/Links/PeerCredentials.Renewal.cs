@@ -13,7 +13,7 @@ public sealed partial class PeerCredentials
     private readonly PeerCertificateFiles? _files;
     private readonly Lock _reading = new();
     private string? _digest;
-    private string? _mistake;
+    private string? _error;
     private ILogger? _logger;
     private ITimer? _watch;
     private Meter? _meter;
@@ -43,12 +43,12 @@ public sealed partial class PeerCredentials
             () => new Measurement<double>(LeftAt(time.GetUtcNow()).TotalSeconds, new KeyValuePair<string, object?>("datacenter", _datacenter)),
             "s",
             "For how long this datacenter's certificate is still valid.");
-        _watch = time.CreateTimer(_ => Look(time.GetUtcNow()), null, TimeSpan.Zero, WatchInterval);
+        _watch = time.CreateTimer(_ => CheckFiles(time.GetUtcNow()), null, TimeSpan.Zero, WatchInterval);
     }
 
     private TimeSpan LeftAt(DateTimeOffset now) => _material.ValidUntil - now.UtcDateTime;
 
-    private void Look(DateTimeOffset now)
+    private void CheckFiles(DateTimeOffset now)
     {
         var material = ReadAgain();
         if (LeftAt(now) < WarnBelow * (material.ValidUntil - material.ValidFrom))
@@ -76,7 +76,7 @@ public sealed partial class PeerCredentials
 
                     // The previous certificate is not disposed of, because handshakes in progress may still use it.
                     _material = Material.Create(_datacenter, certificate, chain, authorities);
-                    (_digest, _mistake) = (digest, null);
+                    (_digest, _error) = (digest, null);
                     if (_logger is { } logger)
                     {
                         LogRenewed(logger, _datacenter, _material.ValidUntil);
@@ -86,9 +86,9 @@ public sealed partial class PeerCredentials
             catch (ArgumentException exception)
             {
                 // The files may be only partly replaced. Keep the previous credentials, and check again at the next connection.
-                if (_mistake != exception.Message && _logger is { } logger)
+                if (_error != exception.Message && _logger is { } logger)
                 {
-                    _mistake = exception.Message;
+                    _error = exception.Message;
                     LogUnusable(logger, _datacenter, exception.Message);
                 }
             }

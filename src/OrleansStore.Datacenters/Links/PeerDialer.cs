@@ -33,9 +33,9 @@ internal sealed class PeerDialer(PeerLink link, DatacenterId self, IPeerTranspor
             (control, var peer) = await OpenAsync(new Hello(LinkClass.Control, link.Peer.Datacenter, id, own), both.Token);
 
             // The peer may send its first heartbeat as soon as it has answered this hello.
-            var askedAt = link.Environment.Now;
+            var requestedAt = link.Environment.Now;
             (bulk, _) = await OpenAsync(new Hello(LinkClass.Bulk, link.Peer.Datacenter, id, own), both.Token);
-            var session = new LinkSession(link, id, control, peer, own, askedAt);
+            var session = new LinkSession(link, id, control, peer, own, requestedAt);
             link.Begin(session);
             link.Start(session, bulk);
             (control, bulk) = (null, null);

@@ -21,28 +21,28 @@ internal sealed partial class PeerLink
     private static partial void LogAbsent(ILogger logger, string own, string peer, int seconds, string? reason);
 
     // A peer that starts slightly later needs no warning. A peer that stays down does: its port is closed, or a certificate is not trusted.
-    private static readonly TimeSpan AbsencePatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AbsenceLogDelay = TimeSpan.FromSeconds(10);
 
     private MonotonicTime? _absentSince;
-    private bool _isAbsenceTold;
+    private bool _isAbsenceLogged;
 
     // Whether a problem with this link has been logged. If so, the recovery is logged too.
-    private bool _isTroubleTold;
+    private bool _isFailureLogged;
 
     /// <summary>Logs once why a link stays down.</summary>
     private void WarnOfAbsence(MonotonicTime now)
     {
         if (_state != LinkState.Down)
         {
-            (_absentSince, _isAbsenceTold) = (null, false);
+            (_absentSince, _isAbsenceLogged) = (null, false);
             return;
         }
 
         var since = _absentSince ??= now;
-        if (!_isAbsenceTold && now - since >= AbsencePatience)
+        if (!_isAbsenceLogged && now - since >= AbsenceLogDelay)
         {
-            _isAbsenceTold = _isTroubleTold = true;
-            LogAbsent(Environment.Logger, _ownName, Peer.Name, (int)AbsencePatience.TotalSeconds, _reason);
+            _isAbsenceLogged = _isFailureLogged = true;
+            LogAbsent(Environment.Logger, _ownName, Peer.Name, (int)AbsenceLogDelay.TotalSeconds, _reason);
         }
     }
 
@@ -53,16 +53,16 @@ internal sealed partial class PeerLink
         switch (state)
         {
             case LinkState.Up:
-                LogUp(logger, _isTroubleTold ? LogLevel.Information : LogLevel.Debug, _ownName, Peer.Name);
-                _isTroubleTold = false;
+                LogUp(logger, _isFailureLogged ? LogLevel.Information : LogLevel.Debug, _ownName, Peer.Name);
+                _isFailureLogged = false;
                 break;
             case LinkState.Refused:
                 LogRefused(logger, _ownName, Peer.Name, reason);
-                _isTroubleTold = true;
+                _isFailureLogged = true;
                 break;
             case LinkState.Down when before == LinkState.Up && reason != Goodbye.OwnStop:
                 LogDown(logger, _ownName, Peer.Name, reason);
-                _isTroubleTold = true;
+                _isFailureLogged = true;
                 break;
             default:
                 LogStillDown(logger, _ownName, Peer.Name, reason);

@@ -185,9 +185,7 @@ internal sealed partial class PeerLink
 
         _hasSpoken = true;
         _exchange.OnHello(session.Peer);
-        session.Tell(_exchange.Release);
-        session.Tell(_exchange.HistoryFor(session.Peer));
-        session.Tell(_exchange.Register);
+        SendState(session);
         Refresh();
     }
 
@@ -226,9 +224,7 @@ internal sealed partial class PeerLink
         if (_session is { } session)
         {
             session.Announce(_exchange.Own);
-            session.Tell(_exchange.Release);
-            session.Tell(_exchange.HistoryFor(session.Peer));
-            session.Tell(_exchange.Register);
+            SendState(session);
         }
 
         Refresh();
@@ -325,5 +321,12 @@ internal sealed partial class PeerLink
         {
             _handler!.OnLinkChanged(Peer.Datacenter, state);
         }
+    }
+
+    private void SendState(LinkSession session)
+    {
+        session.SendIfChanged(_exchange.Release);
+        session.SendIfChanged(_exchange.HistoryFor(session.Peer));
+        session.SendIfChanged(_exchange.Register);
     }
 }

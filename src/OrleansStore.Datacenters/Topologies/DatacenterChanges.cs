@@ -11,13 +11,13 @@ namespace OrleansStore.Datacenters.Topologies;
 internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplink, DatacenterAddresses addresses, TimeProvider time)
 {
     // Allows for a few round trips between datacenters, each with a disk write, and for more if a proposer is cut off.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
 
     // Cached, because computing the placement takes about 100 ms for a store with many buckets.
     private volatile PlacementMap? _last;
 
     /// <summary>Returns the topology and the progress of the bucket moves.</summary>
-    public async ValueTask<TopologyStatus> ReadAsync() => Describe(MapOf(uplink.Topology), await uplink.ListEpochsAsync());
+    public async ValueTask<TopologyStatus> ReadAsync() => ToStatus(MapOf(uplink.Topology), await uplink.ListEpochsAsync());
 
     /// <summary>Changes the topology, unless the change is already in effect.</summary>
     /// <exception cref="StoreException">
@@ -41,15 +41,15 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
 
         if (change.IsDryRun)
         {
-            return Tell(MapOf(Grant(before.Topology)), epochs);
+            return Describe(MapOf(Grant(before.Topology)), epochs);
         }
 
-        using var patience = new CancellationTokenSource(Patience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(MaxWait, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             var next = await uplink.ChangeTopologyAsync(Grant, change, either.Token);
-            return Tell(MapOf(next), await uplink.ListEpochsAsync());
+            return Describe(MapOf(next), await uplink.ListEpochsAsync());
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -71,7 +71,7 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
             return next;
         }
 
-        TopologyStatus Tell(PlacementMap next, IReadOnlyDictionary<DatacenterId, Epoch> held) => Describe(next, held) with
+        TopologyStatus Describe(PlacementMap next, IReadOnlyDictionary<DatacenterId, Epoch> held) => ToStatus(next, held) with
         {
             Copies = PlacementMovement.Between(before, next).Replicas,
             Join = change is { Kind: DatacenterChangeKind.Add, IsDryRun: false } ? TopologyText.Write(next.Topology) : null,
@@ -115,7 +115,7 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
         }
     }
 
-    private TopologyStatus Describe(PlacementMap map, IReadOnlyDictionary<DatacenterId, Epoch> epochs)
+    private TopologyStatus ToStatus(PlacementMap map, IReadOnlyDictionary<DatacenterId, Epoch> epochs)
     {
         var (topology, held) = (map.Topology, new Dictionary<DatacenterId, int>());
         foreach (var bucket in map.AllBuckets)

@@ -15,26 +15,26 @@ namespace OrleansStore.Datacenters.Topologies;
 /// </remarks>
 internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan StragglerPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan StragglerTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>As <see cref="Service.IStoreService.PutKeyspaceAsync"/>.</summary>
-    public Task<KeyspaceStatus> PutAsync(KeyspaceWish wish, CancellationToken cancellationToken) => InTimeAsync(async token =>
+    public Task<KeyspaceStatus> PutAsync(KeyspaceWish spec, CancellationToken cancellationToken) => InTimeAsync(async token =>
     {
         var isNew = false;
-        wish = wish.Primary == KeyspaceWish.Here && !uplink.Topology.Datacenters.Any(static each => each.Name == KeyspaceWish.Here)
-            ? wish with { Primary = uplink.Local.Name }
-            : wish;
+        spec = spec.Primary == KeyspaceWish.Here && !uplink.Topology.Datacenters.Any(static each => each.Name == KeyspaceWish.Here)
+            ? spec with { Primary = uplink.Local.Name }
+            : spec;
         var next = await ChangeAsync(topology =>
         {
-            var granted = KeyspacePlan.Put(topology, wish, new MemberDirectory(uplink).Current);
+            var granted = KeyspacePlan.Put(topology, spec, new MemberDirectory(uplink).Current);
             isNew |= granted.LastKeyspace != topology.LastKeyspace;
             return granted;
         }, token);
         await UntilAsync(next.Epoch, holders => IsMajority(next, holders), token);
         await AwaitReachableAsync(next.Epoch, token);
-        return KeyspaceStatus.Of(next, next.FindKeyspace(wish.Name)) with { IsNew = isNew };
+        return KeyspaceStatus.Of(next, next.FindKeyspace(spec.Name)) with { IsNew = isNew };
     }, cancellationToken);
 
     /// <summary>As <see cref="Service.IStoreService.DeleteKeyspaceAsync"/>.</summary>
@@ -73,7 +73,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
             }
             catch (StoreException reason) when (reason.Code == ErrorCode.Throttled)
             {
-                await Task.Delay(AskInterval, time, cancellationToken);
+                await Task.Delay(PollInterval, time, cancellationToken);
             }
         }
     }
@@ -90,7 +90,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
                 return Math.Max(0, uplink.Topology.Datacenters.Length - holders);
             }
 
-            await Task.Delay(AskInterval, time, cancellationToken);
+            await Task.Delay(PollInterval, time, cancellationToken);
         }
     }
 
@@ -99,9 +99,9 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
     /// </summary>
     private async Task AwaitReachableAsync(Epoch epoch, CancellationToken cancellationToken)
     {
-        for (var since = time.GetTimestamp(); time.GetElapsedTime(since) < StragglerPatience && (await silo.AskEpochsAsync()).Values.Any(held => held < epoch);)
+        for (var since = time.GetTimestamp(); time.GetElapsedTime(since) < StragglerTimeout && (await silo.AskEpochsAsync()).Values.Any(held => held < epoch);)
         {
-            await Task.Delay(AskInterval, time, cancellationToken);
+            await Task.Delay(PollInterval, time, cancellationToken);
         }
     }
 
@@ -115,8 +115,8 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
 
     private async Task<T> InTimeAsync<T>(Func<CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(Patience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(MaxWait, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             return await work(either.Token);

@@ -10,35 +10,35 @@ internal static class KeyspacePlan
 {
     /// <summary>Creates a keyspace, or changes it.</summary>
     /// <param name="topology">The topology.</param>
-    /// <param name="wish">The requested state of the keyspace.</param>
+    /// <param name="spec">The requested state of the keyspace.</param>
     /// <param name="replicaOf">Returns the current replica of a datacenter.</param>
     /// <exception cref="StoreException">The spec is refused. <see cref="Service.IStoreService.PutKeyspaceAsync"/> lists the codes.</exception>
-    public static Topology Put(Topology topology, KeyspaceWish wish, Func<DatacenterId, ReplicaId> replicaOf)
+    public static Topology Put(Topology topology, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf)
     {
-        var found = FindServing(topology, wish.Name);
-        var isThere = found is not null || wish.Name == Keyspace.DefaultName;
-        RequireExpected(wish, isThere, found?.Changed ?? Epoch.None.Next);
-        if (wish.Buckets is { } asked && (!BucketCount.TryCreate(asked, out _) || asked > Topology.MaxKeyspaceBuckets))
+        var found = FindServing(topology, spec.Name);
+        var isThere = found is not null || spec.Name == Keyspace.DefaultName;
+        RequireExpected(spec, isThere, found?.Changed ?? Epoch.None.Next);
+        if (spec.Buckets is { } requested && (!BucketCount.TryCreate(requested, out _) || requested > Topology.MaxKeyspaceBuckets))
         {
-            throw Refuse($"A keyspace has a power of two of buckets, at most {Topology.MaxKeyspaceBuckets}, and not {asked}.");
+            throw Refuse($"A keyspace has a power of two of buckets, at most {Topology.MaxKeyspaceBuckets}, and not {requested}.");
         }
 
         var present = found?.BucketCount ?? topology.BucketCount;
-        if (isThere && wish.Buckets is { } count && count != present.Value)
+        if (isThere && spec.Buckets is { } count && count != present.Value)
         {
-            throw new StoreException(ErrorCode.KeyspaceDiffers, $"The keyspace {wish.Name} has {present} buckets, and that never changes.");
+            throw new StoreException(ErrorCode.KeyspaceDiffers, $"The keyspace {spec.Name} has {present} buckets, and that never changes.");
         }
 
-        if (wish.Name == Keyspace.DefaultName)
+        if (spec.Name == Keyspace.DefaultName)
         {
-            return wish.Primary is null && wish.Policy == new KeyspacePolicy()
+            return spec.Primary is null && spec.Policy == new KeyspacePolicy()
                 ? topology
                 : throw Refuse($"The keyspace {Keyspace.DefaultName} has no policy, and its primary datacenter is fixed when the store is created: create another keyspace.");
         }
 
         try
         {
-            return Grant(topology, found, wish, replicaOf);
+            return Grant(topology, found, spec, replicaOf);
         }
         catch (ArgumentException reason)
         {
@@ -68,13 +68,13 @@ internal static class KeyspacePlan
         ? throw new StoreException(ErrorCode.KeyspaceDeleting, $"The keyspace {name} is being deleted. Its name is free when that has ended.")
         : topology.FindKeyspace(name);
 
-    private static void RequireExpected(KeyspaceWish wish, bool isThere, Epoch changed)
+    private static void RequireExpected(KeyspaceWish spec, bool isThere, Epoch changed)
     {
-        if ((wish.MustExist && !isThere) || (wish.Expected is { } expected && expected != (isThere ? changed : Epoch.None)))
+        if ((spec.MustExist && !isThere) || (spec.Expected is { } expected && expected != (isThere ? changed : Epoch.None)))
         {
             throw new StoreException(
                 ErrorCode.PreconditionFailed,
-                isThere ? $"The keyspace {wish.Name} was changed by the topology of epoch {changed}." : $"There is no keyspace {wish.Name} yet.");
+                isThere ? $"The keyspace {spec.Name} was changed by the topology of epoch {changed}." : $"There is no keyspace {spec.Name} yet.");
         }
     }
 
@@ -86,18 +86,18 @@ internal static class KeyspacePlan
             ?? throw Refuse($"No datacenter {name} could lead the buckets, but {string.Join(", ", topology.Datacenters.Where(static each => !each.IsDraining).Select(static each => each.Name))} could, or {KeyspaceWish.Ring} for all of them."),
     };
 
-    private static Topology Grant(Topology topology, Keyspace? found, KeyspaceWish wish, Func<DatacenterId, ReplicaId> replicaOf)
+    private static Topology Grant(Topology topology, Keyspace? found, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf)
     {
-        var layout = PolicyPlan.Apply(topology, found?.Layout ?? KeyspaceLayout.Ring, wish.Policy);
-        var rules = PolicyPlan.Apply(found?.Rules ?? KeyspaceRules.None, wish.Policy);
-        rules = wish.Primary is null || wish.KeepsFollowing ? rules : rules with { FollowsCallers = wish.Primary == KeyspaceWish.FollowCallers };
+        var layout = PolicyPlan.Apply(topology, found?.Layout ?? KeyspaceLayout.Ring, spec.Policy);
+        var rules = PolicyPlan.Apply(found?.Rules ?? KeyspaceRules.None, spec.Policy);
+        rules = spec.Primary is null || spec.KeepsFollowing ? rules : rules with { FollowsCallers = spec.Primary == KeyspaceWish.FollowCallers };
 
         // A primary that was chosen automatically to follow the callers must not block a layout change by an operator.
         var present = found is null || (rules.FollowsCallers && !layout.IsRing && !layout.Synchronous.Contains(found.Primary))
             ? DatacenterId.None
             : found.Primary;
-        var primary = FindPrimary(topology, wish.Primary) ?? present;
-        return found is null ? topology.AddKeyspace(wish.Name, new BucketCount(wish.Buckets ?? BucketCount.Default.Value), replicaOf, primary, layout, rules)
+        var primary = FindPrimary(topology, spec.Primary) ?? present;
+        return found is null ? topology.AddKeyspace(spec.Name, new BucketCount(spec.Buckets ?? BucketCount.Default.Value), replicaOf, primary, layout, rules)
             : (found.Primary, found.Layout, found.Rules) == (primary, layout, rules) ? topology
             : topology.ChangeKeyspace(found.Name, primary, layout, rules);
     }

@@ -79,7 +79,7 @@ internal interface IDatacenterUplink : IMemberDirectory, IAsyncDisposable
     /// Records a restore marker after writes, so that other datacenters can distinguish this data from an earlier copy. If another process holds the links, the
     /// request is forwarded to it.
     /// </summary>
-    void Mark();
+    void RequestRestoreMarker();
 
     /// <summary>
     /// Describes since when the data has been waiting for an upgrade to the release of this process. Null if the upgrade is done or imminent.
@@ -90,10 +90,10 @@ internal interface IDatacenterUplink : IMemberDirectory, IAsyncDisposable
     ValueTask<StoreVersion> GetVersionAsync();
 
     /// <summary>Raises the feature level of the data now, if all datacenters are ready for it.</summary>
-    void RaiseFloors();
+    void FinalizeUpgrade();
 
     /// <summary>Checks whether it is time to raise the feature level of the data. Has no effect if another process holds the links.</summary>
-    void CheckFloors();
+    void CheckUpgrade();
 
     /// <summary>Reports that the local storage has lost durable data, so the datacenter must join again.</summary>
     void ReportForgotten(StoreException reason);

@@ -76,7 +76,7 @@ internal sealed class OwnUplink : IDatacenterUplink
     /// <exception cref="CorruptionException">The storage is damaged.</exception>
     /// <exception cref="IOException">The storage cannot be used, or the transport cannot be opened.</exception>
     public static async Task<OwnUplink> OpenAsync(
-        IFormationHome home, Topology topology, Datacenter local, Func<DatacenterMap, Task<IPeerTransport>> listen,
+        IFormationStorage home, Topology topology, Datacenter local, Func<DatacenterMap, Task<IPeerTransport>> listen,
         LinkOptions options, DatacenterEnvironment environment)
     {
         var formation = await StoreFormation.OpenAsync(home, topology, local.Id, environment.Random, environment.Logger, environment.Time, environment.Program);
@@ -106,9 +106,9 @@ internal sealed class OwnUplink : IDatacenterUplink
         // Await on this scheduler. The formation completes its tasks asynchronously, so a continuation without an await would run on the thread pool.
         Task.Factory.StartNew(async () => await _formation.CompleteJoinAsync(), CancellationToken.None, TaskCreationOptions.None, _scheduler).Unwrap();
 
-    public void Mark() => Run(_formation.Mark);
+    public void RequestRestoreMarker() => Run(_formation.RequestRestoreMarker);
 
-    public void CheckFloors() => Run(_formation.CheckFloors);
+    public void CheckUpgrade() => Run(_formation.CheckUpgrade);
 
     public string? PendingUpgrade => _formation.PendingUpgrade;
 
@@ -116,7 +116,7 @@ internal sealed class OwnUplink : IDatacenterUplink
     public async ValueTask<StoreVersion> GetVersionAsync() =>
         await Task.Factory.StartNew(_formation.DescribeVersion, CancellationToken.None, TaskCreationOptions.DenyChildAttach, _scheduler);
 
-    public void RaiseFloors() => Run(_formation.RaiseFloors);
+    public void FinalizeUpgrade() => Run(_formation.FinalizeUpgrade);
 
     /// <summary>As <see cref="StoreFormation.ReportSupport"/>; safe from any thread.</summary>
     public void ReportSupport(ushort level) => Run(() => _formation.ReportSupport(level));
@@ -136,18 +136,18 @@ internal sealed class OwnUplink : IDatacenterUplink
 
     public async Task<Topology> ChangeTopologyAsync(Func<Topology, Topology> apply, DatacenterChange? change, CancellationToken cancellationToken)
     {
-        var wish = new TopologyChange(apply);
-        Run(() => _formation.Change(wish));
+        var spec = new TopologyChange(apply);
+        Run(() => _formation.Change(spec));
 
         // Not Task.WaitAsync: it would continue on the thread pool, and so out of the order that a simulation must keep.
-        await using var registration = cancellationToken.UnsafeRegister(static (wish, token) => ((TopologyChange)wish!).Cancel(token), wish);
+        await using var registration = cancellationToken.UnsafeRegister(static (spec, token) => ((TopologyChange)spec!).Cancel(token), spec);
         try
         {
-            return await wish.Done;
+            return await spec.Done;
         }
         finally
         {
-            Run(() => _formation.GiveUp(wish));
+            Run(() => _formation.GiveUp(spec));
         }
     }
 

@@ -7,13 +7,13 @@ namespace OrleansStore.Datacenters.Uplinks;
 internal sealed partial class SharedUplink
 {
     // How long a silo with unusable storage keeps running to report the reason.
-    private static readonly TimeSpan TellPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan NoticeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _noticing = new();
     private SiloNotice _notice = SiloNotice.None;
-    private Task _telling = Task.CompletedTask;
+    private Task _sendingNotice = Task.CompletedTask;
 
-    public void Mark() => Note(SiloNotice.None with { IsMarkDue = true });
+    public void RequestRestoreMarker() => Note(SiloNotice.None with { IsMarkDue = true });
 
     public void ReportForgetful(ReplicaId member) =>
         Note(SiloNotice.None with { Forgetful = [new Founder(new DatacenterId(member.Datacenter), member.Incarnation)] });
@@ -29,9 +29,9 @@ internal sealed partial class SharedUplink
     }
 
     /// <summary>Sends the pending notice. It is called in each round, and a notice that cannot be delivered is retried in a later round.</summary>
-    private void TellNotice()
+    private void SendNotice()
     {
-        if (!_telling.IsCompleted)
+        if (!_sendingNotice.IsCompleted)
         {
             return;
         }
@@ -54,7 +54,7 @@ internal sealed partial class SharedUplink
         else
         {
             // Do not await: an unresponsive silo must not prevent this one from taking over the links.
-            _telling = TellAsync(notice);
+            _sendingNotice = SendNoticeAsync(notice);
         }
     }
 
@@ -71,11 +71,11 @@ internal sealed partial class SharedUplink
         }
         else if (notice.IsMarkDue)
         {
-            sole.Mark();
+            sole.RequestRestoreMarker();
         }
     }
 
-    private async Task TellAsync(SiloNotice notice)
+    private async Task SendNoticeAsync(SiloNotice notice)
     {
         if (!await _switch.TryTellHolderAsync(notice))
         {
@@ -87,7 +87,7 @@ internal sealed partial class SharedUplink
     private async Task EndAsync(StoreException reason)
     {
         var notice = SiloNotice.None with { Forgotten = reason.Message };
-        for (var begun = _time.GetTimestamp(); _time.GetElapsedTime(begun) < TellPatience && !_stop.IsCancellationRequested;)
+        for (var begun = _time.GetTimestamp(); _time.GetElapsedTime(begun) < NoticeTimeout && !_stop.IsCancellationRequested;)
         {
             if (_sole is { } sole)
             {

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
-using OrleansStore.Datacenters.Homes;
+using OrleansStore.Datacenters.DataDirectories;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Silos;
@@ -31,7 +31,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
     private static readonly TimeSpan ReadInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan DueInterval = TimeSpan.FromSeconds(30);
 
-    private readonly PostgresDatacenterHome _home;
+    private readonly PostgresDataDirectory _home;
     private readonly Func<DatacenterMap, Task<IPeerTransport>> _listen;
     private readonly LinkOptions _options;
     private readonly ISiloCluster _cluster;
@@ -43,7 +43,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
     private readonly TaskCompletionSource<PeerIdentity> _formed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile FormationRecord? _record;
-    private volatile MemberBook? _book;
+    private volatile KnownIncarnations? _incarnations;
     private volatile OwnUplink? _sole;
     private volatile Topology _topology;
     private LinkHolding? _holding;
@@ -53,7 +53,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
     /// <summary>Creates an uplink that does nothing before <see cref="Start"/>.</summary>
     public SharedUplink(
-        PostgresDatacenterHome home, Topology topology, Datacenter local, Func<DatacenterMap, Task<IPeerTransport>> listen, ISiloCluster cluster,
+        PostgresDataDirectory home, Topology topology, Datacenter local, Func<DatacenterMap, Task<IPeerTransport>> listen, ISiloCluster cluster,
         LinkOptions options, DatacenterEnvironment environment)
     {
         (_home, _listen, _cluster, _options) = (home, listen, cluster, options);
@@ -76,11 +76,11 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
     public StoreId StoreId => _record?.StoreId ?? StoreId.None;
 
-    public ImmutableArray<MemberIncarnation> Members => _book?.Members ?? [];
+    public ImmutableArray<MemberIncarnation> Members => _incarnations?.Members ?? [];
 
     public ImmutableArray<Founder> Founders => _record?.Founders ?? [];
 
-    public ushort FeatureFloor => _record?.Floors.Store ?? FeatureFloors.Initial.Store;
+    public ushort FeatureFloor => _record?.MinimumLevels.Store ?? MinimumFeatureLevels.Initial.Store;
 
     public Task<PeerIdentity> Formed => _formed.Task;
 
@@ -169,17 +169,17 @@ internal sealed partial class SharedUplink : IDatacenterUplink
             record,
             _environment.Program,
             _switch.Supported,
-            peer => StateOf(peer) == LinkState.Up ? PeerRelease.Of(_switch.FeatureLevelOf(peer), record.Floors) : null,
+            peer => StateOf(peer) == LinkState.Up ? PeerRelease.Of(_switch.FeatureLevelOf(peer), record.MinimumLevels) : null,
             _time.GetUtcNow());
 
         LinkState StateOf(DatacenterId peer) => _switch.StateOf(peer);
     }
 
-    public void RaiseFloors()
+    public void FinalizeUpgrade()
     {
         if (_sole is { } sole)
         {
-            sole.RaiseFloors();
+            sole.FinalizeUpgrade();
         }
         else
         {
@@ -187,13 +187,13 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         }
     }
 
-    public void CheckFloors() => _sole?.CheckFloors();
+    public void CheckUpgrade() => _sole?.CheckUpgrade();
 
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
         await _running;
-        await _telling;
+        await _sendingNotice;
         await ReleaseAsync();
         await _switch.DisposeAsync();
         _formed.TrySetCanceled();
@@ -218,7 +218,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
             while (!_stop.IsCancellationRequested)
             {
                 var isNew = await TryAsync(KeepHoldingAsync);
-                TellNotice();
+                SendNotice();
                 if (isNew || _time.GetTimestamp() >= nextRead)
                 {
                     nextRead = In(ReadInterval);
@@ -247,7 +247,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
                 _sole?.ReportSupport(_switch.FindCommonSupport());
                 if (_switch.TakeAskedForRise())
                 {
-                    _sole?.RaiseFloors();
+                    _sole?.FinalizeUpgrade();
                 }
 
                 members = _cluster.Members;
@@ -355,7 +355,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
             Follow(record.Topology);
         }
 
-        HomeChecks.RequireConsistent(_home.Formation, record, Topology, Local.Id, _environment.Program);
+        DataDirectoryChecks.RequireConsistent(_home.Formation, record, Topology, Local.Id, _environment.Program);
         if (record is not { IsSetUp: true })
         {
             return false;
@@ -370,7 +370,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
                 : false;
         }
 
-        if (!_formed.Task.IsCompleted && await IsInDoubtAsync())
+        if (!_formed.Task.IsCompleted && await IsSuspectAsync())
         {
             return false;
         }
@@ -380,7 +380,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         _record = record;
         if (isChanged)
         {
-            _book = MemberBook.Of(record);
+            _incarnations = KnownIncarnations.Of(record);
             MembersChanged?.Invoke(this, EventArgs.Empty);
         }
 
@@ -389,7 +389,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
     }
 
     /// <summary>Whether the silo that holds the links has yet to decide if the database may be used. No silo opens it until then.</summary>
-    private async Task<bool> IsInDoubtAsync() => _sole is { } sole ? !sole.Formed.IsCompletedSuccessfully : await _home.Formation.FindDoubtAsync() is not null;
+    private async Task<bool> IsSuspectAsync() => _sole is { } sole ? !sole.Formed.IsCompletedSuccessfully : await _home.Formation.FindSuspicionAsync() is not null;
 
     /// <summary>Adopts a topology that the holder of the links has written, unless it is already known here.</summary>
     private void Follow(Topology next)

@@ -22,7 +22,7 @@ internal sealed class KeyspacePlacement
     /// <param name="keyspace">The keyspace.</param>
     /// <param name="present">The current target placement of the default keyspace.</param>
     /// <param name="founding">The target placement of the default keyspace when this keyspace was created.</param>
-    public KeyspacePlacement(Keyspace keyspace, BucketPlaces present, BucketPlaces founding)
+    public KeyspacePlacement(Keyspace keyspace, BucketAssignments present, BucketAssignments founding)
     {
         Keyspace = keyspace;
         _datacenters = keyspace.Layout.IsRing ? Place(keyspace, present, keyspace.Primary) : Place(keyspace, keyspace.Layout, keyspace.Primary);
@@ -50,7 +50,7 @@ internal sealed class KeyspacePlacement
         return (int)((offset + ((long)bucket * step)) % companions.Value);
     }
 
-    private static ImmutableArray<DatacenterId> Place(Keyspace keyspace, BucketPlaces companions, DatacenterId primary)
+    private static ImmutableArray<DatacenterId> Place(Keyspace keyspace, BucketAssignments companions, DatacenterId primary)
     {
         var count = companions.PerBucket;
         var placed = new DatacenterId[keyspace.BucketCount.Value * count];

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Placement.Keyspaces;
 
@@ -17,26 +18,16 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
     public ImmutableArray<string> Check(int goals)
     {
         var errors = ImmutableArray.CreateBuilder<string>();
-        if (All.Length > Topology.MaxKeyspaces)
-        {
-            errors.Add($"There are {All.Length} keyspaces, but at most {Topology.MaxKeyspaces} are allowed.");
-        }
+        errors.Require(All.Length <= Topology.MaxKeyspaces, $"There are {All.Length} keyspaces, but at most {Topology.MaxKeyspaces} are allowed.");
 
-        if (All.Sum(static keyspace => (long)keyspace.BucketCount.Value) is var buckets && buckets > Topology.MaxKeyspaceBuckets)
-        {
-            errors.Add(
-                $"The keyspaces have {buckets} buckets, but at most {Topology.MaxKeyspaceBuckets} are allowed, besides those of {Keyspace.DefaultName}.");
-        }
+        var buckets = All.Sum(static keyspace => (long)keyspace.BucketCount.Value);
+        errors.Require(
+            buckets <= Topology.MaxKeyspaceBuckets,
+            $"The keyspaces have {buckets} buckets, but at most {Topology.MaxKeyspaceBuckets} are allowed, besides those of {Keyspace.DefaultName}.");
 
-        if (All.Sum(static keyspace => (long)keyspace.Founders.Length) is var founders && founders > MaxFounders)
-        {
-            errors.Add($"The keyspaces name {founders} founders together, but at most {MaxFounders} are kept.");
-        }
-
-        if (Last.Value > KeyspaceId.MaxValue)
-        {
-            errors.Add($"The number {Last} is above {KeyspaceId.MaxValue}, the last one that a keyspace can have.");
-        }
+        var founders = All.Sum(static keyspace => (long)keyspace.Founders.Length);
+        errors.Require(founders <= MaxFounders, $"The keyspaces name {founders} founders together, but at most {MaxFounders} are kept.");
+        errors.Require(Last.Value <= KeyspaceId.MaxValue, $"The number {Last} is above {KeyspaceId.MaxValue}, the last one that a keyspace can have.");
 
         var (names, previous) = (new HashSet<string>(StringComparer.Ordinal) { Keyspace.DefaultName }, KeyspaceId.Default);
         foreach (var keyspace in All)
@@ -51,15 +42,12 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
                 errors.Add($"The name {keyspace.Name} is given to two keyspaces.");
             }
 
-            if (keyspace.Id.Value <= previous.Value || keyspace.Id.Value > Last.Value)
-            {
-                errors.Add($"Keyspace {keyspace.Name} has the number {keyspace.Id}, which is not in [{previous.Value + 1}, {Last}].");
-            }
-
-            if (!Enum.IsDefined(keyspace.State) || keyspace.FoundingGoal >= goals)
-            {
-                errors.Add($"Keyspace {keyspace.Name} has state {(byte)keyspace.State} and was created under goal {keyspace.FoundingGoal} of {goals}.");
-            }
+            errors.Require(
+                keyspace.Id.Value > previous.Value && keyspace.Id.Value <= Last.Value,
+                $"Keyspace {keyspace.Name} has the number {keyspace.Id}, which is not in [{previous.Value + 1}, {Last}].");
+            errors.Require(
+                Enum.IsDefined(keyspace.State) && keyspace.FoundingGoal < goals,
+                $"Keyspace {keyspace.Name} has state {(byte)keyspace.State} and was created under goal {keyspace.FoundingGoal} of {goals}.");
 
             if (FindPolicyError(keyspace) is { } error)
             {
@@ -68,10 +56,9 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
 
             for (var i = 0; i < keyspace.Founders.Length; i++)
             {
-                if (keyspace.Founders[i].Incarnation == 0 || (i > 0 && keyspace.Founders[i].Datacenter <= keyspace.Founders[i - 1].Datacenter))
-                {
-                    errors.Add($"Founder {keyspace.Founders[i]} of keyspace {keyspace.Name} is none, or stands in the wrong place.");
-                }
+                errors.Require(
+                    keyspace.Founders[i].Incarnation != 0 && (i == 0 || keyspace.Founders[i].Datacenter > keyspace.Founders[i - 1].Datacenter),
+                    $"Founder {keyspace.Founders[i]} of keyspace {keyspace.Name} is none, or stands in the wrong place.");
             }
 
             previous = keyspace.Id;

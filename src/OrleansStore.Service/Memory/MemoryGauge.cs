@@ -35,10 +35,10 @@ public sealed class MemoryGauge
     private static readonly TimeSpan RestWhileFull = TimeSpan.FromSeconds(1);
 
     // The runtime may ignore a request because it is already collecting, so a request times out.
-    private static readonly TimeSpan AskPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
     private MonotonicTime _collectedAt;
-    private MonotonicTime? _askedAt;
+    private MonotonicTime? _requestedAt;
     private TimeSpan _duration;
     private long _live;
     private bool _isFull;
@@ -53,11 +53,11 @@ public sealed class MemoryGauge
     {
         if (isCollected)
         {
-            _duration = _askedAt is { } asked ? now - asked : _duration;
-            (_collectedAt, _askedAt, _live) = (now, null, heapBytes);
+            _duration = _requestedAt is { } requested ? now - requested : _duration;
+            (_collectedAt, _requestedAt, _live) = (now, null, heapBytes);
         }
 
-        _askedAt = now - (_askedAt ?? now) < AskPatience ? _askedAt : null;
+        _requestedAt = now - (_requestedAt ?? now) < RequestTimeout ? _requestedAt : null;
         _live = Math.Min(_live, heapBytes);
         _isFull = _live >= limitBytes * (_isFull ? ResumeShare : FullShare);
         var state = _live >= limitBytes * CriticalShare ? MemoryState.Critical
@@ -66,7 +66,7 @@ public sealed class MemoryGauge
             : MemoryState.Ample;
         var garbage = heapBytes - _live;
         var isNearLimit = heapBytes >= limitBytes * FullShare;
-        IsCollectionDue = _askedAt is null && (state >= MemoryState.Full
+        IsCollectionDue = _requestedAt is null && (state >= MemoryState.Full
             ? now - _collectedAt >= Longer(RestWhileFull, HurriedRestFactor * _duration)
             : garbage >= (isNearLimit ? Math.Min(MinGarbageBytes, limitBytes / 64) : Math.Max(MinGarbageBytes, _live / GarbageDivisor))
                 && now - _collectedAt >= Rest(isNearLimit ? HurriedRestFactor : RestFactor));
@@ -78,7 +78,7 @@ public sealed class MemoryGauge
     public bool IsCollectionDue { get; private set; }
 
     /// <summary>Records that a full collection was requested.</summary>
-    public void OnCollectionStarted(MonotonicTime now) => (_askedAt, IsCollectionDue) = (now, false);
+    public void OnCollectionStarted(MonotonicTime now) => (_requestedAt, IsCollectionDue) = (now, false);
 
     private TimeSpan Rest(int factor)
     {

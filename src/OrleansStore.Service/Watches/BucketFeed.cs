@@ -188,8 +188,8 @@ internal sealed class BucketFeed(BucketId bucket)
     {
         lock (_gate)
         {
-            var told = new Revision(cursor.Next.Value - 1);
-            return cursor.IsCalled || told > Through ? told : Through;
+            var reported = new Revision(cursor.Next.Value - 1);
+            return cursor.IsCalled || reported > Through ? reported : Through;
         }
     }
 
@@ -211,24 +211,24 @@ internal sealed class BucketFeed(BucketId bucket)
 
             if (Applied >= end)
             {
-                (ProvenAt, _awaited) = (ends.AskedAt, null);
+                (ProvenAt, _awaited) = (ends.RequestedAt, null);
                 return false;
             }
 
             // Never raise the target, or a busy bucket would not reach it. It may fall, because the uncommitted tail of a log can be truncated.
             if (_awaited is not { } earlier)
             {
-                (_awaited, _wakesAt) = ((ends.AskedAt, end), ends.AskedAt + WakeAfter);
+                (_awaited, _wakesAt) = ((ends.RequestedAt, end), ends.RequestedAt + WakeAfter);
                 return false;
             }
 
             _awaited = (earlier.AskedAt, earlier.End < end ? earlier.End : end);
-            if (ends.AskedAt < _wakesAt)
+            if (ends.RequestedAt < _wakesAt)
             {
                 return false;
             }
 
-            _wakesAt = ends.AskedAt + WakeAfter;
+            _wakesAt = ends.RequestedAt + WakeAfter;
             return true;
         }
     }
@@ -331,7 +331,7 @@ internal sealed class BucketFeed(BucketId bucket)
         if (!cursor.IsCalled)
         {
             cursor.IsCalled = true;
-            cursor.Watch.Call(cursor.Place);
+            cursor.Watch.Call(cursor.Index);
         }
     }
 }

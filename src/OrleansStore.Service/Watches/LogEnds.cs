@@ -8,15 +8,15 @@ namespace OrleansStore.Service.Watches;
 /// A committed entry is on a majority of voters, and any two majorities share a voter. So a replica that has applied the longest log of a majority has every
 /// write that was acknowledged before the query. The local log counts too, because its tail may be committed without this datacenter knowing.
 /// </remarks>
-/// <param name="askedAt">The log ends cover every write that was acknowledged before this time.</param>
+/// <param name="requestedAt">The log ends cover every write that was acknowledged before this time.</param>
 /// <param name="placement">The placement of the buckets.</param>
 /// <param name="local">This datacenter.</param>
 /// <param name="own">The positions of the local replicas.</param>
 /// <param name="others">The responses of the other datacenters.</param>
 internal sealed class LogEnds(
-    MonotonicTime askedAt, PlacementMap placement, DatacenterId local, PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others)
+    MonotonicTime requestedAt, PlacementMap placement, DatacenterId local, PositionReport own, IReadOnlyDictionary<DatacenterId, PositionAnswer> others)
 {
-    public MonotonicTime AskedAt => askedAt;
+    public MonotonicTime RequestedAt => requestedAt;
 
     /// <summary>The index that a replica must have applied to have missed nothing; null if too few voters have responded.</summary>
     public LogIndex? Of(BucketId bucket)

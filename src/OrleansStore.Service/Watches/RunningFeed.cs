@@ -6,9 +6,9 @@ namespace OrleansStore.Service.Watches;
 internal sealed class RunningFeed(BucketFeed feed, IWatchedBuckets buckets, CancellationToken stopping)
 {
     // A replica in another process can fail and lose the pending request, so use a short timeout.
-    private static readonly TimeSpan FarPatience = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan NearPatience = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan RefreshPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FarTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan NearTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMilliseconds(500);
 
@@ -41,7 +41,7 @@ internal sealed class RunningFeed(BucketFeed feed, IWatchedBuckets buckets, Canc
         {
             while (!_isStopped)
             {
-                if (await ReadAsync(waits: true, buckets.IsNear(feed.Bucket) ? NearPatience : FarPatience, stop.Token))
+                if (await ReadAsync(waits: true, buckets.IsNear(feed.Bucket) ? NearTimeout : FarTimeout, stop.Token))
                 {
                     delay = FirstRetryDelay;
                     continue;
@@ -65,13 +65,13 @@ internal sealed class RunningFeed(BucketFeed feed, IWatchedBuckets buckets, Canc
     }
 
     /// <summary>Reads the available changes without waiting for new ones.</summary>
-    public async Task RefreshAsync() => await ReadAsync(waits: false, RefreshPatience, stopping);
+    public async Task RefreshAsync() => await ReadAsync(waits: false, RefreshTimeout, stopping);
 
-    private async ValueTask<bool> ReadAsync(bool waits, TimeSpan patience, CancellationToken cancellationToken)
+    private async ValueTask<bool> ReadAsync(bool waits, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var request = feed.IsStarted
-            ? new HistoryRequest(null, feed.Through.Next, waits, buckets.Now + patience)
-            : new HistoryRequest(null, Revision.None, Waits: false, buckets.Now + RefreshPatience);
+            ? new HistoryRequest(null, feed.Through.Next, waits, buckets.Now + timeout)
+            : new HistoryRequest(null, Revision.None, Waits: false, buckets.Now + RefreshTimeout);
         var answer = await buckets.ReadAsync(feed.Bucket, request, cancellationToken);
         if (answer.Status == HistoryAnswerStatus.Unavailable)
         {

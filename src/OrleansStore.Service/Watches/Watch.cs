@@ -8,12 +8,12 @@ internal sealed class Watch
     private readonly Lock _gate = new();
     private readonly Queue<int> _called = new();
     private readonly StoreId _store;
-    private readonly Revision[] _told;
+    private readonly Revision[] _delivered;
     private TaskCompletionSource? _waiting;
     private WatchEvent? _end;
     private bool _isProgressDue;
 
-    // Invariant: no revision up to those in _told was applied later than this.
+    // Invariant: no revision up to those in _delivered was applied later than this.
     private WallTime _latestTime;
 
     /// <param name="range">The keys.</param>
@@ -22,7 +22,7 @@ internal sealed class Watch
     public Watch(KeyRange range, StoreId store, ImmutableArray<BucketFeed> feeds)
     {
         (Range, _store, Feeds) = (range, store, feeds);
-        _told = new Revision[feeds.Length];
+        _delivered = new Revision[feeds.Length];
         Cursors = new WatchCursor[feeds.Length];
         for (var i = 0; i < feeds.Length; i++)
         {
@@ -140,9 +140,9 @@ internal sealed class Watch
     }
 
     /// <summary>Records that a bucket was delivered up to a revision, and returns the resume token.</summary>
-    public string Tell(int place, Revision revision)
+    public string RecordDelivery(int place, Revision revision)
     {
-        _told[place] = revision;
+        _delivered[place] = revision;
         return EncodeToken();
     }
 
@@ -152,11 +152,11 @@ internal sealed class Watch
     public bool Advance(out string token)
     {
         var hasMoved = false;
-        for (var i = 0; i < _told.Length; i++)
+        for (var i = 0; i < _delivered.Length; i++)
         {
             var position = Feeds[i].PositionOf(Cursors[i]);
-            hasMoved |= position > _told[i];
-            _told[i] = position > _told[i] ? position : _told[i];
+            hasMoved |= position > _delivered[i];
+            _delivered[i] = position > _delivered[i] ? position : _delivered[i];
             NoteTime(Feeds[i].LatestTime);
         }
 
@@ -167,24 +167,24 @@ internal sealed class Watch
     /// <summary>Updates the positions of all buckets except the one whose revision is about to be delivered.</summary>
     public void AdvanceOthers(int place)
     {
-        for (var i = 0; i < _told.Length; i++)
+        for (var i = 0; i < _delivered.Length; i++)
         {
-            if (i != place && Feeds[i].PositionOf(Cursors[i]) is var position && position > _told[i])
+            if (i != place && Feeds[i].PositionOf(Cursors[i]) is var position && position > _delivered[i])
             {
-                _told[i] = position;
+                _delivered[i] = position;
                 NoteTime(Feeds[i].LatestTime);
             }
         }
     }
 
-    private string EncodeToken() => WatchToken.Encode(_store, Feeds[0].Bucket, _told, UsesTimedTokens() ? _latestTime : null);
+    private string EncodeToken() => WatchToken.Encode(_store, Feeds[0].Bucket, _delivered, UsesTimedTokens() ? _latestTime : null);
 
-    // The reader may be updating _told concurrently. A progress event then comes one interval early or late.
+    // The reader may be updating _delivered concurrently. A progress event then comes one interval early or late.
     private bool HasMoved()
     {
-        for (var i = 0; i < _told.Length; i++)
+        for (var i = 0; i < _delivered.Length; i++)
         {
-            if (Feeds[i].PositionOf(Cursors[i]) > _told[i])
+            if (Feeds[i].PositionOf(Cursors[i]) > _delivered[i])
             {
                 return true;
             }

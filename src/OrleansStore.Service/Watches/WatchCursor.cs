@@ -7,7 +7,7 @@ internal sealed class WatchCursor(Watch watch, int place)
 {
     public Watch Watch => watch;
 
-    public int Place => place;
+    public int Index => place;
 
     /// <summary>
     /// The first revision not yet examined for this watch. Invariant: without a pending notification, no revision from here to the end of the feed concerns the

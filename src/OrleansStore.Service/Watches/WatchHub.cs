@@ -17,12 +17,12 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     /// </summary>
     public static readonly TimeSpan ProofLifetime = TimeSpan.FromSeconds(6.5);
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1.5);
-    private static readonly TimeSpan FirstLookInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan FirstCheckInterval = TimeSpan.FromMilliseconds(50);
 
     // Feeds stay for a while, because callers reconnect or poll.
     private static readonly TimeSpan FeedLinger = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan OpenPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
@@ -38,7 +38,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
 
     // Includes the watches that are being opened.
     private int _count;
-    private bool _isLooking;
+    private bool _isChecking;
 
     /// <summary>How many watches there are.</summary>
     public int Count
@@ -81,9 +81,9 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
             }
 
             var reader = new WatchReader(watch, buckets, request.IncludeValues);
-            await foreach (var told in reader.ReadAsync(positions, request.Initial, cancellationToken))
+            await foreach (var reported in reader.ReadAsync(positions, request.Initial, cancellationToken))
             {
-                var next = request.IncludePrevious ? await new PreviousRecords(buckets).CompleteAsync(told, cancellationToken) : told;
+                var next = request.IncludePrevious ? await new PreviousRecords(buckets).CompleteAsync(reported, cancellationToken) : reported;
                 yield return next.Kind == WatchEventKind.Unavailable && watch.Failure is { } failure ? throw failure : next;
                 if (next.Kind == WatchEventKind.Unavailable)
                 {
@@ -128,10 +128,10 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
             // The watch opens when the position of every bucket is known and proven complete. An initial list must also include every write that was
             // acknowledged before the call, because the caller may have made some of them.
             var began = buckets.Now;
-            await AwaitProofAsync(feeds, isFresh ? began : null, began + OpenPatience, cancellationToken);
+            await AwaitProofAsync(feeds, isFresh ? began : null, began + OpenTimeout, cancellationToken);
             if (point is not null && ResumeCheck.NeedsCurrentFeeds(point, feeds))
             {
-                await AwaitProofAsync(feeds, began, began + OpenPatience, cancellationToken);
+                await AwaitProofAsync(feeds, began, began + OpenTimeout, cancellationToken);
             }
 
             var watch = new Watch(range, buckets.StoreId, feeds) { UsesTimedTokens = () => buckets.UsesTimedTokens };
@@ -163,7 +163,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     {
         if (since is { } wanted)
         {
-            LookSoon(wanted);
+            CheckSoon(wanted);
         }
 
         while (!buckets.IsDeleted(feeds[0].Bucket))
@@ -179,7 +179,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
                 throw new StoreException(ErrorCode.Unavailable, reason, isTransient: true);
             }
 
-            await Task.Delay(FirstLookInterval / 2, buckets.Time, cancellationToken);
+            await Task.Delay(FirstCheckInterval / 2, buckets.Time, cancellationToken);
         }
 
         throw KeyspaceDeleted();
@@ -205,7 +205,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
                     running = new RunningFeed(new BucketFeed(bucket), buckets, _stop.Token);
                     _feeds.Add(bucket, running);
                     buckets.Run(() => RunAsync(running));
-                    _hurriesUntil = buckets.Now + OpenPatience;
+                    _hurriesUntil = buckets.Now + OpenTimeout;
                     _pause?.Cancel();
                 }
 
@@ -213,10 +213,10 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
                 feeds.Add(running.Feed);
             }
 
-            if (!_isLooking)
+            if (!_isChecking)
             {
-                _isLooking = true;
-                buckets.Run(LookAsync);
+                _isChecking = true;
+                buckets.Run(CheckFeedsAsync);
             }
         }
 
@@ -253,7 +253,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
                 }
             }
 
-            _isLooking &= _feeds.Count > 0;
+            _isChecking &= _feeds.Count > 0;
         }
 
         foreach (var watch in ListWatches())
@@ -271,11 +271,11 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     }
 
     /// <summary>Runs the checks more often until all feeds have the writes that were acknowledged before the given time.</summary>
-    private void LookSoon(MonotonicTime wanted)
+    private void CheckSoon(MonotonicTime wanted)
     {
         lock (_gate)
         {
-            (_wantedProof, _hurriesUntil) = (wanted > _wantedProof ? wanted : _wantedProof, buckets.Now + OpenPatience);
+            (_wantedProof, _hurriesUntil) = (wanted > _wantedProof ? wanted : _wantedProof, buckets.Now + OpenTimeout);
             _pause?.Cancel();
         }
     }
@@ -302,7 +302,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     {
         foreach (var cursor in watch.Cursors)
         {
-            watch.Feeds[cursor.Place].Detach(cursor);
+            watch.Feeds[cursor.Index].Detach(cursor);
         }
 
         lock (_gate)
@@ -327,7 +327,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     }
 
     /// <summary>Checks periodically that the feeds are complete, as long as there are any.</summary>
-    private async Task LookAsync()
+    private async Task CheckFeedsAsync()
     {
         try
         {
@@ -335,7 +335,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
             {
                 await CompareAsync(feeds);
                 CallForProgress();
-                await PauseAsync(IsAwaited(feeds) ? FirstLookInterval : LookInterval);
+                await PauseAsync(IsAwaited(feeds) ? FirstCheckInterval : CheckInterval);
             }
         }
         catch
@@ -357,8 +357,8 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
             }
 
             feeds = _stop.IsCancellationRequested ? [] : [.. _feeds.Values];
-            _isLooking = feeds.Length > 0;
-            return _isLooking;
+            _isChecking = feeds.Length > 0;
+            return _isChecking;
         }
     }
 

@@ -21,14 +21,14 @@ internal sealed partial class WatchReader
     {
         foreach (var cursor in watch.Cursors)
         {
-            await foreach (var told in ListAsync(watch.Feeds[cursor.Place], cursor, cancellationToken))
+            await foreach (var reported in ListAsync(watch.Feeds[cursor.Index], cursor, cancellationToken))
             {
-                yield return told;
+                yield return reported;
             }
 
-            await foreach (var told in ReadCalledAsync(cancellationToken))
+            await foreach (var reported in ReadCalledAsync(cancellationToken))
             {
-                yield return told;
+                yield return reported;
             }
         }
     }
@@ -48,9 +48,9 @@ internal sealed partial class WatchReader
 
             while (!isFirst && seen < page.Revision)
             {
-                var told = new KeyRange(watch.Range.Namespace, watch.Range.Start, start);
+                var reported = new KeyRange(watch.Range.Namespace, watch.Range.Start, start);
                 var answer = await buckets.ReadAsync(
-                    feed.Bucket, new HistoryRequest(told, seen.Next, Waits: false, buckets.Now + ReadPatience), cancellationToken);
+                    feed.Bucket, new HistoryRequest(reported, seen.Next, Waits: false, buckets.Now + ReadTimeout), cancellationToken);
                 if (answer.Status == HistoryAnswerStatus.Compacted || watch.End is not null)
                 {
                     yield return watch.End ?? Compacted(feed, answer);
@@ -68,7 +68,7 @@ internal sealed partial class WatchReader
                 {
                     if (found.Revision <= page.Revision)
                     {
-                        yield return Tell(feed, cursor, found);
+                        yield return ToEvent(feed, cursor, found);
                     }
                 }
 
@@ -80,7 +80,7 @@ internal sealed partial class WatchReader
             {
                 var records = ImmutableArray.CreateRange(
                     page.Records, static record => new RecordChange(RecordChangeKind.Put, record.Key, record.ModifyRevision, record));
-                yield return Tell(feed, cursor, new RevisionChanges(page.Revision, buckets.Wall, records));
+                yield return ToEvent(feed, cursor, new RevisionChanges(page.Revision, buckets.Wall, records));
             }
 
             if (page.Next is not { } next)
@@ -106,7 +106,7 @@ internal sealed partial class WatchReader
         var scan = new ScanRequest(watch.Range.Namespace, default, start, watch.Range.End, PageRecords, PageBytes, includeValues, ReadConsistency.Eventual);
         while (watch.End is null)
         {
-            var page = await buckets.ReadPageAsync(feed.Bucket, new PageRequest(scan, buckets.Now + ReadPatience), cancellationToken);
+            var page = await buckets.ReadPageAsync(feed.Bucket, new PageRequest(scan, buckets.Now + ReadTimeout), cancellationToken);
 
             // Another silo may have taken over the bucket and still be behind.
             if (page is not null && page.Revision >= atLeast)

@@ -9,7 +9,7 @@ namespace OrleansStore.Service.Watches;
 /// <param name="includeValues">Whether events include values.</param>
 internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, bool includeValues)
 {
-    private static readonly TimeSpan ReadPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
 
     // How often the token of a change is updated with the positions of the other buckets.
@@ -29,18 +29,18 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
         {
             foreach (var cursor in watch.Cursors)
             {
-                cursor.Next = positions?[cursor.Place].Next ?? Revision.None;
-                watch.Feeds[cursor.Place].Attach(cursor);
+                cursor.Next = positions?[cursor.Index].Next ?? Revision.None;
+                watch.Feeds[cursor.Index].Attach(cursor);
             }
         }
 
         yield return new WatchEvent(WatchEventKind.Open) { Token = _isListing ? null : Advance() };
         if (_isListing)
         {
-            await foreach (var told in ListAsync(cancellationToken))
+            await foreach (var reported in ListAsync(cancellationToken))
             {
-                yield return told;
-                if (IsLast(told))
+                yield return reported;
+                if (IsLast(reported))
                 {
                     yield break;
                 }
@@ -52,10 +52,10 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
 
         while (true)
         {
-            await foreach (var told in ReadCalledAsync(cancellationToken))
+            await foreach (var reported in ReadCalledAsync(cancellationToken))
             {
-                yield return told;
-                if (IsLast(told))
+                yield return reported;
+                if (IsLast(reported))
                 {
                     yield break;
                 }
@@ -70,7 +70,7 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
         }
     }
 
-    private static bool IsLast(WatchEvent told) => told.Kind is WatchEventKind.Compacted or WatchEventKind.Unavailable;
+    private static bool IsLast(WatchEvent reported) => reported.Kind is WatchEventKind.Compacted or WatchEventKind.Unavailable;
 
     private string Advance()
     {
@@ -100,9 +100,9 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
             var (feed, cursor) = (watch.Feeds[place], watch.Cursors[place]);
             if (!feed.TryRead(cursor, out var found))
             {
-                await foreach (var told in ReadHistoryAsync(feed, cursor, cancellationToken))
+                await foreach (var reported in ReadHistoryAsync(feed, cursor, cancellationToken))
                 {
-                    yield return told;
+                    yield return reported;
                 }
 
                 watch.Call(place);
@@ -111,7 +111,7 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
             {
                 // Queue this bucket behind the others, so that a busy bucket cannot starve them.
                 watch.Call(place);
-                yield return Tell(feed, cursor, found);
+                yield return ToEvent(feed, cursor, found);
             }
         }
     }
@@ -121,7 +121,7 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
         BucketFeed feed, WatchCursor cursor, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var answer = await buckets.ReadAsync(
-            feed.Bucket, new HistoryRequest(watch.Range, cursor.Next, Waits: false, buckets.Now + ReadPatience), cancellationToken);
+            feed.Bucket, new HistoryRequest(watch.Range, cursor.Next, Waits: false, buckets.Now + ReadTimeout), cancellationToken);
         if (answer.Status == HistoryAnswerStatus.Compacted)
         {
             yield return Compacted(feed, answer);
@@ -135,7 +135,7 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
         {
             foreach (var found in answer.Changes)
             {
-                yield return Tell(feed, cursor, found);
+                yield return ToEvent(feed, cursor, found);
             }
 
             // The replica may be ahead of the feed. A token must not cover revisions whose time neither the feed nor this watch has seen.
@@ -157,7 +157,7 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
         return end;
     }
 
-    private WatchEvent Tell(BucketFeed feed, WatchCursor cursor, RevisionChanges found)
+    private WatchEvent ToEvent(BucketFeed feed, WatchCursor cursor, RevisionChanges found)
     {
         string? token = null;
         if (!_isListing)
@@ -165,11 +165,11 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
             if (buckets.Now - _advancedAt >= AdvanceInterval)
             {
                 _advancedAt = buckets.Now;
-                watch.AdvanceOthers(cursor.Place);
+                watch.AdvanceOthers(cursor.Index);
             }
 
             watch.NoteTime(found.Time);
-            token = watch.Tell(cursor.Place, found.Revision);
+            token = watch.RecordDelivery(cursor.Index, found.Revision);
         }
 
         return new WatchEvent(WatchEventKind.Change) { Token = token, Bucket = feed.Bucket, Changes = found.Reduce(includeValues, includePrevious: false) };

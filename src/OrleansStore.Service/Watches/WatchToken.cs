@@ -49,7 +49,7 @@ internal static class WatchToken
         counter.TryReserve(output, out var writer);
         Write(ref writer, store, first, positions, time, width, offset);
         writer.Commit(output);
-        var check = Check(output.WrittenSpan);
+        var check = PositionToken.Check(output.WrittenSpan);
         BinaryPrimitives.WriteUInt32LittleEndian(output.GetSpan(CheckBytes), check);
         output.Advance(CheckBytes);
         return Base64Url.EncodeToString(output.WrittenSpan);
@@ -62,7 +62,7 @@ internal static class WatchToken
         try
         {
             var bytes = Base64Url.IsValid(text) ? Base64Url.DecodeFromChars(text) : [];
-            if (bytes.Length <= CheckBytes || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan()[^CheckBytes..]) != Check(bytes.AsSpan()[..^CheckBytes]))
+            if (bytes.Length <= CheckBytes || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan()[^CheckBytes..]) != PositionToken.Check(bytes.AsSpan()[..^CheckBytes]))
             {
                 throw Refuse("This is not a watch token, or a part of it is missing.");
             }
@@ -194,17 +194,6 @@ internal static class WatchToken
         }
 
         return smallest == ulong.MaxValue ? 0 : smallest - 1;
-    }
-
-    private static uint Check(ReadOnlySpan<byte> bytes)
-    {
-        var hash = 2166136261u;
-        foreach (var b in bytes)
-        {
-            hash = unchecked((hash ^ b) * 16777619u);
-        }
-
-        return hash;
     }
 
     private static StoreException Refuse(string reason) => new(ErrorCode.BadRequest, reason);

@@ -1,6 +1,3 @@
-using System.Buffers.Binary;
-using System.Numerics;
-
 namespace OrleansStore.Storage.Checksums;
 
 /// <summary>CRC-32C (Castagnoli, as in RFC 3720): polynomial 0x1EDC6F41, reflected, initial value and final inversion of all ones.</summary>
@@ -13,20 +10,5 @@ public static class Crc32C
     /// <param name="checksum">0, or the checksum of the preceding bytes. The checksum of unrelated bytes can serve as a seed that binds the data to
     /// them.</param>
     /// <param name="data">The bytes to add.</param>
-    public static uint Append(uint checksum, ReadOnlySpan<byte> data)
-    {
-        var state = ~checksum;
-        while (data.Length >= sizeof(ulong))
-        {
-            state = BitOperations.Crc32C(state, BinaryPrimitives.ReadUInt64LittleEndian(data));
-            data = data[sizeof(ulong)..];
-        }
-
-        foreach (var value in data)
-        {
-            state = BitOperations.Crc32C(state, value);
-        }
-
-        return ~state;
-    }
+    public static uint Append(uint checksum, ReadOnlySpan<byte> data) => Castagnoli.Append(checksum, data);
 }

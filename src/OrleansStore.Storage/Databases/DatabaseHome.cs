@@ -17,12 +17,12 @@ public sealed partial class DatabaseHome : IAsyncDisposable
     private volatile LinkHolding? _links;
     private volatile StoreIdentity? _identity;
 
-    private DatabaseHome(DatabaseEnvironment environment, SiloClaim claim, StoreIdentity? identity, string? doubt)
+    private DatabaseHome(DatabaseEnvironment environment, SiloClaim claim, StoreIdentity? identity, string? suspicion)
     {
         Environment = environment;
         Claim = claim;
         _identity = identity;
-        Doubt = doubt;
+        Doubt = suspicion;
     }
 
     /// <summary>A description of the database, without secrets.</summary>
@@ -66,7 +66,7 @@ public sealed partial class DatabaseHome : IAsyncDisposable
 
             // The order matters. Another silo may be initializing the store, and it writes the identity before any bucket.
             var isUsed = (await environment.RetryAsync(environment.Database.ListAsync, cancellationToken)).Any(replica => !replica.IsEmpty);
-            var identity = Decode(environment, await environment.RetryAsync(environment.Database.ReadHomeAsync, cancellationToken));
+            var identity = Decode(environment, await environment.RetryAsync(environment.Database.ReadIdentityRowAsync, cancellationToken));
             if (identity is null && isUsed)
             {
                 throw new CorruptionException(environment.Database.Name, 0, "the identity of the store whose buckets it holds", "none");
@@ -92,7 +92,7 @@ public sealed partial class DatabaseHome : IAsyncDisposable
     /// <exception cref="StoreException">The database cannot be reached, or another silo has wiped it (<see cref="ErrorCode.DataOutdated"/>).</exception>
     public async ValueTask<byte[]?> ReadRecordAsync()
     {
-        var row = await Environment.RetryAsync(Environment.Database.ReadHomeAsync, CancellationToken.None);
+        var row = await Environment.RetryAsync(Environment.Database.ReadIdentityRowAsync, CancellationToken.None);
         if (_identity is not null && row.Identity is null)
         {
             throw new StoreException(
@@ -124,7 +124,7 @@ public sealed partial class DatabaseHome : IAsyncDisposable
     public ValueTask WriteRecordAsync(byte[] record)
     {
         ArgumentNullException.ThrowIfNull(record);
-        return WriteAsync(new HomeRow(record, null));
+        return WriteAsync(new IdentityRow(record, null));
     }
 
     /// <summary>Initializes an empty database for a store. The change is durable on completion.</summary>
@@ -138,7 +138,7 @@ public sealed partial class DatabaseHome : IAsyncDisposable
             throw new InvalidOperationException($"{Name} already holds store {Identity.StoreId}.");
         }
 
-        await WriteAsync(new HomeRow(null, StoreFile.Encode(identity)));
+        await WriteAsync(new IdentityRow(null, StoreFile.Encode(identity)));
         _identity = identity;
     }
 
@@ -172,7 +172,7 @@ public sealed partial class DatabaseHome : IAsyncDisposable
         }
 
         (string, string)[] texts = [(HistoryText, Convert.ToBase64String(history)), .. origin is null ? [] : new[] { (OriginText, origin) }];
-        await WriteAsync(new HomeRow(null, StoreFile.Encode(identity, texts)));
+        await WriteAsync(new IdentityRow(null, StoreFile.Encode(identity, texts)));
     }
 
     /// <summary>
@@ -213,7 +213,7 @@ public sealed partial class DatabaseHome : IAsyncDisposable
             }
         }
 
-        await WriteAsync(new HomeRow(null, StoreFile.Encode(identity, [.. texts])));
+        await WriteAsync(new IdentityRow(null, StoreFile.Encode(identity, [.. texts])));
     }
 
     /// <summary>Whether an operator has accepted this database. The acceptance does not extend to copies of it or to later timelines.</summary>
@@ -259,13 +259,13 @@ public sealed partial class DatabaseHome : IAsyncDisposable
     // Use the term under which the links were taken, not the current one. If they differ, another silo may hold the links by now.
     private ClaimTerm? WritingTerm => Environment.Options.IsExclusive ? Claim.Term : _links?.Term;
 
-    private async ValueTask WriteAsync(HomeRow row)
+    private async ValueTask WriteAsync(IdentityRow row)
     {
         var term = WritingTerm;
 
         // Writing the row is idempotent, so it is safe to retry.
         var isWritten = term is not null
-            && await Environment.RetryAsync(token => Environment.Database.WriteHomeAsync(term.Id, row, token), CancellationToken.None);
+            && await Environment.RetryAsync(token => Environment.Database.WriteIdentityRowAsync(term.Id, row, token), CancellationToken.None);
         if (!isWritten)
         {
             throw ClaimLost();
@@ -274,7 +274,7 @@ public sealed partial class DatabaseHome : IAsyncDisposable
 
     private StoreException ClaimLost() => new(ErrorCode.WriterFenced, $"The claim on {Name} was lost; nothing was written.");
 
-    private static async ValueTask<string?> CompareOriginsAsync(DatabaseEnvironment environment, string recorded = OriginText) => DatabaseOrigin.FindDoubt(
+    private static async ValueTask<string?> CompareOriginsAsync(DatabaseEnvironment environment, string recorded = OriginText) => DatabaseOrigin.FindSuspicion(
         DatabaseOrigin.Parse(await ReadTextAsync(environment, recorded)),
         await environment.RetryAsync(environment.Database.ReadOriginAsync, CancellationToken.None));
 
@@ -293,11 +293,11 @@ public sealed partial class DatabaseHome : IAsyncDisposable
     }
 
     private static async ValueTask<string?> ReadTextAsync(DatabaseEnvironment environment, string name) =>
-        (await environment.RetryAsync(environment.Database.ReadHomeAsync, CancellationToken.None)).Identity is { } bytes
+        (await environment.RetryAsync(environment.Database.ReadIdentityRowAsync, CancellationToken.None)).Identity is { } bytes
             ? StoreFile.FindText(bytes, name)
             : null;
 
-    private static StoreIdentity? Decode(DatabaseEnvironment environment, in HomeRow row) =>
+    private static StoreIdentity? Decode(DatabaseEnvironment environment, in IdentityRow row) =>
         row.Identity is { } bytes ? StoreFile.Decode(environment.Database.Name, bytes) : null;
 
     [LoggerMessage(24, LogLevel.Warning, "The server of {Database} does not report its {Fact}, so the check for {Change} is unavailable. "

@@ -1,3 +1,5 @@
+using OrleansStore.Diagnostics;
+
 namespace OrleansStore.Storage.Databases;
 
 /// <summary>The options for storage on a database.</summary>
@@ -50,24 +52,13 @@ public sealed class DatabaseOptions
     public void Validate()
     {
         List<string> errors = [];
-        Require(
+        errors.Require(
             ClaimDuration >= TimeSpan.FromSeconds(0.5) && ClaimDuration <= TimeSpan.FromMinutes(1),
             $"ClaimDuration is {ClaimDuration}; it must be in [0.5 s, 60 s]");
-        Require(Owner.Length is > 0 and <= 200, $"Owner has {Owner.Length} characters; it must have 1 to 200");
-        Require(MaxBatchBytes is >= 4096 and <= 64 << 20, $"MaxBatchBytes is {MaxBatchBytes}; it must be in [4096, {64 << 20}]");
-        Require(RetryFor > TimeSpan.Zero, $"RetryFor is {RetryFor}; it must be positive");
-        Require(ClosePatience > TimeSpan.Zero, $"ClosePatience is {ClosePatience}; it must be positive");
-        if (errors.Count > 0)
-        {
-            throw new ArgumentException(string.Join("; ", errors) + ".");
-        }
-
-        void Require(bool condition, string error)
-        {
-            if (!condition)
-            {
-                errors.Add(error);
-            }
-        }
+        errors.Require(Owner.Length is > 0 and <= 200, $"Owner has {Owner.Length} characters; it must have 1 to 200");
+        errors.Require(MaxBatchBytes is >= 4096 and <= 64 << 20, $"MaxBatchBytes is {MaxBatchBytes}; it must be in [4096, {64 << 20}]");
+        errors.Require(RetryFor > TimeSpan.Zero, $"RetryFor is {RetryFor}; it must be positive");
+        errors.Require(ClosePatience > TimeSpan.Zero, $"ClosePatience is {ClosePatience}; it must be positive");
+        errors.ThrowIfAny();
     }
 }

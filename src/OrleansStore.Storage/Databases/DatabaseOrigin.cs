@@ -27,7 +27,7 @@ internal readonly record struct DatabaseOrigin(long System, long Database, int T
     /// <param name="before">The origin at the last write.</param>
     /// <param name="now">The current origin.</param>
     /// <returns>Null if no part that is known in both origins has changed.</returns>
-    public static string? FindDoubt(DatabaseOrigin? before, DatabaseOrigin? now)
+    public static string? FindSuspicion(DatabaseOrigin? before, DatabaseOrigin? now)
     {
         if (before is not { } old || now is not { } present)
         {

@@ -63,9 +63,9 @@ public sealed partial class DatabaseReplicaStorage
         }
 
         // A process that has written nothing has no flush to look for. But a copy that lacks its exclusive claim is older than its start.
-        if (_environment.Options.IsExclusive && _log.LastConfirmed is null && await _home.FindDoubtAsync() is { } doubt)
+        if (_environment.Options.IsExclusive && _log.LastConfirmed is null && await _home.FindDoubtAsync() is { } suspicion)
         {
-            _log.Poison(new StoreException(ErrorCode.DataOutdated, $"{_home.Name} went back to a time before this process started, and {doubt}."));
+            _log.Poison(new StoreException(ErrorCode.DataOutdated, $"{_home.Name} went back to a time before this process started, and {suspicion}."));
         }
     }
 

@@ -30,11 +30,11 @@ internal interface IReplicaDatabase : IAsyncDisposable
     ValueTask<WipeOutcome> WipeAsync(ClaimId claim, byte[]? record, CancellationToken cancellationToken);
 
     /// <summary>Reads the formation record and the identity.</summary>
-    ValueTask<HomeRow> ReadHomeAsync(CancellationToken cancellationToken);
+    ValueTask<IdentityRow> ReadIdentityRowAsync(CancellationToken cancellationToken);
 
     /// <summary>Replaces the parts that are not null.</summary>
     /// <returns>False if the claim is gone. Nothing is changed in that case.</returns>
-    ValueTask<bool> WriteHomeAsync(ClaimId claim, HomeRow row, CancellationToken cancellationToken);
+    ValueTask<bool> WriteIdentityRowAsync(ClaimId claim, IdentityRow row, CancellationToken cancellationToken);
 
     /// <summary>Takes a claim, or extends it if it exists. Expired claims of other silos are deleted first.</summary>
     /// <returns>Null on success. Otherwise, the owners of the conflicting claims. Two claims conflict if either is exclusive.</returns>

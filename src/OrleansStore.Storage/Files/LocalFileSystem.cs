@@ -6,12 +6,12 @@ namespace OrleansStore.Storage.Files;
 public sealed class LocalFileSystem : IFileSystem
 {
     private static readonly TimeSpan HandleCheckInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan HandlePatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan HandleTimeout = TimeSpan.FromSeconds(30);
 
     /// <inheritdoc/>
     public ValueTask CreateDirectoryAsync(string path)
     {
-        TellFullDisk(path, static path => FileAccessRights.CreateFolder(path));
+        TranslateDiskFull(path, static path => FileAccessRights.CreateFolder(path));
         return ValueTask.CompletedTask;
     }
 
@@ -25,7 +25,7 @@ public sealed class LocalFileSystem : IFileSystem
     /// <inheritdoc/>
     public ValueTask RenameAsync(string from, string to)
     {
-        TellFullDisk(to, to =>
+        TranslateDiskFull(to, to =>
         {
             if (Directory.Exists(from))
             {
@@ -42,7 +42,7 @@ public sealed class LocalFileSystem : IFileSystem
     /// <inheritdoc/>
     public ValueTask DeleteAsync(string path)
     {
-        TellFullDisk(path, File.Delete);
+        TranslateDiskFull(path, File.Delete);
         return ValueTask.CompletedTask;
     }
 
@@ -51,7 +51,7 @@ public sealed class LocalFileSystem : IFileSystem
     {
         if (Directory.Exists(path))
         {
-            TellFullDisk(path, Directory.Delete);
+            TranslateDiskFull(path, Directory.Delete);
         }
 
         return ValueTask.CompletedTask;
@@ -97,7 +97,7 @@ public sealed class LocalFileSystem : IFileSystem
     }
 
     // Directories need space too, and some file systems need space even to delete an entry.
-    private static void TellFullDisk(string path, Action<string> change)
+    private static void TranslateDiskFull(string path, Action<string> change)
     {
         try
         {
@@ -113,7 +113,7 @@ public sealed class LocalFileSystem : IFileSystem
     /// Runs an open operation, and retries while the process or the machine has no free file handles. Many connections can briefly use up all handles, and an
     /// error here would poison the log permanently, so the shortage is treated like a slow disk.
     /// </summary>
-    /// <exception cref="IOException">The open failed, or no handle became free within <see cref="HandlePatience"/>.</exception>
+    /// <exception cref="IOException">The open failed, or no handle became free within <see cref="HandleTimeout"/>.</exception>
     internal static async ValueTask<T> WhenHandlesAreFreeAsync<T>(Func<T> open)
     {
         for (var waited = TimeSpan.Zero; ; waited += HandleCheckInterval)
@@ -122,7 +122,7 @@ public sealed class LocalFileSystem : IFileSystem
             {
                 return open();
             }
-            catch (IOException reason) when (HandleShortage.IsReasonOf(reason) && waited < HandlePatience)
+            catch (IOException reason) when (HandleShortage.IsReasonOf(reason) && waited < HandleTimeout)
             {
                 await Task.Delay(HandleCheckInterval);
             }

@@ -19,7 +19,7 @@ namespace OrleansStore.Storage.Folders;
 public sealed partial class DataFolder : IAsyncDisposable
 {
     private const string LockName = "LOCK";
-    private const string AsidePrefix = "ASIDE.";
+    private const string OutdatedPrefix = "ASIDE.";
     private const string FormationName = "formation.bin";
     private const string LogName = "wal";
     private const string SnapshotsName = "snapshots";
@@ -60,7 +60,7 @@ public sealed partial class DataFolder : IAsyncDisposable
         var folder = new DataFolder(files, path, await files.LockAsync(FilePath.Join(path, LockName)));
         try
         {
-            await folder.FinishSettingAsideAsync();
+            await folder.FinishMovingOutdatedAsync();
             folder.Identity = await folder.ReadIdentityAsync();
             return folder;
         }
@@ -103,8 +103,8 @@ public sealed partial class DataFolder : IAsyncDisposable
     /// <exception cref="IOException">An IO operation failed.</exception>
     public async ValueTask SetAsideAsync(ulong number, ReadOnlyMemory<byte> formation)
     {
-        await _files.ReplaceAsync(Path, AsidePrefix + number.ToString(CultureInfo.InvariantCulture), formation);
-        await FinishSettingAsideAsync();
+        await _files.ReplaceAsync(Path, OutdatedPrefix + number.ToString(CultureInfo.InvariantCulture), formation);
+        await FinishMovingOutdatedAsync();
         Identity = null;
     }
 
@@ -131,12 +131,12 @@ public sealed partial class DataFolder : IAsyncDisposable
 
     private ValueTask WriteIdentityAsync(StoreIdentity identity) => _files.ReplaceAsync(Path, StoreFile.Name, StoreFile.Encode(identity));
 
-    private async ValueTask FinishSettingAsideAsync()
+    private async ValueTask FinishMovingOutdatedAsync()
     {
         var names = await _files.ListAsync(Path);
         var marker = names.FirstOrDefault(static name =>
-            name.StartsWith(AsidePrefix, StringComparison.Ordinal)
-                && ulong.TryParse(name.AsSpan(AsidePrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out _));
+            name.StartsWith(OutdatedPrefix, StringComparison.Ordinal)
+                && ulong.TryParse(name.AsSpan(OutdatedPrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out _));
         if (marker is null)
         {
             return;
@@ -144,7 +144,7 @@ public sealed partial class DataFolder : IAsyncDisposable
 
         foreach (var name in names.Where(IsOwn))
         {
-            await _files.RenameAsync(FilePath.Join(Path, name), FilePath.Join(Path, $"{name}.{marker[AsidePrefix.Length..]}"));
+            await _files.RenameAsync(FilePath.Join(Path, name), FilePath.Join(Path, $"{name}.{marker[OutdatedPrefix.Length..]}"));
         }
 
         // Rename the marker last, which makes it the new formation record. While the marker exists, the other files are not read.

@@ -142,7 +142,7 @@ internal sealed class BatchBuffer
     /// <returns>The whole batch; valid until the buffer is cleared.</returns>
     public ReadOnlyMemory<byte> Seal(SegmentHeader segment, ulong sequence, long position, ulong firstSegment, BatchKind kind)
     {
-        EnsureRoom(BatchHeader.TrailerBytes);
+        EnsureCapacity(BatchHeader.TrailerBytes);
         BatchHeader.Trailer.CopyTo(_bytes.AsSpan(_length));
         var body = _bytes.AsSpan(BatchHeader.SizeBytes, PayloadBytes + BatchHeader.TrailerBytes);
         var header = new BatchHeader(
@@ -156,14 +156,14 @@ internal sealed class BatchBuffer
     private Span<byte> Reserve(int payloadBytes)
     {
         var size = RecordFormat.HeaderBytes + payloadBytes;
-        EnsureRoom(size);
+        EnsureCapacity(size);
         var record = _bytes.AsSpan(_length, size);
         _length += size;
         RecordCount++;
         return record;
     }
 
-    private void EnsureRoom(int size)
+    private void EnsureCapacity(int size)
     {
         if (_bytes.Length - _length >= size)
         {

@@ -117,7 +117,7 @@ internal sealed partial class WriteAheadLog
         var bytes = batch.Seal(_active.Header, _nextSequence, position, _firstSegment, kind);
         Invariant.Check(bytes.Length == size, $"a batch of {bytes.Length} bytes was to have {size}");
 
-        await WriteWhenThereIsRoomAsync(position, bytes);
+        await WriteWhenSpaceIsFreeAsync(position, bytes);
         await ZeroAheadAsync(end);
         await _active.File.SyncAsync();
 

@@ -29,7 +29,7 @@ internal sealed partial class WriteAheadLog
             // A copy-on-write file system may need space to free space. Leave the zeros in place.
         }
 
-        var segment = await CreateWhenThereIsRoomAsync();
+        var segment = await CreateWhenSpaceIsFreeAsync();
         lock (_gate)
         {
             _segments.Add(segment);
@@ -99,7 +99,7 @@ internal sealed partial class WriteAheadLog
 
         if (_cleaning != oldest)
         {
-            if (!CleaningPolicy.ShouldClean(_environment.Options, LogBytes(), LiveBytes(), _segments.Count, CanMakeRoom()))
+            if (!CleaningPolicy.ShouldClean(_environment.Options, LogBytes(), LiveBytes(), _segments.Count, CanFreeSpace()))
             {
                 return false;
             }
@@ -112,7 +112,7 @@ internal sealed partial class WriteAheadLog
     }
 
     /// <summary>Whether disk space is low, but sufficient to copy the live records of a segment before deleting it.</summary>
-    private bool CanMakeRoom() => _space != DiskSpaceState.Ample && SpaceReport.AvailableBytes > _environment.Options.SegmentBytes;
+    private bool CanFreeSpace() => _space != DiskSpaceState.Ample && SpaceReport.AvailableBytes > _environment.Options.SegmentBytes;
 
     private void Drop(SegmentFile oldest)
     {

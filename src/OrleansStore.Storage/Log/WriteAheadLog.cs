@@ -220,7 +220,7 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
 
     /// <summary>Returns the maximum size of a new snapshot, based on the last measurement.</summary>
     /// <param name="promisedBytes">The bytes that snapshots in progress have yet to write.</param>
-    public long RoomForSnapshot(long promisedBytes)
+    public long SpaceForSnapshot(long promisedBytes)
     {
         lock (_gate)
         {

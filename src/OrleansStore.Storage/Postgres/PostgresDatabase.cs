@@ -86,14 +86,14 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
         }
     }
 
-    public async ValueTask<HomeRow> ReadHomeAsync(CancellationToken cancellationToken)
+    public async ValueTask<IdentityRow> ReadIdentityRowAsync(CancellationToken cancellationToken)
     {
         var rows = await QueryAsync(
-            "SELECT record, identity FROM orleansstore.home", [], reader => new HomeRow(BytesOrNull(reader, 0), BytesOrNull(reader, 1)), cancellationToken);
+            "SELECT record, identity FROM orleansstore.home", [], reader => new IdentityRow(BytesOrNull(reader, 0), BytesOrNull(reader, 1)), cancellationToken);
         return rows.Count > 0 ? rows[0] : default;
     }
 
-    public async ValueTask<bool> WriteHomeAsync(ClaimId claim, HomeRow row, CancellationToken cancellationToken)
+    public async ValueTask<bool> WriteIdentityRowAsync(ClaimId claim, IdentityRow row, CancellationToken cancellationToken)
     {
         // The share lock prevents other silos from deleting the claim as expired before this statement commits.
         const string text = """

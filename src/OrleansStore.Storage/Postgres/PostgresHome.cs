@@ -28,9 +28,9 @@ public static class PostgresHome
         ArgumentNullException.ThrowIfNull(time);
         ArgumentNullException.ThrowIfNull(random);
         ArgumentNullException.ThrowIfNull(logger);
-        if (PostgresConnectionText.FindMistake(options.ConnectionString) is { } mistake)
+        if (PostgresConnectionText.FindMistake(options.ConnectionString) is { } error)
         {
-            throw new ArgumentException($"The connection string is not right: {mistake}.", nameof(options));
+            throw new ArgumentException($"The connection string is not right: {error}.", nameof(options));
         }
 
         options.Database.Validate();

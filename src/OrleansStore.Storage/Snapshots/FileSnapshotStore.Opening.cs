@@ -26,7 +26,7 @@ internal sealed partial class FileSnapshotStore
         }
 
         await files.SyncDirectoryAsync(directory);
-        store.TellLargest();
+        store.PublishLargestSize();
         return store;
     }
 

@@ -56,7 +56,7 @@ internal sealed partial class FileSnapshotStore
             await MakeDurableAsync(file, snapshot);
             Settle(file.Path);
             await DeleteAsync(DirectoryOf(snapshot.Bucket), Register(snapshot));
-            TellLargest();
+            PublishLargestSize();
             return snapshot;
         }
         catch
@@ -177,7 +177,7 @@ internal sealed partial class FileSnapshotStore
         }
 
         await GuardReadAsync(_log.CheckSpaceAsync);
-        if (_log.RoomForSnapshot(promisedBytes: 0) < 0)
+        if (_log.SpaceForSnapshot(promisedBytes: 0) < 0)
         {
             // The remaining space is reserved for the log. If the log runs out of space, the whole silo fails, while without this snapshot the log only stays
             // longer. The next write checks the space again.

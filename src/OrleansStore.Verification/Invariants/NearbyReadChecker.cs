@@ -5,10 +5,11 @@ namespace OrleansStore.Verification.Invariants;
 /// older than its bound. Each key must hold a number that only increases. Not thread-safe.
 /// </summary>
 /// <param name="report">Receives each violation.</param>
+[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
 public sealed class NearbyReadChecker(Action<Violation> report)
 {
     // For each key, the times at which a new highest number was returned to a client, in time order.
-    private readonly Dictionary<StoreKey, List<(TimeSpan At, long Number)>> _told = [];
+    private readonly Dictionary<StoreKey, List<(TimeSpan At, long Number)>> _returned = [];
 
     /// <summary>Records a number that was returned to a client.</summary>
     /// <param name="key">The key.</param>
@@ -16,14 +17,14 @@ public sealed class NearbyReadChecker(Action<Violation> report)
     /// <param name="at">The time; not before that of the last call.</param>
     public void ObserveTold(StoreKey key, long number, TimeSpan at)
     {
-        if (!_told.TryGetValue(key, out var told))
+        if (!_returned.TryGetValue(key, out var reported))
         {
-            _told.Add(key, told = []);
+            _returned.Add(key, reported = []);
         }
 
-        if (told.Count == 0 || told[^1].Number < number)
+        if (reported.Count == 0 || reported[^1].Number < number)
         {
-            told.Add((at, number));
+            reported.Add((at, number));
         }
     }
 
@@ -46,12 +47,12 @@ public sealed class NearbyReadChecker(Action<Violation> report)
     /// <param name="maxStaleness">How old the answer may be.</param>
     public void ObserveBounded(StoreKey key, long number, TimeSpan begun, TimeSpan maxStaleness)
     {
-        var (at, told) = _told.GetValueOrDefault(key)?.FindLast(each => each.At < begun - maxStaleness) ?? default;
-        if (number < told)
+        var (at, reported) = _returned.GetValueOrDefault(key)?.FindLast(each => each.At < begun - maxStaleness) ?? default;
+        if (number < reported)
         {
             report(new Violation(
                 VerifiedProperty.Staleness,
-                $"a read of {key} that may be {maxStaleness} old was shown {number} at {begun}, although somebody was told of {told} at {at}"));
+                $"a read of {key} that may be {maxStaleness} old was shown {number} at {begun}, although somebody was told of {reported} at {at}"));
         }
     }
 }

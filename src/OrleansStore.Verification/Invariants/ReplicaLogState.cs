@@ -9,8 +9,6 @@ internal sealed class ReplicaLogState
 
     public LogPosition CompactedTo { get; private set; }
 
-    public IReadOnlyList<LogEntry> Entries => _entries;
-
     public void Apply(AppendQueued append)
     {
         Vote = append.Vote ?? Vote;

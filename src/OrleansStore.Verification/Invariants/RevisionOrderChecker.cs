@@ -4,6 +4,7 @@ namespace OrleansStore.Verification.Invariants;
 
 /// <summary>Checks that the revisions returned to clients increase in real-time order across all keys of a bucket, and that no two changes share one.</summary>
 /// <remarks>Linearizability is checked key by key, so this check is what relates the keys of a bucket. It takes O(n log n) time.</remarks>
+[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
 public static class RevisionOrderChecker
 {
     /// <summary>Checks a history.</summary>
@@ -15,18 +16,18 @@ public static class RevisionOrderChecker
         ArgumentNullException.ThrowIfNull(history);
         ArgumentNullException.ThrowIfNull(bucketOf);
         ArgumentNullException.ThrowIfNull(report);
-        var tellings = history.Where(operation => operation.Fate == OperationFate.Decided).Select(operation => Tell(operation, bucketOf))
-            .Where(telling => telling.Revision != Revision.None);
-        foreach (var bucket in tellings.GroupBy(telling => telling.Bucket))
+        var observations = history.Where(operation => operation.Fate == OperationFate.Decided).Select(operation => ToObservation(operation, bucketOf))
+            .Where(observation => observation.Revision != Revision.None);
+        foreach (var bucket in observations.GroupBy(observation => observation.Bucket))
         {
             Check(bucket.Key, [.. bucket], report);
         }
     }
 
-    private static void Check(BucketId bucket, List<Telling> tellings, Action<Violation> report)
+    private static void Check(BucketId bucket, List<Observation> observations, Action<Violation> report)
     {
-        var changes = new Dictionary<Revision, Telling>();
-        foreach (var change in tellings.Where(telling => telling.IsChange))
+        var changes = new Dictionary<Revision, Observation>();
+        foreach (var change in observations.Where(observation => observation.IsChange))
         {
             if (!changes.TryAdd(change.Revision, change))
             {
@@ -36,26 +37,26 @@ public static class RevisionOrderChecker
             }
         }
 
-        var byEnd = tellings.OrderBy(telling => telling.End).ToList();
+        var byEnd = observations.OrderBy(observation => observation.End).ToList();
         var ended = 0;
-        Telling? highest = null;
-        foreach (var telling in tellings.OrderBy(telling => telling.Begin))
+        Observation? highest = null;
+        foreach (var observation in observations.OrderBy(observation => observation.Begin))
         {
-            for (; byEnd[ended].End < telling.Begin; ended++)
+            for (; byEnd[ended].End < observation.Begin; ended++)
             {
                 highest = highest is null || byEnd[ended].Revision > highest.Value.Revision ? byEnd[ended] : highest;
             }
 
-            if (highest is { } earlier && (telling.Revision < earlier.Revision || (telling.IsChange && telling.Revision == earlier.Revision)))
+            if (highest is { } earlier && (observation.Revision < earlier.Revision || (observation.IsChange && observation.Revision == earlier.Revision)))
             {
                 report(new Violation(
                     VerifiedProperty.RevisionOrder,
-                    $"bucket {bucket}: revision {earlier.Revision} was told at {earlier.End}, and what began at {telling.Begin} {(telling.IsChange ? "made" : "saw")} revision {telling.Revision}"));
+                    $"bucket {bucket}: revision {earlier.Revision} was told at {earlier.End}, and what began at {observation.Begin} {(observation.IsChange ? "made" : "saw")} revision {observation.Revision}"));
             }
         }
     }
 
-    private static Telling Tell(ClientOperation operation, Func<StoreKey, BucketId> bucketOf)
+    private static Observation ToObservation(ClientOperation operation, Func<StoreKey, BucketId> bucketOf)
     {
         var (key, revision, isChange) = operation switch
         {
@@ -66,8 +67,8 @@ public static class RevisionOrderChecker
                 write.Result.Status == WriteStatus.Applied && write.Transaction.Operations.Length > 0),
             _ => throw new ArgumentException($"{operation.GetType().Name} is no operation that can be checked.", nameof(operation)),
         };
-        return new Telling(bucketOf(key), operation.Begin, operation.End!.Value, revision, isChange);
+        return new Observation(bucketOf(key), operation.Begin, operation.End!.Value, revision, isChange);
     }
 
-    private readonly record struct Telling(BucketId Bucket, TimeSpan Begin, TimeSpan End, Revision Revision, bool IsChange);
+    private readonly record struct Observation(BucketId Bucket, TimeSpan Begin, TimeSpan End, Revision Revision, bool IsChange);
 }

@@ -4,6 +4,7 @@ namespace OrleansStore.Verification.Invariants;
 /// Compares the events that a watch received, over all its connections, with the bucket's history. They must be ordered, unique, atomic per revision, complete
 /// and accurate.
 /// </summary>
+[Obsolete("Only the store's own tests use this checker. A later release will not include it.", DiagnosticId = "OSTORE900")]
 public static class WatchChecker
 {
     /// <summary>Checks one bucket of a watch that began before the first change and has caught up.</summary>
@@ -31,10 +32,10 @@ public static class WatchChecker
             {
                 report(new Violation(VerifiedProperty.Watches, $"bucket {bucket}: revision {revision.Revision} was never told"));
             }
-            else if (Describe(heard) is var said && said != Describe(revision))
+            else if (Describe(heard) is var reported && reported != Describe(revision))
             {
                 report(new Violation(
-                    VerifiedProperty.Watches, $"bucket {bucket}: revision {revision.Revision} was told as {said}, and was {Describe(revision)}"));
+                    VerifiedProperty.Watches, $"bucket {bucket}: revision {revision.Revision} was told as {reported}, and was {Describe(revision)}"));
             }
         }
 

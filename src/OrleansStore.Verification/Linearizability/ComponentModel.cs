@@ -202,7 +202,7 @@ internal sealed class ComponentModel(Contents contents, bool tellsRevisions, Has
         foreach (var change in step.Changes)
         {
             var existed = state.ContentOf(change.Key) != 0;
-            if (change.Existed is { } told && told != existed)
+            if (change.Existed is { } reported && reported != existed)
             {
                 return false;
             }

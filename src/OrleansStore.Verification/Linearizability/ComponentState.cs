@@ -20,20 +20,18 @@ internal readonly struct ComponentState
 
     public static ComponentState Create(int keys) => new(new ulong[1 + (keys * WordsPerKey)]);
 
-    public ComponentState Copy() => new((ulong[])_words.Clone());
-
     public void CopyTo(ComponentState other) => _words.CopyTo(other._words, 0);
 
-    public int ContentOf(int key) => (int)_words[Place(key)];
+    public int ContentOf(int key) => (int)_words[OffsetOf(key)];
 
     /// <summary>Returns the inclusive range of the record's modify revision; 0 and 0 if there is no record.</summary>
-    public (ulong Low, ulong High) RevisionOf(int key) => (_words[Place(key) + 1], _words[Place(key) + 2]);
+    public (ulong Low, ulong High) RevisionOf(int key) => (_words[OffsetOf(key) + 1], _words[OffsetOf(key) + 2]);
 
     /// <summary>Returns the index of the step that wrote the record with an unknown revision; -1 if the revision is known.</summary>
-    public int WriterOf(int key) => (int)_words[Place(key) + 3] - 1;
+    public int WriterOf(int key) => (int)_words[OffsetOf(key) + 3] - 1;
 
     public void Put(int key, int content, ulong low, ulong high, int writer) =>
-        (_words[Place(key)], _words[Place(key) + 1], _words[Place(key) + 2], _words[Place(key) + 3]) = ((ulong)content, low, high, (ulong)(writer + 1));
+        (_words[OffsetOf(key)], _words[OffsetOf(key) + 1], _words[OffsetOf(key) + 2], _words[OffsetOf(key) + 3]) = ((ulong)content, low, high, (ulong)(writer + 1));
 
     public void Delete(int key) => Put(key, 0, 0, 0, -1);
 
@@ -49,7 +47,7 @@ internal readonly struct ComponentState
         {
             if (other == key || (writer >= 0 && WriterOf(other) == writer))
             {
-                (_words[Place(other) + 1], _words[Place(other) + 2]) = (low, high);
+                (_words[OffsetOf(other) + 1], _words[OffsetOf(other) + 2]) = (low, high);
             }
         }
     }
@@ -64,10 +62,10 @@ internal readonly struct ComponentState
         var highest = isOwn ? revision - 1 : revision;
         for (var key = 0; key < KeyCount; key++)
         {
-            if (_words[Place(key) + 2] > highest)
+            if (_words[OffsetOf(key) + 2] > highest)
             {
-                _words[Place(key) + 2] = highest;
-                if (_words[Place(key) + 1] > highest)
+                _words[OffsetOf(key) + 2] = highest;
+                if (_words[OffsetOf(key) + 1] > highest)
                 {
                     return false;
                 }
@@ -77,5 +75,5 @@ internal readonly struct ComponentState
         return true;
     }
 
-    private static int Place(int key) => 1 + (key * WordsPerKey);
+    private static int OffsetOf(int key) => 1 + (key * WordsPerKey);
 }

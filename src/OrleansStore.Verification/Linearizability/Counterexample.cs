@@ -1,6 +1,5 @@
 using System.Text;
 using OrleansStore.Verification.Histories;
-using OrleansStore.Verification.Reports;
 
 namespace OrleansStore.Verification.Linearizability;
 

@@ -31,8 +31,6 @@ internal sealed class EventList
         }
     }
 
-    public bool IsEmpty => _next[0] == 0;
-
     /// <summary>The earliest end time of the remaining steps. A step that begins later cannot be ordered next.</summary>
     public TimeSpan FirstEnd
     {

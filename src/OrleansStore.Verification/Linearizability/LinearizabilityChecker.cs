@@ -23,8 +23,8 @@ public static class LinearizabilityChecker
         ArgumentNullException.ThrowIfNull(history);
         options ??= new LinearizabilityOptions();
         var verdict = LinearizabilityVerdict.Linearizable;
-        var telling = history.Where(operation => operation.Fate != OperationFate.WithoutEffect).ToList();
-        var components = HistoryComponents.Divide(telling);
+        var observation = history.Where(operation => operation.Fate != OperationFate.WithoutEffect).ToList();
+        var components = HistoryComponents.Divide(observation);
         var tried = 0L;
         foreach (var component in components)
         {
@@ -32,13 +32,13 @@ public static class LinearizabilityChecker
             tried += outcome.StepsTried;
             if (outcome.Verdict == LinearizabilityVerdict.NotLinearizable)
             {
-                return new LinearizabilityReport(outcome.Verdict, telling.Count, components.Count, tried, Explain(component, options));
+                return new LinearizabilityReport(outcome.Verdict, observation.Count, components.Count, tried, Explain(component, options));
             }
 
             verdict = outcome.Verdict == LinearizabilityVerdict.Undecided ? outcome.Verdict : verdict;
         }
 
-        return new LinearizabilityReport(verdict, telling.Count, components.Count, tried, null);
+        return new LinearizabilityReport(verdict, observation.Count, components.Count, tried, null);
     }
 
     internal static SearchOutcome Search(IEnumerable<ClientOperation> component, long maxSteps, bool confirms = true)

@@ -25,7 +25,7 @@ internal sealed class OrderSearch
     private readonly UncertainHelpers _helpers;
     private readonly ulong[] _done;
     private readonly Dictionary<int, List<Step>> _classes;
-    private readonly VisitedPlaces _visited = new();
+    private readonly VisitedStates _visited = new();
     private readonly int _keys;
     private readonly long _maxSteps;
     private readonly Step[] _uncertain;

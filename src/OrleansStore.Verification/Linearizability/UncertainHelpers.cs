@@ -79,8 +79,8 @@ internal sealed class UncertainHelpers(Step[] uncertain, Contents contents)
         for (var i = 0; i < decided.Conditions.Length; i++)
         {
             var condition = decided.Conditions[i];
-            var isTold = decided.Kind != StepKind.Rejected || i <= decided.FailedCondition;
-            if (condition.Key == left.Key && isTold
+            var isReported = decided.Kind != StepKind.Rejected || i <= decided.FailedCondition;
+            if (condition.Key == left.Key && isReported
                 && CouldHold(condition, left.Content) is { } holds
                 && holds == (decided.Kind == StepKind.Rejected && i == decided.FailedCondition))
             {

@@ -1,4 +1,5 @@
 using OrleansStore.Client;
+using OrleansStore.Diagnostics;
 using OrleansStore.Verification.Nemesis.Faults;
 
 namespace OrleansStore.Verification.Nemesis;
@@ -68,30 +69,22 @@ public sealed record NemesisOptions
     public IReadOnlyList<string> FindErrors()
     {
         List<string> errors = [];
-        Require(Duration >= TimeSpan.FromSeconds(1), $"Duration is {Duration}; it must be at least 1 s.");
-        Require(Clients is >= 1 and <= MaxClients, $"Clients is {Clients}; it must be in [1, {MaxClients}].");
-        Require(Keys is >= 1 and <= 1_000_000, $"Keys is {Keys}; it must be in [1, 1000000].");
-        Require(Rate is null or > 0, $"Rate is {Rate}; it must be above 0.");
-        Require(
+        errors.Require(Duration >= TimeSpan.FromSeconds(1), $"Duration is {Duration}; it must be at least 1 s.");
+        errors.Require(Clients is >= 1 and <= MaxClients, $"Clients is {Clients}; it must be in [1, {MaxClients}].");
+        errors.Require(Keys is >= 1 and <= 1_000_000, $"Keys is {Keys}; it must be in [1, 1000000].");
+        errors.Require(Rate is null or > 0, $"Rate is {Rate}; it must be above 0.");
+        errors.Require(
             Rate is not > 0 || Clients / Rate <= Duration.TotalSeconds,
-            $"Rate is {Rate}; {Clients} clients would each have a turn only every {Clients / Rate:0} s, and Duration is {Duration}: take fewer clients, or more time.");
-        Require(LoadShare is > 0 and <= 1, $"LoadShare is {LoadShare}; it must be in (0, 1].");
-        Require(
+            $"Rate is {Rate}; {Clients} clients would each have a turn only every {Math.Round(Clients / Rate ?? 0)} s, and Duration is {Duration}: take fewer clients, or more time.");
+        errors.Require(LoadShare is > 0 and <= 1, $"LoadShare is {LoadShare}; it must be in (0, 1].");
+        errors.Require(
             CallTimeout >= TimeSpan.FromMilliseconds(1) && CallTimeout <= TimeSpan.FromSeconds(60),
             $"CallTimeout is {CallTimeout}; it must be in [1 ms, 60 s].");
-        Require(RecoveryBound > TimeSpan.Zero, $"RecoveryBound is {RecoveryBound}; it must be above zero.");
-        Require(
+        errors.Require(RecoveryBound > TimeSpan.Zero, $"RecoveryBound is {RecoveryBound}; it must be above zero.");
+        errors.Require(
             KeyPrefix.Length is >= 1 and <= MaxKeyPrefix
                 && KeyPrefix.All(letter => char.IsAsciiLetterOrDigit(letter) || "-._~/".Contains(letter, StringComparison.Ordinal)),
             $"KeyPrefix is '{KeyPrefix}'; it must have 1 to {MaxKeyPrefix} characters of A–Z a–z 0–9 - . _ ~ /.");
         return errors;
-
-        void Require(bool condition, string error)
-        {
-            if (!condition)
-            {
-                errors.Add(error);
-            }
-        }
     }
 }

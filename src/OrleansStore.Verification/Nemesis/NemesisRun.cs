@@ -18,7 +18,7 @@ namespace OrleansStore.Verification.Nemesis;
 public sealed class NemesisRun
 {
     private const int FinishersPerEndpoint = 16;
-    private const int AskersPerEndpoint = 8;
+    private const int ReadersPerEndpoint = 8;
     private const int MaxUnanswered = 3;
 
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(3);
@@ -128,8 +128,8 @@ public sealed class NemesisRun
         var faultRandom = _random.Fork();
         var clients = Enumerable.Range(0, _options.Clients).Select(i => CreateClient(i, stores[i % stores.Count])).ToList();
         var askers = stores
-            .Select((store, i) => Enumerable.Range(0, AskersPerEndpoint)
-                .Select(j => CreateClient(_options.Clients + (i * AskersPerEndpoint) + j, store)).ToList())
+            .Select((store, i) => Enumerable.Range(0, ReadersPerEndpoint)
+                .Select(j => CreateClient(_options.Clients + (i * ReadersPerEndpoint) + j, store)).ToList())
             .ToList();
         await using var watches = new WatchGroup(_target, _families, _options, _clock);
         await watches.BeginAsync().ConfigureAwait(false);
@@ -154,7 +154,7 @@ public sealed class NemesisRun
 
         Enter(NemesisPhase.Reading, null);
         var finishers = Enumerable.Range(0, stores.Count * FinishersPerEndpoint)
-            .Select(i => CreateClient(_options.Clients + (stores.Count * AskersPerEndpoint) + i, stores[i % stores.Count])).ToList();
+            .Select(i => CreateClient(_options.Clients + (stores.Count * ReadersPerEndpoint) + i, stores[i % stores.Count])).ToList();
         await FinishAsync(finishers, "writes", KeyFamilies.Size, static (client, key) => client.PutAsync(key)).ConfigureAwait(false);
         var finalFrom = _clock.Now;
         await FinishAsync(finishers, "reads", 1, ReadAsync).ConfigureAwait(false);
@@ -293,13 +293,13 @@ public sealed class NemesisRun
     private async Task FinishAsync(IReadOnlyList<WorkClient> finishers, string what, int step, Func<WorkClient, int, Task<bool>> ask)
     {
         var keys = _families.Count * KeyFamilies.Size;
-        var unanswered = await Task.WhenAll(finishers.Select((client, i) => AskShareAsync(client, i / _target.Endpoints.Count * step))).ConfigureAwait(false);
+        var unanswered = await Task.WhenAll(finishers.Select((client, i) => ReadShareAsync(client, i / _target.Endpoints.Count * step))).ConfigureAwait(false);
         if (unanswered.Sum() is > 0 and var count)
         {
             _notRecovered.Add($"At the end, {count} {what} had no answer.");
         }
 
-        async Task<int> AskShareAsync(WorkClient client, int first)
+        async Task<int> ReadShareAsync(WorkClient client, int first)
         {
             var (missing, inARow) = (0, 0);
             for (var key = first; key < keys; key += FinishersPerEndpoint * step)
@@ -338,7 +338,7 @@ public sealed class NemesisRun
                 AttemptTimeout = attempt < _options.CallTimeout ? attempt : _options.CallTimeout,
                 EndpointRest = TimeSpan.FromMilliseconds(50),
                 MaxEndpointRest = TimeSpan.FromMilliseconds(250),
-                MaxConnectionsPerEndpoint = _options.Clients + AskersPerEndpoint + FinishersPerEndpoint,
+                MaxConnectionsPerEndpoint = _options.Clients + ReadersPerEndpoint + FinishersPerEndpoint,
             },
             _clock.Provider);
     }

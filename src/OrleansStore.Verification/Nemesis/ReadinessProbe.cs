@@ -14,9 +14,9 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
     private const string OkToStop = "/health/ok-to-stop";
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(1);
 
-    private readonly HttpMessageInvoker _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, ConnectTimeout = Patience });
+    private readonly HttpMessageInvoker _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, ConnectTimeout = MaxWait });
 
     /// <summary>Waits until every datacenter is ready.</summary>
     /// <param name="bound">The maximum time to wait.</param>
@@ -52,9 +52,9 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
         var deadline = clock.Now + bound;
         while (true)
         {
-            var reason = await AskAsync(endpoints[started], "/health/ready", cancellationToken).ConfigureAwait(false) is { } notReady
+            var reason = await ProbeAsync(endpoints[started], "/health/ready", cancellationToken).ConfigureAwait(false) is { } notReady
                 ? $"{endpoints[started].Authority} was not ready ({notReady})"
-                : await AskAsync(endpoints[next], OkToStop, cancellationToken).ConfigureAwait(false) is { } needed
+                : await ProbeAsync(endpoints[next], OkToStop, cancellationToken).ConfigureAwait(false) is { } needed
                     ? $"{endpoints[next].Authority} could not be stopped ({needed})"
                     : null;
             if (reason is null || clock.Now >= deadline)
@@ -70,11 +70,11 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
 
     // Returns null if the datacenter is ready and none of its replicas has failed.
     private async Task<string?> FindReasonAsync(Uri endpoint, CancellationToken cancellationToken) =>
-        await AskAsync(endpoint, "/health/ready", cancellationToken).ConfigureAwait(false)
+        await ProbeAsync(endpoint, "/health/ready", cancellationToken).ConfigureAwait(false)
             ?? await TryAsync(token => FindStoppedAsync(endpoint, token), cancellationToken).ConfigureAwait(false);
 
     // Returns null if the health check passes.
-    private Task<string?> AskAsync(Uri endpoint, string path, CancellationToken cancellationToken) => TryAsync(
+    private Task<string?> ProbeAsync(Uri endpoint, string path, CancellationToken cancellationToken) => TryAsync(
         async token =>
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(endpoint, path));
@@ -89,8 +89,8 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
 
     private async Task<string?> TryAsync(Func<CancellationToken, Task<string?>> ask, CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(Patience, clock.Provider);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(MaxWait, clock.Provider);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             return await ask(either.Token).ConfigureAwait(false);
@@ -105,7 +105,7 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"no answer within {Patience.TotalSeconds:0} s";
+            return $"no answer within {MaxWait.TotalSeconds:0} s";
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed class ServiceProbe(IReadOnlyList<IReadOnlyList<WorkClient>> aske
         {
             var own = askers[datacenter];
             var missing = await Task.WhenAll(own.Select(
-                (asker, i) => AskAsync(asker, wanted.Where((_, place) => place % own.Count == i), deadline, cancellationToken))).ConfigureAwait(false);
+                (asker, i) => ProbeAsync(asker, wanted.Where((_, place) => place % own.Count == i), deadline, cancellationToken))).ConfigureAwait(false);
             return (Datacenter: datacenter, Writes: missing.Sum(one => one.Writes), Reads: missing.Sum(one => one.Reads));
         })).ConfigureAwait(false);
         var sentences = unserved.Where(one => one.Writes + one.Reads > 0)
@@ -32,7 +32,7 @@ internal sealed class ServiceProbe(IReadOnlyList<IReadOnlyList<WorkClient>> aske
         return sentences.Count == 0 ? null : string.Join(", ", sentences);
     }
 
-    private async Task<(int Writes, int Reads)> AskAsync(WorkClient asker, IEnumerable<int> own, TimeSpan deadline, CancellationToken cancellationToken)
+    private async Task<(int Writes, int Reads)> ProbeAsync(WorkClient asker, IEnumerable<int> own, TimeSpan deadline, CancellationToken cancellationToken)
     {
         var (writes, reads) = (0, 0);
         foreach (var family in own)

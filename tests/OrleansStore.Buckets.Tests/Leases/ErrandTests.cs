@@ -165,7 +165,7 @@ public sealed class ErrandTests
         Note();
         var copy = Make.Decode(Make.Encode(_home[1].Replica.State.TakeView()));
         Assert.Equal((1, 1), (copy.LeaseCount, copy.ErrandCount));
-        Assert.Equal([Other], copy.ErrandTargets());
+        Assert.Equal([Other], copy.OutboxTargets());
         Assert.Equal(_home[1].Replica.State.NextDelivery(Other).Last, copy.NextDelivery(Other).Last);
     }
 

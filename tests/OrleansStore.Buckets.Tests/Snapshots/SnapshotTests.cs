@@ -1,4 +1,4 @@
-using OrleansStore.Buckets.Binary;
+using System.IO.Hashing;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.Snapshots;
@@ -80,7 +80,7 @@ public sealed class SnapshotTests
         state.Put(0, "a", "1");
         var bytes = Make.Encode(state.TakeView());
         var hash = StateHash.Compute(state.TakeView());
-        Assert.Equal(XxHash64.Compute(bytes.AsSpan(..^8)), hash);
+        Assert.Equal(XxHash64.HashToUInt64(bytes.AsSpan(..^8)), hash);
         Assert.Equal(hash, BitConverter.ToUInt64(bytes.AsSpan(^8..)));
 
         state.Put(1, "a", "1");
@@ -124,7 +124,7 @@ public sealed class SnapshotTests
         for (var i = 0; i < 400; i++)
         {
             var bytes = Damage(random, original);
-            BitConverter.TryWriteBytes(bytes.AsSpan(^8..), XxHash64.Compute(bytes.AsSpan(..^8)));
+            BitConverter.TryWriteBytes(bytes.AsSpan(^8..), XxHash64.HashToUInt64(bytes.AsSpan(..^8)));
             try
             {
                 Assert.Equal(bytes, Make.Encode(Make.Decode(bytes).TakeView()));

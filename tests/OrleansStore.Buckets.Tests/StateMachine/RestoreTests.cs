@@ -50,7 +50,7 @@ public sealed class RestoreTests
     public void PermanentRecord_GetsNoDefaultTimeToLive_AlsoWhenItIsIncremented(ushort level)
     {
         var state = Create(level);
-        state.Apply(new SetPolicyCommand(Make.At(0), new BucketPolicy { Epoch = new Epoch(2), DefaultTimeToLive = TimeSpan.FromSeconds(1) }));
+        state.Apply(new BucketPolicy { Epoch = new Epoch(2), DefaultTimeToLive = TimeSpan.FromSeconds(1) }.ToCommand(Make.At(0)));
         state.Write(1, Transaction.Of(Make.Put("kept", "1", Expiry.Permanent)));
         state.Write(2, Transaction.Of(Operation.Increment(Make.Key("kept"))));
         state.Put(3, "usual", "1");
@@ -85,14 +85,14 @@ public sealed class RestoreTests
     {
         var state = Create(FeatureLevels.Restore);
         state.Put(1, "a", "1");
-        var expected = state.Survey();
+        var expected = state.GetStatistics();
 
         state.Write(2, RevisionAdvance.Write);
         state.Write(3, Transaction.Of(Operation.Grant(new LeaseId(7), TimeSpan.FromMinutes(1))));
 
         Assert.Equal(1, expected.Records);
-        Assert.Equal(expected, state.Survey());
-        Assert.Equal(expected, Make.Decode(Make.Encode(state.TakeView())).Survey());
+        Assert.Equal(expected, state.GetStatistics());
+        Assert.Equal(expected, Make.Decode(Make.Encode(state.TakeView())).GetStatistics());
     }
 
     private static PageRead Read(BucketState state, ReadMoment moment, List<PackedRecord> page) =>

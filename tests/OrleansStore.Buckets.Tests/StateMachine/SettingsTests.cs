@@ -33,10 +33,10 @@ public sealed class SettingsTests
         var state = BucketState.Create(BucketLimits.Default);
         state.Apply(CommandCodec.Encode(new RaiseFeatureLevelCommand(WallTime.Zero, FeatureLevels.Coordination)));
         Assert.Equal(1, Encode(state)[4]);
-        state = isHollow ? state.ToHollow() : state;
+        state = isHollow ? state.ToLogOnly() : state;
         state.Apply(BytesOf(SetPolicy));
         state.Apply(BytesOf(SetStateless));
-        state.Apply(CommandCodec.Encode(new SetPolicyCommand(WallTime.Zero, default(BucketPolicy) with { Epoch = new Epoch(4) })));
+        state.Apply(CommandCodec.Encode(new BucketPolicy { Epoch = new Epoch(4) }.ToCommand(WallTime.Zero)));
         state.Apply(CommandCodec.Encode(new TransactionCommand(WallTime.Zero, default, Transaction.Of(Operation.Put(StoreKey.FromText("a"), "1"u8.ToArray())))));
 
         var decoder = new StateDecoder();

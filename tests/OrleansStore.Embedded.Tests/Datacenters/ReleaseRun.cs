@@ -71,7 +71,7 @@ internal sealed class ReleaseRun : IDisposable
 
         if (_random.Next(3) == 0)
         {
-            ((OwnUplink)datacenter.Uplink).RaiseFloors();
+            ((OwnUplink)datacenter.Uplink).FinalizeUpgrade();
         }
         else
         {
@@ -87,7 +87,7 @@ internal sealed class ReleaseRun : IDisposable
     private ushort FloorOf(int number)
     {
         var path = $"/data/dc{number}/{FormationRecord.FileName}";
-        return FormationRecord.Decode(path, _store.DiskOf(number).Content(path)).Floors.Own;
+        return FormationRecord.Decode(path, _store.DiskOf(number).Content(path)).MinimumLevels.Own;
     }
 
     private void Write()
@@ -138,7 +138,7 @@ internal sealed class ReleaseRun : IDisposable
         }
 
         _store.World.RunFor(TimeSpan.FromSeconds(2));
-        ((OwnUplink)_store[1]!.Uplink).RaiseFloors();
+        ((OwnUplink)_store[1]!.Uplink).FinalizeUpgrade();
         _store.World.RunUntil(() => Enumerable.Range(1, Datacenters).All(number => _store[number]!.Uplink.FeatureFloor == FeatureLevels.Supported), Patience);
         Check();
         foreach (var (key, value) in _acknowledged)

@@ -100,9 +100,9 @@ internal sealed class VirtualStore : IDisposable
     private async Task RunAsync(Node node, VirtualProcess process, SplitMix64 random, Topology topology)
     {
         var retry = new OutageRetry("the database", process.Time, node.Logger);
-        IFormationHome home = node.Database is null
-            ? new FolderFormationHome(node.Disk, await DataFolder.OpenAsync(node.Disk, $"data/dc{node.Number}"))
-            : new DatabaseFormationHome(await OpenDatabaseAsync(node, process, random.Fork()), isShared: false, retry);
+        IFormationStorage home = node.Database is null
+            ? new FolderFormationStorage(node.Disk, await DataFolder.OpenAsync(node.Disk, $"data/dc{node.Number}"))
+            : new DatabaseFormationStorage(await OpenDatabaseAsync(node, process, random.Fork()), isShared: false, retry);
         node.Formation = await StoreFormation.OpenAsync(home, topology, Identities.Dc(node.Number), random.Fork(), node.Logger, process.Time, node.Program);
         retry.Enable(CancellationToken.None);
         var peers = topology.Datacenters.Where(datacenter => datacenter.Id != Identities.Dc(node.Number)).Select(datacenter => new PeerName(datacenter.Id, datacenter.Name)).ToArray();

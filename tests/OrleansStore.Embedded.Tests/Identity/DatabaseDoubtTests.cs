@@ -53,7 +53,7 @@ public sealed class DatabaseDoubtTests
         {
             Run(store, node, async () =>
             {
-                var home = new DatabaseFormationHome(node.Home!, isShared: false, retry: null);
+                var home = new DatabaseFormationStorage(node.Home!, isShared: false, retry: null);
                 await home.WriteHistoryAsync((await home.ReadHistoryAsync())!.ToClosed());
             });
             store.Kill(node);
@@ -205,7 +205,7 @@ public sealed class DatabaseDoubtTests
     {
         Run(store, node, () =>
         {
-            node.Formation!.Mark();
+            node.Formation!.RequestRestoreMarker();
             return Task.CompletedTask;
         });
         RunFor(store, 1);

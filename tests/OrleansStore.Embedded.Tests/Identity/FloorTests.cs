@@ -199,7 +199,7 @@ public sealed class FloorTests
 
     private static void Ask(VirtualStore.Node node) => node.Process!.Start(() =>
     {
-        node.Formation!.RaiseFloors();
+        node.Formation!.FinalizeUpgrade();
         return Task.CompletedTask;
     });
 

@@ -13,16 +13,16 @@ public sealed class HomeHistoryTests
         "A1000000000000000100000000000000" + "B2000000000000000000000000000000" +
         "0200660000000000000007000000000000" + "00C3000000000000000400000000000000";
 
-    private static readonly HomeHistory Sample = HomeHistory.Create(0x65, 0xA1).Advance().Begin(0xB2).Remember(new RememberedMark(Dc(2), 0x66, new HistoryMark(7, 0xC3, 4)));
+    private static readonly RestoreHistory Sample = RestoreHistory.Create(0x65, 0xA1).Advance().Begin(0xB2).Remember(new RememberedMarker(Dc(2), 0x66, new HistoryMark(7, 0xC3, 4)));
 
     [Fact]
     public void History_HasItsGoldenBytes_AndIsReadFromThem()
     {
         var bytes = Sample.Encode();
         Assert.Equal(Golden, Convert.ToHexString(bytes.AsSpan(0, bytes.Length - 4)));
-        Assert.Equal(bytes, HomeHistory.Decode("x", bytes).Encode());
-        Assert.True(HomeHistory.Decode("x", Sample.ToOutdated().Encode()).IsOutdated);
-        Assert.True(HomeHistory.Decode("x", Sample.ToClosed().Encode()).IsClosed);
+        Assert.Equal(bytes, RestoreHistory.Decode("x", bytes).Encode());
+        Assert.True(RestoreHistory.Decode("x", Sample.ToOutdated().Encode()).IsOutdated);
+        Assert.True(RestoreHistory.Decode("x", Sample.ToClosed().Encode()).IsClosed);
         Assert.False(Sample.ToClosed().Begin(1).IsClosed);
     }
 
@@ -33,7 +33,7 @@ public sealed class HomeHistoryTests
         for (var bit = 0; bit < bytes.Length * 8; bit++)
         {
             bytes[bit / 8] ^= (byte)(1 << (bit % 8));
-            Assert.Throws<CorruptionException>(() => HomeHistory.Decode("x", bytes));
+            Assert.Throws<CorruptionException>(() => RestoreHistory.Decode("x", bytes));
             bytes[bit / 8] ^= (byte)(1 << (bit % 8));
         }
     }
@@ -56,12 +56,12 @@ public sealed class HomeHistoryTests
     public void History_IsBounded_AndTrustsWhatIsOlderThanItself()
     {
         var history = Sample;
-        for (var start = 0UL; start < 2 * HomeHistory.MaxStarts; start++)
+        for (var start = 0UL; start < 2 * RestoreHistory.MaxStarts; start++)
         {
             history = history.Begin(start);
         }
 
-        Assert.InRange(history.Encode().Length, 1, HomeHistory.MaxBytes);
+        Assert.InRange(history.Encode().Length, 1, RestoreHistory.MaxBytes);
         Assert.True(history.Holds(new HistoryMark(1, 0xDEAD, 9)));
         Assert.False(history.Holds(history.Last with { StartId = 0xDEAD }));
     }

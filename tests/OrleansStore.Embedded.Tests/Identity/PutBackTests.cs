@@ -57,7 +57,7 @@ public sealed class PutBackTests
         var copy = store[3].Disk.Clone();
         store[3].Process!.Start(() =>
         {
-            store[3].Formation!.Mark();
+            store[3].Formation!.RequestRestoreMarker();
             return Task.CompletedTask;
         });
         store.World.RunFor(TimeSpan.FromSeconds(1));
@@ -183,7 +183,7 @@ public sealed class PutBackTests
             FormationRecord before, next;
             await using (var folder = await DataFolder.OpenAsync(disk, "data/dc3"))
             {
-                var home = new FolderFormationHome(disk, folder);
+                var home = new FolderFormationStorage(disk, folder);
                 before = (await home.ReadAsync())!;
                 next = new FormationRecord { Datacenter = before.Datacenter, Incarnation = 7, Phase = FormationPhase.Empty, Topology = before.Topology, Known = before.Known };
                 disk.CrashAt = disk.OperationCount + operation;
@@ -192,7 +192,7 @@ public sealed class PutBackTests
 
             disk.Crash(loss);
             await using var reopened = await DataFolder.OpenAsync(disk, "data/dc3");
-            var found = await new FolderFormationHome(disk, reopened).ReadAsync();
+            var found = await new FolderFormationStorage(disk, reopened).ReadAsync();
             var isEmptied = reopened.Identity is null;
             Assert.Equal((isEmptied ? next : before).Encode(), found?.Encode());
             Assert.True(isEmptied || !isWhole, $"operation {operation}");
@@ -240,7 +240,7 @@ public sealed class PutBackTests
                 {
                     node.Process!.Start(() =>
                     {
-                        node.Formation!.Mark();
+                        node.Formation!.RequestRestoreMarker();
                         return Task.CompletedTask;
                     });
                 }

@@ -51,5 +51,5 @@ public sealed class RosterTests
     private static Roster Create(uint store, ulong epoch, int sender, params int[] numbers) =>
         new(new StoreId(store), new Epoch(epoch), NameOf(sender), [.. numbers.Select(NameOf)]);
 
-    private static PeerName NameOf(int number) => new(new DatacenterId((ushort)number), $"dc{number}");
+    private static RosterEntry NameOf(int number) => new(new DatacenterId((ushort)number), $"dc{number}");
 }

@@ -20,7 +20,7 @@ public sealed class DatabaseOriginTests
     [InlineData("what a later release writes", "8/5/1/alone", null)]
     public void Doubt_IsWhereCommitsMayBeLost(string before, string now, string? doubt)
     {
-        var found = DatabaseOrigin.FindDoubt(DatabaseOrigin.Parse(before), DatabaseOrigin.Parse(now));
+        var found = DatabaseOrigin.FindSuspicion(DatabaseOrigin.Parse(before), DatabaseOrigin.Parse(now));
         Assert.Equal(doubt is null, found is null);
         Assert.Contains(doubt ?? string.Empty, found ?? string.Empty, StringComparison.Ordinal);
         Assert.Equal(now, DatabaseOrigin.Parse(now).ToString());

@@ -1,6 +1,5 @@
 using OrleansStore.Verification.Histories;
 using OrleansStore.Verification.Linearizability;
-using OrleansStore.Verification.Reports;
 using OrleansStore.Verification.Tests.Model;
 using static OrleansStore.Verification.Tests.Make;
 

@@ -1,7 +1,6 @@
 using OrleansStore.Verification.Histories;
 using OrleansStore.Verification.Invariants;
 using OrleansStore.Verification.Linearizability;
-using OrleansStore.Verification.Reports;
 using OrleansStore.Verification.Tests.Model;
 
 namespace OrleansStore.Verification.Tests.Linearizability;

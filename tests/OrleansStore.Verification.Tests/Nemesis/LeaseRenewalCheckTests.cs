@@ -1,4 +1,4 @@
-using OrleansStore.Verification.Nemesis.Checks;
+using OrleansStore.Verification.Nemesis.Workload;
 
 namespace OrleansStore.Verification.Tests.Nemesis;
 

@@ -15,7 +15,7 @@ internal static class LockCheck
         foreach (var tenure in inOrder)
         {
             // The store granted the other tenure between its request and its response, and this tenure covered that whole interval.
-            foreach (var other in inOrder.Where(other => other != tenure && other.AskedAt >= tenure.HeldFrom && other.HeldFrom <= tenure.BelievedUntil))
+            foreach (var other in inOrder.Where(other => other != tenure && other.RequestedAt >= tenure.HeldFrom && other.HeldFrom <= tenure.BelievedUntil))
             {
                 yield return $"the lock {name} was given to the fence {other.Fence} at {Show(other.HeldFrom)}, while the holder with the fence {tenure.Fence} could believe in it until {Show(tenure.BelievedUntil)}.";
             }

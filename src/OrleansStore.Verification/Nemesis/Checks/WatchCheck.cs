@@ -8,15 +8,15 @@ internal static class WatchCheck
 {
     /// <summary>Checks one watch that began before the first write and has caught up with the last.</summary>
     /// <param name="name">The name of the watch, for messages.</param>
-    /// <param name="told">The changes it received, in order.</param>
+    /// <param name="reported">The changes it received, in order.</param>
     /// <param name="logs">The operation logs of the clients.</param>
     /// <param name="families">The keys.</param>
     /// <returns>One sentence for each violation.</returns>
-    public static IEnumerable<string> Check(string name, IReadOnlyList<WatchedChange> told, IEnumerable<OperationLog> logs, KeyFamilies families)
+    public static IEnumerable<string> Check(string name, IReadOnlyList<WatchedChange> reported, IEnumerable<OperationLog> logs, KeyFamilies families)
     {
-        var values = new Dictionary<(int Key, ulong Revision), int>(told.Count);
+        var values = new Dictionary<(int Key, ulong Revision), int>(reported.Count);
         var last = new Dictionary<BucketId, ulong>();
-        foreach (var change in told)
+        foreach (var change in reported)
         {
             var before = last.GetValueOrDefault(change.Bucket);
             if (change.Revision < before || !values.TryAdd((change.Key, change.Revision), change.Value))
@@ -47,15 +47,15 @@ internal static class WatchCheck
 
     /// <summary>Finds changes that another watch received but this one did not. Even a write with an unknown outcome must reach all watches or none.</summary>
     /// <param name="name">The name of the watch, for messages.</param>
-    /// <param name="told">The changes it received.</param>
+    /// <param name="reported">The changes it received.</param>
     /// <param name="others">The changes the other watch received.</param>
     /// <param name="ends">For each family, the revision that both watches have reached.</param>
     /// <param name="families">The keys.</param>
     /// <returns>One sentence for each change that the watch missed.</returns>
     public static IEnumerable<string> Compare(
-        string name, IEnumerable<WatchedChange> told, IEnumerable<WatchedChange> others, IReadOnlyDictionary<int, ulong> ends, KeyFamilies families)
+        string name, IEnumerable<WatchedChange> reported, IEnumerable<WatchedChange> others, IReadOnlyDictionary<int, ulong> ends, KeyFamilies families)
     {
-        var known = told.ToHashSet();
+        var known = reported.ToHashSet();
         return others.Where(change => !known.Contains(change) && change.Revision <= ends.GetValueOrDefault(change.Key / KeyFamilies.Size))
             .Select(change => $"{name} was not told of {Show(change.Key, families)} at revision {change.Revision}, as another watch was.");
     }

@@ -10,14 +10,14 @@ public static class FaultSchedule
     public static readonly TimeSpan LongestSlot = TimeSpan.FromSeconds(12);
 
     // The target number of injections of each kind, if the run is long enough.
-    private const int TimesWished = 4;
+    private const int TargetInjections = 4;
 
     // The lead-in before the first fault is the duration divided by this number, at most LongestLeadIn.
     private const int LeadInShare = 10;
     private static readonly TimeSpan LongestLeadIn = TimeSpan.FromSeconds(3);
 
     // The priority order for short runs: first the faults most common in production, then those that stores most often mishandle.
-    private static readonly FaultKind[] MostTellingFirst =
+    private static readonly FaultKind[] ByPriority =
     [
         FaultKind.Kill, FaultKind.Blackhole, FaultKind.DiskFull, FaultKind.Replace, FaultKind.AllKilled, FaultKind.MemoryFull, FaultKind.OneWay,
         FaultKind.SlowClients, FaultKind.Partition, FaultKind.Stop, FaultKind.Pair, FaultKind.Stall, FaultKind.Relocate,
@@ -41,7 +41,7 @@ public static class FaultSchedule
     {
         ArgumentNullException.ThrowIfNull(kinds);
         var chosen = new List<FaultKind>();
-        foreach (var kind in MostTellingFirst.Where(kinds.Contains))
+        foreach (var kind in ByPriority.Where(kinds.Contains))
         {
             if (TimeFor([.. chosen, kind]) <= duration)
             {
@@ -102,7 +102,7 @@ public static class FaultSchedule
         var fixedTime = kinds.Where(kind => LengthOf(kind, LongestSlot) > LongestSlot)
             .Aggregate(TimeSpan.Zero, (sum, kind) => sum + LengthOf(kind, LongestSlot));
         var others = kinds.Count(kind => LengthOf(kind, LongestSlot) <= LongestSlot);
-        var even = others == 0 ? LongestSlot : ((time / TimesWished) - fixedTime) / others;
+        var even = others == 0 ? LongestSlot : ((time / TargetInjections) - fixedTime) / others;
 
         // Choose has ensured that the first round fits with the shortest slot.
         return even > LongestSlot ? LongestSlot : even < ShortestSlot ? ShortestSlot : even;

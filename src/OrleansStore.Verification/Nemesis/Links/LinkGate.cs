@@ -5,8 +5,6 @@ internal sealed class LinkGate
 {
     private volatile TaskCompletionSource? _opening;
 
-    public bool IsOpen => _opening is null;
-
     public void Close() => Interlocked.CompareExchange(ref _opening, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), null);
 
     public void Open() => Interlocked.Exchange(ref _opening, null)?.SetResult();

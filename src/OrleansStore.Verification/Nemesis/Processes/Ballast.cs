@@ -19,7 +19,7 @@ internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time) :
     private const string HeapMetric = "dotnet_gc_heap_bytes ";
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private readonly HttpMessageInvoker _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false });
     private int _records;
@@ -108,8 +108,8 @@ internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time) :
     /// <returns>Null on success. Otherwise, the error response.</returns>
     private async Task<string?> SendAsync(HttpMethod method, int record, int writer, CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(Patience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(MaxWait, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             using var request = new HttpRequestMessage(
@@ -129,7 +129,7 @@ internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time) :
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"nothing within {Patience.TotalSeconds:0} s";
+            return $"nothing within {MaxWait.TotalSeconds:0} s";
         }
     }
 }

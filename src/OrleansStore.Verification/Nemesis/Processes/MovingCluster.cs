@@ -13,7 +13,7 @@ namespace OrleansStore.Verification.Nemesis.Processes;
 public sealed class MovingCluster : IStartedCluster
 {
     // The timeout of one step: starting a process, moving all buckets, or agreeing on a change. Each takes seconds on a busy machine.
-    private static readonly TimeSpan StepPatience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly OwnClusterOptions _options;
@@ -108,7 +108,7 @@ public sealed class MovingCluster : IStartedCluster
         foreach (var member in _members.Where(static member => member is { IsComplainedOf: false, Process.HasEndedByItself: true }))
         {
             member.IsComplainedOf = true;
-            _complaints.Add($"{member.Name} ended by itself with exit code {member.Process!.ExitCode}:\n{member.Process.LastWords}");
+            _complaints.Add($"{member.Name} ended by itself with exit code {member.Process!.ExitCode}:\n{member.Process.LastOutput}");
         }
 
         return _complaints;
@@ -182,7 +182,7 @@ public sealed class MovingCluster : IStartedCluster
         string complaint, Func<CancellationToken, Task<TopologyAnswer>> ask, Func<TopologyAnswer, bool> isEnough, CancellationToken cancellationToken)
     {
         var (since, last) = (_time.GetTimestamp(), "");
-        while (_time.GetElapsedTime(since) < StepPatience)
+        while (_time.GetElapsedTime(since) < StepTimeout)
         {
             var answer = await ask(cancellationToken).ConfigureAwait(false);
             if (answer.Detail is null && isEnough(answer))
@@ -194,7 +194,7 @@ public sealed class MovingCluster : IStartedCluster
             await Task.Delay(RetryDelay, _time, cancellationToken).ConfigureAwait(false);
         }
 
-        throw new TimeoutException($"For {StepPatience.TotalSeconds:0} s {complaint}: {last}");
+        throw new TimeoutException($"For {StepTimeout.TotalSeconds:0} s {complaint}: {last}");
     }
 
     private Member CreateMember()

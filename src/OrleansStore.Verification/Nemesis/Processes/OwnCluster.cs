@@ -19,7 +19,7 @@ public sealed class OwnCluster : IStartedCluster
     private const long SpareHeapBytes = 160 << 20;
 
     // The timeout of each step of the memory-full fault. A start takes seconds on a busy machine.
-    private static readonly TimeSpan StepPatience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(60);
 
     private readonly OwnClusterOptions _options;
     private readonly TimeProvider _time;
@@ -267,7 +267,7 @@ public sealed class OwnCluster : IStartedCluster
         if (!_complainedOf[datacenter] && _processes[datacenter] is { HasEndedByItself: true } process)
         {
             _complainedOf[datacenter] = true;
-            _complaints.Add($"dc{datacenter + 1} ended by itself with exit code {process.ExitCode}:\n{process.LastWords}");
+            _complaints.Add($"dc{datacenter + 1} ended by itself with exit code {process.ExitCode}:\n{process.LastOutput}");
         }
     }
 
@@ -305,7 +305,7 @@ public sealed class OwnCluster : IStartedCluster
         _ballast = new Ballast(Endpoints, _time);
         var maxHeapBytes = (long)(await _ballast.MeasureHeapAsync(cancellationToken).ConfigureAwait(false) * HeapShare) + SpareHeapBytes;
         await RestartEachAsync(maxHeapBytes, cancellationToken).ConfigureAwait(false);
-        if (await _ballast.FillAsync(maxHeapBytes, StepPatience, cancellationToken).ConfigureAwait(false) is { } reason)
+        if (await _ballast.FillAsync(maxHeapBytes, StepTimeout, cancellationToken).ConfigureAwait(false) is { } reason)
         {
             _complaints.Add($"With a heap of {maxHeapBytes >> 20} MB, {reason}.");
         }
@@ -316,9 +316,9 @@ public sealed class OwnCluster : IStartedCluster
         if (_ballast is { } ballast)
         {
             _ballast = null;
-            if (await ballast.RemoveAsync(StepPatience).ConfigureAwait(false) is { } reason)
+            if (await ballast.RemoveAsync(StepTimeout).ConfigureAwait(false) is { } reason)
             {
-                _complaints.Add($"A store whose memory is full did not take deletes for {StepPatience.TotalSeconds:0} s: {reason}.");
+                _complaints.Add($"A store whose memory is full did not take deletes for {StepTimeout.TotalSeconds:0} s: {reason}.");
             }
 
             ballast.Dispose();
@@ -335,9 +335,9 @@ public sealed class OwnCluster : IStartedCluster
         {
             await EndAsync(i).ConfigureAwait(false);
             await RestartEndedAsync().ConfigureAwait(false);
-            if (await probe.AwaitNextStopAsync(i, (i + 1) % Size, StepPatience, cancellationToken).ConfigureAwait(false) is { } reason)
+            if (await probe.AwaitNextStopAsync(i, (i + 1) % Size, StepTimeout, cancellationToken).ConfigureAwait(false) is { } reason)
             {
-                _complaints.Add($"{StepPatience.TotalSeconds:0} s after dc{i + 1} was started again, {reason}.");
+                _complaints.Add($"{StepTimeout.TotalSeconds:0} s after dc{i + 1} was started again, {reason}.");
             }
         }
     }
@@ -356,7 +356,7 @@ public sealed class OwnCluster : IStartedCluster
             if (_processes[i] is { HasExited: true } ended)
             {
                 // Collect the output and exit code now, because the new process replaces this object.
-                await ended.AwaitLastWordsAsync().ConfigureAwait(false);
+                await ended.AwaitLastOutputAsync().ConfigureAwait(false);
                 FindComplaint(i);
                 await ended.DisposeAsync().ConfigureAwait(false);
                 Start(i);

@@ -17,12 +17,12 @@ internal sealed class SiloProcess : IAsyncDisposable
     private static readonly int KilledCode = OperatingSystem.IsWindows() ? -1 : 128 + 9;
 
     // The grace period that a service manager typically allows for a shutdown.
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Process _process;
     private readonly ConcurrentQueue<string> _lines = new();
     private bool _wasKilled;
-    private bool _wasAskedToEnd;
+    private bool _isStopRequested;
 
     /// <param name="program">A <c>.dll</c>, which is run by <c>dotnet</c>, or a program.</param>
     /// <param name="arguments">Its arguments.</param>
@@ -67,12 +67,12 @@ internal sealed class SiloProcess : IAsyncDisposable
     public bool HasExited => _process.HasExited;
 
     /// <summary>Whether the process exited for a reason other than <see cref="KillAsync"/> or a clean shutdown after <see cref="EndAsync"/>.</summary>
-    public bool HasEndedByItself => _process.HasExited && !_wasKilled && !(_wasAskedToEnd && _process.ExitCode == 0);
+    public bool HasEndedByItself => _process.HasExited && !_wasKilled && !(_isStopRequested && _process.ExitCode == 0);
 
     public int ExitCode => _process.ExitCode;
 
     /// <summary>The last lines of output.</summary>
-    public string LastWords => string.Join('\n', _lines);
+    public string LastOutput => string.Join('\n', _lines);
 
     public void Stop() => ProcessSignal.Stop(_process);
 
@@ -93,12 +93,12 @@ internal sealed class SiloProcess : IAsyncDisposable
     /// <returns>Whether it exited within the grace period.</returns>
     public async Task<bool> EndAsync(TimeProvider time)
     {
-        _wasAskedToEnd |= !_process.HasExited;
+        _isStopRequested |= !_process.HasExited;
         ProcessSignal.Terminate(_process);
-        using var patience = new CancellationTokenSource(StopPatience, time);
+        using var timeout = new CancellationTokenSource(StopTimeout, time);
         try
         {
-            await _process.WaitForExitAsync(patience.Token).ConfigureAwait(false);
+            await _process.WaitForExitAsync(timeout.Token).ConfigureAwait(false);
             return true;
         }
         catch (OperationCanceledException)
@@ -107,8 +107,8 @@ internal sealed class SiloProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until the remaining output of an exited process has been added to <see cref="LastWords"/>.</summary>
-    public Task AwaitLastWordsAsync() => _process.WaitForExitAsync();
+    /// <summary>Waits until the remaining output of an exited process has been added to <see cref="LastOutput"/>.</summary>
+    public Task AwaitLastOutputAsync() => _process.WaitForExitAsync();
 
     /// <summary>Kills the process like <c>kill -9</c>, without waiting.</summary>
     public void Abandon()

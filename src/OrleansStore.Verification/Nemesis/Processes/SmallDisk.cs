@@ -10,7 +10,7 @@ internal sealed class SmallDisk : IAsyncDisposable
 
     private const string FillerName = "filler";
     private const int FillStep = 64 << 20;
-    private static readonly TimeSpan AbandonPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AbandonTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FillPause = TimeSpan.FromMilliseconds(50);
 
     private readonly string _filler;
@@ -59,7 +59,7 @@ internal sealed class SmallDisk : IAsyncDisposable
     public void Abandon()
     {
         using var process = Process.Start("umount", ["-l", Folder]);
-        process.WaitForExit(AbandonPatience);
+        process.WaitForExit(AbandonTimeout);
     }
 
     public async ValueTask DisposeAsync() => await RunAsync("umount", "-l", Folder).ConfigureAwait(false);

@@ -8,7 +8,7 @@ namespace OrleansStore.Verification.Nemesis.Processes;
 /// <summary>Changes the datacenters of a store over HTTP, as an operator does.</summary>
 internal sealed class TopologyAdmin(TimeProvider time) : IDisposable
 {
-    private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(20);
 
     private readonly HttpClient _client = new() { Timeout = Timeout.InfiniteTimeSpan };
 
@@ -28,8 +28,8 @@ internal sealed class TopologyAdmin(TimeProvider time) : IDisposable
     /// <returns>The response. <see cref="TopologyAnswer.Detail"/> is set if the request was rejected or failed.</returns>
     private async Task<TopologyAnswer> SendAsync(HttpMethod method, string address, CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(AnswerPatience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(AnswerTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             using var request = new HttpRequestMessage(method, address);

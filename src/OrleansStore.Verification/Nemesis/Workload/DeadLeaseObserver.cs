@@ -1,5 +1,4 @@
 using OrleansStore.Client;
-using OrleansStore.Verification.Nemesis.Checks;
 
 namespace OrleansStore.Verification.Nemesis.Workload;
 
@@ -36,7 +35,7 @@ internal sealed class DeadLeaseObserver(HttpStore store, NemesisClock clock)
     {
         var lease = _lease ??= await store.MakeLeaseAsync(TimeToLive, stop).ConfigureAwait(false);
         await Task.Delay(Interval, clock.Provider, stop).ConfigureAwait(false);
-        var askedAt = clock.Now;
+        var requestedAt = clock.Now;
         var state = await store.FindLeaseAsync(lease, stop).ConfigureAwait(false);
         if (state is null)
         {
@@ -44,7 +43,7 @@ internal sealed class DeadLeaseObserver(HttpStore store, NemesisClock clock)
         }
         else if (state.Remaining is { } remaining && !_check.IsViolated)
         {
-            _check.Observe(askedAt, clock.Now, remaining);
+            _check.Observe(requestedAt, clock.Now, remaining);
             if (_check.IsViolated)
             {
                 Violations.Add($"the lease {lease} gets no keep-alives, but leader changes have renewed it again and again.");

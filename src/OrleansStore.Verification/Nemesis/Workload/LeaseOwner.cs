@@ -35,10 +35,10 @@ internal sealed class LeaseOwner(HttpStore store, string prefix, SplitMix64 rand
             await Task.Delay(HolderTerms.DrawPause(random), clock.Provider, stop).ConfigureAwait(false);
             if (random.Next(4) > 0)
             {
-                var askedAt = clock.Now;
+                var requestedAt = clock.Now;
                 var lives = await Source.KeepLeaseAsync(lease, timeout: null, stop).ConfigureAwait(false);
                 Expect(lives, lease, believedUntil, "a keep-alive was told that it is over");
-                believedUntil = lives ? askedAt + HolderTerms.Belief : TimeSpan.Zero;
+                believedUntil = lives ? requestedAt + HolderTerms.Belief : TimeSpan.Zero;
             }
 
             await PutAsync(lease, options, records, believedUntil, stop).ConfigureAwait(false);

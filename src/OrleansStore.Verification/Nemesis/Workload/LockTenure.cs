@@ -4,13 +4,13 @@ namespace OrleansStore.Verification.Nemesis.Workload;
 /// The period in which a client held a lock, according to the responses it received. Only the holder writes it; read it after the holder has stopped.
 /// </summary>
 /// <param name="fence">The fencing token of the holder.</param>
-/// <param name="askedAt">The send time of the request whose response first reported the lock as held.</param>
+/// <param name="requestedAt">The send time of the request whose response first reported the lock as held.</param>
 /// <param name="heldFrom">The time at which that response arrived.</param>
-internal sealed class LockTenure(ulong fence, TimeSpan askedAt, TimeSpan heldFrom)
+internal sealed class LockTenure(ulong fence, TimeSpan requestedAt, TimeSpan heldFrom)
 {
     public ulong Fence => fence;
 
-    public TimeSpan AskedAt => askedAt;
+    public TimeSpan RequestedAt => requestedAt;
 
     public TimeSpan HeldFrom { get; } = heldFrom;
 

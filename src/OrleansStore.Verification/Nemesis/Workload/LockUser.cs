@@ -26,23 +26,23 @@ internal sealed class LockUser(HttpStore store, IReadOnlyList<StoreKey> names, S
     private async Task UseAsync(CancellationToken stop)
     {
         var name = names[random.Next(names.Count)];
-        var askedAt = clock.Now;
+        var requestedAt = clock.Now;
         if (await Locks.TakeLockAsync(name, Terms, waits: true, timeout: null, stop).ConfigureAwait(false) is not { } place)
         {
             return;
         }
 
         // If the response was slow, confirm the lock with a keep-alive even though it was reported as held.
-        var standing = place.IsHeld && clock.Now - askedAt < HolderTerms.TimeToLive / 2 ? LockStanding.Held : LockStanding.Waiting;
+        var standing = place.IsHeld && clock.Now - requestedAt < HolderTerms.TimeToLive / 2 ? LockStanding.Held : LockStanding.Waiting;
         while (standing == LockStanding.Waiting)
         {
-            askedAt = clock.Now;
+            requestedAt = clock.Now;
             standing = await Locks.KeepLockAsync(place.Token, timeout: null, stop).ConfigureAwait(false);
         }
 
         if (standing == LockStanding.Held)
         {
-            var tenure = new LockTenure(place.Token.Fence.Value, askedAt, clock.Now) { BelievedUntil = askedAt + HolderTerms.Belief };
+            var tenure = new LockTenure(place.Token.Fence.Value, requestedAt, clock.Now) { BelievedUntil = requestedAt + HolderTerms.Belief };
             Tenures.Add((name, tenure));
             await HoldAsync(place.Token, tenure, stop).ConfigureAwait(false);
         }
@@ -56,14 +56,14 @@ internal sealed class LockUser(HttpStore store, IReadOnlyList<StoreKey> names, S
             await Task.Delay(HolderTerms.DrawPause(random), clock.Provider, stop).ConfigureAwait(false);
             if (random.Next(2) == 0)
             {
-                var askedAt = clock.Now;
+                var requestedAt = clock.Now;
                 if (await Locks.KeepLockAsync(token, timeout: null, stop).ConfigureAwait(false) != LockStanding.Held)
                 {
                     Lose(token, tenure, "a keep-alive");
                     return;
                 }
 
-                tenure.BelievedUntil = askedAt + HolderTerms.Belief;
+                tenure.BelievedUntil = requestedAt + HolderTerms.Belief;
             }
 
             try

@@ -12,7 +12,7 @@ internal sealed class WatchClient(IStore store, KeyFamilies families, NemesisClo
     private readonly ConcurrentDictionary<int, ulong> _last = new();
 
     /// <summary>The received changes, in order. Read this only after <see cref="RunAsync"/> has completed.</summary>
-    public List<WatchedChange> Told { get; } = [];
+    public List<WatchedChange> Received { get; } = [];
 
     /// <summary>The error that ended the watch early, or null if there was none.</summary>
     public StoreException? Failure { get; private set; }
@@ -24,11 +24,11 @@ internal sealed class WatchClient(IStore store, KeyFamilies families, NemesisClo
     public Task Opened => _opened.Task;
 
     /// <summary>Watches until it is cancelled.</summary>
-    /// <param name="patience">How long to retry if the store cannot open the watch yet.</param>
+    /// <param name="timeout">How long to retry if the store cannot open the watch yet.</param>
     /// <param name="stop">Stops the watch.</param>
-    public async Task RunAsync(TimeSpan patience, CancellationToken stop)
+    public async Task RunAsync(TimeSpan timeout, CancellationToken stop)
     {
-        var deadline = clock.Now + patience;
+        var deadline = clock.Now + timeout;
         try
         {
             while (!await TryFollowAsync(deadline, stop).ConfigureAwait(false))
@@ -82,7 +82,7 @@ internal sealed class WatchClient(IStore store, KeyFamilies families, NemesisClo
     {
         var key = families.NumberOf(change.Key);
         var value = change.Record is { } record ? WorkValue.Decode(record.Value.Span) : 0;
-        Told.Add(new WatchedChange(bucket, revision.Value, key, value));
+        Received.Add(new WatchedChange(bucket, revision.Value, key, value));
         _last[key / KeyFamilies.Size] = revision.Value;
     }
 }

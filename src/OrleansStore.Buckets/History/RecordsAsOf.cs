@@ -1,0 +1,127 @@
+using System.Runtime.InteropServices;
+using OrleansStore.Buckets.Records;
+
+namespace OrleansStore.Buckets.History;
+
+/// <summary>The current records, or the records as of an earlier moment. Records that have changed since are taken from the history.</summary>
+internal sealed class RecordsAsOf
+{
+    private readonly RecordReader _records;
+
+    // The first and the last change since that moment of each key that has changed.
+    private readonly Dictionary<StoreKey, (ChangeEvent First, ChangeEvent Last)> _changed = [];
+
+    /// <summary>Creates a view of the current records.</summary>
+    public RecordsAsOf(RecordReader records) => _records = records;
+
+    /// <summary>Returns the records as they were after a command's expirations and before its own changes.</summary>
+    /// <param name="records">The current records.</param>
+    /// <param name="history">The changes up to now.</param>
+    /// <param name="revision">The revision that the command ended at.</param>
+    /// <param name="hasChanged">
+    /// Whether the command created that revision. If not, the command changed nothing and the revision is an earlier command's.
+    /// </param>
+    /// <param name="latest">Changes that are not in the history yet: the expirations of the command that is being applied.</param>
+    public static RecordsAsOf? Begin(RecordReader records, HistoryView history, Revision revision, bool hasChanged, ReadOnlySpan<ChangeEvent> latest)
+    {
+        var from = hasChanged ? revision : revision.Next;
+        var past = from <= history.Compacted
+            ? null
+            : Collect(records, history, from, change => change.Revision > revision || change.Kind != ChangeKind.Expired);
+        foreach (ref readonly var change in latest)
+        {
+            past?.Add(change);
+        }
+
+        return past;
+    }
+
+    /// <summary>Returns the records of a range as of a revision, which must not exceed the current one.</summary>
+    /// <returns>Null if the history no longer covers that revision.</returns>
+    public static RecordsAsOf? After(RecordReader records, HistoryView history, Revision revision, KeyRange range)
+    {
+        var past = revision < history.Compacted ? null : Collect(records, history, revision.Next, change => range.Contains(change.StoreKey));
+        return past?._changed.Values.Any(static change => change.First.LacksPrevious || change.Last.LacksPrevious) == true ? null : past;
+    }
+
+    /// <summary>Finds a record.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="record">The record. Not valid if it did not exist.</param>
+    /// <returns>False if the history lacks the earlier record.</returns>
+    public bool TryGet(StoreKey key, out PackedRecord record)
+    {
+        if (_changed.TryGetValue(key, out var change))
+        {
+            record = change.First.Previous;
+            return !change.First.LacksPrevious;
+        }
+
+        _records.TryGet(key, out record);
+        return true;
+    }
+
+    /// <summary>Returns the records of a range in key order, or null if the history lacks one of the earlier records.</summary>
+    public IEnumerable<PackedRecord>? Range(KeyRange range)
+    {
+        var changed = _changed.Where(change => range.Contains(change.Key)).ToList();
+        if (changed.Count == 0)
+        {
+            return _records.Range(range);
+        }
+
+        var previous = changed.Where(change => change.Value.First.Previous.IsValid).OrderBy(change => change.Key).Select(change => change.Value.First.Previous);
+        return changed.Exists(change => change.Value.First.LacksPrevious)
+            ? null
+            : Merge(_records.Range(range).Where(record => !_changed.ContainsKey(KeyOf(record))), previous);
+    }
+
+    /// <summary>The records that were deleted since and are not there now, in key order, each as it was when it was deleted.</summary>
+    public IEnumerable<PackedRecord> Deleted() =>
+        _changed.Where(static change => change.Value.Last.Kind == ChangeKind.Delete).OrderBy(static change => change.Key)
+            .Select(static change => change.Value.Last.Previous);
+
+    private static RecordsAsOf Collect(RecordReader records, HistoryView history, Revision from, Func<ChangeEvent, bool> isWanted)
+    {
+        var past = new RecordsAsOf(records);
+        var cursor = history.Start();
+        cursor.SkipChunksBelow(from);
+        while (cursor.MoveNext())
+        {
+            var change = cursor.Current;
+            if (change.Revision >= from && isWanted(change))
+            {
+                past.Add(change);
+            }
+        }
+
+        return past;
+    }
+
+    private void Add(in ChangeEvent change)
+    {
+        ref var known = ref CollectionsMarshal.GetValueRefOrAddDefault(_changed, change.StoreKey, out var exists);
+        known = (exists ? known.First : change, change);
+    }
+
+    private static IEnumerable<PackedRecord> Merge(IEnumerable<PackedRecord> unchanged, IEnumerable<PackedRecord> previous)
+    {
+        using var rest = previous.GetEnumerator();
+        var hasMore = rest.MoveNext();
+        foreach (var record in unchanged)
+        {
+            for (; hasMore && KeyOf(rest.Current) < KeyOf(record); hasMore = rest.MoveNext())
+            {
+                yield return rest.Current;
+            }
+
+            yield return record;
+        }
+
+        for (; hasMore; hasMore = rest.MoveNext())
+        {
+            yield return rest.Current;
+        }
+    }
+
+    private static StoreKey KeyOf(PackedRecord record) => new(record.Namespace, record.Key);
+}

@@ -1,0 +1,50 @@
+namespace OrleansStore.Buckets.Records;
+
+/// <summary>Counts of a bucket's system records, in total and by kind.</summary>
+internal struct SystemRecordCounts
+{
+    /// <summary>All records of the system namespace.</summary>
+    public int Records { get; private set; }
+
+    /// <summary>The packed size of all records of the system namespace.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Entries in the wait queues of locks.</summary>
+    public int Locks { get; private set; }
+
+    /// <summary>Outbox messages for other buckets.</summary>
+    public int OutboxMessages { get; private set; }
+
+    /// <summary>Leases that this bucket owns.</summary>
+    public int Leases { get; private set; }
+
+    /// <summary>Owned leases that have no expiry in the log.</summary>
+    public int OpenLeases { get; private set; }
+
+    /// <summary>Counts a record that was added or removed.</summary>
+    /// <param name="record">The record.</param>
+    /// <param name="change">1 or -1.</param>
+    public void Count(PackedRecord record, int change)
+    {
+        if (record.Namespace != NamespaceId.System)
+        {
+            return;
+        }
+
+        Records += change;
+        Bytes += change * record.Item.Length;
+        if (record.IsLockEntry)
+        {
+            Locks += change;
+        }
+        else if (OutboxKeys.IsMessage(record.Key.Span))
+        {
+            OutboxMessages += change;
+        }
+        else if (LeaseId.IsLease(new StoreKey(record.Namespace, record.Key)))
+        {
+            Leases += change;
+            OpenLeases += record.ExpiresAt is null ? change : 0;
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using Microsoft.Extensions.Logging;
+using OrleansStore.Datacenters.Identity;
+using OrleansStore.Storage;
+using OrleansStore.Storage.Files;
+using OrleansStore.Storage.Folders;
+using OrleansStore.Storage.Log;
+using OrleansStore.Storage.Space;
+
+namespace OrleansStore.Datacenters.DataDirectories;
+
+/// <summary>A locked data folder on this machine.</summary>
+internal sealed partial class FolderDataDirectory : IDataDirectory
+{
+    private readonly DatacenterOptions _options;
+    private readonly DatacenterEnvironment _environment;
+    private readonly ILogger _logger;
+    private readonly DataFolder _folder;
+    private DedicatedThreadScheduler? _logThread;
+    private FileReplicaStorage? _storage;
+
+    private FolderDataDirectory(DatacenterOptions options, DatacenterEnvironment environment, DataFolder folder)
+    {
+        _options = options;
+        _environment = environment;
+        _logger = environment.Logger;
+        _folder = folder;
+        Formation = new FolderFormationStorage(environment.Files, folder);
+    }
+
+    public IFormationStorage Formation { get; }
+
+    /// <summary>Locks the folder.</summary>
+    public static async ValueTask<FolderDataDirectory> OpenAsync(DatacenterOptions options, DatacenterEnvironment environment)
+    {
+        var folder = await DataFolder.OpenAsync(environment.Files, FilePath.Join(Path.GetFullPath(options.DataDirectory), options.Datacenter));
+        return new FolderDataDirectory(options, environment, folder);
+    }
+
+    public async ValueTask<IReplicaStorage> OpenStorageAsync(ILogCompletions completions)
+    {
+        var scheduler = _environment.Scheduler ?? (_logThread = new DedicatedThreadScheduler($"log of {_options.Datacenter}"));
+        _storage = await FileReplicaStorage.OpenAsync(_folder, _options.Storage, scheduler, _environment.Time, completions);
+        if (_storage.TornTail is { } torn)
+        {
+            LogTornTail(_options.Datacenter, torn.ToString());
+        }
+
+        var space = _storage.Statistics.Space;
+        LogReserve(_options.Datacenter, ByteText.Of(space.ReserveBytes), ByteText.Of(space.VolumeBytes), _folder.Path, ByteText.Of(space.AvailableBytes));
+        return _storage;
+    }
+
+    public async ValueTask FreeSpaceAsync()
+    {
+        if (await _folder.RemoveAsideAsync())
+        {
+            LogOutdatedRemoved(_options.Datacenter, _folder.Path);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_storage is { } storage)
+        {
+            await storage.DisposeAsync();
+        }
+
+        await _folder.DisposeAsync();
+        _logThread?.Dispose();
+    }
+
+    [LoggerMessage(9, LogLevel.Information, "{Datacenter} keeps {Reserve} free on its disk of {Volume} (--disk-reserve); {Folder} has {Free} free")]
+    private partial void LogReserve(string datacenter, string reserve, string volume, string folder, string free);
+
+    [LoggerMessage(7, LogLevel.Warning, "{Datacenter} deleted the outdated data that it had kept in {Folder}: the disk is nearly full")]
+    private partial void LogOutdatedRemoved(string datacenter, string folder);
+
+    [LoggerMessage(2, LogLevel.Warning, "{Datacenter} cut off the end of its log, which a crash had left incomplete and nobody was promised: {Torn}")]
+    private partial void LogTornTail(string datacenter, string torn);
+}

@@ -1,0 +1,74 @@
+using OrleansStore.Placement;
+
+namespace OrleansStore.Datacenters.Identity;
+
+/// <summary>Checks a folder or database before it is used: its parts must agree with each other, and its store with the settings.</summary>
+internal static class DataDirectoryChecks
+{
+    public static void RequireConsistent(IFormationStorage home, FormationRecord? record, Topology configured, DatacenterId datacenter, ProgramRelease release)
+    {
+        RequireKnown(home, record, release);
+        RequirePartsFit(home, record);
+        if (record is null)
+        {
+            return;
+        }
+
+        var (stored, wanted) = (record.Topology.Find(record.Datacenter)!, configured.Find(datacenter)!);
+
+        // Datacenter numbers are derived from the configured list, which may still be corrected until a store exists.
+        if ((record.Datacenter != datacenter && record.Phase != FormationPhase.Empty) || stored.Name != wanted.Name)
+        {
+            throw Mismatch($"{home.RecordPath} belongs to datacenter {stored.Name} ({record.Datacenter}), the settings say {wanted.Name} ({datacenter}).");
+        }
+
+        if (record.Phase != FormationPhase.Empty && TopologyComparison.Differences(record.Topology, configured) is { Count: > 0 } differences)
+        {
+            throw Mismatch($"These facts were fixed when the store was created: {string.Join("; ", differences)}.");
+        }
+    }
+
+    /// <summary>Refuses data that this program could misread, before anything is changed.</summary>
+    private static void RequireKnown(IFormationStorage home, FormationRecord? record, ProgramRelease release)
+    {
+        if (record is { MinimumLevels: var levels } && levels.Own > release.Supported)
+        {
+            throw new StoreException(
+                ErrorCode.UnsupportedFormat,
+                $"{home.RecordPath} says that these data need feature level {levels.Own}; this release, {release.Name}, knows {release.Supported}. Start release {levels.NeededRelease} or a later one.");
+        }
+    }
+
+    private static void RequirePartsFit(IFormationStorage home, FormationRecord? record)
+    {
+        var path = home.RecordPath;
+        if (home.Identity is not { } identity)
+        {
+            if (record?.IsSetUp == true)
+            {
+                // Without its identity and log, it has lost votes and entries that it acknowledged under this incarnation.
+                throw new CorruptionException(
+                    path, 0, $"the data of store {record.StoreId} beside it",
+                    $"none; if the data is lost, {home.HowToStartAnew}, and the datacenter joins anew");
+            }
+
+            return;
+        }
+
+        if (record is null || record.Phase is not (FormationPhase.Member or FormationPhase.Joining))
+        {
+            throw new CorruptionException(
+                path, 0, $"the formation record of store {identity.StoreId}", record is null ? "none" : $"a record of phase {record.Phase}");
+        }
+
+        var own = record.ToIdentity();
+        if (identity.StoreId != own.StoreId || identity.Incarnation != own.Incarnation || identity.Datacenter != own.Name)
+        {
+            throw new CorruptionException(
+                path, 0, $"store {identity.StoreId}, incarnation {identity.Incarnation}, datacenter {identity.Datacenter}",
+                $"{own.StoreId}, {own.Incarnation}, {own.Name}");
+        }
+    }
+
+    private static StoreException Mismatch(string message) => new(ErrorCode.IdentityMismatch, message);
+}

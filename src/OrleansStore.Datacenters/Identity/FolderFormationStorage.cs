@@ -1,0 +1,67 @@
+using OrleansStore.Storage;
+using OrleansStore.Storage.Files;
+using OrleansStore.Storage.Folders;
+
+namespace OrleansStore.Datacenters.Identity;
+
+/// <summary>Stores the cluster bootstrap (formation) state in a data folder, as <c>formation.bin</c> next to the storage's <c>store.json</c>.</summary>
+internal sealed class FolderFormationStorage(IFileSystem files, DataFolder folder) : IFormationStorage
+{
+    private readonly FormationFile _file = new(files, folder.Path);
+    private readonly HistoryFile _history = new(files, folder.Path);
+    private bool _isParentSynced;
+    private ulong _outdated;
+
+    public string RecordPath => _file.Path;
+
+    public string HowToStartAnew => "remove the whole folder";
+
+    public StoreIdentity? Identity => folder.Identity;
+
+    public ValueTask<FormationRecord?> ReadAsync() => _file.ReadAsync();
+
+    public async ValueTask WriteAsync(FormationRecord record)
+    {
+        await _file.WriteAsync(record);
+        if (!_isParentSynced && FilePath.Parent(folder.Path) is { Length: > 0 } parent)
+        {
+            // The folder itself may have been created a moment ago.
+            await files.SyncDirectoryAsync(parent);
+        }
+
+        _isParentSynced = true;
+    }
+
+    public ValueTask InitializeAsync(StoreIdentity identity) => folder.InitializeAsync(identity);
+
+    // There is no way to detect that a folder is a copy.
+    public ValueTask<string?> FindSuspicionAsync() => new((string?)null);
+
+    public void ClearSuspicion()
+    {
+        // A folder is never in doubt.
+    }
+
+    public ValueTask<RestoreHistory?> ReadHistoryAsync() => _history.ReadAsync();
+
+    public ValueTask WriteHistoryAsync(RestoreHistory history) => _history.WriteAsync(history);
+
+    public async ValueTask<string> StartAnewAsync(FormationRecord next)
+    {
+        // If there is no identity, an earlier call completed this step before it failed, and the record that it wrote remains valid.
+        if (folder.Identity is { } identity)
+        {
+            _outdated = identity.Incarnation;
+            await folder.SetAsideAsync(_outdated, next.Encode());
+        }
+
+        // The peers will send about the same amount of data again, and a new snapshot needs space next to the one that it replaces.
+        if ((await files.GetSpaceAsync(folder.Path)).AvailableBytes < 2 * await folder.MeasureAsideAsync())
+        {
+            await folder.RemoveAsideAsync();
+            return $"they were deleted from {folder.Path}, because the disk has no room for them beside what the other datacenters send; these have all of it, and later";
+        }
+
+        return $"they stay in {folder.Path} with .{_outdated} behind their names until the disk gets short of room, and may be removed once everything is well";
+    }
+}

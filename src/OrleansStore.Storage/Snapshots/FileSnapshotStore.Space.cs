@@ -1,0 +1,95 @@
+using OrleansStore.Storage.Files;
+using OrleansStore.Storage.Space;
+
+namespace OrleansStore.Storage.Snapshots;
+
+/// <content>
+/// Reserves disk space for snapshots. A snapshot starts only if all of it fits, because a partial one would only take space that the log needs.
+/// </content>
+internal sealed partial class FileSnapshotStore
+{
+    /// <inheritdoc/>
+    public bool HasSpaceFor(long bytes)
+    {
+        lock (_gate)
+        {
+            return _log.SpaceForSnapshot(SumOfPromised()) >= bytes;
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask SuspendAsync(IFile file)
+    {
+        Settle(file.Path);
+        return file.DisposeAsync();
+    }
+
+    /// <summary>Reserves space for a staged file.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.DiskFull"/>: there is not enough space.</exception>
+    private async ValueTask PromiseAsync(string path, long bytes)
+    {
+        if (bytes > 0)
+        {
+            await GuardReadAsync(_log.CheckSpaceAsync);
+        }
+
+        lock (_gate)
+        {
+            var space = _log.SpaceForSnapshot(SumOfPromised());
+            if (bytes > space && bytes > 0)
+            {
+                throw new StoreException(
+                    ErrorCode.DiskFull,
+                    $"The disk has no room for a snapshot of {ByteText.Of(bytes)}: {ByteText.Of(Math.Max(0, space))} are left for snapshots.",
+                    isTransient: true);
+            }
+
+            _promised[path] = bytes;
+        }
+    }
+
+    /// <summary>Subtracts written bytes from the reservation, because the volume's free space now reflects them.</summary>
+    private void Keep(string path, int bytes)
+    {
+        lock (_gate)
+        {
+            if (_promised.TryGetValue(path, out var left))
+            {
+                _promised[path] = Math.Max(0, left - bytes);
+            }
+        }
+    }
+
+    private void Settle(string path)
+    {
+        lock (_gate)
+        {
+            _promised.Remove(path);
+        }
+    }
+
+    private long SumOfPromised()
+    {
+        var sum = 0L;
+        foreach (var (_, bytes) in _promised)
+        {
+            sum += bytes;
+        }
+
+        return sum;
+    }
+
+    private void PublishLargestSize()
+    {
+        var largest = 0L;
+        lock (_gate)
+        {
+            foreach (var (_, list) in _snapshots)
+            {
+                largest = Math.Max(largest, list[^1].SizeBytes);
+            }
+        }
+
+        _log.LargestSnapshotBytes = largest;
+    }
+}
