@@ -2,10 +2,17 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using System.Reflection;
+using OrleansStore.Cli.Administration;
+using OrleansStore.Cli.Bench;
 using OrleansStore.Cli.Commands;
+using OrleansStore.Cli.Databases;
 using OrleansStore.Cli.Leases;
 using OrleansStore.Cli.Locks;
+using OrleansStore.Cli.Options;
+using OrleansStore.Cli.Records;
 using OrleansStore.Cli.Sessions;
+using OrleansStore.Cli.Transfer;
+using OrleansStore.Cli.Verify;
 
 namespace OrleansStore.Cli;
 

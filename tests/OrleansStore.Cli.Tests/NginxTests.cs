@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Client;
 using OrleansStore.Client.Tests.Support;
@@ -117,7 +118,7 @@ public sealed class NginxTests(RealStore real)
     {
         var line = File.ReadLines(Path.Combine(BuiltFiles.Root, "infra", "nginx", "orleansstore.conf"))
             .Single(static line => line.Contains("proxy_read_timeout", StringComparison.Ordinal));
-        Assert.True(Sessions.DurationOption.TryParse(line.Split(' ')[^1].TrimEnd(';'), out var timeout));
+        Assert.True(DurationOption.TryParse(line.Split(' ')[^1].TrimEnd(';'), out var timeout));
         Assert.True(timeout > new Http.HttpFacadeOptions().MaxTimeout);
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
@@ -146,9 +147,9 @@ public sealed class UsageTests
     [InlineData("1m", 60_000)]
     public void Duration_IsReadInItsUnit(string text, int milliseconds)
     {
-        Assert.True(Sessions.DurationOption.TryParse(text, out var time));
+        Assert.True(DurationOption.TryParse(text, out var time));
         Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), time);
-        Assert.False(Sessions.DurationOption.TryParse("-" + text, out _));
+        Assert.False(DurationOption.TryParse("-" + text, out _));
     }
 
     // 1,368 characters of base64 are 1,026 bytes.

@@ -1,3 +1,4 @@
+using OrleansStore.Cli.Endpoints;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Client;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Processes;
 using OrleansStore.Cli.Sessions;
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Sessions;
 
 namespace OrleansStore.Cli.Commands;

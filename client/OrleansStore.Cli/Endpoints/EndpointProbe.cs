@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using OrleansStore.Cli.Sessions;
 using OrleansStore.Client.Http;
 
 namespace OrleansStore.Cli.Endpoints;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Keys;
+using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Client;
 

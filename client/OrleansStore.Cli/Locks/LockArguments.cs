@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text;
 using OrleansStore.Cli.Keys;
+using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Cli.Supervision;
 using OrleansStore.Client;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansStore.Cli.Commands;
+using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Cli.Supervision;
 using OrleansStore.Client;
@@ -39,7 +40,7 @@ internal sealed class LockCommand : CliCommand
             "lock",
             "Runs a command while holding a lock, and exits with the command's exit code. The code is 4 if the lock was not obtained or was lost. "
                 + "The command and its descendants are stopped before the lock ends. "
-                + $"The store refuses their ostore writes after that ({ProtectedCommand.LockVariable}).",
+                + $"The store refuses their ostore writes after that ({GlobalOptions.LockVariable}).",
             "ostore lock '{order-17}' -- ./ship-order 17",
             "ostore lock nightly --wait 0s -- ./report",
             "ostore lock '{order-17}' --wait 5s -- ostore put '{order-17}/state' shipped",

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Processes;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Cli.Supervision;
@@ -14,9 +15,6 @@ namespace OrleansStore.Cli.Locks;
 /// <param name="grace">The time between SIGTERM and SIGKILL, or null for the default.</param>
 internal sealed class ProtectedCommand(CliSession session, IReadOnlyList<byte[]> arguments, TimeSpan timeToLive, TimeSpan? grace)
 {
-    /// <summary>The variable with the tokens of all enclosing locks, separated by commas. Every write of <c>ostore</c> in the command carries them.</summary>
-    public const string LockVariable = "OSTORE_LOCK";
-
     /// <summary>The variable with the fencing token of the innermost lock, for changes outside the store.</summary>
     public const string FenceVariable = "OSTORE_FENCE";
 
@@ -66,7 +64,7 @@ internal sealed class ProtectedCommand(CliSession session, IReadOnlyList<byte[]>
     {
         var variables = new Dictionary<string, string>
         {
-            [LockVariable] = session.Host.Variable(LockVariable) is { Length: > 0 } outer ? $"{outer},{held.Token}" : held.Token.ToString(),
+            [GlobalOptions.LockVariable] = session.Host.Variable(GlobalOptions.LockVariable) is { Length: > 0 } outer ? $"{outer},{held.Token}" : $"{held.Token}",
             [FenceVariable] = held.FencingToken.ToString(CultureInfo.InvariantCulture),
             [GlobalOptions.EndpointsVariable] = string.Join(',', session.Endpoints),
         };

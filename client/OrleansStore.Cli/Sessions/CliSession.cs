@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
-using OrleansStore.Cli.Locks;
+using OrleansStore.Cli.Endpoints;
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Client;
 
@@ -105,8 +105,8 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
 
     /// <summary>Returns a store whose writes need all locks of the <c>ostore lock</c> commands that this process runs under.</summary>
     /// <exception cref="UsageException">The variable with the tokens is malformed.</exception>
-    private IStore Protect(IStore store) => host.Variable(ProtectedCommand.LockVariable) is not { Length: > 0 } text ? store
+    private IStore Protect(IStore store) => host.Variable(GlobalOptions.LockVariable) is not { Length: > 0 } text ? store
         : LockToken.TryParseList(text, out var tokens) ? tokens.Aggregate(store, static (inner, token) => inner.ProtectedBy(token))
         : throw new UsageException(
-            $"{ProtectedCommand.LockVariable} does not hold the token of a lock, or up to {StoreLimits.MaxLocksPerWrite} tokens separated by commas.");
+            $"{GlobalOptions.LockVariable} does not hold the token of a lock, or up to {StoreLimits.MaxLocksPerWrite} tokens separated by commas.");
 }

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text;
+using OrleansStore.Cli.Endpoints;
+using OrleansStore.Cli.Options;
 
 namespace OrleansStore.Cli.Sessions;
 
@@ -10,6 +12,9 @@ internal sealed class GlobalOptions
     public const string EndpointsVariable = "OSTORE_ENDPOINTS";
     public const string UserVariable = "OSTORE_USER";
     public const string KeyspaceVariable = "OSTORE_KEYSPACE";
+
+    /// <summary>The variable with the tokens of all enclosing locks, separated by commas. Every write of <c>ostore</c> carries them.</summary>
+    public const string LockVariable = "OSTORE_LOCK";
 
     /// <summary>The timeout for one page of a scan if <c>--timeout</c> is not given.</summary>
     public static readonly TimeSpan DefaultPageTimeout = TimeSpan.FromSeconds(15);

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using OrleansStore.Cli.Endpoints;
-using OrleansStore.Cli.Sessions;
 using OrleansStore.Client.Http;
 
 namespace OrleansStore.Cli.Status;

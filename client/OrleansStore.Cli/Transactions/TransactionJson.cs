@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 using OrleansStore.Cli.Keys;
-using OrleansStore.Cli.Sessions;
+using OrleansStore.Cli.Options;
 
 namespace OrleansStore.Cli.Transactions;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansStore.Cli.Keys;
+using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Sessions;
 
 namespace OrleansStore.Cli.Transfer;

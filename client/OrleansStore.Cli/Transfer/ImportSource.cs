@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using OrleansStore.Cli.Inputs;
 
 namespace OrleansStore.Cli.Transfer;
 

@@ -2,8 +2,9 @@ using System.Buffers.Text;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
-using OrleansStore.Cli.Commands;
+using OrleansStore.Cli.Inputs;
 using OrleansStore.Cli.Keys;
+using OrleansStore.Cli.Options;
 using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Transfer;
@@ -60,7 +61,7 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
         json.WriteString("contentType"u8, item.ContentType);
         if (item.ExpiresAt is { } end)
         {
-            json.WriteString("expires"u8, ItemJson.ShowTime(end));
+            json.WriteString("expires"u8, TimeOption.Show(end));
         }
 
         if (item.Lease is { } lease)

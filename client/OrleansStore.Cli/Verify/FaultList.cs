@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
-using OrleansStore.Cli.Sessions;
+using OrleansStore.Cli.Options;
 using OrleansStore.Verification.Nemesis.Faults;
 
 namespace OrleansStore.Cli.Verify;

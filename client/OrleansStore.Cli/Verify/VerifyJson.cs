@@ -1,4 +1,5 @@
 using System.Text.Json;
+using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Verification.Linearizability;
 using OrleansStore.Verification.Nemesis;

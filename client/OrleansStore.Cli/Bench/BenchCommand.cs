@@ -1,0 +1,107 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using OrleansStore.Cli.Bench.Wire;
+using OrleansStore.Cli.Commands;
+using OrleansStore.Cli.Keys;
+using OrleansStore.Cli.Records;
+using OrleansStore.Cli.Rendering;
+using OrleansStore.Cli.Sessions;
+
+namespace OrleansStore.Cli.Bench;
+
+/// <summary><c>ostore bench</c></summary>
+internal sealed class BenchCommand : CliCommand
+{
+    private readonly BenchOptions _options;
+
+    public BenchCommand(CommandRunner runner)
+        : base(
+            runner,
+            "bench",
+            "Measures a store: callers that each send one request after the other, for a time. Writes keys that begin with bench/, and removes them at the end. Any error makes the exit code 1, or 6 where no datacenter serves.",
+            "ostore bench put",
+            "ostore bench get --callers 1 --duration 5s",
+            "ostore bench mixed --ratio 0.9 --distribution zipf --keys 1000000",
+            "ostore bench cas --keys 100 --output json",
+            "ostore bench put --spread first --callers 256 --value-size 1024",
+            "ostore bench put --driver client --allow-errors") => _options = new BenchOptions(this);
+
+    protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var prefix = _options.PrefixOf(arguments, BitConverter.ToUInt32(RandomNumberGenerator.GetBytes(sizeof(uint))));
+        var plan = _options.Read(session, arguments, prefix, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
+        if (session.Proxy.IsNeeded)
+        {
+            // The wire driver supports neither certificates nor custom headers.
+            plan = plan with { Driver = BenchDriverKind.Client };
+        }
+
+        using var driver = CreateDriver(session, plan);
+        var run = new BenchRun(plan, driver, session.Host.Time, new ProgressDisplay(session.Host));
+        if (_options.IsPreloaded(arguments, plan.Mix) && await run.PreloadAsync(cancellationToken) is { } error)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (_options.RemovesKeys(arguments))
+            {
+                await RemoveKeysAsync(session, prefix, cancellationToken);
+            }
+
+            throw new StoreException(
+                error == "outcome-unknown" ? ErrorCode.OutcomeUnknown : ErrorCode.Unavailable,
+                $"The keys could not be written before the measurement: {error}, again and again.");
+        }
+
+        var result = await run.MeasureAsync(cancellationToken);
+        BenchReport.Write(session, result);
+        if (_options.RemovesKeys(arguments) && !result.WasUnavailable)
+        {
+            await RemoveKeysAsync(session, prefix, cancellationToken);
+        }
+
+        if (result.WasStopped)
+        {
+            session.Tell("ostore: Stopped early; these are the figures up to then.");
+            return ExitCode.Failed;
+        }
+
+        if (result.WasUnavailable)
+        {
+            throw new StoreException(ErrorCode.Unavailable, "Nothing was measured: no request was served.");
+        }
+
+        if (result.Latency.Count == 0)
+        {
+            session.Tell("ostore: Nothing was measured. `ostore status` tells which datacenters answer.");
+            return ExitCode.Failed;
+        }
+
+        return !result.HasErrors || _options.AllowsErrors(arguments) ? ExitCode.Ok : ExitCode.Failed;
+    }
+
+    // The results are already printed and remain valid, so a failure here only causes a message.
+    private static async Task RemoveKeysAsync(CliSession session, string prefix, CancellationToken cancellationToken)
+    {
+        session.Flush();
+        var bytes = KeyText.Decode(prefix);
+        var deletion = new RecordRemoval(session.Store, bytes, session.PageTimeout, key => BenchKeys.IsOne(key, bytes.Length));
+        try
+        {
+            await new ProgressDisplay(session.Host).ShowAsync("removing keys", total: null, () => deletion.Deleted, deletion.RunAsync(cancellationToken));
+        }
+        catch (Exception e) when (e is StoreException or OperationCanceledException)
+        {
+            session.Tell($"ostore: Keys are left under {prefix}; `ostore del --prefix {prefix}` removes them.");
+        }
+    }
+
+    private static IBenchDriver CreateDriver(CliSession session, BenchPlan plan)
+    {
+        if (plan.Driver == BenchDriverKind.Client)
+        {
+            return new ClientDriver(plan, session.Endpoints, session.Host.Time, session.Proxy);
+        }
+
+        session.Host.PrepareForLoad();
+        return new WireDriver(plan, session.Host.Time);
+    }
+}

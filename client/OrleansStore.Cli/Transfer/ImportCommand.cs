@@ -1,0 +1,128 @@
+using System.CommandLine;
+using OrleansStore.Cli.Commands;
+using OrleansStore.Cli.Inputs;
+using OrleansStore.Cli.Options;
+using OrleansStore.Cli.Rendering;
+using OrleansStore.Cli.Sessions;
+
+namespace OrleansStore.Cli.Transfer;
+
+/// <summary><c>ostore import</c></summary>
+internal sealed class ImportCommand : CliCommand
+{
+    private const int MaxCallers = 1024;
+
+    private readonly Argument<string> _file = new("file") { Description = "The file to read; - for standard input." };
+    private readonly Option<int?> _skip = CountOption.CreateOptional(
+        "--skip", "Leave out this many lines at the start. An import that fails reports the number.", 0, int.MaxValue);
+
+    private readonly Option<bool> _ifAbsent = new("--if-absent") { Description = "Leave records alone that exist." };
+    private readonly Option<int?> _expect = CountOption.CreateOptional(
+        "--expect", "Exit with 1 unless the file holds this many records. Export reports the number.", 0, int.MaxValue);
+
+    private readonly DefaultedOption<int> _callers = CountOption.Create("--callers", "How many records are written at a time.", 16, 1, MaxCallers);
+
+    private readonly DefaultedOption<ImportFormat> _format = ChoiceOf<ImportFormat>.Option(
+        "--format",
+        "The file format: ndjson (ostore export), ndjson-text (values are plain text), consul (consul kv export) or etcd (etcdctl get -w json).",
+        ImportFormat.Auto);
+
+    private readonly Option<string?> _from = new("--from")
+    {
+        Description = "Import only this keyspace of an export, or this namespace of a Consul export. With --keyspace it goes to that keyspace.",
+        HelpName = "NAME",
+    };
+
+    private readonly Option<bool> _allowPartial = new("--allow-partial") { Description = "Accept a file that is only a part of an export." };
+    private readonly Option<bool> _defaultPlacement = new("--default-placement")
+    {
+        Description = "Create keyspaces without the datacenters that the file names for them.",
+    };
+
+    private readonly Option<bool> _noAdvance = new("--no-advance-revisions")
+    {
+        Description = "Do not advance revisions and fencing tokens above those of the exported store.",
+    };
+
+    public ImportCommand(CommandRunner runner)
+        : base(
+            runner,
+            "import",
+            "Writes the records of a file from ostore export, consul kv export or etcdctl get -w json, and creates missing keyspaces. "
+            + "If the import fails, it reports the line and how to continue.",
+            "ostore import backup.ndjson",
+            "ostore import backup.ndjson --skip 120000 --expect 500000",
+            "ostore import backup.ndjson --from orders --keyspace orders-copy",
+            "ostore import - --if-absent < backup.ndjson",
+            "ostore import consul.json --format consul")
+    {
+        Arguments.Add(_file);
+        foreach (var option in (Option[])[_skip, _ifAbsent, _expect, _callers, _format, _from, _allowPartial, _defaultPlacement, _noAdvance])
+        {
+            Options.Add(option);
+        }
+    }
+
+    protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var options = ReadOptions(arguments);
+
+        // This rejects a wrong keyspace name or lock token as a usage error, before the file is read.
+        _ = session.Store;
+        await using var file = InputFile.Open(session, arguments.GetRequiredValue(_file));
+        var input = await OpenAsync(file, options, cancellationToken);
+        var targets = new ImportTargets(session, options);
+        using var run = new ImportRun(targets, options);
+        try
+        {
+            var work = run.RunAsync(input, cancellationToken);
+            await new ProgressDisplay(session.Host).ShowAsync("importing records", total: null, () => run.Done, work);
+            var tally = await work;
+            var report = new ImportReport(session, tally, input, targets);
+            report.Write();
+            return tally.Failure is { } failure ? await report.ExplainAsync(failure) : Check(session, tally, options, arguments.GetValue(_expect));
+        }
+        finally
+        {
+            await targets.Keyspaces.SetQuotasAsync();
+        }
+    }
+
+    private static async Task<ImportSource> OpenAsync(Stream file, ImportOptions options, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ImportSource.OpenAsync(file, options, cancellationToken);
+        }
+        catch (ImportFileException e)
+        {
+            throw new FailureException(new Failure(ExitCode.Failed, "bad-file", e.Message, "Nothing was imported."));
+        }
+    }
+
+    private static ExitCode Check(CliSession session, ImportTally tally, ImportOptions options, int? expected)
+    {
+        var problem = !tally.IsComplete ? $"Some of the {tally.Records} records are not accounted for. This is a bug in ostore."
+            : expected is { } count && count != tally.Records ? $"The file holds {tally.Records} records, not the {count} that were expected."
+            : options.From is { } from && tally.Records > 0 && tally[ImportOutcome.NotSelected] == tally.Records ? $"The file has no records of {from}."
+            : null;
+        if (problem is not null)
+        {
+            session.Tell($"ostore: {problem}");
+        }
+
+        return problem is null ? ExitCode.Ok : ExitCode.Failed;
+    }
+
+    private ImportOptions ReadOptions(ParseResult arguments) => new()
+    {
+        Format = _format.Read(arguments),
+        Callers = _callers.Read(arguments),
+        Skip = arguments.GetValue(_skip) ?? 0,
+        OnlyIfAbsent = arguments.GetValue(_ifAbsent),
+        From = arguments.GetValue(_from),
+        AllowsPartial = arguments.GetValue(_allowPartial),
+        UsesDefaultPlacement = arguments.GetValue(_defaultPlacement),
+        AdvancesRevisions = !arguments.GetValue(_noAdvance),
+    };
+}

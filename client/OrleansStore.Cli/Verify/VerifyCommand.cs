@@ -1,0 +1,153 @@
+using System.CommandLine;
+using System.ComponentModel;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using OrleansStore.Cli.Commands;
+using OrleansStore.Cli.Rendering;
+using OrleansStore.Cli.Sessions;
+using OrleansStore.Verification.Nemesis;
+using OrleansStore.Verification.Nemesis.Faults;
+using OrleansStore.Verification.Nemesis.Processes;
+using OrleansStore.Verification.Nemesis.Reports;
+
+namespace OrleansStore.Cli.Verify;
+
+/// <summary><c>ostore verify</c></summary>
+internal sealed class VerifyCommand : CliCommand
+{
+    private readonly VerifyOptions _options;
+
+    public VerifyCommand(CommandRunner runner)
+        : base(
+            runner,
+            "verify",
+            "Lets many clients work while processes die and links fail, and checks that every answer was right. Starts three datacenters of its own on this machine and does everything to them; with "
+                + "--endpoints it watches a running cluster under load, writes keys that begin with verify-, removes them at the end, and breaks nothing. Ends with 0 if the history is linearizable and no "
+                + "acknowledged write was lost, 1 if not, 6 if the cluster could not be reached.",
+            "ostore verify",
+            "ostore verify --duration 10m --report verify.html",
+            "ostore verify --faults kill,stop,blackhole,pair --clients 128 --load half",
+            "ostore verify --faults relocate --duration 2m",
+            "ostore verify --delay 80ms --jitter 10ms --faults none --rate 500",
+            "ostore verify --endpoints http://10.0.0.1:5101,http://10.0.1.1:5101 --rate 200 --output json",
+            "ostore verify --silo ./OrleansStore.Silo.dll --seed 7") => _options = new VerifyOptions(this);
+
+    protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var bits = RandomNumberGenerator.GetBytes(2 * sizeof(ulong));
+        var plan = _options.Read(session, arguments, (BitConverter.ToUInt32(bits), BitConverter.ToUInt64(bits, sizeof(ulong))));
+        if (session.Proxy.IsNeeded && plan.Endpoints is not null)
+        {
+            throw new UsageException("verify cannot send headers, a login or certificates. Give it the addresses of the datacenters, not of a proxy.");
+        }
+
+        if (plan.ReportFile is { } wanted)
+        {
+            CheckWritable(wanted);
+        }
+
+        var report = plan.Endpoints is { } endpoints
+            ? await VerifyAsync(session, plan, new AttachedCluster(endpoints), cancellationToken)
+            : await VerifyOwnAsync(session, plan, cancellationToken);
+
+        // Print the verdict first, in case the page cannot be written.
+        VerifyReport.Write(session, report, plan);
+        if (plan.ReportFile is { } file)
+        {
+            await using var page = new StreamWriter(file);
+            NemesisPage.Write(report, plan.Command, page);
+        }
+
+        return report.IsPassed ? ExitCode.Ok : ExitCode.Failed;
+    }
+
+    /// <summary>Checks before a long run that the report file can be written. An existing file is left unchanged.</summary>
+    /// <exception cref="IOException">The file cannot be created.</exception>
+    /// <exception cref="UnauthorizedAccessException">The path is a folder, or writing is not permitted.</exception>
+    private static void CheckWritable(string file)
+    {
+        var isNew = !File.Exists(file);
+        File.Open(file, FileMode.OpenOrCreate, FileAccess.Write).Dispose();
+        if (isNew)
+        {
+            File.Delete(file);
+        }
+    }
+
+    private static async Task<NemesisReport> VerifyOwnAsync(CliSession session, VerifyPlan plan, CancellationToken cancellationToken)
+    {
+        var options = new OwnClusterOptions
+        {
+            Program = plan.Silo!,
+            Folder = Path.Combine(Path.GetTempPath(), $"ostore-{plan.Run.KeyPrefix.Trim('/').Split('/')[^1]}"),
+            Buckets = plan.Buckets,
+            Links = plan.Links,
+            WantsSmallDisk = plan.Run.Faults.Contains(FaultKind.DiskFull),
+        };
+        IStartedCluster? started = null;
+        try
+        {
+            // The first signal ends the run, heals the faults and prints the report. The second ends this process at once, unless it comes from a closing
+            // terminal. The started servers must not outlive the process, even if that signal arrives during the shutdown of the cluster.
+            var signals = 0;
+            using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, AbandonAtSecond);
+            using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, AbandonAtSecond);
+            using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, AbandonAtSecond);
+            var random = new SplitMix64(plan.Run.Seed ^ ulong.MaxValue);
+            await using var cluster = started = plan.Run.Faults.SequenceEqual([FaultKind.Relocate])
+                ? await MovingCluster.StartAsync(options, random, session.Host.Time)
+                : await OwnCluster.StartAsync(options, random, session.Host.Time);
+            return await VerifyAsync(session, plan, cluster, cancellationToken);
+
+            void AbandonAtSecond(PosixSignalContext signal)
+            {
+                if (Interlocked.Increment(ref signals) > 1 && signal.Signal != PosixSignal.SIGHUP)
+                {
+                    started?.Abandon();
+                }
+            }
+        }
+        catch (StoreException e)
+        {
+            // The session's endpoints belong to another store, so probing them would not explain why these datacenters are not ready.
+            throw new FailureException(new Failure(Failures.ExitOf(e.Code), Failures.NameOf(e.Code), e.Message));
+        }
+        catch (Win32Exception e)
+        {
+            throw new UsageException($"{plan.Silo} cannot be started: {e.Message}", e);
+        }
+    }
+
+    private static async Task<NemesisReport> VerifyAsync(CliSession session, VerifyPlan plan, IFaultTarget target, CancellationToken cancellationToken)
+    {
+        if (plan.Run.RequiresAllFaults && plan.Run.Faults.Where(target.Omitted.ContainsKey).ToList() is { Count: > 0 } impossible)
+        {
+            throw new UsageException($"--faults names {FaultList.Show(impossible)}: {target.Omitted[impossible[0]]}.");
+        }
+
+        var run = new NemesisRun(plan.Run, target, session.Host.Time);
+        foreach (var (kind, reason) in run.LeftOut.OrderBy(left => left.Key))
+        {
+            session.Tell($"ostore: Left out {FaultList.WordOf(kind)}: {reason}.");
+        }
+
+        var work = run.RunAsync(cancellationToken);
+        await new ProgressDisplay(session.Host).ShowPhasesAsync(() => Describe(run.Status), work);
+        return await work;
+    }
+
+    private static (string Title, double? Share) Describe(NemesisStatus status)
+    {
+        var title = status.Phase switch
+        {
+            NemesisPhase.Starting => "waiting for the datacenters",
+            NemesisPhase.Measuring => $"measuring the load, {status.Answered:N0} operations",
+            NemesisPhase.Faults => $"{status.Answered:N0} operations{(status.Fault is null ? "" : ", " + status.Fault)}",
+            NemesisPhase.Recovering => "all is healed; waiting for every client",
+            NemesisPhase.Removing => "removing its keys",
+            NemesisPhase.Reading => "reading every key through every datacenter",
+            _ => "checking the history",
+        };
+        return (title, status.Share);
+    }
+}
