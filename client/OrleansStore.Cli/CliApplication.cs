@@ -59,12 +59,13 @@ internal static class CliApplication
 
     private static async Task<int> InvokeAsync(IReadOnlyList<string> arguments, CliHost host, CancellationToken cancellationToken)
     {
-        var parsed = CreateRoot(host).Parse(Translate(arguments), Parsing);
+        var root = CreateRoot(host);
+        var parsed = root.Parse(CommandGroup.MoveSubcommandFirst(root, Translate(root, arguments)), Parsing);
         using var output = new StreamWriter(host.Output, leaveOpen: true);
         if (parsed is { CommandResult.Command: RootCommand, UnmatchedTokens.Count: 0, Errors.Count: 1, Action: ParseErrorAction })
         {
             // Without arguments, show what the tool does.
-            parsed = CreateRoot(host).Parse(["--help"], Parsing);
+            parsed = root.Parse(["--help"], Parsing);
         }
 
         // The parser accepts anything beside --version, and an unknown command beside --help.
@@ -86,7 +87,7 @@ internal static class CliApplication
             Output = output,
             Error = host.Error,
             EnableDefaultExceptionHandler = false,
-            ProcessTerminationTimeout = null
+            ProcessTerminationTimeout = null,
         };
         return await parsed.InvokeAsync(configuration, cancellationToken);
     }
@@ -96,7 +97,7 @@ internal static class CliApplication
     {
         var globals = new GlobalOptions();
         var runner = new CommandRunner(host, globals);
-        var root = new RootCommand("Reads and writes an OrleansStore: a durable, linearizable key-value store over several datacenters.")
+        var root = new RootCommand("The command-line tool of OrleansStore, a durable, linearizable key-value store that spans several datacenters.")
         {
             new PutCommand(runner),
             new GetCommand(runner),
@@ -110,17 +111,17 @@ internal static class CliApplication
             new LockCommand(runner),
             new LocksCommand(runner),
             new ElectCommand(runner),
-            new LeaseCommand(runner),
+            new LeaseCommands(runner),
             new StatusCommand(runner),
-            new DatacenterCommand(runner),
-            new KeyspaceCommand(runner),
-            new UpgradeCommand(runner),
+            new DatacenterCommands(runner),
+            new KeyspaceCommands(runner),
+            new UpgradeCommands(runner),
             new ExportCommand(runner),
             new ImportCommand(runner),
             new BenchCommand(runner),
             new VerifyCommand(runner),
-            new SchemaCommand(runner),
-            new DatabaseCommand(runner),
+            new SchemaCommands(runner),
+            new DatabaseCommands(runner),
             new CompletionCommand(runner),
         };
         globals.AddTo(root);
@@ -144,46 +145,41 @@ internal static class CliApplication
     }
 
     /// <summary>
-    /// Translates <c>help</c>, <c>help COMMAND</c>, <c>version</c>, a leading <c>-h</c> and <c>COMMAND -h</c> to the options they stand for. In any other
-    /// position, -h is an ordinary key or value.
+    /// Translates <c>help</c>, <c>help COMMAND</c>, <c>version</c>, a leading <c>-h</c> and <c>COMMAND -h</c> to the options they stand for. COMMAND may be
+    /// a group with its subcommand. In any other position, -h is an ordinary key or value.
     /// </summary>
-    private static IReadOnlyList<string> Translate(IReadOnlyList<string> arguments) => arguments.ToArray() switch
+    private static IReadOnlyList<string> Translate(RootCommand root, IReadOnlyList<string> arguments) => arguments.ToArray() switch
     {
         ["help", .. var rest] => [.. rest, "--help"],
         ["version", .. var rest] => ["--version", .. rest],
         ["-h", .. var rest] => ["--help", .. rest],
         [var command, "-h"] => [command, "--help"],
+        [var group, var command, "-h"] when root.Subcommands.Any(each => each is CommandGroup && each.Name == group) => [group, command, "--help"],
         _ => arguments,
     };
 
     private static async Task<int> RefuseAsync(ParseResult parsed, CliHost host)
     {
-        string[] messages = parsed.CommandResult.Command is RootCommand { Subcommands: var commands } && parsed.UnmatchedTokens is [var unknown, ..]
-            ? [$"There is no command or option '{unknown}'.{Suggest(unknown, commands.SelectMany(command => command.Aliases.Prepend(command.Name)))} Commands: {string.Join(' ', commands.Select(command => command.Name))}."]
-            : [.. parsed.Errors.Select(error => error.Message + SuggestOption(parsed, error.Message))];
-        List<string> path = [];
-        for (var command = parsed.CommandResult; command is not null; command = command.Parent as System.CommandLine.Parsing.CommandResult)
-        {
-            path.Insert(0, command.Command is RootCommand ? "ostore" : command.Command.Name);
-        }
-
-        var failure = new Failure(ExitCode.Usage, "usage", string.Join(' ', messages), $"Try: {string.Join(' ', path)} --help");
-
         // Read from the raw arguments, because the option itself may be wrong.
-        if (parsed.Tokens.Zip(parsed.Tokens.Skip(1)).Any(pair => pair is ({ Value: "--output" or "-o" }, { Value: "json" })))
-        {
-            await host.Error.WriteLineAsync(failure.ToJson());
-            return (int)failure.Exit;
-        }
-
-        foreach (var message in messages)
-        {
-            await host.Error.WriteLineAsync($"ostore: {message}");
-        }
-
-        await host.Error.WriteLineAsync(failure.Hint);
-        return (int)failure.Exit;
+        var isJson = parsed.Tokens.Zip(parsed.Tokens.Skip(1)).Any(pair => pair is ({ Value: "--output" or "-o" }, { Value: "json" }));
+        var message = string.Join(isJson ? " " : "\nostore: ", Explain(parsed));
+        return await new Failure(ExitCode.Usage, "usage", message, $"Try: {PathOf(parsed.CommandResult.Command)} --help").ReportAsync(host, isJson);
     }
+
+    private static IEnumerable<string> Explain(ParseResult parsed)
+    {
+        var command = parsed.CommandResult.Command;
+        var list = $"Commands: {string.Join(' ', command.Subcommands.Select(each => each.Name))}.";
+        var words = command.Subcommands.SelectMany(each => each.Aliases.Prepend(each.Name));
+        return (command, parsed.UnmatchedTokens) switch
+        {
+            ({ Subcommands.Count: > 0 }, [var unknown, ..]) => [$"There is no command or option '{unknown}'.{Suggest(unknown, words)} {list}"],
+            (CommandGroup, _) => [$"`{PathOf(command)}` needs a command. {list}"],
+            _ => parsed.Errors.Select(error => error.Message + SuggestOption(parsed, error.Message)),
+        };
+    }
+
+    private static string PathOf(Command command) => command.Parents.FirstOrDefault() is Command parent ? $"{PathOf(parent)} {command.Name}" : "ostore";
 
     private static string Suggest(string typed, IEnumerable<string> words) =>
         Spelling.FindClosest(typed, words) is { } word && word != typed ? $" Did you mean {word}?" : "";
@@ -192,6 +188,6 @@ internal static class CliApplication
         parsed.Tokens.Select(token => token.Value)
             .FirstOrDefault(token => token.StartsWith("--", StringComparison.Ordinal) && message.Contains($"'{token}'", StringComparison.Ordinal))
             is { } option
-            ? Suggest(option, parsed.CommandResult.Command.Options.Concat(parsed.RootCommandResult.Command.Options).Select(known => known.Name))
+            ? Suggest(option, parsed.CommandResult.Command.AllOptions().Where(known => !known.Hidden).Select(known => known.Name))
             : "";
 }

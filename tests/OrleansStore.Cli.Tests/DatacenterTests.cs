@@ -16,14 +16,17 @@ public sealed class DatacenterTests(RealStore real)
     [Fact]
     public async Task OkToStop_EndsWith0_WhenTheOthersHaveEverything()
     {
-        Assert.Equal(["dc1 may be stopped, before you ask another one"], (await _ostore.RunAsync("datacenter", "ok-to-stop")).Ends(ExitCode.Ok).Lines);
+        Assert.Equal(
+            ["dc1 may be stopped; stop it before you check another datacenter"], (await _ostore.RunAsync("datacenter", "ok-to-stop")).Ends(ExitCode.Ok).Lines);
         var named = (await _ostore.RunAsync("datacenter", "ok-to-stop", "dc3", "--output", "json")).Ends(ExitCode.Ok).Json;
-        Assert.Equal(("dc3", true, 0), (named.GetProperty("datacenter").GetString(), named.GetProperty("okToStop").GetBoolean(), named.GetProperty("obstacles").GetArrayLength()));
+        Assert.Equal(("dc3", true, 0),
+            (named.GetProperty("datacenter").GetString(), named.GetProperty("okToStop").GetBoolean(), named.GetProperty("obstacles").GetArrayLength()));
     }
 
     [Fact]
     public async Task OkToStop_EndsWith6_WhereNobodyHasTheName() =>
-        Assert.Contains("dc9 does not answer", (await _ostore.RunAsync("datacenter", "ok-to-stop", "dc9", "--timeout", "2s")).Ends(ExitCode.Unavailable).Errors);
+        Assert.Contains(
+            "dc9 does not answer", (await _ostore.RunAsync("datacenter", "ok-to-stop", "dc9", "--timeout", "2s")).Ends(ExitCode.Unavailable).Errors);
 
     [Fact]
     public async Task List_ShowsWhereBucketsAre_AndDrain_IsRefusedWhereCopiesWouldGo()
@@ -38,7 +41,8 @@ public sealed class DatacenterTests(RealStore real)
     public async Task Add_PrintsWhatToStartTheDatacenterWith()
     {
         const string body = """
-            {"epoch":2,"done":false,"settledBuckets":0,"buckets":64,"copies":48,"join":"T1NUUA","datacenters":[{"id":4,"name":"dc4","weight":1,"state":"active","buckets":48,"epoch":null}]}
+            {"epoch":2,"done":false,"settledBuckets":0,"buckets":64,"copies":48,"join":"T1NUUA",
+            "datacenters":[{"id":4,"name":"dc4","weight":1,"state":"active","buckets":48,"epoch":null}]}
             """;
         string? path = null;
         await using var server = new ScriptedServer(request =>
@@ -50,7 +54,7 @@ public sealed class DatacenterTests(RealStore real)
         var lines = (await new Ostore(server.Address).RunAsync("datacenter", "add", "dc4", "--address", "10.0.4.1:5201")).Ends(ExitCode.Ok).Lines;
 
         Assert.Equal("/v1/datacenters/dc4/add?address=10.0.4.1%3A5201", path);
-        Assert.Contains("the datacenters have agreed; 48 replicas of buckets are copied", lines);
+        Assert.Contains("the change is committed; 48 bucket replicas will be copied", lines);
         Assert.Contains(lines, line => line.EndsWith("--join T1NUUA", StringComparison.Ordinal));
     }
 
@@ -119,7 +123,8 @@ public sealed class DatacenterTests(RealStore real)
     public async Task OkToStop_EndsWith1_AndSaysWhy_WhenBucketsWouldLoseTheirMajority()
     {
         const string body = """
-            {"status":503,"detail":"x","datacenter":"dc1","bucketCount":2,"buckets":[1,3],"obstacles":[{"code":"joining","datacenter":"dc2","buckets":2,"detail":"Datacenter dc2 joins."}]}
+            {"status":503,"detail":"x","datacenter":"dc1","bucketCount":2,"buckets":[1,3],
+            "obstacles":[{"code":"joining","datacenter":"dc2","buckets":2,"detail":"Datacenter dc2 joins."}]}
             """;
         await using var server = new ScriptedServer(_ => ScriptedReply.Of(503, body));
 

@@ -25,7 +25,7 @@ public sealed class FailureTests
 
     [Theory]
     [InlineData("unavailable", "ready")]
-    [InlineData("throttled", "more slowly")]
+    [InlineData("throttled", "at a lower rate")]
     [InlineData("disk-full", "disk space")]
     public async Task Command_EndsWith6_WhenTheStoreRefuses(string code, string hint)
     {

@@ -13,7 +13,7 @@ public sealed class IgnoredInputTests(RealStore real)
     [Theory]
     [InlineData("--revision has no effect", "get --prefix a --revision 3")]
     [InlineData("only one of them", "get a --eventual --max-stale 1s")]
-    [InlineData("bounded only", "scan --consistency linearizable --max-stale 1s")]
+    [InlineData("only be used with --consistency bounded", "scan --consistency linearizable --max-stale 1s")]
     [InlineData("--count has no effect", "status --count 2")]
     [InlineData("--interval has no effect", "status --interval 2s")]
     [InlineData("--ratio has no effect", "bench put --ratio 0.9")]

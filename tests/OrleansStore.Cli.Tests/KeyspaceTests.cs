@@ -13,16 +13,22 @@ public sealed class KeyspaceTests(RealStore real) : IClassFixture<RealStore>
     [Fact]
     public async Task Policy_IsSetShownAndTakenBack()
     {
-        const string policy = "synchronous=dc1,dc2 witness=dc3 acknowledge=all-sync default-ttl=90m history=1d history-bytes=1572864 quota-bytes=2000000000 quota-requests=500";
+        const string policy = "synchronous=dc1,dc2 witness=dc3 acknowledge=all-sync default-ttl=90m "
+            + "history=1d history-bytes=1572864 quota-bytes=2000000000 quota-requests=500";
         await RunAsync("datacenter set dc1 --region europe");
-        Assert.Contains((await RunAsync("datacenter set dc2 --region europe --weight 2")).Lines, line => line.StartsWith("dc2 (europe)", StringComparison.Ordinal));
+        Assert.Contains(
+            (await RunAsync("datacenter set dc2 --region europe --weight 2")).Lines, line => line.StartsWith("dc2 (europe)", StringComparison.Ordinal));
         var created = await RunAsync(
-            "keyspace create orders --buckets 2 --primary follow-callers --synchronous europe --witness dc3 --acknowledge all-sync --default-ttl 1.5h --history 24h --history-bytes 1.5MiB --quota-bytes 2GB --quota-requests 500");
+            "keyspace create orders --buckets 2 --primary follow-callers --synchronous europe --witness dc3 --acknowledge all-sync "
+                + "--default-ttl 1.5h --history 24h --history-bytes 1.5MiB --quota-bytes 2GB --quota-requests 500");
         Assert.Contains(created.Lines, line => line.EndsWith(policy, StringComparison.Ordinal) && line.Contains("follows callers", StringComparison.Ordinal));
         Assert.Contains((await RunAsync("status")).Lines, line => line.EndsWith(policy, StringComparison.Ordinal));
 
-        var changed = (await RunAsync("keyspace set orders --primary dc1 --witness none --asynchronous dc3 --acknowledge quorum --default-ttl none --history none --history-bytes none --quota-bytes none -o json")).Json;
-        Assert.Equal(["name", "id", "buckets", "primary", "state", "synchronous", "asynchronous", "quotaRequests"], changed.EnumerateObject().Select(static member => member.Name));
+        var changed = (await RunAsync(
+            "keyspace set orders --primary dc1 --witness none --asynchronous dc3 --acknowledge quorum "
+                + "--default-ttl none --history none --history-bytes none --quota-bytes none -o json")).Json;
+        Assert.Equal(["name", "id", "buckets", "primary", "state", "synchronous", "asynchronous", "quotaRequests"],
+            changed.EnumerateObject().Select(static member => member.Name));
         await RunAsync("keyspace delete orders --force");
     }
 
@@ -35,14 +41,15 @@ public sealed class KeyspaceTests(RealStore real) : IClassFixture<RealStore>
         Assert.Equal(["2"], (await RunAsync("get a -k small")).Lines);
         Assert.Equal(1, (await RunAsync("keyspace list small --usage -o json")).Json.GetProperty("records").GetInt32());
 
-        await Until.TrueAsync("a put is refused", async () => (await _ostore.RunAsync("put", TestKeys.Unique(), "1", "-k", "small")).Errors.Contains("--quota-bytes", StringComparison.Ordinal));
+        await Until.TrueAsync("a put is refused", async () =>
+            (await _ostore.RunAsync("put", TestKeys.Unique(), "1", "-k", "small")).Errors.Contains("--quota-bytes", StringComparison.Ordinal));
         using var store = real.Connect();
         await using var held = await store.InKeyspace("small").AcquireLockAsync("cleanup");
         (await held.Store.DeleteAsync("a")).ThrowIfNotApplied();
         await RunAsync("keyspace delete small");
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Slow")]
     public async Task Verify_WorksInTheKeyspaceThatItIsGiven()
     {
         await RunAsync("keyspace create checked --buckets 1");
@@ -50,7 +57,8 @@ public sealed class KeyspaceTests(RealStore real) : IClassFixture<RealStore>
 
         using var store = real.Connect();
         Assert.True((await store.InKeyspace("checked").PutAsync("a", "1")).ThrowIfNotApplied().Revision.Value > 1);
-        await Until.TrueAsync("a datacenter may be stopped", () => store.IsOkToStopAsync(real.Addresses[2], new CallOptions { Timeout = TimeSpan.FromSeconds(30) }).AsTask());
+        await Until.TrueAsync(
+            "a datacenter may be stopped", () => store.IsOkToStopAsync(real.Addresses[2], new CallOptions { Timeout = TimeSpan.FromSeconds(30) }).AsTask());
     }
 
     [Theory]
@@ -59,7 +67,7 @@ public sealed class KeyspaceTests(RealStore real) : IClassFixture<RealStore>
     [InlineData("--synchronous dc1,dc2 --asynchronous dc2", "only one of these")]
     [InlineData("--synchronous dc1,dc2 --witness dc3 --primary dc3", "one of the synchronous ones")]
     [InlineData("--synchronous dc1,dc9", "These can: dc1, dc2, dc3")]
-    [InlineData("--synchronous ,", "names with commas")]
+    [InlineData("--synchronous ,", "comma-separated list of names")]
     [InlineData("--history 5s", "from 1m to 30d")]
     [InlineData("--history-bytes 1TiB", "The history of a bucket has")]
     [InlineData("--quota-bytes 0", "a size")]
@@ -67,5 +75,6 @@ public sealed class KeyspaceTests(RealStore real) : IClassFixture<RealStore>
     public async Task Policy_IsRefusedWithItsReason(string options, string reason) =>
         Assert.Contains(reason, (await RunAsync($"keyspace create wrong {options}", ExitCode.Usage)).Errors, StringComparison.Ordinal);
 
-    private async Task<CliResult> RunAsync(string command, ExitCode expected = ExitCode.Ok) => (await _ostore.RunAsync([.. command.Split(' '), "--timeout", "30s"])).Ends(expected);
+    private async Task<CliResult> RunAsync(string command, ExitCode expected = ExitCode.Ok) =>
+        (await _ostore.RunAsync([.. command.Split(' '), "--timeout", "30s"])).Ends(expected);
 }

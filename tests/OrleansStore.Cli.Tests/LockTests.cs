@@ -25,7 +25,7 @@ public sealed class LockTests(RealStore real)
     {
         using var store = real.Connect();
         await using var held = await store.AcquireLockAsync(_name);
-        Assert.Contains("Others hold the lock", (await LockAsync("true")).Ends(ExitCode.PreconditionFailed).Errors);
+        Assert.Contains("Another process holds the lock", (await LockAsync("true")).Ends(ExitCode.PreconditionFailed).Errors);
     }
 
     [LinuxFact]

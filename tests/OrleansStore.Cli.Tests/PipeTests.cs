@@ -18,7 +18,8 @@ public sealed class PipeTests
     public async Task Command_EndsWith1AndWithoutAWord_WhenNobodyReadsItsOutput(string arguments)
     {
         // Pages that never end.
-        await using var server = new ScriptedServer(request => request.Target.StartsWith("/v1/kv?", StringComparison.Ordinal) ? ScriptedReply.Of(200, Page) : ScriptedReply.Value("x"));
+        await using var server = new ScriptedServer(request => request.Target.StartsWith("/v1/kv?", StringComparison.Ordinal) ? ScriptedReply.Of(200, Page)
+            : ScriptedReply.Value("x"));
 
         Assert.Equal(((int)ExitCode.Failed, "", ""), await RunAsync($"exec 3> >(:); wait $!; ostore {arguments} >&3", server.Address));
     }
@@ -50,7 +51,8 @@ public sealed class PipeTests
 
     private static async Task<(int Exit, string Output, string Errors)> RunAsync(string script, Uri endpoint)
     {
-        var start = new ProcessStartInfo("bash", ["-c", "ostore() { dotnet \"$OSTORE\" \"$@\"; }\n" + script]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo(
+            "bash", ["-c", "ostore() { dotnet \"$OSTORE\" \"$@\"; }\n" + script]) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["OSTORE"] = Path.Combine(Path.GetDirectoryName(BuiltFiles.Output("client/OrleansStore.Cli"))!, "ostore.dll");
         start.Environment["OSTORE_ENDPOINTS"] = $"{endpoint}";
         using var process = Process.Start(start)!;

@@ -15,11 +15,14 @@ public sealed class PrefixTests(RealStore real)
     {
         await PutAsync("a/1", "a/2", "b/1");
 
-        Assert.Equal($"would delete 2 records under {_prefix}a/\n", (await _ostore.RunAsync("del", "--prefix", _prefix + "a/", "--dry-run")).Ends(ExitCode.Ok).Output);
-        Assert.Contains("There are 2 records", (await _ostore.RunAsync("del", "--prefix", _prefix + "a/", "--expect", "3")).Ends(ExitCode.PreconditionFailed).Errors);
+        Assert.Equal(
+            $"would delete 2 records under {_prefix}a/\n", (await _ostore.RunAsync("del", "--prefix", _prefix + "a/", "--dry-run")).Ends(ExitCode.Ok).Output);
+        Assert.Contains(
+            "There are 2 records", (await _ostore.RunAsync("del", "--prefix", _prefix + "a/", "--expect", "3")).Ends(ExitCode.PreconditionFailed).Errors);
         Assert.Equal(3, await CountAsync());
 
-        Assert.Equal(2, (await _ostore.RunAsync("rm", "-p", _prefix + "a/", "--expect", "2", "-o", "json")).Ends(ExitCode.Ok).Json.GetProperty("count").GetInt32());
+        Assert.Equal(
+            2, (await _ostore.RunAsync("rm", "-p", _prefix + "a/", "--expect", "2", "-o", "json")).Ends(ExitCode.Ok).Json.GetProperty("count").GetInt32());
         Assert.Equal(1, await CountAsync());
         Assert.Equal("deleted 0 records", (await _ostore.RunAsync("del", "--prefix", _prefix + "a/")).Ends(ExitCode.Ok).Output[..17]);
     }
@@ -42,7 +45,8 @@ public sealed class PrefixTests(RealStore real)
     {
         await PutAsync("x");
 
-        var asked = (await new Ostore(real.Addresses) { IsTerminal = true }.RunAsync(System.Text.Encoding.UTF8.GetBytes(answer), default, "del", "--prefix", _prefix)).Ends((ExitCode)exit);
+        var asked = (await new Ostore(real.Addresses) { IsTerminal = true }.RunAsync(
+            System.Text.Encoding.UTF8.GetBytes(answer), default, "del", "--prefix", _prefix)).Ends((ExitCode)exit);
 
         Assert.Contains("Remove 1 records", asked.Errors);
         Assert.Equal(left, await CountAsync());

@@ -34,7 +34,8 @@ public sealed partial class ReadmeTests(RealStore real)
         var script = new StringBuilder("set -o pipefail\nPATH=\"$PWD:$PATH\"\n");
         foreach (var (line, exit) in lines)
         {
-            script.Append($"{line}\nrc=$?\n[ $rc -eq {exit} ] || {{ echo \"line {lines.IndexOf((line, exit)) + 1} ended with $rc, not with {exit}\" >&2; exit 99; }}\n");
+            script.Append($"{line}\nrc=$?\n");
+            script.Append($"[ $rc -eq {exit} ] || {{ echo \"line {lines.IndexOf((line, exit)) + 1} ended with $rc, not with {exit}\" >&2; exit 99; }}\n");
         }
 
         var path = Path.Combine(folder.Path, "tour.sh");
@@ -69,7 +70,8 @@ public sealed partial class ReadmeTests(RealStore real)
         var local = string.Join(',', Enumerable.Range(5101, 3).Select(port => $"http://127.0.0.1:{port}"));
         var lines = (await File.ReadAllLinesAsync(Path.Combine(BuiltFiles.Root, "infra", "docs", "testing.md")))
             .Where(line => line.StartsWith(tool + "verify ", StringComparison.Ordinal))
-            .Select(line => line[tool.Length..].Replace("verify.html", page, StringComparison.Ordinal).Replace(local, string.Join(',', real.Addresses), StringComparison.Ordinal))
+            .Select(line => line[tool.Length..].Replace("verify.html", page, StringComparison.Ordinal)
+                .Replace(local, string.Join(',', real.Addresses), StringComparison.Ordinal))
             .ToList();
 
         Assert.Equal(3, lines.Count);
@@ -89,7 +91,8 @@ public sealed partial class ReadmeTests(RealStore real)
         [
             .. ShellBlock().Matches(text)
                 .SelectMany(block => block.Groups[1].Value.Split('\n', StringSplitOptions.RemoveEmptyEntries))
-                .Select(line => ExitNote().Match(line) is { Success: true } note ? (line[..note.Index].TrimEnd(), int.Parse(note.Groups[1].ValueSpan)) : (line, 0)),
+                .Select(line => ExitNote().Match(line) is { Success: true } note ? (line[..note.Index].TrimEnd(), int.Parse(note.Groups[1].ValueSpan))
+                    : (line, 0)),
         ];
     }
 

@@ -86,8 +86,10 @@ public sealed class RecordTests(RealStore real)
         {
             var elsewhere = new Ostore([address]);
             Assert.Equal("1", (await elsewhere.RunAsync("get", "seen/a", "--after", position)).Ends(ExitCode.Ok).Output);
-            Assert.Contains("seen/a", (await elsewhere.RunAsync("get", "--prefix", "seen/", "--after", position)).Ends(ExitCode.Ok).Output, StringComparison.Ordinal);
-            Assert.NotEqual("", (await elsewhere.RunAsync("get", "seen/a", "--max-stale", "10s", "--output", "json")).Ends(ExitCode.Ok).Json.GetProperty("position").GetString());
+            Assert.Contains(
+                "seen/a", (await elsewhere.RunAsync("get", "--prefix", "seen/", "--after", position)).Ends(ExitCode.Ok).Output, StringComparison.Ordinal);
+            Assert.NotEqual("", (await elsewhere.RunAsync("get", "seen/a", "--max-stale", "10s", "--output", "json")).Ends(ExitCode.Ok)
+                .Json.GetProperty("position").GetString());
             Assert.Contains("seen/a", (await elsewhere.RunAsync("scan", "seen/", "--max-stale", "1ms")).Ends(ExitCode.Ok).Output, StringComparison.Ordinal);
         }
 
@@ -122,7 +124,8 @@ public sealed class RecordTests(RealStore real)
     [Fact]
     public async Task Write_EndsWith4_WhenItsConditionDoesNotHold()
     {
-        var revision = (await _ostore.RunAsync("put", "if/a", "one", "--if-absent", "--output", "json")).Ends(ExitCode.Ok).Json.GetProperty("revision").GetUInt64();
+        var revision = (await _ostore.RunAsync("put", "if/a", "one", "--if-absent", "--output", "json")).Ends(ExitCode.Ok).Json.GetProperty("revision")
+            .GetUInt64();
 
         foreach (var condition in new[] { "--if-absent", $"--if-revision={revision + 1}" })
         {
@@ -150,7 +153,8 @@ public sealed class RecordTests(RealStore real)
         Assert.Empty(got.Bytes);
         Assert.Contains("nobody", got.Errors);
         Assert.Equal("not-found", deleted.Json.GetProperty("status").GetString());
-        Assert.StartsWith("{\"code\":\"not-found\",", (await _ostore.RunAsync("get", "nobody", "--output", "json")).Ends(ExitCode.NotFound).Errors, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "{\"code\":\"not-found\",", (await _ostore.RunAsync("get", "nobody", "--output", "json")).Ends(ExitCode.NotFound).Errors, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -198,7 +202,8 @@ public sealed class RecordTests(RealStore real)
         var refused = (await _ostore.RunAsync(new byte[StoreLimits.DefaultMaxValueBytes + 1], default, "put", "long", "-")).Ends(ExitCode.Usage);
         Assert.Contains("1 MiB", refused.Errors);
 
-        Assert.Contains("no store takes", (await _ostore.RunAsync(new byte[StoreLimits.MaxValueBytes + 1], default, "put", "long", "-")).Ends(ExitCode.Usage).Errors);
+        Assert.Contains("larger than the limit",
+            (await _ostore.RunAsync(new byte[StoreLimits.MaxValueBytes + 1], default, "put", "long", "-")).Ends(ExitCode.Usage).Errors);
     }
 
     [Fact]
@@ -208,11 +213,13 @@ public sealed class RecordTests(RealStore real)
         (await _ostore.RunAsync("put", "fate", "b", "--if-absent", "--idempotency-key", "fate-2")).Ends(ExitCode.PreconditionFailed);
 
         Assert.StartsWith("applied at revision", (await _ostore.RunAsync("outcome", "fate", "fate-1")).Ends(ExitCode.Ok).Output);
-        Assert.Equal("applied", (await _ostore.RunAsync("outcome", "fate", "k:fate-1", "--output", "json")).Ends(ExitCode.Ok).Json.GetProperty("outcome").GetString());
+        Assert.Equal(
+            "applied", (await _ostore.RunAsync("outcome", "fate", "k:fate-1", "--output", "json")).Ends(ExitCode.Ok).Json.GetProperty("outcome").GetString());
         Assert.StartsWith("rejected", (await _ostore.RunAsync("outcome", "fate", "fate-2")).Ends(ExitCode.Ok).Output);
         Assert.StartsWith("never-applied", (await _ostore.RunAsync("outcome", "fate", "fate-3")).Ends(ExitCode.Ok).Output);
 
-        Assert.StartsWith("never-applied", (await _ostore.RunAsync("outcome", "fate", "fate-4", "--first-sent", "2026-01-31T13:00:00+01:00")).Ends(ExitCode.Ok).Output);
+        Assert.StartsWith(
+            "never-applied", (await _ostore.RunAsync("outcome", "fate", "fate-4", "--first-sent", "2026-01-31T13:00:00+01:00")).Ends(ExitCode.Ok).Output);
         Assert.Contains("2026-01-31T12:00:00Z", (await _ostore.RunAsync("outcome", "fate", "fate-5", "--first-sent", "yesterday")).Ends(ExitCode.Usage).Errors);
 
         // It was settled: now it may not happen any more.

@@ -51,8 +51,10 @@ public sealed class ScanTests(RealStore real)
     {
         await PutAsync("s3/a", "s3/b");
 
-        var bare = (await _ostore.RunAsync("scan", "--prefix", "s3/", "--output", "json")).Ends(ExitCode.Ok).Lines.Select(line => JsonSerializer.Deserialize<JsonElement>(line)).ToList();
-        var full = (await _ostore.RunAsync("scan", "--prefix", "s3/", "--output", "json", "--values")).Ends(ExitCode.Ok).Lines.Select(line => JsonSerializer.Deserialize<JsonElement>(line)).ToList();
+        var bare = (await _ostore.RunAsync("scan", "--prefix", "s3/", "--output", "json")).Ends(ExitCode.Ok)
+            .Lines.Select(line => JsonSerializer.Deserialize<JsonElement>(line)).ToList();
+        var full = (await _ostore.RunAsync("scan", "--prefix", "s3/", "--output", "json", "--values")).Ends(ExitCode.Ok)
+            .Lines.Select(line => JsonSerializer.Deserialize<JsonElement>(line)).ToList();
 
         Assert.Equal(["s3/a", "s3/b"], bare.Select(item => item.GetProperty("key").GetString()));
         Assert.All(bare, item => Assert.False(item.TryGetProperty("value", out _)));
@@ -69,7 +71,8 @@ public sealed class ScanTests(RealStore real)
         Assert.Equal(1050, (await KeysAsync("--prefix", "s4/", "--limit", "1050")).Length);
     }
 
-    private async Task<string[]> KeysAsync(params string[] arguments) => (await _ostore.RunAsync(["scan", "--keys-only", .. arguments])).Ends(ExitCode.Ok).Lines;
+    private async Task<string[]> KeysAsync(params string[] arguments) =>
+        (await _ostore.RunAsync(["scan", "--keys-only", .. arguments])).Ends(ExitCode.Ok).Lines;
 
     private async Task PutAsync(params string[] keys)
     {

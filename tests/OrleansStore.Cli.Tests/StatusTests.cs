@@ -24,7 +24,8 @@ public sealed class StatusTests(RealStore real)
     [Fact]
     public async Task Status_IsWholeInJson()
     {
-        var datacenters = (await _ostore.RunAsync("status", "--buckets", "--output", "json")).Ends(ExitCode.Ok).Json.GetProperty("datacenters").EnumerateArray().ToList();
+        var datacenters = (await _ostore.RunAsync("status", "--buckets", "--output", "json")).Ends(ExitCode.Ok).Json.GetProperty("datacenters").EnumerateArray()
+            .ToList();
 
         Assert.Equal(["dc1", "dc2", "dc3"], datacenters.Select(datacenter => datacenter.GetProperty("datacenter").GetString()));
         Assert.All(datacenters, datacenter =>

@@ -28,7 +28,8 @@ public sealed class TransactionTests(RealStore real)
     {
         var revision = (await _ostore.RunAsync("put", "{t2}a", "1", "--output", "json")).Ends(ExitCode.Ok).Json.GetProperty("revision").GetUInt64();
 
-        (await _ostore.RunAsync("txn", "--if-exists", "{t2}a", "--if-revision", $"{{t2}}a={revision}", "--if-value", "{t2}a=1", "--put", "{t2}b=1")).Ends(ExitCode.Ok);
+        (await _ostore.RunAsync("txn", "--if-exists", "{t2}a", "--if-revision", $"{{t2}}a={revision}", "--if-value", "{t2}a=1", "--put", "{t2}b=1"))
+            .Ends(ExitCode.Ok);
         (await _ostore.RunAsync("txn", "--if-exists", "{t2}none", "--put", "{t2}b=2")).Ends(ExitCode.PreconditionFailed);
         (await _ostore.RunAsync("txn", "--if-revision", "{t2}a=999999", "--put", "{t2}b=2")).Ends(ExitCode.PreconditionFailed);
         (await _ostore.RunAsync("txn", "--if-value", "{t2}a=2", "--delete", "{t2}b")).Ends(ExitCode.PreconditionFailed);
@@ -50,7 +51,8 @@ public sealed class TransactionTests(RealStore real)
         var done = (await _ostore.RunAsync("txn", path, "--output", "json")).Ends(ExitCode.Ok).Json;
         var again = (await _ostore.RunAsync(Encoding.UTF8.GetBytes(json), default, "txn", "-", "--output", "json")).Ends(ExitCode.PreconditionFailed);
 
-        Assert.Equal(["created", "missing"], done.GetProperty("operations").EnumerateArray().Select(operation => operation.GetProperty("operation").GetString()));
+        Assert.Equal(
+            ["created", "missing"], done.GetProperty("operations").EnumerateArray().Select(operation => operation.GetProperty("operation").GetString()));
         Assert.Equal(0, again.Json.GetProperty("failedGuard").GetInt32());
         Assert.Equal(new byte[] { 0, 1, 255 }, (await _ostore.RunAsync("get", "{t3}a")).Bytes);
     }
@@ -61,7 +63,8 @@ public sealed class TransactionTests(RealStore real)
         const string json = """{"then":[{"put":{"key":"{t9}a","text":"größe"}}]}""";
 
         (await _ostore.RunAsync([.. Encoding.UTF8.Preamble, .. Encoding.UTF8.GetBytes(json)], default, "txn", "-")).Ends(ExitCode.Ok);
-        (await _ostore.RunAsync([.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(json.Replace("}a", "}b", StringComparison.Ordinal))], default, "txn", "-")).Ends(ExitCode.Ok);
+        (await _ostore.RunAsync([.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(json.Replace("}a", "}b", StringComparison.Ordinal))], default,
+            "txn", "-")).Ends(ExitCode.Ok);
 
         Assert.Equal("größe", (await _ostore.RunAsync("get", "{t9}a")).Output);
         Assert.Equal("größe", (await _ostore.RunAsync("get", "{t9}b")).Output);
@@ -101,7 +104,8 @@ public sealed class TransactionTests(RealStore real)
     {
         string[] pay = ["txn", "--if-absent", "t3/alice", "--if-absent", "t3/bob", "--put", "t3/alice=90", "--put", "t3/bob=30", "--put", "t3/carol=1"];
         Assert.Equal(["created t3/alice", "created t3/bob", "created t3/carol", "committed"], (await _ostore.RunAsync(pay)).Ends(ExitCode.Ok).Lines);
-        (await _ostore.RunAsync("txn", "--if-value", "t3/alice=90", "--if-value", "t3/bob=31", "--put", "t3/alice=0", "--delete", "t3/carol")).Ends(ExitCode.PreconditionFailed);
+        (await _ostore.RunAsync("txn", "--if-value", "t3/alice=90", "--if-value", "t3/bob=31", "--put", "t3/alice=0", "--delete", "t3/carol"))
+            .Ends(ExitCode.PreconditionFailed);
         Assert.Equal("90", (await _ostore.RunAsync("get", "t3/alice")).Ends(ExitCode.Ok).Output);
         (await _ostore.RunAsync("get", "t3/carol")).Ends(ExitCode.Ok);
     }

@@ -4,7 +4,9 @@ using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
 
-/// <summary>Deletions that are taken back. The store is their own: in the one that others share, large values may have pushed the past out of the history.</summary>
+/// <summary>
+/// Deletions that are taken back. The store is their own: in the one that others share, large values may have pushed the past out of the history.
+/// </summary>
 [Collection(RealStoreCollection.Name), Trait("Category", "Integration")]
 public sealed class UndeleteTests(RealStore own) : IClassFixture<RealStore>
 {
@@ -21,7 +23,8 @@ public sealed class UndeleteTests(RealStore own) : IClassFixture<RealStore>
         (await _ostore.RunAsync("del", "--prefix", "u/", "--expect", "3")).Ends(ExitCode.Ok);
         (await _ostore.RunAsync("put", "u/b", "new")).Ends(ExitCode.Ok);
 
-        Assert.StartsWith("would restore 2 records", (await _ostore.RunAsync("undelete", "u/", "--since", "10m", "--dry-run")).Ends(ExitCode.Ok).Output, StringComparison.Ordinal);
+        Assert.StartsWith("would restore 2 records", (await _ostore.RunAsync("undelete", "u/", "--since", "10m", "--dry-run")).Ends(ExitCode.Ok).Output,
+            StringComparison.Ordinal);
         Assert.Equal(["u/b"], (await _ostore.RunAsync("scan", "--prefix", "u/", "--keys-only")).Ends(ExitCode.Ok).Lines);
 
         var done = (await _ostore.RunAsync("undelete", "u/", "--since", "10m", "-o", "json")).Ends(ExitCode.Ok).Json;

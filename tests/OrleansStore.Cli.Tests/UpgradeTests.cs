@@ -32,7 +32,12 @@ public sealed class UpgradeTests(RealStore real)
         var lines = (await new Ostore(server.Address).RunAsync("upgrade", "status")).Ends(ExitCode.Ok).Lines;
 
         Assert.Equal(
-            ["the data are at feature level 1; 2 is the newest: the upgrade is not finished", "the release before can come back", "finishes after 2026-03-02 12:00 UTC, or with: ostore upgrade finalize"], lines.Take(3));
+            [
+                "the data is at feature level 1; 2 is the newest: the upgrade is not finished",
+                "a rollback to the previous release is still possible",
+                "finishes after 2026-03-02 12:00 UTC, or with: ostore upgrade finalize",
+            ],
+            lines.Take(3));
         Assert.Contains("/v1/version", server.Requests.Select(request => request.Target));
     }
 

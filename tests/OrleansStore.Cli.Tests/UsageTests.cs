@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Text.RegularExpressions;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Tests.Support;
 
@@ -11,19 +12,20 @@ public sealed class UsageTests
 {
     private static readonly Ostore Nowhere = new(new Uri("http://127.0.0.1:1"));
 
-    public static TheoryData<string> Commands => new(CreateRoot().Subcommands.Select(command => command.Name));
+    public static TheoryData<string> Commands => new(CreateRoot().Subcommands.SelectMany(
+        command => command.Subcommands.Select(inner => $"{command.Name} {inner.Name}").Prepend(command.Name)));
 
     [Theory]
     [InlineData("no command or option 'puut'. Did you mean put?", "puut", "a")]
     [InlineData("Did you mean --keys-only?", "scan", "--key-only")]
-    [InlineData("key and a --prefix", "get", "a", "--prefix", "b")]
-    [InlineData("does not go with a key", "del", "a", "--prefix", "b")]
+    [InlineData("either a key or --prefix", "get", "a", "--prefix", "b")]
+    [InlineData("cannot be combined with a key", "del", "a", "--prefix", "b")]
     [InlineData("every key", "del", "--prefix", "")]
-    [InlineData("go with --prefix", "del", "a", "--yes")]
+    [InlineData("only be used with --prefix", "del", "a", "--yes")]
     [InlineData("prefix is given twice", "scan", "a", "--prefix", "b")]
     [InlineData("'Name: value'", "get", "a", "--header", "x")]
-    [InlineData("--key goes with --cert", "get", "a", "--key", "x")]
-    [InlineData("'key' missing", "get")]
+    [InlineData("--key can only be used with --cert", "get", "a", "--key", "x")]
+    [InlineData("key is missing", "get")]
     [InlineData("'--nothing'", "get", "a", "--nothing")]
     [InlineData("value is missing", "put", "a")]
     [InlineData("value is given twice", "put", "a", "b", "--file", "c")]
@@ -38,7 +40,7 @@ public sealed class UsageTests
     [InlineData("--timeout is 'soon'", "get", "a", "--timeout", "soon")]
     [InlineData("--output is 'xml'", "get", "a", "--output", "xml")]
     [InlineData("'nowhere' in --endpoints", "get", "a", "--endpoints", "nowhere")]
-    [InlineData("names no address", "get", "a", "--endpoints", ",")]
+    [InlineData("contains no address", "get", "a", "--endpoints", ",")]
     [InlineData("there twice", "get", "a", "--endpoints", "http://a:1,http://a:1")]
     [InlineData("namespace", "get", "a", "--namespace", "a/b")]
     [InlineData("idempotency key", "put", "a", "b", "--idempotency-key", "k:x")]
@@ -56,11 +58,14 @@ public sealed class UsageTests
     [InlineData("byte 0", "bench", "put", "--prefix", "%00")]
     [InlineData("shell is 'fish'", "completion", "fish")]
     [InlineData("not a request id", "outcome", "a", "s:0193a0b1c2d3e4f5a6b7c8d9e0f10213")]
-    [InlineData("Which database?", "schema", "status")]
-    [InlineData("action is 'drop'", "schema", "drop", "--postgres", "Host=a;Database=b")]
+    [InlineData("No database is given", "schema", "status")]
+    [InlineData("no command or option 'drop'. Commands: apply status.", "schema", "drop", "--postgres", "Host=a;Database=b")]
+    [InlineData("`ostore upgrade` needs a command. Commands: status finalize.", "upgrade")]
+    [InlineData("Did you mean drain?", "datacenter", "drian", "dc1")]
+    [InlineData("--weight can only be used with `ostore datacenter add`, `ostore datacenter set`.", "datacenter", "drain", "dc1", "--weight", "2")]
     [InlineData("must name a database", "schema", "apply", "--postgres", "Host=a")]
-    [InlineData("belong together", "schema", "apply", "--postgres", "Host=a;Database=b_{datacenter}")]
-    [InlineData("belong together", "schema", "apply", "--postgres", "Host=a;Database=b", "--datacenters", "dc1")]
+    [InlineData("must be used together", "schema", "apply", "--postgres", "Host=a;Database=b_{datacenter}")]
+    [InlineData("must be used together", "schema", "apply", "--postgres", "Host=a;Database=b", "--datacenters", "dc1")]
     public async Task Command_EndsWith2AndSaysWhy_WhenArgumentsMakeNoSense(string part, params string[] arguments)
     {
         var refused = (await Nowhere.RunAsync(arguments)).Ends(ExitCode.Usage);
@@ -81,8 +86,35 @@ public sealed class UsageTests
     }
 
     [Theory, MemberData(nameof(Commands))]
-    public async Task Help_HasExamples_AndEachParses(string name) =>
-        Assert.All(ParseExamples((await Nowhere.RunAsync(name, "--help")).Ends(ExitCode.Ok)), command => Assert.Equal(name, command));
+    public async Task Help_HasExamples_AndEachParses(string name) => Assert.All(
+        ParseExamples((await Nowhere.RunAsync([.. name.Split(' '), "--help"])).Ends(ExitCode.Ok)), command => Assert.StartsWith($"{name} ", $"{command} "));
+
+    [Fact]
+    public void EveryCommand_HasAOneLineDescription() => Assert.All(
+        CreateRoot().Subcommands.SelectMany(command => command.Subcommands.Prepend(command)), command =>
+            Assert.Matches("^[A-Z].{15,100}\\.$", command.Description));
+
+    [Theory]
+    [InlineData("datacenter add", "--address --weight --region --instead-of --dry-run")]
+    [InlineData("datacenter drain", "--dry-run")]
+    [InlineData("datacenter", "")]
+    [InlineData("keyspace delete", "--force")]
+    [InlineData("lease keep-alive", "--once")]
+    [InlineData("schema status", "--postgres --datacenters")]
+    public async Task Help_ShowsOnlyTheOptionsOfTheSubcommand(string command, string options)
+    {
+        var help = (await Nowhere.RunAsync([.. command.Split(' '), "--help"])).Ends(ExitCode.Ok).Output;
+
+        var shown = Regex.Matches(help, "^  (?:-[a-z], )?(--[a-z-]+)", RegexOptions.Multiline).Select(match => match.Groups[1].Value);
+        Assert.Equal(options, string.Join(' ', shown.Except(CreateRoot().Options.Select(option => option.Name))));
+    }
+
+    [Fact]
+    public async Task Details_AreOnlyInTheHelpOfTheCommand()
+    {
+        Assert.Contains("Exits with 0 if it is safe", (await Nowhere.RunAsync("datacenter", "ok-to-stop", "--help")).Output);
+        Assert.DoesNotContain("Exits with 0 if it is safe", (await Nowhere.RunAsync("datacenter", "--help")).Output);
+    }
 
     [Fact]
     public async Task Help_HasExamplesOfSeveralCommands_WhereNoneIsNamed() =>
@@ -93,7 +125,8 @@ public sealed class UsageTests
     {
         var help = (await Nowhere.RunAsync("--help")).Ends(ExitCode.Ok).Output;
 
-        Assert.All(["put", "get", "del", "scan", "txn", "outcome", "status", "bench", "verify", "export", "import", "schema", "completion"], name => Assert.Matches($"\n  (\\w+, )*{name}[ ,]", help));
+        Assert.All(["put", "get", "del", "scan", "txn", "outcome", "status", "bench", "verify", "export", "import", "schema", "completion"], name =>
+            Assert.Matches($"\n  (\\w+, )*{name}[ ,]", help));
         Assert.All(["--endpoints", "OSTORE_ENDPOINTS", "--output", "--timeout", "--namespace"], option => Assert.Contains(option, help));
     }
 
@@ -103,11 +136,14 @@ public sealed class UsageTests
     [InlineData("Usage:", "help")]
     [InlineData("ostore put", "help", "put")]
     [InlineData("ostore put", "put", "-h")]
+    [InlineData("--instead-of <NAME>", "datacenter", "add", "-h")]
+    [InlineData("--instead-of <NAME>", "help", "datacenter", "add")]
     public async Task Help_IsWhatPeopleTypeForIt(string part, params string[] arguments) =>
         Assert.Contains(part, (await new Ostore().RunAsync(arguments)).Ends(ExitCode.Ok).Output);
 
     [Fact]
-    public async Task Version_IsACommand_Too() => Assert.Equal(CliApplication.Version, (await new Ostore().RunAsync("version")).Ends(ExitCode.Ok).Output.Trim());
+    public async Task Version_IsACommand_Too() =>
+        Assert.Equal(CliApplication.Version, (await new Ostore().RunAsync("version")).Ends(ExitCode.Ok).Output.Trim());
 
     [Fact]
     public async Task Version_IsThatOfTheTool() => Assert.Equal(CliApplication.Version, (await Nowhere.RunAsync("--version")).Ends(ExitCode.Ok).Output.Trim());
@@ -130,6 +166,11 @@ public sealed class UsageTests
     [Theory]
     [InlineData("get k --outp", "--output")]
     [InlineData("bench ", "cas")]
+    [InlineData("datacenter ", "ok-to-stop")]
+    [InlineData("datacenter add dc4 --inst", "--instead-of")]
+    [InlineData("datacenter --weight 2 ", "add")]
+    [InlineData("keyspace create a --endp", "--endpoints")]
+    [InlineData("lease k", "keep-alive")]
     [InlineData("bench put --distribution ", "zipf")]
     [InlineData("put k v --output ", "json")]
     public void Suggestions_AreWhatCanBeTyped(string line, string expected)
@@ -171,7 +212,8 @@ public sealed class UsageTests
             Assert.Equal("ostore", words[0]);
             var parsed = CreateRoot().Parse(words[1..]);
             Assert.True(parsed.Errors.Count == 0, $"{example}: {string.Join(' ', parsed.Errors)}");
-            return parsed.CommandResult.Command.Name;
+            var command = parsed.CommandResult.Command;
+            return command.Parents.First() is RootCommand ? command.Name : $"{command.Parents.First().Name} {command.Name}";
         });
     }
 

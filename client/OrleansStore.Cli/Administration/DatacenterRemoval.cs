@@ -38,7 +38,7 @@ internal static class DatacenterRemoval
             catch (StoreException reason) when (reason.Code == ErrorCode.Unsafe && reason.Message.Contains("cannot remove itself", StringComparison.Ordinal))
             {
                 var hint = $"{name} stays drained. Repeat the command with the address of another datacenter in --endpoints.";
-                throw new FailureException(new Failure(Failures.ExitOf(reason.Code), Failures.NameOf(reason.Code), reason.Message, hint));
+                throw new FailureException(reason.Code, reason.Message, hint);
             }
             catch (StoreException reason) when (IsTemporary(reason) && time.GetElapsedTime(since) < wait)
             {

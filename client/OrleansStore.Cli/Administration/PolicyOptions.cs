@@ -15,19 +15,25 @@ internal sealed class PolicyOptions
         ("KB", 1_000), ("MB", 1_000_000), ("GB", 1_000_000_000), ("TB", 1_000_000_000_000), ("", 1),
     ];
 
-    private readonly Option<string?> _synchronous = Create(
-        "--synchronous", "A,B", "the datacenters, or regions, that vote and hold all records; none: the ring chooses.");
-    private readonly Option<string?> _asynchronous = Create(
-        "--asynchronous", "A,B", "those that hold all records for reads nearby, and that no write waits for; or none.");
-    private readonly Option<string?> _witness = Create("--witness", "NAME", "the datacenter that votes and keeps only the latest writes; or none.");
-    private readonly Option<string?> _acknowledge = Create(
-        "--acknowledge", "quorum|all-sync", "whether a write waits for a majority, as by default, or for all voters that keep up.");
-    private readonly Option<string?> _defaultTtl = Create("--default-ttl", "TIME", "the time to live of records that are written without one; or none.");
-    private readonly Option<string?> _history = Create("--history", "TIME", "how long changes are kept for watches and reads of the past; 10m by default.");
-    private readonly Option<string?> _historyBytes = Create("--history-bytes", "SIZE", "how much of them each bucket keeps in memory; 4MiB by default.");
-    private readonly Option<string?> _quotaBytes = Create(
-        "--quota-bytes", "SIZE", "the size from which on writes that add to it are refused, as 500MB or 2GiB; or none.");
-    private readonly Option<string?> _quotaRequests = Create("--quota-requests", "N", "the requests that each silo takes in a second; or none.");
+    private readonly Option<string?> _synchronous = NewOption.Text(
+        "--synchronous", "A,B", "The datacenters or regions that vote and hold all records. With none, the store chooses them.");
+
+    private readonly Option<string?> _asynchronous = NewOption.Text(
+        "--asynchronous", "A,B", "The datacenters that hold all records for local reads, or none. Writes do not wait for them.");
+
+    private readonly Option<string?> _witness = NewOption.Text("--witness", "NAME", "A datacenter that votes but keeps only the latest writes, or none.");
+    private readonly Option<string?> _acknowledge = NewOption.Text(
+        "--acknowledge", "quorum|all-sync", "Whether a write waits for a majority (the default), or for all voters that are keeping up.");
+
+    private readonly Option<string?> _defaultTtl = NewOption.Text("--default-ttl", "TIME", "The time to live of records written without one, or none.");
+    private readonly Option<string?> _history = NewOption.Text(
+        "--history", "TIME", "How long changes are kept for watches, undelete and reads of earlier versions. Default: 10m.");
+
+    private readonly Option<string?> _historyBytes = NewOption.Text("--history-bytes", "SIZE", "How much history each bucket keeps in memory. Default: 4MiB.");
+    private readonly Option<string?> _quotaBytes = NewOption.Text(
+        "--quota-bytes", "SIZE", "The size limit, such as 500MB or 2GiB, or none. At the limit, writes that add data are refused.");
+
+    private readonly Option<string?> _quotaRequests = NewOption.Text("--quota-requests", "N", "The limit of requests per second for each silo, or none.");
 
     public IEnumerable<Option> All => [_synchronous, _asynchronous, _witness, _acknowledge, _defaultTtl, _history, _historyBytes, _quotaBytes, _quotaRequests];
 
@@ -64,14 +70,11 @@ internal sealed class PolicyOptions
         },
     };
 
-    private static Option<string?> Create(string name, string helpName, string description) =>
-        new(name) { Description = $"create, set: {description}", HelpName = helpName };
-
     // An empty value usually comes from an unset shell variable, and must not move a keyspace.
     private static string[]? ReadNames(ParseResult arguments, Option<string?> option) =>
         arguments.GetValue(option)?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) switch
         {
-            [] => throw Wrong(arguments, option, "names with commas between them, or none"),
+            [] => throw Wrong(arguments, option, "a comma-separated list of names, or none"),
             [None] => [],
             var names => names,
         };
@@ -82,7 +85,7 @@ internal sealed class PolicyOptions
         None => TimeSpan.Zero,
         var text => DurationOption.TryParse(text, out var time) && time.TotalMilliseconds >= 1
             ? time
-            : throw Wrong(arguments, option, "a time, as 30s, 10m or 7d, or none"),
+            : throw Wrong(arguments, option, "a time such as 30s, 10m or 7d, or none"),
     };
 
     private static long? ReadSize(ParseResult arguments, Option<string?> option)
@@ -97,7 +100,7 @@ internal sealed class PolicyOptions
         return double.TryParse(text.AsSpan(..^suffix.Length).Trim(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
             && number * unit is >= 1 and < long.MaxValue
             ? (long)Math.Round(number * unit)
-            : throw Wrong(arguments, option, "a size, as 65536, 500MB or 2GiB, or none");
+            : throw Wrong(arguments, option, "a size such as 65536, 500MB or 2GiB, or none");
     }
 
     private static UsageException Wrong(ParseResult arguments, Option<string?> option, string expected) =>

@@ -11,31 +11,26 @@ namespace OrleansStore.Cli.Administration;
 /// <summary><c>ostore status</c></summary>
 internal sealed class StatusCommand : CliCommand
 {
-    private readonly Option<bool> _buckets = new("--buckets")
-    {
-        Description = "With every bucket: its leader, term and commit, and what each datacenter has applied."
-    };
-    private readonly Option<bool> _watch = new("--watch") { Description = "Ask again and again until Ctrl-C. Without a terminal, one line each time." };
+    private readonly Option<bool> _buckets = NewOption.Flag(
+        "--buckets", "Also list every bucket with its leader, term, commit index, and the applied index in each datacenter.");
+
+    private readonly Option<bool> _watch = NewOption.Flag("--watch", "Refresh until Ctrl-C. Without a terminal, print one line for each refresh.");
     private readonly DefaultedOption<TimeSpan> _interval = DurationOption.Create(
-        "--interval", "With --watch, how long between two times.", TimeSpan.FromSeconds(1), TimeSpan.FromMilliseconds(50), TimeSpan.FromHours(1));
-    private readonly Option<int?> _count = CountOption.CreateOptional("--count", "With --watch, how many times. Default: until Ctrl-C.", 1, int.MaxValue);
+        "--interval", "With --watch: the time between refreshes.", TimeSpan.FromSeconds(1), TimeSpan.FromMilliseconds(50), TimeSpan.FromHours(1));
+
+    private readonly Option<int?> _count = CountOption.CreateOptional("--count", "With --watch: stop after this many refreshes.", 1, int.MaxValue);
 
     public StatusCommand(CommandRunner runner)
         : base(
             runner,
             "status",
-            "Tells what each datacenter knows of the store: links, buckets, who leads. Wakes no bucket. The exit code is 6 where none of them answers, with --count the last time.",
+            "Shows the links, buckets and leaders as each datacenter sees them.\n"
+                + "It does not wake idle buckets. Exits with 6 if no datacenter responds; with --count, only the last refresh decides that.",
             "ostore status",
             "ostore status --buckets --output json",
-            "ostore status --watch --interval 500ms")
-    {
-        Options.Add(_buckets);
-        Options.Add(_watch);
-        Options.Add(_interval);
-        Options.Add(_count);
-    }
+            "ostore status --watch --interval 500ms") => this.AddAll(_buckets, _watch, _interval, _count);
 
-    protected override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];
+    public override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
@@ -53,7 +48,7 @@ internal sealed class StatusCommand : CliCommand
         Write(session, found, withBuckets);
         if (found.Select(endpoint => endpoint.Status?.StoreId).OfType<string>().Distinct().Count() > 1)
         {
-            session.Tell("ostore: These endpoints belong to different stores.");
+            session.Notify("ostore: These endpoints belong to different stores.");
         }
 
         return ExitCode.Ok;
@@ -69,7 +64,7 @@ internal sealed class StatusCommand : CliCommand
                 return;
             }
 
-            await Terminal.On(session.Output).Live(new Text("asking...")).StartAsync(live => RepeatAsync(
+            await Terminal.On(session.Output).Live(new Text("loading...")).StartAsync(live => RepeatAsync(
                 session, client, watch,
                 found => live.UpdateTarget(new Text(string.Join('\n', StatusText.Lines(found, watch.WithBuckets)))), cancellationToken));
         }
@@ -112,10 +107,7 @@ internal sealed class StatusCommand : CliCommand
             return;
         }
 
-        foreach (var line in StatusText.Lines(found, withBuckets))
-        {
-            session.Output.WriteLine(line);
-        }
+        session.WriteLines(StatusText.Lines(found, withBuckets));
     }
 
     private static void WriteLine(CliSession session, IReadOnlyList<EndpointStatus> found, bool withBuckets)

@@ -18,7 +18,9 @@ internal sealed class BenchCommand : CliCommand
         : base(
             runner,
             "bench",
-            "Measures a store: callers that each send one request after the other, for a time. Writes keys that begin with bench/, and removes them at the end. Any error makes the exit code 1, or 6 where no datacenter serves.",
+            "Measures the throughput and latency of a store.\n"
+                + "Each caller sends one request after another. The benchmark writes keys under bench/ and deletes them at the end. "
+                + "Exits with 1 if a request failed, or with 6 if no datacenter served any.",
             "ostore bench put",
             "ostore bench get --callers 1 --duration 5s",
             "ostore bench mixed --ratio 0.9 --distribution zipf --keys 1000000",
@@ -48,7 +50,7 @@ internal sealed class BenchCommand : CliCommand
 
             throw new StoreException(
                 error == "outcome-unknown" ? ErrorCode.OutcomeUnknown : ErrorCode.Unavailable,
-                $"The keys could not be written before the measurement: {error}, again and again.");
+                $"The keys could not be written before the measurement, because the writes kept failing with {error}.");
         }
 
         var result = await run.MeasureAsync(cancellationToken);
@@ -60,7 +62,7 @@ internal sealed class BenchCommand : CliCommand
 
         if (result.WasStopped)
         {
-            session.Tell("ostore: Stopped early; these are the figures up to then.");
+            session.Notify("ostore: Stopped early. The results cover only the time until then.");
             return ExitCode.Failed;
         }
 
@@ -71,7 +73,7 @@ internal sealed class BenchCommand : CliCommand
 
         if (result.Latency.Count == 0)
         {
-            session.Tell("ostore: Nothing was measured. `ostore status` tells which datacenters answer.");
+            session.Notify("ostore: Nothing was measured. Run `ostore status` to see which datacenters respond.");
             return ExitCode.Failed;
         }
 
@@ -90,7 +92,7 @@ internal sealed class BenchCommand : CliCommand
         }
         catch (Exception e) when (e is StoreException or OperationCanceledException)
         {
-            session.Tell($"ostore: Keys are left under {prefix}; `ostore del --prefix {prefix}` removes them.");
+            session.Notify($"ostore: Some keys under {prefix} were not deleted. Delete them with `ostore del --prefix {prefix}`.");
         }
     }
 

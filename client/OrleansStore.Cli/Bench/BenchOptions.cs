@@ -15,72 +15,62 @@ internal sealed class BenchOptions
     private const int MaxCallers = 65_536;
 
     private readonly Argument<BenchMix> _mix = ChoiceOf<BenchMix>.Argument(
-        "mix", "What callers do: put, get (linearizable), mixed (both), cas (a get and a put on condition that nobody was faster).");
-    private readonly DefaultedOption<double> _ratio = new("--ratio", "The share of gets in mixed, from 0 to 1.", 0.5, "0.5") { HelpName = "SHARE" };
+        "mix", "The workload: put, get (linearizable), mixed (puts and gets), or cas (a get, then a put that is conditional on the revision read).");
+
+    private readonly DefaultedOption<double> _ratio = new("--ratio", "SHARE", "The share of gets in the mixed workload, from 0 to 1.", 0.5, "0.5");
     private readonly DefaultedOption<KeyDistribution> _distribution = ChoiceOf<KeyDistribution>.Option(
-        "--distribution", "Which keys are used: all alike, or few of them much (the n-th in proportion to n^-0.99).", KeyDistribution.Uniform);
-    private readonly DefaultedOption<int> _keys = CountOption.Create("--keys", "How many keys there are.", 100_000, 1, BenchKeys.MaxCount);
-    private readonly Option<string?> _prefix = new("--prefix")
-    {
-        Description = "What every key begins with, percent-encoded. Default bench/, and a part of its own for each run that removes its keys.",
-        HelpName = "PREFIX"
-    };
+        "--distribution",
+        "How keys are chosen: all equally often (uniform), or a few hot keys most of the time (zipf, exponent 0.99).",
+        KeyDistribution.Uniform);
+
+    private readonly DefaultedOption<int> _keys = CountOption.Create("--keys", "The number of different keys.", 100_000, 1, BenchKeys.MaxCount);
+    private readonly Option<string?> _prefix = NewOption.Text(
+        "--prefix", "PREFIX", "The key prefix, percent-encoded. Default: bench/, followed by a random id if the run deletes its keys.");
+
     private readonly Option<bool?> _preload = new("--preload")
     {
-        Description = "Write every key once before. Default: true for get, mixed and cas, false for put.",
+        Description = "Write every key once before the measurement. Default: true for get, mixed and cas, false for put.",
         HelpName = "true|false",
         Arity = ArgumentArity.ZeroOrOne,
     };
-    private readonly DefaultedOption<int> _callers = CountOption.Create(
-        "--callers", "How many callers there are, each with one request at a time.", 64, 1, MaxCallers);
+
+    private readonly DefaultedOption<int> _callers = CountOption.Create("--callers", "The number of concurrent callers.", 64, 1, MaxCallers);
     private readonly Option<int?> _connections = CountOption.CreateOptional(
         "--connections",
-        "How many connections they share. Default: as many as callers. Alone, it says how many callers there are; with fewer than callers, requests are pipelined.",
+        "The number of connections. With fewer connections than callers, requests are pipelined. Without --callers, this is also the number of callers. "
+            + "Default: one for each caller.",
         1, MaxCallers);
+
     private readonly DefaultedOption<TimeSpan> _duration = DurationOption.Create(
-        "--duration", "How long is measured.", TimeSpan.FromSeconds(10), TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(24));
+        "--duration", "How long to measure.", TimeSpan.FromSeconds(10), TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(24));
+
     private readonly DefaultedOption<TimeSpan> _warmUp = DurationOption.Create(
-        "--warm-up", "How long before that callers run and are not counted.", TimeSpan.FromSeconds(2), TimeSpan.Zero, TimeSpan.FromHours(1));
-    private readonly DefaultedOption<int> _valueBytes = CountOption.Create("--value-size", "The length of values in bytes.", 256, 0, StoreLimits.MaxValueBytes);
+        "--warm-up", "How long to run before the measurement starts.", TimeSpan.FromSeconds(2), TimeSpan.Zero, TimeSpan.FromHours(1));
+
+    private readonly DefaultedOption<int> _valueBytes = CountOption.Create("--value-size", "The size of a value in bytes.", 256, 0, StoreLimits.MaxValueBytes);
     private readonly DefaultedOption<EndpointSpread> _spread = ChoiceOf<EndpointSpread>.Option(
-        "--spread", "Which endpoints are called: all of them, connections dealt out in turn, or only the first.", EndpointSpread.RoundRobin);
+        "--spread", "Spread the connections over all endpoints, or use only the first endpoint.", EndpointSpread.RoundRobin);
+
     private readonly DefaultedOption<BenchDriverKind> _driver = ChoiceOf<BenchDriverKind>.Option(
-        "--driver", "wire: plain HTTP, nothing sent twice; client: the .NET client library with its retries.", BenchDriverKind.Wire);
-    private readonly Option<ulong?> _seed = new("--seed")
-    {
-        Description = "What the choices of keys and operations follow from. Default: random.",
-        HelpName = "NUMBER"
-    };
-    private readonly Option<bool> _allowErrors = new("--allow-errors") { Description = "End with 0 even where requests failed." };
+        "--driver", "Send raw HTTP without retries (wire), or use the .NET client library with its retries (client).", BenchDriverKind.Wire);
 
-    private readonly Option<bool> _keep = new("--keep")
-    {
-        Description = "Leave the keys there. Without it they are removed at the end, but for those of a --prefix of your own, and with --preload false."
-    };
+    private readonly Option<ulong?> _seed = NewOption.Number<ulong>("--seed", "NUMBER", "The seed for the choice of keys and operations. Default: random.");
+    private readonly Option<bool> _allowErrors = NewOption.Flag("--allow-errors", "Exit with 0 even if some requests failed.");
+    private readonly Option<bool> _keep = NewOption.Flag("--keep", "Do not delete the keys at the end. They are also kept with --prefix or --preload false.");
 
-    public BenchOptions(Command command)
-    {
-        command.Arguments.Add(_mix);
-        Option[] all =
-        [
-            _callers, _connections, _duration, _warmUp, _keys, _distribution, _ratio, _valueBytes, _spread, _driver,
-            _preload, _prefix, _seed, _allowErrors, _keep,
-        ];
-        foreach (var option in all)
-        {
-            command.Options.Add(option);
-        }
-    }
+    public BenchOptions(Command command) => command.AddAll(
+        _mix, _callers, _connections, _duration, _warmUp, _keys, _distribution, _ratio, _valueBytes, _spread, _driver,
+        _preload, _prefix, _seed, _allowErrors, _keep);
 
     public bool AllowsErrors(ParseResult arguments) => arguments.GetValue(_allowErrors);
 
     public bool IsPreloaded(ParseResult arguments, BenchMix mix) =>
-        arguments.GetResult(_preload) is { Implicit: false } ? arguments.GetValue(_preload) ?? true : mix != BenchMix.Put;
+        arguments.Has(_preload) ? arguments.GetValue(_preload) ?? true : mix != BenchMix.Put;
 
     /// <summary>Whether the keys are removed at the end. They are kept if another run may need them.</summary>
     public bool RemovesKeys(ParseResult arguments) =>
         !arguments.GetValue(_keep) && arguments.GetValue(_prefix) is null
-            && (arguments.GetResult(_preload) is not { Implicit: false } || arguments.GetValue(_preload) is not false);
+            && (!arguments.Has(_preload) || arguments.GetValue(_preload) is not false);
 
     /// <summary>Returns the percent-encoded key prefix. A run that removes its keys gets a unique prefix, so that concurrent runs keep theirs.</summary>
     /// <param name="arguments">The arguments.</param>
@@ -113,10 +103,10 @@ internal sealed class BenchOptions
         }
 
         var connections = arguments.GetValue(_connections);
-        var callers = connections is not null && !_callers.IsGiven(arguments) ? connections.Value : _callers.Read(arguments);
+        var callers = connections is not null && !arguments.Has(_callers) ? connections.Value : _callers.Read(arguments);
         if (connections > callers)
         {
-            throw new UsageException($"--connections is {connections} and --callers {callers}; a connection without a caller would do nothing.");
+            throw new UsageException($"--connections is {connections}, but --callers is only {callers}. A connection without a caller would be idle.");
         }
 
         return new BenchPlan
@@ -144,11 +134,12 @@ internal sealed class BenchOptions
         byte[] prefix = [.. session.Namespace is { } space ? space.Prefix.Span : [], .. KeyText.Decode(text)];
         if (prefix.Contains((byte)0))
         {
-            throw new UsageException("--prefix holds a byte 0, which no path of an address can carry.");
+            throw new UsageException("--prefix contains the byte 0, which is not allowed in a URL path.");
         }
 
         return prefix.Length + BenchKeys.Digits <= StoreLimits.MaxKeyBytes
             ? prefix
-            : throw new UsageException($"With --prefix keys have {prefix.Length + BenchKeys.Digits} bytes; at most {StoreLimits.MaxKeyBytes} are allowed.");
+            : throw new UsageException(
+                $"With this --prefix, keys have {prefix.Length + BenchKeys.Digits} bytes; at most {StoreLimits.MaxKeyBytes} are allowed.");
     }
 }

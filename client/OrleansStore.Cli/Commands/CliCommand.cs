@@ -6,21 +6,17 @@ using OrleansStore.Cli.Sessions;
 
 namespace OrleansStore.Cli.Commands;
 
-/// <summary>A command with examples, run in a session of its own.</summary>
-internal abstract class CliCommand : Command
+/// <summary>A command that runs in a session of its own.</summary>
+internal abstract class CliCommand : DocumentedCommand
 {
-    protected CliCommand(CommandRunner runner, string name, string description, params IReadOnlyList<string> examples)
-        : base(name, description)
+    protected CliCommand(CommandRunner runner, string name, string help, params IReadOnlyList<string> examples)
+        : base(name, help)
     {
         Examples = examples;
         SetAction((parsed, cancellationToken) => runner.RunAsync(parsed, CheckAndRunAsync, cancellationToken));
     }
 
-    /// <summary>Example command lines for the help. Each must parse.</summary>
-    public IReadOnlyList<string> Examples { get; }
-
-    /// <summary>The global options that cannot affect this command. Wrapper scripts pass them to every command, so they only cause a notice.</summary>
-    protected virtual IEnumerable<string> UnusedGlobalOptions => [];
+    public override IEnumerable<string> Examples { get; }
 
     /// <summary>Counts the last arguments that this command passes on to another program as bytes. They need not be UTF-8.</summary>
     public virtual int CountPassedThrough(ParseResult arguments) => 0;
@@ -36,9 +32,10 @@ internal abstract class CliCommand : Command
         }
 
         MisspeltOptions.Refuse(arguments);
-        foreach (var name in UnusedGlobalOptions.Where(name => arguments.GetResult(name) is OptionResult { Implicit: false }))
+        var topLevel = Parents.OfType<DocumentedCommand>().FirstOrDefault() ?? this;
+        foreach (var name in topLevel.UnusedGlobalOptions.Where(name => arguments.GetResult(name) is OptionResult { Implicit: false }))
         {
-            session.Tell($"ostore: {name} does not apply to `ostore {Name}` and is not used.");
+            session.Notify($"ostore: {name} does not apply to `ostore {topLevel.Name}` and is ignored.");
         }
 
         return RunAsync(session, arguments, cancellationToken);

@@ -34,18 +34,18 @@ internal sealed class CompletionCommand : CliCommand
         }
         """;
 
-    private readonly Argument<Shell> _shell = ChoiceOf<Shell>.Argument("shell", "The shell that is to complete commands.");
+    private readonly Argument<Shell> _shell = ChoiceOf<Shell>.Argument("shell", "The shell that will run the script.");
 
     public CompletionCommand(CommandRunner runner)
         : base(
             runner,
             "completion",
-            "Prints a script with which a shell completes ostore's commands and options.",
+            "Prints a shell script that enables tab completion for ostore.",
             "ostore completion bash >> ~/.bashrc",
             "ostore completion zsh >> ~/.zshrc",
             "ostore completion pwsh >> $PROFILE") => Arguments.Add(_shell);
 
-    protected override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace", "--output"];
+    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace", "--output"];
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {

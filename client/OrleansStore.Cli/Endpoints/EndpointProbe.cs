@@ -24,8 +24,8 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
     {
         using var handler = CreateHandler(proxy);
         using var client = new HttpMessageInvoker(handler);
-        using var patience = new CancellationTokenSource(timeout, time);
-        return await Task.WhenAll(endpoints.Select(endpoint => AskAsync(client, endpoint, proxy, patience.Token)));
+        using var deadline = new CancellationTokenSource(timeout, time);
+        return await Task.WhenAll(endpoints.Select(endpoint => AskAsync(client, endpoint, proxy, deadline.Token)));
     }
 
     /// <summary>Creates a handler that follows no redirects and ignores the system proxy.</summary>
@@ -45,12 +45,12 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
             SocketError.ConnectionRefused => "refuses connections",
             SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain => "has a name that cannot be resolved",
             SocketError.TimedOut => "does not answer in time",
-            SocketError.ConnectionReset or SocketError.NotConnected => "broke the connection",
+            SocketError.ConnectionReset or SocketError.NotConnected => "closed the connection",
             var other => $"cannot be reached ({other})",
         },
         HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
             "cannot be reached securely: " + (exception.InnerException ?? exception).Message,
-        _ => "broke the connection",
+        _ => "closed the connection",
     };
 
     private static async Task<EndpointProbe> AskAsync(HttpMessageInvoker client, Uri endpoint, ProxyAccess proxy, CancellationToken cancellationToken)
@@ -69,7 +69,7 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
                 ? DetailOf(await response.Content.ReadAsStringAsync(cancellationToken))
                 : null;
             return detail is null
-                ? new EndpointProbe(endpoint, EndpointState.Foreign, $"answers {(int)response.StatusCode}, as no store does")
+                ? new EndpointProbe(endpoint, EndpointState.Foreign, $"answers {(int)response.StatusCode}, so it does not seem to be a store")
                 : new EndpointProbe(endpoint, EndpointState.NotReady, $"is not ready: {detail.TrimEnd('.')}");
         }
         catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException)

@@ -28,7 +28,7 @@ internal sealed record ProxyAccess(
     {
         if (certificate is null && key is not null)
         {
-            throw new UsageException("--key goes with --cert.");
+            throw new UsageException("--key can only be used with --cert.");
         }
 
         try
@@ -40,7 +40,7 @@ internal sealed record ProxyAccess(
                 trusted.ImportFromPemFile(authorities);
                 if (trusted.Count == 0)
                 {
-                    throw new UsageException($"{authorities} holds no certificate in PEM.");
+                    throw new UsageException($"{authorities} contains no certificate in PEM format.");
                 }
             }
 

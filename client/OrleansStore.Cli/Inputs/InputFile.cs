@@ -45,7 +45,7 @@ internal static class InputFile
         {
             if (all.Length + read > maxBytes)
             {
-                throw new UsageException($"The {what} has more than {maxBytes} bytes, which no store takes.");
+                throw new UsageException($"The {what} is larger than the limit of {maxBytes} bytes.");
             }
 
             all.Write(part, 0, read);

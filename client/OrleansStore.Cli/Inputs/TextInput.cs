@@ -8,7 +8,7 @@ namespace OrleansStore.Cli.Inputs;
 /// <param name="Encoding">The original encoding, or null for UTF-8.</param>
 internal sealed record TextInput(Stream Stream, ReadOnlyMemory<byte> Beginning, string? Encoding)
 {
-    private const int MostPeeked = 4096;
+    private const int MaxPeekBytes = 4096;
     private const int MarkBytes = 4;
 
     /// <summary>
@@ -44,7 +44,7 @@ internal sealed record TextInput(Stream Stream, ReadOnlyMemory<byte> Beginning, 
 
     private static async Task<ReadOnlyMemory<byte>> PeekAsync(Stream stream, Func<ReadOnlyMemory<byte>, bool> isEnough, CancellationToken cancellationToken)
     {
-        var buffer = new byte[MostPeeked];
+        var buffer = new byte[MaxPeekBytes];
         var length = 0;
         while (length < buffer.Length && !isEnough(buffer.AsMemory(0, length)))
         {

@@ -21,7 +21,7 @@ internal static class KeyText
         var bytes = isBase64 ? DecodeBase64(text) : Decode(text);
         return bytes.Length switch
         {
-            0 => throw new UsageException("A key has at least one byte."),
+            0 => throw new UsageException("A key must have at least one byte."),
             > StoreLimits.MaxKeyBytes => throw new UsageException($"The key has {bytes.Length} bytes; at most {StoreLimits.MaxKeyBytes} are allowed."),
             _ => new StoreKey(NamespaceId.Default, bytes),
         };
@@ -44,7 +44,7 @@ internal static class KeyText
             else if (source.Length < EscapeLength
                 || !byte.TryParse(source[1..EscapeLength], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out bytes[length]))
             {
-                throw new UsageException($"'{text}' has a % without two hexadecimal digits after it; a percent sign itself is written %25.");
+                throw new UsageException($"'{text}' has a % that is not followed by two hexadecimal digits. Write a percent sign as %25.");
             }
 
             source = source[(isEscape ? EscapeLength : 1)..];

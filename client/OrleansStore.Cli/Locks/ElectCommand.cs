@@ -15,17 +15,16 @@ internal sealed class ElectCommand : CliCommand
     private static readonly TimeSpan ListenPause = TimeSpan.FromSeconds(1);
 
     private readonly LockArguments _lock;
-    private readonly Option<bool> _listen = new("--listen")
-    {
-        Description = "Do not take part. Check the leader once a second, and print it at the start and whenever it has changed.",
-    };
+    private readonly Option<bool> _listen = NewOption.Flag(
+        "--listen", "Do not campaign. Print the current leader, then check once a second and print every new one.");
 
     public ElectCommand(CommandRunner runner)
         : base(
             runner,
             "elect",
-            "Runs a command in one process at a time, and exits with the command's exit code. If the leadership is lost, it stops the command and "
-                + "campaigns again. It keeps waiting while the store is unavailable.",
+            "Runs a command in only one process at a time, the elected leader.\n"
+                + "Exits with the command's exit code. If the leadership is lost, it stops the command and campaigns again. "
+                + "It keeps waiting while the store is unavailable.",
             "ostore elect scheduler --value \"$HOSTNAME\" -- ./scheduler",
             "ostore elect scheduler --listen")
     {
@@ -63,7 +62,7 @@ internal sealed class ElectCommand : CliCommand
             }
 
             cancellationToken.ThrowIfCancellationRequested();
-            session.Tell("ostore: The leadership was lost or could not be renewed in time, so the command was stopped. Campaigning again.");
+            session.Notify("ostore: The leadership was lost or could not be renewed in time, so the command was stopped. Campaigning again.");
         }
     }
 
@@ -78,7 +77,10 @@ internal sealed class ElectCommand : CliCommand
                 if (leader?.FencingToken != last)
                 {
                     last = leader?.FencingToken;
-                    Show(session, name, leader);
+                    session.WriteResult(
+                        new(KeyText.Encode(name), last, leader?.Value, leader?.Since),
+                        LockJson.Default.LockOutput,
+                        leader is null ? "nobody" : TerminalText.Plain(leader.Value.Length > 0 ? leader.Value : $"fence {last}"));
                     session.Flush();
                 }
             }
@@ -87,25 +89,5 @@ internal sealed class ElectCommand : CliCommand
                 outage.Begin(e);
             }
         }
-    }
-
-    private static void Show(CliSession session, StoreKey name, LockInfo? leader)
-    {
-        if (!session.IsJson)
-        {
-            session.Output.WriteLine(leader is null ? "nobody" : TerminalText.Plain(leader.Value.Length > 0 ? leader.Value : $"fence {leader.FencingToken}"));
-            return;
-        }
-
-        session.WriteJson(json =>
-        {
-            json.WriteString("name"u8, KeyText.Encode(name));
-            if (leader is not null)
-            {
-                json.WriteNumber("fence"u8, leader.FencingToken);
-                json.WriteString("value"u8, leader.Value);
-                json.WriteString("since"u8, leader.Since);
-            }
-        });
     }
 }

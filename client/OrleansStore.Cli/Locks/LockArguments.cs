@@ -16,21 +16,22 @@ internal sealed class LockArguments
 
     private readonly Argument<string> _name = new("NAME")
     {
-        Description = "The lock's name, written like a key. The lock of '{order-17}' protects all keys that contain {order-17}.",
+        Description = "The name of the lock, percent-encoded like a key. The lock '{order-17}' protects all keys that contain {order-17}.",
     };
 
     private readonly Argument<string[]> _command;
-    private readonly Option<string?> _value = new("--value") { Description = "A text that identifies this holder, such as an address.", HelpName = "TEXT" };
+    private readonly Option<string?> _value = NewOption.Text("--value", "TEXT", "Text that identifies this holder to others, such as its address.");
     private readonly DefaultedOption<TimeSpan> _timeToLive = DurationOption.Create(
         "--ttl",
-        "How long the lock outlives this process, or its connection to the store.",
+        "How long the lock lasts after this process dies or loses its connection to the store.",
         DefaultTimeToLive,
         StoreLimits.MinLockTimeToLive,
         StoreLimits.MaxLockTimeToLive);
 
     private readonly DefaultedOption<TimeSpan> _grace = DurationOption.Create(
         "--grace",
-        "The time that the command has between SIGTERM and SIGKILL. If the lock cannot be renewed, it has at most half of --ttl, and by default a quarter.",
+        "The time between SIGTERM and SIGKILL when the command is stopped. "
+            + "If the lock cannot be renewed, this time is at most half of --ttl, and a quarter if --grace is not given.",
         StopTimes.DefaultGrace,
         TimeSpan.Zero,
         TimeSpan.FromHours(24));
@@ -42,11 +43,7 @@ internal sealed class LockArguments
             Description = "The program and its arguments, after --.",
             Arity = isCommandOptional ? ArgumentArity.ZeroOrMore : ArgumentArity.OneOrMore,
         };
-        command.Arguments.Add(_name);
-        command.Arguments.Add(_command);
-        command.Options.Add(_timeToLive);
-        command.Options.Add(_grace);
-        command.Options.Add(_value);
+        command.AddAll(_name, _command, _timeToLive, _grace, _value);
     }
 
     /// <summary>The options that apply only if the lock is taken.</summary>
@@ -90,7 +87,7 @@ internal sealed class LockArguments
                     + "Write the lock's name and options first, then --, and then the command.");
             }
 
-            session.Tell($"ostore: {token.Value} was read as an option of ostore. To pass it to '{program.Value}', write -- before the command.");
+            session.Notify($"ostore: {token.Value} was read as an option of ostore. To pass it to '{program.Value}', write -- before the command.");
         }
     }
 }

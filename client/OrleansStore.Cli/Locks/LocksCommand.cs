@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Keys;
+using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Client;
@@ -10,17 +11,13 @@ namespace OrleansStore.Cli.Locks;
 /// <summary><c>ostore locks</c></summary>
 internal sealed class LocksCommand : CliCommand
 {
-    private readonly Option<string> _prefix = new("--prefix")
-    {
-        Description = "List only locks whose names start with this text, written like a key.",
-        HelpName = "PREFIX",
-    };
+    private readonly Option<string?> _prefix = NewOption.Text("--prefix", "PREFIX", "List only locks whose names start with this prefix, percent-encoded.");
 
     public LocksCommand(CommandRunner runner)
         : base(
             runner,
             "locks",
-            "Lists the locks, semaphores and elections that are held, one on each line, with their holders and waiters.",
+            "Lists the locks, semaphores and elections that are held, with their holders and waiters.",
             "ostore locks",
             "ostore locks --prefix jobs/ --output json") => Options.Add(_prefix);
 
@@ -34,29 +31,13 @@ internal sealed class LocksCommand : CliCommand
 
         await foreach (var (name, info) in LockExtensions.SourceOf(session.Store).ScanLocksAsync(prefix, cancellationToken))
         {
-            Show(session, name, info);
+            var value = info.Value.Length > 0 ? $"  {TerminalText.Plain(info.Value)}" : string.Empty;
+            session.WriteResult(
+                new(KeyText.Encode(name), info.FencingToken, info.Value, info.Since, info.Holders, info.Waiters),
+                LockJson.Default.LockOutput,
+                $"{KeyText.Show(name)}  fence {info.FencingToken}, {info.Holders} holding, {info.Waiters} waiting{value}");
         }
 
         return ExitCode.Ok;
-    }
-
-    private static void Show(CliSession session, StoreKey name, LockInfo info)
-    {
-        if (!session.IsJson)
-        {
-            var value = info.Value.Length > 0 ? $"  {TerminalText.Plain(info.Value)}" : string.Empty;
-            session.Output.WriteLine($"{KeyText.Show(name)}  fence {info.FencingToken}, {info.Holders} holding, {info.Waiters} waiting{value}");
-            return;
-        }
-
-        session.WriteJson(json =>
-        {
-            json.WriteString("name"u8, KeyText.Encode(name));
-            json.WriteNumber("fence"u8, info.FencingToken);
-            json.WriteString("value"u8, info.Value);
-            json.WriteString("since"u8, info.Since);
-            json.WriteNumber("holders"u8, info.Holders);
-            json.WriteNumber("waiters"u8, info.Waiters);
-        });
     }
 }

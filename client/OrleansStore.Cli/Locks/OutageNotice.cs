@@ -12,7 +12,7 @@ internal sealed class OutageNotice(CliSession session)
         if (!_isReported)
         {
             _isReported = true;
-            session.Tell($"ostore: The store at {string.Join(',', session.Endpoints)} is unavailable. Retrying until it is back. {error.Message}");
+            session.Notify($"ostore: The store at {string.Join(',', session.Endpoints)} is unavailable. Retrying until it is back. {error.Message}");
         }
     }
 
@@ -21,7 +21,7 @@ internal sealed class OutageNotice(CliSession session)
         if (_isReported)
         {
             _isReported = false;
-            session.Tell("ostore: The store is available again.");
+            session.Notify("ostore: The store is available again.");
         }
     }
 }

@@ -64,7 +64,8 @@ internal sealed class ProtectedCommand(CliSession session, IReadOnlyList<byte[]>
     {
         var variables = new Dictionary<string, string>
         {
-            [GlobalOptions.LockVariable] = session.Host.Variable(GlobalOptions.LockVariable) is { Length: > 0 } outer ? $"{outer},{held.Token}" : $"{held.Token}",
+            [GlobalOptions.LockVariable] = session.Host.Variable(GlobalOptions.LockVariable) is { Length: > 0 } outer ? $"{outer},{held.Token}"
+                : $"{held.Token}",
             [FenceVariable] = held.FencingToken.ToString(CultureInfo.InvariantCulture),
             [GlobalOptions.EndpointsVariable] = string.Join(',', session.Endpoints),
         };
@@ -134,13 +135,13 @@ internal sealed class ProtectedCommand(CliSession session, IReadOnlyList<byte[]>
 
         if (result.Cause == StopCause.BackgroundProcesses)
         {
-            session.Tell("ostore: The command left background processes running. They were stopped before the lock was released.");
+            session.Notify("ostore: The command left background processes running. They were stopped before the lock was released.");
         }
 
         if (result.KilledAfter is { } time)
         {
             var advice = time < _times.Grace ? "The lock did not last for the whole grace time; see --ttl." : "Use --grace to allow more time.";
-            session.Tell($"ostore: Processes of the command were killed because they had not stopped after {DurationOption.Show(time)}. {advice}");
+            session.Notify($"ostore: Processes of the command were killed because they had not stopped after {DurationOption.Show(time)}. {advice}");
         }
 
         return result.Cause == StopCause.LockLost ? null : (ExitCode)result.ExitCode;

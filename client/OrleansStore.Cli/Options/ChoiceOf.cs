@@ -15,14 +15,14 @@ internal static class ChoiceOf<T>
 
     public static DefaultedOption<T> Option(string name, string description, T byDefault)
     {
-        var option = new DefaultedOption<T>(name, description, byDefault, WordOf(byDefault)) { HelpName = Words, CustomParser = result => Parse(name, result) };
+        var option = new DefaultedOption<T>(name, Words, description, byDefault, WordOf(byDefault), Parser(name));
         Complete(option.CompletionSources);
         return option;
     }
 
     public static Argument<T> Argument(string name, string description)
     {
-        var argument = new Argument<T>(name) { Description = description, HelpName = Words, CustomParser = result => Parse(name, result) };
+        var argument = new Argument<T>(name) { Description = description, HelpName = Words, CustomParser = result => Parser(name)(result) ?? default };
         Complete(argument.CompletionSources);
         return argument;
     }
@@ -32,20 +32,10 @@ internal static class ChoiceOf<T>
         string.Concat(value.ToString()
             .Select((letter, at) => char.IsUpper(letter) && at > 0 ? $"-{char.ToLowerInvariant(letter)}" : $"{char.ToLowerInvariant(letter)}"));
 
-    private static T Parse(string name, ArgumentResult result)
-    {
-        var text = result.Tokens[0].Value;
-        foreach (var (word, value) in Choices)
-        {
-            if (word == text)
-            {
-                return value;
-            }
-        }
-
-        result.AddError($"{name} is '{text}'; it must be one of {string.Join(", ", Choices.Select(choice => choice.Word))}.");
-        return default;
-    }
+    private static Func<ArgumentResult, T?> Parser(string name) => NewOption.Parser<T?>(
+        name,
+        $"one of {string.Join(", ", Choices.Select(choice => choice.Word))}",
+        static text => Choices.Where(choice => choice.Word == text).Select(static choice => (T?)choice.Value).FirstOrDefault());
 
     // Replace the library's default completions, which are the enum names and not the words that the user types.
     private static void Complete(List<Func<CompletionContext, IEnumerable<CompletionItem>>> sources)

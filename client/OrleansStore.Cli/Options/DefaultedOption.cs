@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 
 namespace OrleansStore.Cli.Options;
 
@@ -9,16 +10,13 @@ internal sealed class DefaultedOption<T> : Option<T?>
 {
     private readonly T _byDefault;
 
-    public DefaultedOption(string name, string description, T byDefault, string defaultText)
+    public DefaultedOption(string name, string helpName, string description, T byDefault, string defaultText, Func<ArgumentResult, T?>? parser = null)
         : base(name)
     {
-        Description = $"{description} Default {defaultText}.";
-        _byDefault = byDefault;
+        (Description, HelpName, _byDefault) = ($"{description} Default: {defaultText}.", helpName, byDefault);
+        CustomParser = parser;
     }
 
     /// <summary>Returns the given value, or the default.</summary>
     public T Read(ParseResult arguments) => arguments.GetValue(this) ?? _byDefault;
-
-    /// <summary>Whether it was given.</summary>
-    public bool IsGiven(ParseResult arguments) => arguments.GetValue(this) is not null;
 }

@@ -1,3 +1,5 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Globalization;
 
 namespace OrleansStore.Cli.Options;
@@ -14,21 +16,19 @@ internal static class DurationOption
     /// <param name="min">The shortest value accepted.</param>
     /// <param name="max">The longest value accepted.</param>
     public static DefaultedOption<TimeSpan> Create(string name, string description, TimeSpan byDefault, TimeSpan min, TimeSpan max) =>
-        new(name, description, byDefault, Show(byDefault))
-        {
-            HelpName = "TIME",
-            CustomParser = result =>
-            {
-                var text = result.Tokens[0].Value;
-                if (TryParse(text, out var value) && value >= min && value <= max)
-                {
-                    return value;
-                }
+        new(name, "TIME", description, byDefault, Show(byDefault), Parser(name, min, max));
 
-                result.AddError($"{name} is '{text}'; it must be a time from {Show(min)} to {Show(max)}, as 500ms, 2.5s or 1m.");
-                return default;
-            },
-        };
+    /// <summary>Creates an option without a default.</summary>
+    public static Option<TimeSpan?> CreateOptional(string name, string description, TimeSpan min, TimeSpan max) =>
+        new(name) { Description = description, HelpName = "TIME", CustomParser = Parser(name, min, max) };
+
+    /// <summary>Creates the option <c>--ttl</c> for the time to live of a record.</summary>
+    public static Option<TimeSpan?> CreateTimeToLive(string description) => NewOption.Parsed<TimeSpan?>(
+        "--ttl",
+        "TIME",
+        description,
+        "a time of at least 1ms, such as 500ms, 30s, 10m, 24h or 7d, or never",
+        static text => TryParseTimeToLive(text, out var value) ? value : null);
 
     /// <summary>Reads a length of time that is not negative.</summary>
     public static bool TryParse(string text, out TimeSpan value)
@@ -61,4 +61,9 @@ internal static class DurationOption
         : time.TotalSeconds >= 1
             ? string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.###}s")
             : string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds:0.###}ms");
+
+    private static Func<ArgumentResult, TimeSpan?> Parser(string name, TimeSpan min, TimeSpan max) => NewOption.Parser<TimeSpan?>(
+        name,
+        $"a time{(max == TimeSpan.MaxValue ? "" : $" from {Show(min)} to {Show(max)}")}, such as 500ms, 2.5s or 1m",
+        text => TryParse(text, out var value) && value >= min && value <= max ? value : null);
 }

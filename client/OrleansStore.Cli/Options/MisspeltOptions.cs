@@ -11,8 +11,7 @@ internal static class MisspeltOptions
     {
         var positional = arguments.CommandResult.Children.OfType<ArgumentResult>().SelectMany(static result => result.Tokens)
             .ToHashSet<Token>(ReferenceEqualityComparer.Instance);
-        var names = arguments.CommandResult.Command.Options.Concat(arguments.RootCommandResult.Command.Options.Where(static option => option.Recursive))
-            .Select(static option => option.Name);
+        var names = arguments.CommandResult.Command.AllOptions().Select(static option => option.Name);
         foreach (var token in arguments.Tokens.TakeWhile(static token => token.Type != TokenType.DoubleDash).Where(positional.Contains))
         {
             if (token.Value is ['-', '-', var first, ..] && char.IsAsciiLetter(first) && Spelling.FindClosest(token.Value.Split('=')[0], names) is { } meant)

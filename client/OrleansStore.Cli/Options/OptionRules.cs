@@ -2,9 +2,20 @@ using System.CommandLine;
 
 namespace OrleansStore.Cli.Options;
 
-/// <summary>Checks for options that the parser accepts but that would have no effect in a given combination.</summary>
+/// <summary>Adds options to commands, and refuses those that the parser accepts but that would have no effect in a given combination.</summary>
 internal static class OptionRules
 {
+    /// <summary>Adds arguments and options, in the order in which the help lists them.</summary>
+    public static void AddAll(this Command command, params IEnumerable<Symbol> symbols)
+    {
+        symbols.OfType<Argument>().ToList().ForEach(command.Add);
+        symbols.OfType<Option>().ToList().ForEach(command.Add);
+    }
+
+    /// <summary>Returns the options of a command, and those that it inherits from its group and from the root.</summary>
+    public static IEnumerable<Option> AllOptions(this Command command) =>
+        command.Options.Concat(command.Parents.OfType<Command>().SelectMany(AllOptions).Where(static option => option.Recursive));
+
     /// <summary>Whether the option is on the command line.</summary>
     public static bool Has(this ParseResult arguments, Option option) => arguments.GetResult(option) is { Implicit: false };
 

@@ -3,20 +3,20 @@ namespace OrleansStore.Cli.Options;
 /// <summary>Suggests corrections for mistyped words.</summary>
 internal static class Spelling
 {
-    private const int MostMistakes = 2;
+    private const int MaxEditDistance = 2;
 
     /// <summary>Returns the word that is closest to the typed text, or null if none is close.</summary>
     /// <param name="typed">The typed text.</param>
     /// <param name="words">The valid words.</param>
     public static string? FindClosest(string typed, IEnumerable<string> words) => words
-        .Select(word => (Word: word, Mistakes: CountMistakes(typed, word)))
-        .Where(found => found.Mistakes <= MostMistakes && found.Mistakes < found.Word.TrimStart('-').Length)
-        .OrderBy(found => found.Mistakes)
+        .Select(word => (Word: word, Distance: EditDistance(typed, word)))
+        .Where(found => found.Distance <= MaxEditDistance && found.Distance < found.Word.TrimStart('-').Length)
+        .OrderBy(found => found.Distance)
         .Select(found => found.Word)
         .FirstOrDefault();
 
     /// <summary>How many letters must be added, removed, changed or swapped with the next one (optimal string alignment).</summary>
-    private static int CountMistakes(string one, string other)
+    private static int EditDistance(string one, string other)
     {
         var counts = new int[one.Length + 1, other.Length + 1];
         for (var i = 0; i <= one.Length; i++)

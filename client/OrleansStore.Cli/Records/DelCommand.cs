@@ -1,6 +1,7 @@
 using System.CommandLine;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Keys;
+using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Sessions;
 
 namespace OrleansStore.Cli.Records;
@@ -10,14 +11,14 @@ internal sealed class DelCommand : CliCommand
 {
     private readonly KeyArgument _key;
     private readonly ConditionOptions _condition;
-    private readonly WriteIdOption _id;
+    private readonly Option<string?> _id = WriteReport.CreateIdOption();
     private readonly PrefixDeletionOptions _prefix;
 
     public DelCommand(CommandRunner runner)
         : base(
             runner,
             "del",
-            "Removes a record, or with --prefix all whose keys begin with it. Where there is no such record the exit code is 3; with a condition it is 4.",
+            "Deletes a record, or all records with a key prefix.\nExits with 3 if the record does not exist, or with 4 if a condition does not hold.",
             "ostore del greeting",
             "ostore del greeting --if-revision 7",
             "ostore del AAEC/w== --key-base64 --if-exists",
@@ -28,7 +29,7 @@ internal sealed class DelCommand : CliCommand
         Aliases.Add("rm");
         _key = new KeyArgument(this, isOptional: true);
         _condition = new ConditionOptions(this, canBeAbsent: false);
-        _id = new WriteIdOption(this);
+        Options.Add(_id);
         _prefix = new PrefixDeletionOptions(this);
     }
 
@@ -36,20 +37,18 @@ internal sealed class DelCommand : CliCommand
     {
         if (_prefix.IsGiven(arguments))
         {
-            return _key.IsGiven(arguments) || _condition.Read(arguments).IsGiven || _id.IsGiven(arguments)
-                ? throw new UsageException("--prefix does not go with a key, a condition or an --idempotency-key.")
+            return _key.IsGiven(arguments) || _condition.Read(arguments).IsGiven || arguments.Has(_id)
+                ? throw new UsageException("--prefix cannot be combined with a key, a condition or --idempotency-key.")
                 : await _prefix.RunAsync(session, arguments, _key.IsBase64(arguments), cancellationToken);
         }
 
         var key = _key.Read(arguments);
         var condition = _condition.Read(arguments);
-        var report = new WriteReport(session, json => json.WriteString("key"u8, KeyText.Encode(key)), key, _id.Read(arguments, session.Host.Time));
+        var report = new WriteReport(session, key, arguments.GetValue(_id));
         var outcome = await report.RunAsync(options => session.Store.DeleteAsync(key, condition, options, cancellationToken), cancellationToken);
         var present = await report.FindPresentAsync(outcome, cancellationToken);
         return outcome.Match(
-            applied => applied.HasChanged
-                ? report.Applied(applied, $"deleted {KeyText.Show(key)}", json => json.WriteString("operation"u8, "deleted"u8))
-                : report.NotFound(applied),
+            applied => applied.HasChanged ? report.Changed(applied, "deleted") : report.NotFound(applied),
             failed => report.PreconditionFailed(failed, $"The condition on {KeyText.Show(key)} does not hold.", present),
             report.Unknown);
     }

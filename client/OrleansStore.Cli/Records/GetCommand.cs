@@ -11,102 +11,69 @@ namespace OrleansStore.Cli.Records;
 internal sealed class GetCommand : CliCommand
 {
     private readonly KeyArgument _key;
-    private readonly Option<string?> _prefix = new("--prefix", "-p")
-    {
-        Description = "All records whose keys begin with this, percent-encoded, with the beginning of their values, as scan --values lists them.",
-        HelpName = "KEY"
-    };
-    private readonly Option<bool> _eventual = new("--eventual")
-    {
-        Description = "Take what the datacenter at hand has: it may be old, and is served also where that datacenter is cut off.",
-    };
+    private readonly Option<string?> _prefix = NewOption.Text(
+        "--prefix", "KEY", "List all records with this key prefix and the start of their values, like `ostore scan --values`.", "-p");
 
-    private readonly Option<ulong?> _revision = new("--revision")
-    {
-        Description = "The record as it was after this revision of its bucket, as answers name it.",
-        HelpName = "REVISION"
-    };
+    private readonly Option<bool> _eventual = NewOption.Flag(
+        "--eventual", "Read from the nearest datacenter, even if it is cut off from the others. The record may be out of date.");
 
-    private readonly PositionOption _after;
-    private readonly StalenessOption _staleness;
+    private readonly Option<ulong?> _revision = NewOption.Number<ulong>("--revision", "REVISION", "Read the record as it was at this revision of its bucket.");
+    private readonly Option<StorePosition?> _after = FreshnessOptions.CreateAfter();
+    private readonly Option<TimeSpan?> _maxStale = FreshnessOptions.CreateMaxStale();
 
     public GetCommand(CommandRunner runner)
         : base(
             runner,
             "get",
-            "Writes the value of a record to standard output, byte by byte and nothing else; with --output json, with all that is known of it.",
+            "Prints the value of a record.\n"
+                + "The output is exactly the bytes of the value. --output json adds the metadata. Exits with 3 if the record does not exist.",
             "ostore get greeting",
             "ostore get photos/1.jpg > 1.jpg",
             "ostore get greeting --output json",
             "ostore get greeting --eventual",
             "ostore get greeting --max-stale 5s",
-            "ostore get greeting --after AQDw7Qe9",
+            "ostore get greeting --after AQDXLBiT9mT12Kj15scv5RlVAgPMiGxh",
             "ostore get --prefix orders/")
     {
         _key = new KeyArgument(this, isOptional: true);
-        Options.Add(_prefix);
-        Options.Add(_eventual);
-        _after = new PositionOption(this);
-        _staleness = new StalenessOption(this);
-        Options.Add(_revision);
+        this.AddAll(_prefix, _eventual, _after, _maxStale, _revision);
     }
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         // With --after, any datacenter that has reached the position may serve the read.
-        var maxStaleness = _staleness.Read(arguments);
+        var maxStaleness = arguments.GetValue(_maxStale);
         if (maxStaleness is not null && arguments.GetValue(_eventual))
         {
             throw new UsageException("--eventual accepts a record of any age, and --max-stale limits its age. Give only one of them.");
         }
 
-        var consistency = arguments.GetValue(_eventual) || (_after.IsGiven(arguments) && maxStaleness is null) ? ReadConsistency.Eventual
+        var consistency = arguments.GetValue(_eventual) || (arguments.Has(_after) && maxStaleness is null) ? ReadConsistency.Eventual
             : maxStaleness is null ? ReadConsistency.Linearizable
             : ReadConsistency.Bounded;
-        var seen = _after.Read(arguments);
+        var seen = arguments.GetValue(_after) ?? new StorePosition();
         if (arguments.GetValue(_prefix) is { } prefix)
         {
-            if (_key.IsGiven(arguments))
-            {
-                throw new UsageException("A key and a --prefix are given; give only one of them.");
-            }
-
             arguments.Refuse("with --prefix, because each bucket counts its own revisions; use `ostore scan --at TIME`", _revision);
-            var range = new ScanOptions
-            {
-                Prefix = RangeOptions.Bound(prefix, "--prefix", StoreLimits.MaxKeyBytes, _key.IsBase64(arguments)),
-                Consistency = consistency,
-                MaxStaleness = maxStaleness,
-                Seen = seen,
-            };
+            var range = new ScanOptions { Prefix = _key.ReadPrefix(arguments, prefix), Consistency = consistency, MaxStaleness = maxStaleness, Seen = seen };
             return await new RecordListing(WithValues: true).WriteAsync(session, range, cancellationToken) > 0 ? ExitCode.Ok : ExitCode.NotFound;
         }
 
         var key = _key.Read(arguments);
         var revision = arguments.GetValue(_revision) is { } number ? new Revision(number) : default(Revision?);
         var options = new ReadOptions { Consistency = consistency, MaxStaleness = maxStaleness, Revision = revision, Seen = seen };
-        var item = await session.Store.GetAsync(key, options, cancellationToken);
-        if (item is null)
-        {
-            throw new FailureException(new Failure(ExitCode.NotFound, Failures.NameOf(ErrorCode.NotFound), $"There is no record {KeyText.Show(key)}."));
-        }
-
+        var item = await session.Store.GetAsync(key, options, cancellationToken)
+            ?? throw new FailureException(ErrorCode.NotFound, $"There is no record {KeyText.Show(key)}.");
         if (session.IsJson)
         {
-            session.WriteJson(json =>
-            {
-                ItemJson.Write(json, item, withValue: true);
-                PositionOption.Write(json, seen);
-            });
+            return session.WriteResult(ItemOutput.Of(item, withValue: true) with { Position = FreshnessOptions.TokenOf(seen) }, RecordJson.Default.ItemOutput);
         }
-        else
+
+        await session.Host.Output.WriteAsync(item.Value, cancellationToken);
+        if (session.Host.IsOutputTerminal && !item.Value.Span.EndsWith("\n"u8))
         {
-            await session.Host.Output.WriteAsync(item.Value, cancellationToken);
-            if (session.Host.IsOutputTerminal && !item.Value.Span.EndsWith("\n"u8))
-            {
-                // On a terminal, add a newline so that the shell prompt does not follow the value on the same line.
-                await session.Host.Output.WriteAsync("\n"u8.ToArray(), cancellationToken);
-            }
+            // On a terminal, add a newline so that the shell prompt does not follow the value on the same line.
+            await session.Host.Output.WriteAsync("\n"u8.ToArray(), cancellationToken);
         }
 
         return ExitCode.Ok;

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using System.Globalization;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Keys;
+using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Client;
 
@@ -11,25 +11,22 @@ namespace OrleansStore.Cli.Records;
 internal sealed class IncrCommand : CliCommand
 {
     private readonly KeyArgument _key;
-    private readonly Option<long> _by = new("--by") { Description = "What to add; may be negative.", HelpName = "N", DefaultValueFactory = static _ => 1 };
-    private readonly Option<long?> _min = new("--min") { Description = "Change nothing and end with 4 where less would come of it.", HelpName = "N" };
-    private readonly Option<long?> _max = new("--max") { Description = "Change nothing and end with 4 where more would come of it.", HelpName = "N" };
-    private readonly WriteIdOption _id;
+    private readonly Option<long?> _by = NewOption.Number<long>("--by", "N", "The amount to add. It may be negative. Default: 1.");
+    private readonly Option<long?> _min = NewOption.Number<long>("--min", "N", "If the result would be below this, change nothing and exit with 4.");
+    private readonly Option<long?> _max = NewOption.Number<long>("--max", "N", "If the result would be above this, change nothing and exit with 4.");
+    private readonly Option<string?> _id = WriteReport.CreateIdOption();
 
     public IncrCommand(CommandRunner runner)
         : base(
             runner,
             "incr",
-            "Adds to the number that a record holds, and writes the sum. A missing record counts as 0.",
+            "Atomically adds to the number in a record, and prints the new value.\nA missing record counts as 0.",
             "ostore incr visits",
             "ostore incr stock/4711 --by -1 --min 0",
             "ostore incr visits --idempotency-key request-17")
     {
         _key = new KeyArgument(this);
-        Options.Add(_by);
-        Options.Add(_min);
-        Options.Add(_max);
-        _id = new WriteIdOption(this);
+        this.AddAll(_by, _min, _max, _id);
     }
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
@@ -38,27 +35,17 @@ internal sealed class IncrCommand : CliCommand
         var (min, max) = (arguments.GetValue(_min) ?? long.MinValue, arguments.GetValue(_max) ?? long.MaxValue);
         if (min > max)
         {
-            throw new UsageException("--min is above --max.");
+            throw new UsageException($"--min is {min}, which is above --max {max}.");
         }
 
-        var report = new WriteReport(session, json => json.WriteString("key"u8, KeyText.Encode(key)), key, _id.Read(arguments, session.Host.Time));
+        var report = new WriteReport(session, key, arguments.GetValue(_id));
         var outcome = await report.RunAsync(
-            options => session.Store.IncrementAsync(key, arguments.GetValue(_by), min, max, options, cancellationToken), cancellationToken);
+            options => session.Store.IncrementAsync(key, arguments.GetValue(_by) ?? 1, min, max, options, cancellationToken), cancellationToken);
+
+        // The new value is printed alone on its line, so that scripts can read it.
         return outcome.Match(
-            applied => TellSum(session, report, applied),
-            failed => report.PreconditionFailed(failed, $"The number of {KeyText.Show(key)} would leave its bounds."),
+            applied => report.Applied(applied, new(Value: applied.Number), $"{applied.Number}"),
+            failed => report.PreconditionFailed(failed, $"The new value of {KeyText.Show(key)} would be outside its bounds."),
             report.Unknown);
-    }
-
-    // The sum is printed alone on its line, so that scripts can read it.
-    private static ExitCode TellSum(CliSession session, WriteReport report, WriteOutcome.Applied applied)
-    {
-        if (session.IsJson)
-        {
-            return report.Applied(applied, string.Empty, json => json.WriteNumber("value"u8, applied.Number!.Value));
-        }
-
-        session.Output.WriteLine(applied.Number!.Value.ToString(CultureInfo.InvariantCulture));
-        return ExitCode.Ok;
     }
 }

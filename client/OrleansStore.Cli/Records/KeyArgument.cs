@@ -1,17 +1,14 @@
 using System.CommandLine;
 using OrleansStore.Cli.Keys;
+using OrleansStore.Cli.Options;
 
 namespace OrleansStore.Cli.Records;
 
 /// <summary>The key of a command: as an argument, percent-encoded, or in base64.</summary>
 internal sealed class KeyArgument
 {
-    private readonly Argument<string?> _key = new("key")
-    {
-        Description = "The key, percent-encoded: %2F is a slash, %25 a percent sign, %00 a byte 0; all else stands for itself.",
-    };
-
-    private readonly Option<bool> _isBase64 = new("--key-base64") { Description = "The key is given in base64 (or base64url)." };
+    private readonly Argument<string?> _key = new("key") { Description = "The key. Any byte can be written as %XX. Write a percent sign as %25." };
+    private readonly Option<bool> _isBase64 = NewOption.Flag("--key-base64", "Read the key as base64 or base64url.");
 
     /// <summary>Adds the key to a command.</summary>
     /// <param name="command">The command.</param>
@@ -19,8 +16,7 @@ internal sealed class KeyArgument
     public KeyArgument(Command command, bool isOptional = false)
     {
         _key.Arity = isOptional ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne;
-        command.Arguments.Add(_key);
-        command.Options.Add(_isBase64);
+        command.AddAll(_key, _isBase64);
     }
 
     /// <summary>Whether keys and prefixes are given in base64.</summary>
@@ -29,9 +25,15 @@ internal sealed class KeyArgument
     /// <summary>Whether a key is given.</summary>
     public bool IsGiven(ParseResult arguments) => arguments.GetValue(_key) is not null;
 
+    /// <summary>Reads the value of <c>--prefix</c>, which takes the place of the key.</summary>
+    /// <exception cref="UsageException">The prefix is invalid, or a key is given too.</exception>
+    public byte[] ReadPrefix(ParseResult arguments, string prefix) => IsGiven(arguments)
+        ? throw new UsageException("Give either a key or --prefix, not both.")
+        : RangeOptions.Bound(prefix, "--prefix", StoreLimits.MaxKeyBytes, IsBase64(arguments));
+
     /// <summary>Reads the key.</summary>
     /// <exception cref="UsageException">The key is invalid or missing.</exception>
     public StoreKey Read(ParseResult arguments) => arguments.GetValue(_key) is { } text
         ? KeyText.Parse(text, arguments.GetValue(_isBase64))
-        : throw new UsageException("Required argument 'key' missing; only --prefix works without one.");
+        : throw new UsageException("The key is missing. Give a key or --prefix.");
 }

@@ -11,27 +11,25 @@ namespace OrleansStore.Cli.Records;
 internal sealed class OutcomeCommand : CliCommand
 {
     private readonly KeyArgument _key;
-    private readonly Argument<string> _id = new("id")
-    {
-        Description = "The --idempotency-key of the write, or the request id that an answer named (s:... or k:...)."
-    };
-
+    private readonly Argument<string> _id = new("id") { Description = "The --idempotency-key of the write, or its request id (s:... or k:...)." };
     private readonly Option<DateTimeOffset?> _firstSent = TimeOption.Create(
         "--first-sent",
-        "When the write was first sent: tells an id that never came from one that the store forgot, 10 minutes after its write. Without it such an id is expired.");
+        "When the write was first sent. The store forgets an id 10 minutes after its write, and uses this time to distinguish a forgotten id from one that "
+            + "never arrived. Without it, such an id may be reported as expired.");
 
     public OutcomeCommand(CommandRunner runner)
         : base(
             runner,
             "outcome",
-            "Settles what became of a write: applied, rejected, or never-applied, and then it never will be. The exit code is 5 where it is expired: the store no longer knows.",
+            "Finds out whether a write with an unknown outcome was applied.\n"
+                + "The result is applied, rejected or never-applied. After never-applied, the write can no longer take effect. "
+                + "Exits with 5 if the id has expired, because the store no longer knows the outcome.",
             "ostore outcome orders/17 order-17",
             "ostore outcome orders/17 k:order-17 --output json",
             "ostore outcome orders/18 never-sent --first-sent 2026-01-31T12:00:00Z")
     {
         _key = new KeyArgument(this);
-        Arguments.Add(_id);
-        Options.Add(_firstSent);
+        this.AddAll(_id, _firstSent);
     }
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
@@ -40,36 +38,19 @@ internal sealed class OutcomeCommand : CliCommand
         var text = arguments.GetRequiredValue(_id);
         var id = RequestId.TryParse(text, out var parsed) ? parsed
             : text.StartsWith("s:", StringComparison.Ordinal) || text.StartsWith("k:", StringComparison.Ordinal)
-                ? throw new UsageException($"'{text}' is not a request id; copy all of the id that the write reported.")
+                ? throw new UsageException($"'{text}' is not a request id. Copy the whole id that the write reported.")
             : RequestId.ForKey(text);
         var found = await session.Store.GetOutcomeAsync(key, id, new OutcomeOptions { FirstSent = arguments.GetValue(_firstSent) }, cancellationToken);
         var outcome = ChoiceOf<OutcomeStatus>.WordOf(found.Status);
-        if (session.IsJson)
+        var status = found.Result is { } result ? ChoiceOf<WriteStatus>.WordOf(result.Status) : null;
+        var line = found.Status switch
         {
-            session.WriteJson(json =>
-            {
-                json.WriteString("outcome"u8, outcome);
-                json.WriteString("key"u8, KeyText.Encode(key));
-                if (found.Result is { } result)
-                {
-                    json.WriteNumber("revision"u8, result.Revision.Value);
-                    json.WriteString("result"u8, ChoiceOf<WriteStatus>.WordOf(result.Status));
-                }
-
-                json.WriteString("requestId"u8, id.ToString());
-            });
-        }
-        else
-        {
-            await session.Output.WriteLineAsync(found.Status switch
-            {
-                OutcomeStatus.Applied => $"applied at revision {found.Result!.Revision.Value}",
-                OutcomeStatus.Rejected => found.Result!.Status == WriteStatus.NotFound ? "rejected: there was no record" : "rejected: a condition did not hold",
-                OutcomeStatus.NeverApplied => "never-applied: it has not happened, and from now on never will",
-                _ => $"{outcome}: the store no longer knows",
-            });
-        }
-
+            OutcomeStatus.Applied => $"applied at revision {found.Result!.Revision.Value}",
+            OutcomeStatus.Rejected => found.Result!.Status == WriteStatus.NotFound ? "rejected: there was no record" : "rejected: a condition did not hold",
+            OutcomeStatus.NeverApplied => "never-applied: the write was not applied, and can no longer take effect",
+            _ => $"{outcome}: the store no longer knows the outcome",
+        };
+        session.WriteResult(new(outcome, KeyText.Encode(key), found.Result?.Revision.Value, status, id.ToString()), RecordJson.Default.OutcomeOutput, line);
         return found.Status is OutcomeStatus.Applied or OutcomeStatus.Rejected or OutcomeStatus.NeverApplied ? ExitCode.Ok : ExitCode.OutcomeUnknown;
     }
 }

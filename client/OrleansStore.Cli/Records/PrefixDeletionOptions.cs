@@ -9,23 +9,16 @@ namespace OrleansStore.Cli.Records;
 /// <summary>The part of <c>ostore del</c> that removes all records of a prefix.</summary>
 internal sealed class PrefixDeletionOptions
 {
-    private readonly Option<string?> _prefix = new("--prefix", "-p")
-    {
-        Description = "Remove every record whose key begins with this, percent-encoded. There is no instant at which all are gone.",
-        HelpName = "KEY"
-    };
-    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "With --prefix: only count." };
-    private readonly Option<int?> _expect = CountOption.CreateOptional(
-        "--expect", "With --prefix: remove nothing and end with 4 unless there are this many.", 0, int.MaxValue);
-    private readonly Option<bool> _yes = new("--yes", "-y") { Description = "With --prefix: do not ask first. Without a terminal nothing is asked." };
+    private readonly Option<string?> _prefix = NewOption.Text(
+        "--prefix", "KEY", "Delete all records with this key prefix, percent-encoded. The deletion is not atomic.", "-p");
 
-    public PrefixDeletionOptions(Command command)
-    {
-        command.Options.Add(_prefix);
-        command.Options.Add(_dryRun);
-        command.Options.Add(_expect);
-        command.Options.Add(_yes);
-    }
+    private readonly Option<bool> _dryRun = NewOption.Flag("--dry-run", "With --prefix: count the records, and delete nothing.");
+    private readonly Option<int?> _expect = CountOption.CreateOptional(
+        "--expect", "With --prefix: delete nothing and exit with 4 unless exactly this many records match.", 0, int.MaxValue);
+
+    private readonly Option<bool> _yes = NewOption.Flag("--yes", "With --prefix: do not ask for confirmation. Without a terminal, it never asks.", "-y");
+
+    public PrefixDeletionOptions(Command command) => command.AddAll(_prefix, _dryRun, _expect, _yes);
 
     /// <summary>Whether a prefix is given.</summary>
     /// <exception cref="UsageException">No prefix is given, but an option that needs one is.</exception>
@@ -34,7 +27,7 @@ internal sealed class PrefixDeletionOptions
         var isGiven = arguments.GetValue(_prefix) is not null;
         return isGiven || !(arguments.GetValue(_dryRun) || arguments.GetValue(_yes) || arguments.GetValue(_expect) is not null)
             ? isGiven
-            : throw new UsageException("--dry-run, --expect and --yes go with --prefix.");
+            : throw new UsageException("--dry-run, --expect and --yes can only be used with --prefix.");
     }
 
     /// <summary>Removes the records.</summary>
@@ -48,7 +41,7 @@ internal sealed class PrefixDeletionOptions
         var prefix = isBase64 ? KeyText.DecodeBase64(text) : KeyText.Decode(text);
         if (prefix.Length == 0 && session.Namespace is null)
         {
-            throw new UsageException("--prefix is empty, which every key begins with. A namespace can be emptied so, with --namespace.");
+            throw new UsageException("An empty --prefix matches every key. It is only allowed with --namespace, to empty that namespace.");
         }
 
         var (isDryRun, expected) = (arguments.GetValue(_dryRun), arguments.GetValue(_expect));
@@ -63,8 +56,7 @@ internal sealed class PrefixDeletionOptions
 
             if (isDryRun)
             {
-                Write(session, "counted", prefix, count);
-                return ExitCode.Ok;
+                return Write(session, "counted", prefix, count, $"would delete {count} records under {KeyText.Show(prefix)}");
             }
 
             if (count > 0 && !await ConfirmAsync(session, prefix, count, cancellationToken))
@@ -76,7 +68,7 @@ internal sealed class PrefixDeletionOptions
         try
         {
             var running = deletion.RunAsync(expected, cancellationToken);
-            await new ProgressDisplay(session.Host).ShowAsync("removing records", total: null, () => deletion.Deleted, running);
+            await new ProgressDisplay(session.Host).ShowAsync("deleting records", total: null, () => deletion.Deleted, running);
             if (await running is { IsAsExpected: false } refused)
             {
                 return Refuse(session, prefix, refused.Count, expected!.Value);
@@ -84,18 +76,17 @@ internal sealed class PrefixDeletionOptions
         }
         catch (Exception e) when (e is StoreException or OperationCanceledException)
         {
-            session.Tell($"ostore: It ended after {deletion.Deleted} records; the same command goes on.");
+            session.Notify($"ostore: The deletion stopped after {deletion.Deleted} records. Run the same command again to continue.");
             throw;
         }
 
-        Write(session, "deleted", prefix, deletion.Deleted);
-        return ExitCode.Ok;
+        return Write(session, "deleted", prefix, deletion.Deleted, $"deleted {deletion.Deleted} records under {KeyText.Show(prefix)}");
     }
 
     private static ExitCode Refuse(CliSession session, byte[] prefix, long count, int expected)
     {
         Write(session, "count-differs", prefix, count);
-        session.Tell($"ostore: There are {count} records under {KeyText.Show(prefix)}, not {expected}. Nothing changed.");
+        session.Notify($"ostore: There are {count} records under {KeyText.Show(prefix)}, not {expected}. Nothing changed.");
         return ExitCode.PreconditionFailed;
     }
 
@@ -107,20 +98,6 @@ internal sealed class PrefixDeletionOptions
             && line.Trim().ToUpperInvariant() is "Y" or "YES";
     }
 
-    private static void Write(CliSession session, string status, byte[] prefix, long count)
-    {
-        if (session.IsJson)
-        {
-            session.WriteJson(json =>
-            {
-                json.WriteString("status"u8, status);
-                json.WriteString("prefix"u8, KeyText.Encode(prefix));
-                json.WriteNumber("count"u8, count);
-            });
-        }
-        else if (status != "count-differs")
-        {
-            session.Output.WriteLine($"{(status == "counted" ? "would delete" : "deleted")} {count} records under {KeyText.Show(prefix)}");
-        }
-    }
+    private static ExitCode Write(CliSession session, string status, byte[] prefix, long count, params IEnumerable<string> lines) =>
+        session.WriteResult(new(status, KeyText.Encode(prefix), count), RecordJson.Default.PrefixOutput, lines);
 }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Keys;
-using OrleansStore.Cli.Leases;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Sessions;
 
@@ -12,37 +11,25 @@ internal sealed class PutCommand : CliCommand
 {
     private readonly KeyArgument _key;
     private readonly ValueSource _value;
-    private readonly Option<string?> _contentType = new("--content-type")
-    {
-        Description = "The content type kept with the value, printable ASCII.",
-        HelpName = "TYPE"
-    };
-    private readonly Option<TimeSpan?> _timeToLive = new("--ttl")
-    {
-        Description = "How long the record stays, as 500ms, 30s, 10m, 24h or 7d, or never to keep it. Default: the keyspace's default time to live, or never.",
-        HelpName = "TIME",
-        CustomParser = static result =>
-        {
-            var text = result.Tokens[0].Value;
-            if (DurationOption.TryParseTimeToLive(text, out var value))
-            {
-                return value;
-            }
+    private readonly Option<string?> _contentType = NewOption.Text("--content-type", "TYPE", "The content type to store with the value, in printable ASCII.");
+    private readonly Option<TimeSpan?> _timeToLive = DurationOption.CreateTimeToLive(
+        "Delete the record after this time, such as 30s, 10m or 7d, or never. Default: the keyspace's default time to live, if it has one.");
 
-            result.AddError($"--ttl is '{text}'; it must be a time of at least 1ms, as 500ms, 30s, 10m, 24h or 7d; or never.");
-            return null;
-        },
-    };
+    private readonly Option<LeaseId?> _lease = NewOption.Parsed<LeaseId?>(
+        "--lease",
+        "LEASE",
+        "Attach the record to this lease. It is deleted when the lease ends.",
+        "an id that `ostore lease grant` has printed",
+        static text => LeaseId.TryParse(text, out var lease) ? lease : null);
 
-    private readonly LeaseOption _lease = new("--lease", "The lease that the record belongs to: it ends with it.");
     private readonly ConditionOptions _condition;
-    private readonly WriteIdOption _id;
+    private readonly Option<string?> _id = WriteReport.CreateIdOption();
 
     public PutCommand(CommandRunner runner)
         : base(
             runner,
             "put",
-            "Creates or replaces a record. Once it is told, it is on the disks of a majority of datacenters.",
+            "Creates or replaces a record.\nWhen the command succeeds, the record is on disk in a majority of datacenters.",
             "ostore put greeting 'hello, world'",
             "ostore put orders/17 --file order.json --content-type application/json",
             "ostore put greeting - --if-revision 7 < greeting.txt",
@@ -54,11 +41,8 @@ internal sealed class PutCommand : CliCommand
         Aliases.Add("set");
         _key = new KeyArgument(this);
         _value = new ValueSource(this);
-        Options.Add(_contentType);
-        Options.Add(_timeToLive);
-        Options.Add(_lease);
         _condition = new ConditionOptions(this, canBeAbsent: true);
-        _id = new WriteIdOption(this);
+        this.AddAll(_contentType, _timeToLive, _lease, _id);
     }
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
@@ -67,7 +51,7 @@ internal sealed class PutCommand : CliCommand
         var condition = _condition.Read(arguments);
         var value = await _value.ReadAsync(session, arguments, cancellationToken);
         var timeToLive = arguments.GetValue(_timeToLive);
-        var report = new WriteReport(session, json => json.WriteString("key"u8, KeyText.Encode(key)), key, _id.Read(arguments, session.Host.Time));
+        var report = new WriteReport(session, key, arguments.GetValue(_id));
         var outcome = await report.RunAsync(
             options => session.Store.PutAsync(
                 key, value, condition, arguments.GetValue(_contentType),
@@ -75,11 +59,7 @@ internal sealed class PutCommand : CliCommand
             cancellationToken);
         var present = await report.FindPresentAsync(outcome, cancellationToken);
         return outcome.Match(
-            applied =>
-            {
-                var fate = applied.Operations is [OperationOutcome.Created] ? "created" : "replaced";
-                return report.Applied(applied, $"{fate} {KeyText.Show(key)}", json => json.WriteString("operation"u8, fate));
-            },
+            applied => report.Changed(applied, applied.Operations is [OperationOutcome.Created] ? "created" : "replaced"),
             failed => report.PreconditionFailed(failed, $"The condition on {KeyText.Show(key)} does not hold.", present),
             report.Unknown);
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansStore.Cli.Keys;
+using OrleansStore.Cli.Options;
 using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Records;
@@ -7,10 +8,9 @@ namespace OrleansStore.Cli.Records;
 /// <summary>The options that select the key range of a scan.</summary>
 internal sealed class RangeOptions
 {
-    private readonly Option<string?> _prefix = new("--prefix", "-p") { Description = "Only keys that begin with this, percent-encoded.", HelpName = "KEY" };
-    private readonly Option<string?> _start = new("--start") { Description = "Only keys from this one on, percent-encoded.", HelpName = "KEY" };
-    private readonly Option<string?> _end = new("--end") { Description = "Only keys before this one, percent-encoded.", HelpName = "KEY" };
-
+    private readonly Option<string?> _prefix = NewOption.Text("--prefix", "KEY", "Only keys with this prefix, percent-encoded.", "-p");
+    private readonly Option<string?> _start = NewOption.Text("--start", "KEY", "Start at this key (inclusive), percent-encoded.");
+    private readonly Option<string?> _end = NewOption.Text("--end", "KEY", "Stop before this key (exclusive), percent-encoded.");
     private readonly Argument<string?>? _prefixArgument;
 
     /// <summary>Adds the options to a command.</summary>
@@ -20,7 +20,7 @@ internal sealed class RangeOptions
     {
         if (takesPrefix)
         {
-            _prefixArgument = new Argument<string?>("prefix") { Description = "As --prefix.", Arity = ArgumentArity.ZeroOrOne };
+            _prefixArgument = new Argument<string?>("prefix") { Description = "The same as --prefix.", Arity = ArgumentArity.ZeroOrOne };
             _prefixArgument.Validators.Add(static result =>
             {
                 // A misspelt option would otherwise be read as a prefix that matches no key.
@@ -32,9 +32,7 @@ internal sealed class RangeOptions
             command.Arguments.Add(_prefixArgument);
         }
 
-        command.Options.Add(_prefix);
-        command.Options.Add(_start);
-        command.Options.Add(_end);
+        command.AddAll(_prefix, _start, _end);
     }
 
     /// <exception cref="UsageException">A bound is malformed or too long.</exception>
@@ -57,7 +55,7 @@ internal sealed class RangeOptions
     private string? ReadPrefix(ParseResult arguments) =>
         (arguments.GetValue(_prefix), _prefixArgument is null ? null : arguments.GetValue(_prefixArgument)) switch
         {
-            (not null, not null) => throw new UsageException("The prefix is given twice, after the command and in --prefix; give only one."),
+            (not null, not null) => throw new UsageException("The prefix is given twice, after the command and in --prefix. Give only one."),
             var (option, argument) => option ?? argument,
         };
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using OrleansStore.Cli.Keys;
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
@@ -12,8 +11,6 @@ namespace OrleansStore.Cli.Records;
 /// <param name="Limit">The maximum number of records, or null for no limit.</param>
 internal sealed record RecordListing(bool WithValues, bool KeysOnly = false, int? Limit = null)
 {
-    private const int MaxShownBytes = 100;
-
     /// <summary>The number of buckets that were skipped because none of their datacenters is reachable. Only uncommitted reads skip buckets.</summary>
     public int LostBuckets { get; private set; }
 
@@ -52,33 +49,11 @@ internal sealed record RecordListing(bool WithValues, bool KeysOnly = false, int
     {
         if (session.IsJson)
         {
-            session.WriteJson(json =>
-            {
-                if (KeysOnly)
-                {
-                    json.WriteString("key"u8, KeyText.Encode(item.Key));
-                }
-                else
-                {
-                    ItemJson.Write(json, item, WithValues);
-                }
-            });
+            session.WriteResult(KeysOnly ? new(KeyText.Encode(item.Key)) : ItemOutput.Of(item, WithValues), RecordJson.Default.ItemOutput);
+            return;
         }
-        else if (KeysOnly)
-        {
-            session.Output.WriteLine(KeyText.Show(item.Key));
-        }
-        else
-        {
-            session.Output.WriteLine($"{item.Revision.Value,10}  {item.ValueBytes,10}  {item.ContentType,-24}  {KeyText.Show(item.Key)}{(WithValues ? "  " + Show(item.Value.Span) : "")}");
-        }
-    }
 
-    // Returns the start of the value as one line of printable text.
-    private static string Show(ReadOnlySpan<byte> value)
-    {
-        var isCut = value.Length > MaxShownBytes;
-        var text = Encoding.UTF8.GetString(isCut ? value[..MaxShownBytes] : value).Replace(Rune.ReplacementChar.ToString(), ".", StringComparison.Ordinal);
-        return TerminalText.Plain(text) + (isCut ? "..." : "");
+        var (key, value) = (KeyText.Show(item.Key), WithValues ? "  " + TerminalText.Preview(item.Value.Span) : "");
+        session.Output.WriteLine(KeysOnly ? key : $"{item.Revision.Value,10}  {item.ValueBytes,10}  {item.ContentType,-24}  {key}{value}");
     }
 }

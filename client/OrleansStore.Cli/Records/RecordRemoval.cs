@@ -6,8 +6,8 @@ namespace OrleansStore.Cli.Records;
 /// <param name="store">The store.</param>
 /// <param name="prefix">The key prefix.</param>
 /// <param name="pageTimeout">The timeout for one page of the scan.</param>
-/// <param name="isMeant">Selects the keys to delete, or null to delete all.</param>
-internal sealed class RecordRemoval(IStore store, ReadOnlyMemory<byte> prefix, TimeSpan pageTimeout, Func<StoreKey, bool>? isMeant = null)
+/// <param name="filter">Selects the keys to delete, or null to delete all.</param>
+internal sealed class RecordRemoval(IStore store, ReadOnlyMemory<byte> prefix, TimeSpan pageTimeout, Func<StoreKey, bool>? filter = null)
 {
     private const int Workers = 32;
 
@@ -18,16 +18,7 @@ internal sealed class RecordRemoval(IStore store, ReadOnlyMemory<byte> prefix, T
 
     /// <summary>Counts the records with the prefix.</summary>
     /// <exception cref="StoreException">A request to the store failed.</exception>
-    public async Task<long> CountAsync(CancellationToken cancellationToken)
-    {
-        var count = 0L;
-        await foreach (var item in ScanAsync(cancellationToken))
-        {
-            count++;
-        }
-
-        return count;
-    }
+    public ValueTask<long> CountAsync(CancellationToken cancellationToken) => ScanAsync(cancellationToken).LongCountAsync(cancellationToken);
 
     /// <summary>
     /// Deletes the records. After a failure, <see cref="Deleted"/> records are gone, and deletions that were in flight may have been applied too.
@@ -42,7 +33,7 @@ internal sealed class RecordRemoval(IStore store, ReadOnlyMemory<byte> prefix, T
 
     private async ValueTask DeleteAsync(StoreItem item, CancellationToken cancellationToken)
     {
-        if (isMeant?.Invoke(item.Key) == false)
+        if (filter?.Invoke(item.Key) == false)
         {
             return;
         }

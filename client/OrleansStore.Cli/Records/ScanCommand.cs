@@ -9,25 +9,23 @@ namespace OrleansStore.Cli.Records;
 internal sealed class ScanCommand : CliCommand
 {
     private readonly RangeOptions _range;
-    private readonly Option<int?> _limit = CountOption.CreateOptional("--limit", "End after this many records. Default: all.", 1, int.MaxValue);
-    private readonly Option<bool> _values = new("--values") { Description = "With values: their beginning as text, or all of them in base64 in JSON." };
-    private readonly Option<bool> _keysOnly = new("--keys-only") { Description = "One key a line, percent-encoded where it cannot be seen, and nothing else." };
-    private readonly Option<bool> _isBase64 = new("--key-base64") { Description = "Prefix, start and end are given in base64 (or base64url)." };
-
-    private readonly Option<DateTimeOffset?> _at = TimeOption.Create("--at", "The records as they were at this time, as far as the history reaches back.");
-
+    private readonly Option<int?> _limit = CountOption.CreateOptional("--limit", "Stop after this many records. Default: no limit.", 1, int.MaxValue);
+    private readonly Option<bool> _values = NewOption.Flag("--values", "Also print the start of each value. JSON output has the whole value, in base64.");
+    private readonly Option<bool> _keysOnly = NewOption.Flag("--keys-only", "Print only the keys, one per line. Unprintable bytes are percent-encoded.");
+    private readonly Option<bool> _isBase64 = NewOption.Flag("--key-base64", "Read the prefix, --start and --end as base64 or base64url.");
+    private readonly Option<DateTimeOffset?> _at = TimeOption.Create("--at", "List the records as they were at this time. The history must reach back to it.");
+    private readonly Option<TimeSpan?> _maxStale = FreshnessOptions.CreateMaxStale();
     private readonly DefaultedOption<ReadConsistency> _consistency = ChoiceOf<ReadConsistency>.Option(
         "--consistency",
-        "What the scan may miss. eventual and uncommitted take what the datacenter at hand has, also without a majority; uncommitted also what may never have been committed.",
+        "How fresh the records must be. With eventual, the nearest datacenter serves the scan, even without a majority. "
+            + "With uncommitted, it also includes writes that may never have been committed.",
         ReadConsistency.Linearizable);
-
-    private readonly StalenessOption _staleness;
 
     public ScanCommand(CommandRunner runner)
         : base(
             runner,
             "scan",
-            "Lists records in the order of their keys, as they come.",
+            "Lists records in key order.",
             "ostore scan orders/",
             "ostore scan --start a --end n --limit 20 --values",
             "ostore scan --keys-only --prefix photos/",
@@ -35,13 +33,7 @@ internal sealed class ScanCommand : CliCommand
     {
         Aliases.Add("ls");
         _range = new RangeOptions(this, takesPrefix: true);
-        Options.Add(_limit);
-        Options.Add(_values);
-        Options.Add(_keysOnly);
-        Options.Add(_isBase64);
-        Options.Add(_at);
-        Options.Add(_consistency);
-        _staleness = new StalenessOption(this);
+        this.AddAll(_limit, _values, _keysOnly, _isBase64, _at, _consistency, _maxStale);
     }
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
@@ -53,10 +45,10 @@ internal sealed class ScanCommand : CliCommand
             throw new UsageException("Give only one of --values and --keys-only.");
         }
 
-        var (consistency, maxStaleness) = (_consistency.Read(arguments), _staleness.Read(arguments));
-        if (maxStaleness is not null && _consistency.IsGiven(arguments) && consistency != ReadConsistency.Bounded)
+        var (consistency, maxStaleness) = (_consistency.Read(arguments), arguments.GetValue(_maxStale));
+        if (maxStaleness is not null && arguments.Has(_consistency) && consistency != ReadConsistency.Bounded)
         {
-            throw new UsageException("--max-stale goes with --consistency bounded only.");
+            throw new UsageException("--max-stale can only be used with --consistency bounded.");
         }
 
         var range = _range.Read(arguments, arguments.GetValue(_isBase64)) with
@@ -72,7 +64,7 @@ internal sealed class ScanCommand : CliCommand
             return ExitCode.Ok;
         }
 
-        session.Tell($"ostore: {listing.LostBuckets} buckets are not in it: no datacenter that has them can be reached.");
+        session.Notify($"ostore: {listing.LostBuckets} buckets were skipped, because no datacenter that has them can be reached.");
         return ExitCode.Unavailable;
     }
 }

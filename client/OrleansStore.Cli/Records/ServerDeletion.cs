@@ -26,7 +26,7 @@ internal sealed class ServerDeletion(IStore store, ReadOnlyMemory<byte> prefix, 
         {
             return (await store.DeletePrefixAsync(prefix, new DeletePrefixOptions { IsDryRun = true, Timeout = timeout }, cancellationToken)).Count;
         }
-        catch (StoreException e) when (IsUnknownThere(e))
+        catch (StoreException e) when (IsUnsupported(e))
         {
             return await _oneByOne.CountAsync(cancellationToken);
         }
@@ -45,7 +45,7 @@ internal sealed class ServerDeletion(IStore store, ReadOnlyMemory<byte> prefix, 
             return await store.DeletePrefixAsync(
                 prefix, new DeletePrefixOptions { ExpectedCount = expected, Progress = this, Timeout = timeout }, cancellationToken);
         }
-        catch (StoreException e) when (IsUnknownThere(e) && Deleted == 0)
+        catch (StoreException e) when (IsUnsupported(e) && Deleted == 0)
         {
             if (expected is { } wanted && await _oneByOne.CountAsync(cancellationToken) is var count && count != wanted)
             {
@@ -58,5 +58,5 @@ internal sealed class ServerDeletion(IStore store, ReadOnlyMemory<byte> prefix, 
     }
 
     // A release that does not have the route refuses its parameters.
-    private static bool IsUnknownThere(StoreException refusal) => refusal.Code is ErrorCode.NotUpgraded or ErrorCode.BadRequest;
+    private static bool IsUnsupported(StoreException refusal) => refusal.Code is ErrorCode.NotUpgraded or ErrorCode.BadRequest;
 }

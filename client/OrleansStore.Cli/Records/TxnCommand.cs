@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Inputs;
 using OrleansStore.Cli.Keys;
@@ -17,20 +16,30 @@ internal sealed class TxnCommand : CliCommand
     // The size limit of the JSON text. It allows for values in base64 and for escaped keys.
     private const int MaxJsonBytes = 2 * StoreLimits.MaxTransactionBytes;
 
+    private const string Help = """
+        Changes several keys atomically if all conditions hold.
+        Give the transaction as options or as a JSON file. Exits with 4 if a condition does not hold; then nothing changes.
+        It may use any keys. It is faster if they contain the same {partition key}, because they then share a bucket.
+        The file has this form, with percent-encoded keys and base64 values:
+          {"guards": [{"key": "a", "revision": 4}], "then": [{"put": {"key": "a", "text": "new"}}, {"delete": {"key": "b"}}]}
+        A guard tests "revision", "exists" or "value". A put has "value" or "text", and optionally "contentType" and either "ttl" or "expires".
+        The file can also use "if", "else", gets and increments, as in the HTTP API.
+        """;
+
     private readonly Argument<string?> _file = new("file")
     {
-        Description = """A file with {"guards":[{"key","revision"?,"exists"?,"value"?}],"then":[{"put":{"key","value" or "text","contentType"?,"ttl"? or "expires"?}},{"delete":{"key"}}]}, keys percent-encoded and values in base64; with "if", "else", gets and increments as the HTTP interface takes them; - for standard input.""",
+        Description = "A JSON file with the transaction, or - for standard input.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     private readonly TransactionOptions _options;
-    private readonly WriteIdOption _id;
+    private readonly Option<string?> _id = WriteReport.CreateIdOption();
 
     public TxnCommand(CommandRunner runner)
         : base(
             runner,
             "txn",
-            "Does several things at once if all guards hold, else nothing. Any keys; those with the same {part} in them share a bucket, which is cheaper.",
+            Help,
             "ostore txn --if-absent '{alice}sent' --put '{alice}sent=1' --put '{alice}last=bob'",
             "ostore txn --if-value alice=100 --if-value bob=20 --put alice=90 --put bob=30",
             "ostore txn --if-revision '{alice}sent=4' --put '{alice}sent=2' --delete '{alice}draft'",
@@ -39,120 +48,58 @@ internal sealed class TxnCommand : CliCommand
     {
         Arguments.Add(_file);
         _options = new TransactionOptions(this);
-        _id = new WriteIdOption(this);
+        Options.Add(_id);
     }
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var parsed = await ReadAsync(session, arguments, cancellationToken);
-        var report = new WriteReport(session, _ => { }, parsed.Key, _id.Read(arguments, session.Host.Time));
+        var report = new WriteReport(session, parsed.Key, arguments.GetValue(_id), isTransaction: true);
         var outcome = await report.RunAsync(options => session.Store.CommitAsync(parsed.Transaction, options, cancellationToken), cancellationToken);
         return outcome.Match(
-            applied => TellApplied(session, report, parsed.Transaction, applied),
+            applied => ReportApplied(session, report, parsed.Transaction, applied),
             failed => report.PreconditionFailed(failed, parsed.Describe(failed.FailedGuard)),
             report.Unknown);
     }
 
-    private async Task<ParsedTransaction> ReadAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
-    {
-        switch (arguments.GetValue(_file), _options.AreGiven(arguments))
+    private async Task<ParsedTransaction> ReadAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken) =>
+        (arguments.GetValue(_file), _options.AreGiven(arguments)) switch
         {
-            case (null, false):
-                throw new UsageException("The transaction is missing: name a file, - for standard input, or give options as --put KEY=TEXT.");
-            case (not null, true):
-                throw new UsageException("The transaction is given twice, in a file and in options; give only one.");
-            case (null, true):
-                return _options.Read(arguments);
-            case ({ } path, false):
-                return TransactionJson.Read(await InputFile.ReadTextAsync(session, path, MaxJsonBytes, "transaction", cancellationToken));
-        }
-    }
+            (null, true) => _options.Read(arguments),
+            ({ } path, false) => TransactionJson.Read(await InputFile.ReadTextAsync(session, path, MaxJsonBytes, "transaction", cancellationToken)),
+            (null, false) => throw new UsageException("The transaction is missing. Give a file, - for standard input, or options such as --put KEY=TEXT."),
+            _ => throw new UsageException("The transaction is given twice, in a file and in options. Give only one."),
+        };
 
-    private static ExitCode TellApplied(CliSession session, WriteReport report, Transaction transaction, WriteOutcome.Applied applied)
+    private static ExitCode ReportApplied(CliSession session, WriteReport report, Transaction transaction, WriteOutcome.Applied applied)
     {
-        var operations = applied.Succeeded ? transaction.Operations : transaction.Otherwise;
-        var fates = operations
+        var steps = (applied.Succeeded ? transaction.Operations : transaction.Otherwise)
             .Select((operation, i) =>
-                (operation.Key, Fate: ChoiceOf<OperationOutcome>.WordOf(applied.Operations[i]), Result: applied.Results.IsEmpty ? default : applied.Results[i]))
+                new Step(operation.Key, ChoiceOf<OperationOutcome>.WordOf(applied.Operations[i]), applied.Results.IsEmpty ? default : applied.Results[i]))
             .ToList();
-        if (!session.IsJson)
+        foreach (var (key, _, result) in steps.Where(static step => step.Result.HasMore || step.Result.IsCompacted))
         {
-            foreach (var (key, fate, result) in fates)
-            {
-                session.Output.WriteLine($"{fate} {KeyText.Show(key)}{(result.Number is { } number ? $": {number}" : "")}");
-                foreach (var item in result.Items)
-                {
-                    session.Output.WriteLine($"  {KeyText.Show(item.Key)} = {TerminalText.Plain(item.GetText())}");
-                }
-            }
-        }
-
-        foreach (var (key, _, result) in fates.Where(static step => step.Result.HasMore || step.Result.IsCompacted))
-        {
-            session.Tell(result.HasMore
+            session.Notify(result.HasMore
                 ? $"ostore: The get of {KeyText.Show(key)} is incomplete: it stopped after {result.Items.Length} records. Raise its limit, or use scan."
                 : $"ostore: The result of the get of {KeyText.Show(key)} is missing: the transaction was repeated, and the store no longer has it.");
         }
 
-        var words = !applied.Succeeded ? "a guard does not hold: committed the else" : fates.Count > 0 ? "committed" : "all guards hold";
-        return report.Applied(applied, words, json =>
-        {
-            if (transaction.HasOtherwise)
-            {
-                json.WriteBoolean("succeeded"u8, applied.Succeeded);
-            }
-
-            WriteFates(json, fates);
-        });
+        var summary = !applied.Succeeded ? "a guard does not hold: committed the else branch" : steps.Count > 0 ? "committed" : "all guards hold";
+        var details = new WriteOutput(Succeeded: transaction.HasOtherwise ? applied.Succeeded : null, Operations: steps.Select(static step => step.ToOutput()));
+        return report.Applied(applied, details, steps.SelectMany(static step => step.ToLines()).Append(WriteReport.WithRevision(summary, applied)));
     }
 
-    private static void WriteFates(Utf8JsonWriter json, IEnumerable<(StoreKey Key, string Fate, StepOutcome Result)> fates)
+    private sealed record Step(StoreKey Key, string Outcome, StepOutcome Result)
     {
-        json.WriteStartArray("operations"u8);
-        foreach (var (key, fate, result) in fates)
-        {
-            json.WriteStartObject();
-            json.WriteString("key"u8, KeyText.Encode(key));
-            json.WriteString("operation"u8, fate);
-            WriteResult(json, result);
-            json.WriteEndObject();
-        }
+        public IEnumerable<string> ToLines() => Result.Items.Select(static item => $"  {KeyText.Show(item.Key)} = {TerminalText.Plain(item.GetText())}")
+            .Prepend($"{Outcome} {KeyText.Show(Key)}{(Result.Number is { } number ? $": {number}" : "")}");
 
-        json.WriteEndArray();
-    }
-
-    private static void WriteResult(Utf8JsonWriter json, StepOutcome result)
-    {
-        if (result.Number is { } number)
-        {
-            json.WriteNumber("number"u8, number);
-        }
-
-        if (result.HasMore)
-        {
-            json.WriteBoolean("more"u8, true);
-        }
-
-        if (result.IsCompacted)
-        {
-            json.WriteBoolean("compacted"u8, true);
-        }
-
-        if (result.Items.IsEmpty)
-        {
-            return;
-        }
-
-        json.WriteStartArray("items"u8);
-        foreach (var item in result.Items)
-        {
-            json.WriteStartObject();
-            json.WriteString("key"u8, KeyText.Encode(item.Key));
-            json.WriteNumber("revision"u8, item.Revision.Value);
-            json.WriteBase64String("value"u8, item.Value.Span);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
+        public StepOutput ToOutput() => new(
+            KeyText.Encode(Key),
+            Outcome,
+            Result.Number,
+            Result.HasMore ? true : null,
+            Result.IsCompacted ? true : null,
+            Result.Items.IsEmpty ? null : Result.Items.Select(static item => new ItemOutput(KeyText.Encode(item.Key), item.Revision.Value, Value: item.Value)));
     }
 }

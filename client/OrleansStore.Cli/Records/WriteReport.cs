@@ -1,4 +1,6 @@
-using System.Text.Json;
+using System.Buffers.Text;
+using System.CommandLine;
+using System.Security.Cryptography;
 using OrleansStore.Cli.Keys;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Rendering;
@@ -9,12 +11,26 @@ namespace OrleansStore.Cli.Records;
 
 /// <summary>Runs a write and reports its outcome as text or JSON, and as an exit code.</summary>
 /// <param name="session">The destination of the report.</param>
-/// <param name="subject">Writes the JSON members that identify the target of the write.</param>
 /// <param name="key">A key of the write.</param>
-/// <param name="id">The id of the write.</param>
-internal sealed class WriteReport(CliSession session, Action<Utf8JsonWriter> subject, StoreKey key, WriteId id)
+/// <param name="givenId">The value of <c>--idempotency-key</c>, or null to generate one.</param>
+/// <param name="isTransaction">Whether the write may have other keys, so that the JSON output does not name one.</param>
+internal sealed class WriteReport(CliSession session, StoreKey key, string? givenId, bool isTransaction = false)
 {
+    private const int RandomIdBytes = 16;
+
+    // Every write gets an id, so that the tool can report it if the user stops waiting.
+    private readonly string _id = givenId ?? "ostore-" + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(RandomIdBytes));
+
+    // No attempt with a generated id is older than this. An id that the user gave may have been used before.
+    private readonly DateTimeOffset? _firstSent = givenId is null ? session.Host.Time.GetUtcNow() : null;
     private readonly StorePosition _seen = new();
+
+    /// <summary>Creates the option <c>--idempotency-key</c>.</summary>
+    public static Option<string?> CreateIdOption() => NewOption.Text(
+        "--idempotency-key",
+        "ID",
+        "An id for the write, 1 to 64 printable ASCII characters. If you repeat the write with the same id, it is applied only once and returns its first "
+            + "result. Default: a random id.");
 
     /// <summary>Waits for a write. If the wait is cancelled, the outcome is unknown, because the write may still take effect.</summary>
     /// <param name="write">Starts the write with the given options.</param>
@@ -24,43 +40,34 @@ internal sealed class WriteReport(CliSession session, Action<Utf8JsonWriter> sub
         cancellationToken.ThrowIfCancellationRequested();
         try
         {
-            return await write(new WriteOptions { IdempotencyKey = id.Key, Seen = _seen });
+            return await write(new WriteOptions { IdempotencyKey = _id, Seen = _seen });
         }
         catch (OperationCanceledException e) when (cancellationToken.IsCancellationRequested)
         {
-            return new WriteOutcome.Unknown(RequestId.ForKey(id.Key), e);
+            return new WriteOutcome.Unknown(RequestId.ForKey(_id), e);
         }
     }
+
+    /// <summary>Returns the text followed by the revision. A transaction over several buckets has none, because each bucket counts its own.</summary>
+    public static string WithRevision(string text, WriteOutcome.Applied applied) =>
+        applied.Revision == Revision.None ? text : $"{text} at revision {applied.Revision.Value}";
 
     /// <summary>Reports an applied write.</summary>
     /// <param name="applied">The outcome.</param>
-    /// <param name="words">The outcome as text, without the revision.</param>
-    /// <param name="details">Writes additional JSON members.</param>
-    public ExitCode Applied(WriteOutcome.Applied applied, string words, Action<Utf8JsonWriter> details)
-    {
-        if (session.IsJson)
-        {
-            WriteJson("applied", applied.RequestId, json =>
-            {
-                details(json);
-                json.WriteNumber("revision"u8, applied.Revision.Value);
-                json.WriteNumber("durability"u8, applied.DurableCopies);
-            });
-        }
-        else
-        {
-            // A transaction over several buckets has no single revision, because each bucket counts its own.
-            session.Output.WriteLine(applied.Revision == Revision.None ? words : $"{words} at revision {applied.Revision.Value}");
-        }
+    /// <param name="details">The JSON members that are specific to the command.</param>
+    /// <param name="lines">The text output.</param>
+    public ExitCode Applied(WriteOutcome.Applied applied, WriteOutput details, params IEnumerable<string> lines) =>
+        Write(details with { Revision = applied.Revision.Value, Durability = applied.DurableCopies }, applied.RequestId, lines);
 
-        return ExitCode.Ok;
-    }
+    /// <summary>Reports an applied put or delete. The operation is "created", "replaced" or "deleted".</summary>
+    public ExitCode Changed(WriteOutcome.Applied applied, string operation) =>
+        Applied(applied, new(Operation: operation), WithRevision($"{operation} {KeyText.Show(key)}", applied));
 
     /// <summary>Reports that there was no record to delete.</summary>
     public ExitCode NotFound(WriteOutcome.Applied applied)
     {
-        WriteJson("not-found", applied.RequestId);
-        session.Tell($"ostore: There is no record {KeyText.Show(key)}.");
+        Write(new("not-found"), applied.RequestId);
+        session.Notify($"ostore: There is no record {KeyText.Show(key)}.");
         return ExitCode.NotFound;
     }
 
@@ -86,50 +93,29 @@ internal sealed class WriteReport(CliSession session, Action<Utf8JsonWriter> sub
     /// <param name="present">The current record, or null if it is not known.</param>
     public ExitCode PreconditionFailed(WriteOutcome.PreconditionFailed failed, string condition, StoreItem? present = null)
     {
-        WriteJson("precondition-failed", failed.RequestId, json =>
-        {
-            if (failed.FailedGuard is { } guard)
-            {
-                json.WriteNumber("failedGuard"u8, guard);
-            }
-
-            if (present is not null)
-            {
-                json.WriteNumber("presentRevision"u8, present.Revision.Value);
-            }
-        });
-        session.Tell($"ostore: {condition}{(present is null ? "" : $" The record is at revision {present.Revision.Value}.")} Nothing changed.");
+        Write(new("precondition-failed", FailedGuard: failed.FailedGuard, PresentRevision: present?.Revision.Value), failed.RequestId);
+        session.Notify($"ostore: {condition}{(present is null ? "" : $" The record is at revision {present.Revision.Value}.")} Nothing changed.");
         return ExitCode.PreconditionFailed;
     }
 
     /// <summary>Reports that the outcome of the write is unknown, and how to find it out.</summary>
     public ExitCode Unknown(WriteOutcome.Unknown unknown)
     {
-        WriteJson("outcome-unknown", unknown.RequestId);
-        session.Tell(unknown.Cause is OperationCanceledException
-            ? "ostore: Cancelled while the write was under way: it may or may not take effect."
-            : "ostore: There was no answer in time: the write may or may not take effect.");
+        Write(new("outcome-unknown"), unknown.RequestId);
+        session.Notify(unknown.Cause is OperationCanceledException
+            ? "ostore: Cancelled after the write was sent. It may or may not take effect."
+            : "ostore: The store did not respond in time. The write may or may not take effect.");
         var store = session.TypedEndpoints is { } typed ? $" --endpoints {ShellText.Quote(typed)}" : "";
         var keyspace = session.Keyspace is { } name ? $" --keyspace {ShellText.Quote(name)}" : "";
         var space = session.Namespace is { } given ? $" --namespace {given.Name}" : "";
-        var sent = id.Made is { } made ? $" --first-sent {TimeOption.Show(made)}" : "";
-        session.Tell($"Find out with: ostore outcome{store}{keyspace}{space} {ShellText.Quote(KeyText.Show(key))} {ShellText.Quote(id.Key)}{sent}");
-        session.Tell($"Or send the same write again with --idempotency-key {ShellText.Quote(id.Key)}.");
+        var sent = _firstSent is { } time ? $" --first-sent {TimeOption.Show(time)}" : "";
+        session.Notify($"Find out with: ostore outcome{store}{keyspace}{space} {ShellText.Quote(KeyText.Show(key))} {ShellText.Quote(_id)}{sent}");
+        session.Notify($"Or send the same write again with --idempotency-key {ShellText.Quote(_id)}.");
         return ExitCode.OutcomeUnknown;
     }
 
-    private void WriteJson(string status, RequestId id, Action<Utf8JsonWriter>? details = null)
-    {
-        if (session.IsJson)
-        {
-            session.WriteJson(json =>
-            {
-                json.WriteString("status"u8, status);
-                subject(json);
-                details?.Invoke(json);
-                PositionOption.Write(json, _seen);
-                json.WriteString("requestId"u8, id.ToString());
-            });
-        }
-    }
+    private ExitCode Write(WriteOutput result, RequestId id, params IEnumerable<string> lines) => session.WriteResult(
+        result with { Key = isTransaction ? null : KeyText.Encode(key), Position = FreshnessOptions.TokenOf(_seen), RequestId = id.ToString() },
+        RecordJson.Default.WriteOutput,
+        lines);
 }

@@ -7,23 +7,15 @@ namespace OrleansStore.Cli.Rendering;
 /// </summary>
 internal static class TerminalText
 {
+    private const int MaxPreviewBytes = 100;
+
     /// <summary>Replaces control characters with dots, but keeps line breaks.</summary>
     public static string PlainLines(string text) => string.Join('\n', text.Split('\n').Select(Plain));
 
     /// <summary>The text with every control character replaced by a dot.</summary>
-    public static string Plain(string text)
-    {
-        if (!text.Any(char.IsControl))
-        {
-            return text;
-        }
+    public static string Plain(string text) => text.Any(char.IsControl) ? string.Concat(text.Select(static c => char.IsControl(c) ? '.' : c)) : text;
 
-        var plain = new StringBuilder(text);
-        for (var i = 0; i < plain.Length; i++)
-        {
-            plain[i] = char.IsControl(plain[i]) ? '.' : plain[i];
-        }
-
-        return plain.ToString();
-    }
+    /// <summary>Returns the start of a value as one line of printable text.</summary>
+    public static string Preview(ReadOnlySpan<byte> value) =>
+        Plain(Encoding.UTF8.GetString(value[..Math.Min(value.Length, MaxPreviewBytes)]).Replace('\uFFFD', '.')) + (value.Length > MaxPreviewBytes ? "..." : "");
 }

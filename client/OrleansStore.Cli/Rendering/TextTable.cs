@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace OrleansStore.Cli.Rendering;
 
 /// <summary>A text table whose columns fit their content. It looks the same on a terminal and in a file. Text is aligned left and numbers right.</summary>
@@ -32,22 +30,6 @@ internal sealed class TextTable
         return _rows.Prepend(_titles).Select(row => Line(row, widths));
     }
 
-    public void WriteTo(TextWriter output)
-    {
-        foreach (var line in Lines())
-        {
-            output.WriteLine(line);
-        }
-    }
-
-    private string Line(string[] row, int[] widths)
-    {
-        var line = new StringBuilder();
-        for (var column = 0; column < row.Length; column++)
-        {
-            line.Append(column == 0 ? "" : Gap).Append(_isNumber[column] ? row[column].PadLeft(widths[column]) : row[column].PadRight(widths[column]));
-        }
-
-        return line.ToString().TrimEnd();
-    }
+    private string Line(string[] row, int[] widths) =>
+        string.Join(Gap, row.Select((cell, column) => _isNumber[column] ? cell.PadLeft(widths[column]) : cell.PadRight(widths[column]))).TrimEnd();
 }

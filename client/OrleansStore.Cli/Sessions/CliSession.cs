@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using OrleansStore.Cli.Endpoints;
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Client;
@@ -59,28 +60,45 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
             LearnsEndpoints = false,
             Timeout = timeout,
             Headers = new Dictionary<string, string>(Proxy.Headers),
-            ConfigureHandler = Proxy.Configure
+            ConfigureHandler = Proxy.Configure,
         },
         host.Time);
 
-    /// <summary>Writes one JSON object and the end of its line.</summary>
-    public void WriteJson(Action<Utf8JsonWriter> write)
+    /// <summary>Writes a result in the selected format: as one line of JSON, or as the given lines of text.</summary>
+    /// <returns><see cref="ExitCode.Ok"/>, for a command that ends with this result.</returns>
+    public ExitCode WriteResult<T>(T result, JsonTypeInfo<T> type, params IEnumerable<string> lines)
     {
-        _json.ResetWrittenCount();
-        using (var json = new Utf8JsonWriter(_json))
+        if (IsJson)
         {
-            json.WriteStartObject();
-            write(json);
-            json.WriteEndObject();
+            WriteJsonLine(json => JsonSerializer.Serialize(json, result, type));
+        }
+        else
+        {
+            WriteLines(lines);
         }
 
-        _json.Write("\n"u8);
-        Output.Flush();
-        host.Output.Write(_json.WrittenSpan);
+        return ExitCode.Ok;
     }
 
+    /// <summary>Writes lines of text to standard output.</summary>
+    public void WriteLines(IEnumerable<string> lines)
+    {
+        foreach (var line in lines)
+        {
+            Output.WriteLine(line);
+        }
+    }
+
+    /// <summary>Writes one JSON object and the end of its line.</summary>
+    public void WriteJson(Action<Utf8JsonWriter> writeMembers) => WriteJsonLine(json =>
+    {
+        json.WriteStartObject();
+        writeMembers(json);
+        json.WriteEndObject();
+    });
+
     /// <summary>Writes a one-line message to standard error.</summary>
-    public void Tell(string message) => host.Error.WriteLine(TerminalText.Plain(message));
+    public void Notify(string message) => host.Error.WriteLine(TerminalText.Plain(message));
 
     /// <summary>Flushes all results to standard output.</summary>
     /// <exception cref="IOException">Standard output cannot be written.</exception>
@@ -103,10 +121,23 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
         return Protect(Namespace is null ? keyspace : keyspace.Namespace(Namespace.Name));
     }
 
+    private void WriteJsonLine(Action<Utf8JsonWriter> write)
+    {
+        _json.ResetWrittenCount();
+        using (var json = new Utf8JsonWriter(_json))
+        {
+            write(json);
+        }
+
+        _json.Write("\n"u8);
+        Output.Flush();
+        host.Output.Write(_json.WrittenSpan);
+    }
+
     /// <summary>Returns a store whose writes need all locks of the <c>ostore lock</c> commands that this process runs under.</summary>
     /// <exception cref="UsageException">The variable with the tokens is malformed.</exception>
     private IStore Protect(IStore store) => host.Variable(GlobalOptions.LockVariable) is not { Length: > 0 } text ? store
         : LockToken.TryParseList(text, out var tokens) ? tokens.Aggregate(store, static (inner, token) => inner.ProtectedBy(token))
         : throw new UsageException(
-            $"{GlobalOptions.LockVariable} does not hold the token of a lock, or up to {StoreLimits.MaxLocksPerWrite} tokens separated by commas.");
+            $"{GlobalOptions.LockVariable} must contain 1 to {StoreLimits.MaxLocksPerWrite} lock tokens, separated by commas.");
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using OrleansStore.Cli.Rendering;
 
 namespace OrleansStore.Cli.Sessions;
 
@@ -23,64 +22,41 @@ internal sealed class CommandRunner(CliHost host, GlobalOptions globals)
                 TypedEndpoints = arguments.GetValue(globals.Endpoints),
                 Keyspace = arguments.GetValue(globals.Keyspace) ?? (host.Variable(GlobalOptions.KeyspaceVariable) is { Length: > 0 } set ? set : null),
                 Proxy = globals.ReadProxy(arguments, host),
-                PageTimeout = globals.Timeout.IsGiven(arguments) ? globals.Timeout.Read(arguments) : GlobalOptions.DefaultPageTimeout,
+                PageTimeout = arguments.GetValue(globals.Timeout) ?? GlobalOptions.DefaultPageTimeout,
             };
             var exit = await body(session, arguments, cancellationToken);
             session.Flush();
             return (int)exit;
         }
-        catch (UsageException e)
-        {
-            return (int)await TellAsync(arguments, new Failure(ExitCode.Usage, "usage", e.Message));
-        }
-        catch (ArgumentException e)
-        {
-            // The client library rejects invalid input itself, such as oversized values and malformed addresses.
-            return (int)await TellAsync(arguments, new Failure(ExitCode.Usage, "usage", WithoutParameter(e)));
-        }
-        catch (FailureException e)
-        {
-            return (int)await TellAsync(arguments, e.Failure);
-        }
         catch (StoreException e)
         {
-            return (int)await TellAsync(arguments, await Failures.ExplainAsync(e, session!));
+            return await ReportAsync(await Failures.ExplainAsync(e, session!));
         }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        catch (Exception e) when (Describe(e, cancellationToken) is { } failure)
         {
-            return (int)await TellAsync(arguments, new Failure(ExitCode.Failed, "cancelled", "Cancelled."));
-        }
-        catch (Exception e) when (e is IOException { HResult: not CliHost.BrokenPipe } or UnauthorizedAccessException)
-        {
-            return (int)await TellAsync(arguments, new Failure(ExitCode.Failed, "file", e.Message));
+            return await ReportAsync(failure);
         }
         finally
         {
             session?.Dispose();
         }
+
+        Task<int> ReportAsync(Failure reason) => reason.ReportAsync(host, globals.Output.Read(arguments) == OutputFormat.Json);
     }
 
-    private async Task<ExitCode> TellAsync(ParseResult arguments, Failure failure)
+    /// <summary>Returns the failure that an expected exception stands for, or null for any other exception.</summary>
+    private static Failure? Describe(Exception exception, CancellationToken cancellationToken) => exception switch
     {
-        if (globals.Output.Read(arguments) == OutputFormat.Json)
-        {
-            await host.Error.WriteLineAsync(failure.ToJson());
-            return failure.Exit;
-        }
+        FailureException known => known.Failure,
+        UsageException => new(ExitCode.Usage, "usage", exception.Message),
 
-        await host.Error.WriteLineAsync($"ostore: {TerminalText.PlainLines(failure.Message)}");
-        if (failure.Hint is not null)
-        {
-            await host.Error.WriteLineAsync(TerminalText.Plain(failure.Hint));
-        }
-
-        return failure.Exit;
-    }
+        // The client library rejects invalid input itself, such as oversized values and malformed addresses.
+        ArgumentException invalid => new(ExitCode.Usage, "usage", WithoutParameter(invalid)),
+        OperationCanceledException when cancellationToken.IsCancellationRequested => new(ExitCode.Failed, "cancelled", "Cancelled."),
+        IOException { HResult: not CliHost.BrokenPipe } or UnauthorizedAccessException => new(ExitCode.Failed, "file", exception.Message),
+        _ => null,
+    };
 
     // The name of a C# parameter means nothing to the user of a command line.
-    private static string WithoutParameter(ArgumentException e)
-    {
-        var suffix = $" (Parameter '{e.ParamName}')";
-        return e.Message.Replace(suffix, "", StringComparison.Ordinal);
-    }
+    private static string WithoutParameter(ArgumentException e) => e.Message.Replace($" (Parameter '{e.ParamName}')", "", StringComparison.Ordinal);
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using OrleansStore.Cli.Rendering;
 
 namespace OrleansStore.Cli.Sessions;
 
@@ -9,6 +10,17 @@ namespace OrleansStore.Cli.Sessions;
 /// <param name="Hint">Advice for the user, or null if the message is enough.</param>
 internal sealed record Failure(ExitCode Exit, string Code, string Message, string? Hint = null)
 {
-    /// <summary>Returns the failure as one line of JSON, for <c>--output json</c>.</summary>
-    public string ToJson() => JsonSerializer.Serialize(new { Code, Message, Hint }, JsonSerializerOptions.Web);
+    /// <summary>Writes the failure to standard error, as text or as one line of JSON, and returns the exit code.</summary>
+    public async Task<int> ReportAsync(CliHost host, bool asJson)
+    {
+        await host.Error.WriteLineAsync(asJson
+            ? JsonSerializer.Serialize(new { Code, Message, Hint }, JsonSerializerOptions.Web)
+            : TerminalText.PlainLines($"ostore: {Message}"));
+        if (!asJson && Hint is not null)
+        {
+            await host.Error.WriteLineAsync(TerminalText.Plain(Hint));
+        }
+
+        return (int)Exit;
+    }
 }

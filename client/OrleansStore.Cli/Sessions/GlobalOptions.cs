@@ -21,83 +21,47 @@ internal sealed class GlobalOptions
 
     private const string DefaultEndpoints = "http://127.0.0.1:5101,http://127.0.0.1:5102,http://127.0.0.1:5103";
 
-    public Option<string?> Endpoints { get; } = new("--endpoints")
-    {
-        Description = $"Addresses of datacenters, the nearest first, with commas between. Else {EndpointsVariable}; else those of a store on this machine, 127.0.0.1:5101 to 5103.",
-        HelpName = "URL,URL",
-        Recursive = true,
-    };
-
-    public DefaultedOption<OutputFormat> Output { get; } = ChoiceOf<OutputFormat>.Option(
-        "--output", "How results look: for people, or one JSON object a line.", OutputFormat.Table);
-
-    public DefaultedOption<TimeSpan> Timeout { get; } = DurationOption.Create(
-        "--timeout",
-        "How long a request may take with all its retries, up to 60s. A page of a list has 15s unless this is given.",
-        TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(60));
-
-    public Option<string?> Namespace { get; } = new("--namespace", "-n")
-    {
-        Description = "Sees and writes only the keys of this namespace; its name stands in front of them as ~NAME/.",
-        HelpName = "NAME",
-        Recursive = true,
-    };
-
-    public Option<string?> Keyspace { get; } = new("--keyspace", "-k")
-    {
-        Description = $"Works in this keyspace. Else {KeyspaceVariable}; else default.",
-        HelpName = "NAME",
-        Recursive = true,
-    };
-
     private readonly Option<string[]> _headers = new("--header")
     {
-        Description = "A header for every request, as 'Name: value'; may come again. For a proxy in front of the store.",
+        Description = "An HTTP header to send with every request, for a proxy in front of the store. Can be given several times.",
         HelpName = "NAME: VALUE",
-        Recursive = true,
         Arity = ArgumentArity.OneOrMore,
     };
 
-    private readonly Option<string?> _user = new("--user")
-    {
-        Description = $"Logs in at a proxy in front of the store. Else {UserVariable}, which other users of the machine do not see.",
-        HelpName = "NAME:PASSWORD",
-        Recursive = true
-    };
-    private readonly Option<string?> _authorities = new("--ca")
-    {
-        Description = "Trust servers whose certificate these authorities sign, in PEM, and no others.",
-        HelpName = "PATH",
-        Recursive = true
-    };
-    private readonly Option<string?> _certificate = new("--cert")
-    {
-        Description = "The client certificate in PEM, followed by its intermediate certificates. Its private key is in the same file or in --key.",
-        HelpName = "PATH",
-        Recursive = true,
-    };
+    private readonly Option<string?> _user = NewOption.Text(
+        "--user", "NAME:PASSWORD", $"The login for a proxy in front of the store. Default: {UserVariable}, which keeps the password out of the process list.");
 
-    private readonly Option<string?> _key = new("--key") { Description = "The private key of --cert, in PEM.", HelpName = "PATH", Recursive = true };
+    private readonly Option<string?> _authorities = NewOption.Text("--ca", "PATH", "Trust only the certificate authorities in this PEM file.");
+    private readonly Option<string?> _certificate = NewOption.Text(
+        "--cert", "PATH", "A PEM file with the client certificate, followed by its intermediate certificates.");
 
-    public GlobalOptions()
-    {
-        Output.Recursive = true;
-        Output.Aliases.Add("-o");
-        Timeout.Recursive = true;
-    }
+    private readonly Option<string?> _key = NewOption.Text("--key", "PATH", "A PEM file with the private key of --cert. Default: the --cert file.");
+
+    public Option<string?> Endpoints { get; } = NewOption.Text(
+        "--endpoints", "URL,URL", $"The addresses of the datacenters, nearest first. Default: {EndpointsVariable}, or else 127.0.0.1:5101 to 5103.");
+
+    public DefaultedOption<OutputFormat> Output { get; } = ChoiceOf<OutputFormat>.Option(
+        "--output", "Print results as text, or as one JSON object per line.", OutputFormat.Table);
+
+    public DefaultedOption<TimeSpan> Timeout { get; } = DurationOption.Create(
+        "--timeout",
+        "The time limit for a request, including its retries, up to 60s. If not given, each page of a listing gets 15s.",
+        TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(60));
+
+    public Option<string?> Namespace { get; } = NewOption.Text(
+        "--namespace", "NAME", "Read and write only the keys of this namespace. They are stored with the prefix ~NAME/.", "-n");
+
+    public Option<string?> Keyspace { get; } = NewOption.Text(
+        "--keyspace", "NAME", $"The keyspace to use. Default: {KeyspaceVariable}, or else the keyspace named default.", "-k");
 
     public void AddTo(Command root)
     {
-        root.Options.Add(Endpoints);
-        root.Options.Add(Keyspace);
-        root.Options.Add(Namespace);
-        root.Options.Add(Output);
-        root.Options.Add(Timeout);
-        root.Options.Add(_headers);
-        root.Options.Add(_user);
-        root.Options.Add(_authorities);
-        root.Options.Add(_certificate);
-        root.Options.Add(_key);
+        Output.Aliases.Add("-o");
+        foreach (var option in (Option[])[Endpoints, Keyspace, Namespace, Output, Timeout, _headers, _user, _authorities, _certificate, _key])
+        {
+            option.Recursive = true;
+            root.Options.Add(option);
+        }
     }
 
     /// <summary>Reads the headers and certificates for a proxy in front of the store.</summary>
@@ -109,10 +73,10 @@ internal sealed class GlobalOptions
         foreach (var header in arguments.GetValue(_headers) ?? [])
         {
             var colon = header.IndexOf(':', StringComparison.Ordinal);
-            var name = colon > 0 ? header[..colon].Trim() : throw new UsageException("--header looks like 'Name: value'.");
+            var name = colon > 0 ? header[..colon].Trim() : throw new UsageException("--header must have the form 'Name: value'.");
             if (!ProxyAccess.IsHeader(name))
             {
-                throw new UsageException($"--header cannot set '{name}': it is no name, or belongs to the bodies of requests.");
+                throw new UsageException($"--header cannot set '{name}': it is not a valid header name, or it is a content header.");
             }
 
             // Several lines of a header mean the same as one line with a list (RFC 9110, section 5.3). Cookies have their own separator.
@@ -150,12 +114,12 @@ internal sealed class GlobalOptions
         {
             addresses.Add(Uri.TryCreate(part, UriKind.Absolute, out var address) && address.Scheme is "http" or "https" && address.Host.Length > 0
                 ? address
-                : throw new UsageException($"'{part}' in {source} is not an address; an address looks like http://127.0.0.1:5101."));
+                : throw new UsageException($"'{part}' in {source} is not a valid address. Use the form http://127.0.0.1:5101."));
         }
 
         return addresses.Count > 0
             ? addresses
-            : throw new UsageException($"{source} names no address; at least one datacenter is needed, as in http://127.0.0.1:5101.");
+            : throw new UsageException($"{source} contains no address. Give at least one, such as http://127.0.0.1:5101.");
     }
 
     // Users often paste host:port, which would otherwise be parsed as a scheme and a path.

@@ -42,7 +42,7 @@ internal sealed class ExportRun(ExportPlan plan, Func<string, IStore> open, Scan
     public IReadOnlyDictionary<string, int> LostBuckets => _lostBuckets;
 
     /// <summary>Makes the next run read from a surviving datacenter.</summary>
-    public void GoOnFromSurvivor() => _range = _range with { Consistency = ReadConsistency.Uncommitted };
+    public void SwitchToSurvivor() => _range = _range with { Consistency = ReadConsistency.Uncommitted };
 
     /// <summary>Returns the smallest byte string that sorts after a key.</summary>
     public static byte[] After(StoreKey key) => [.. key.Bytes.Span, 0];

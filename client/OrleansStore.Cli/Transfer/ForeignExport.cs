@@ -42,7 +42,7 @@ internal sealed class ForeignExport(ImportFormat format, string? selected)
         try
         {
             using var json = JsonDocument.Parse(part, TransferRecord.Strict);
-            return json.RootElement.ValueKind != JsonValueKind.Object ? throw new FormatException("it is no object")
+            return json.RootElement.ValueKind != JsonValueKind.Object ? throw new FormatException("it is not a JSON object")
                 : OwnMembers.Any(name => json.RootElement.TryGetProperty(name, out _)) ? TransferRecord.Parse(part, valuesAreText: false, out _)
                 : Parse(json.RootElement);
         }

@@ -12,56 +12,42 @@ internal sealed class ImportCommand : CliCommand
 {
     private const int MaxCallers = 1024;
 
-    private readonly Argument<string> _file = new("file") { Description = "The file to read; - for standard input." };
+    private readonly Argument<string> _file = new("file") { Description = "The file to read, or - for standard input." };
     private readonly Option<int?> _skip = CountOption.CreateOptional(
-        "--skip", "Leave out this many lines at the start. An import that fails reports the number.", 0, int.MaxValue);
+        "--skip", "Skip this many lines at the start, to continue a failed import. The failed import reports the number.", 0, int.MaxValue);
 
-    private readonly Option<bool> _ifAbsent = new("--if-absent") { Description = "Leave records alone that exist." };
+    private readonly Option<bool> _ifAbsent = NewOption.Flag("--if-absent", "Do not overwrite existing records.");
     private readonly Option<int?> _expect = CountOption.CreateOptional(
-        "--expect", "Exit with 1 unless the file holds this many records. Export reports the number.", 0, int.MaxValue);
+        "--expect", "Exit with 1 unless the file contains exactly this many records. The export reports the number.", 0, int.MaxValue);
 
-    private readonly DefaultedOption<int> _callers = CountOption.Create("--callers", "How many records are written at a time.", 16, 1, MaxCallers);
-
+    private readonly DefaultedOption<int> _callers = CountOption.Create("--callers", "The number of concurrent writes.", 16, 1, MaxCallers);
     private readonly DefaultedOption<ImportFormat> _format = ChoiceOf<ImportFormat>.Option(
         "--format",
         "The file format: ndjson (ostore export), ndjson-text (values are plain text), consul (consul kv export) or etcd (etcdctl get -w json).",
         ImportFormat.Auto);
 
-    private readonly Option<string?> _from = new("--from")
-    {
-        Description = "Import only this keyspace of an export, or this namespace of a Consul export. With --keyspace it goes to that keyspace.",
-        HelpName = "NAME",
-    };
+    private readonly Option<string?> _from = NewOption.Text(
+        "--from", "NAME", "Import only this keyspace of an export, or this namespace of a Consul export. Use --keyspace to choose the destination.");
 
-    private readonly Option<bool> _allowPartial = new("--allow-partial") { Description = "Accept a file that is only a part of an export." };
-    private readonly Option<bool> _defaultPlacement = new("--default-placement")
-    {
-        Description = "Create keyspaces without the datacenters that the file names for them.",
-    };
+    private readonly Option<bool> _allowPartial = NewOption.Flag("--allow-partial", "Accept a file that contains only part of an export.");
+    private readonly Option<bool> _defaultPlacement = NewOption.Flag(
+        "--default-placement", "Ignore the datacenters that the file names for its keyspaces, and let the store choose.");
 
-    private readonly Option<bool> _noAdvance = new("--no-advance-revisions")
-    {
-        Description = "Do not advance revisions and fencing tokens above those of the exported store.",
-    };
+    private readonly Option<bool> _noAdvance = NewOption.Flag(
+        "--no-advance-revisions", "Do not advance revisions and fencing tokens above those of the exported store.");
 
     public ImportCommand(CommandRunner runner)
         : base(
             runner,
             "import",
-            "Writes the records of a file from ostore export, consul kv export or etcdctl get -w json, and creates missing keyspaces. "
-            + "If the import fails, it reports the line and how to continue.",
+            "Imports records from an export of ostore, Consul or etcd.\n"
+                + "Missing keyspaces are created. If the import fails, it reports the line and how to continue.",
             "ostore import backup.ndjson",
             "ostore import backup.ndjson --skip 120000 --expect 500000",
             "ostore import backup.ndjson --from orders --keyspace orders-copy",
             "ostore import - --if-absent < backup.ndjson",
-            "ostore import consul.json --format consul")
-    {
-        Arguments.Add(_file);
-        foreach (var option in (Option[])[_skip, _ifAbsent, _expect, _callers, _format, _from, _allowPartial, _defaultPlacement, _noAdvance])
-        {
-            Options.Add(option);
-        }
-    }
+            "ostore import consul.json --format consul") =>
+        this.AddAll(_file, _skip, _ifAbsent, _expect, _callers, _format, _from, _allowPartial, _defaultPlacement, _noAdvance);
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
@@ -108,7 +94,7 @@ internal sealed class ImportCommand : CliCommand
             : null;
         if (problem is not null)
         {
-            session.Tell($"ostore: {problem}");
+            session.Notify($"ostore: {problem}");
         }
 
         return problem is null ? ExitCode.Ok : ExitCode.Failed;

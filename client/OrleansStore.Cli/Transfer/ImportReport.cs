@@ -1,4 +1,3 @@
-using System.Text.Json;
 using OrleansStore.Cli.Keys;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Sessions;
@@ -18,16 +17,17 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
     {
         foreach (var message in FindMessages())
         {
-            session.Tell($"ostore: {message}");
+            session.Notify($"ostore: {message}");
         }
 
-        if (session.IsJson)
-        {
-            session.WriteJson(WriteJson);
-            return;
-        }
-
-        session.Output.WriteLine(
+        var result = new ImportOutput(
+            tally.IsComplete ? "complete" : "incomplete", Format, tally.Records,
+            tally[ImportOutcome.Written], tally[ImportOutcome.Existing], tally[ImportOutcome.Skipped],
+            tally[ImportOutcome.NotSelected], tally[ImportOutcome.Expired], tally[ImportOutcome.LeaseEnded],
+            tally.ValueBytes, tally.DoneLines, targets.Keyspaces.Created, targets.AdvancedTo?.Value, tally.Failure?.Line);
+        session.WriteResult(
+            result,
+            TransferJson.Default.ImportOutput,
             $"imported {tally[ImportOutcome.Written]} records with {tally.ValueBytes} bytes of values"
             + (tally[ImportOutcome.Existing] > 0 ? $"; {tally[ImportOutcome.Existing]} were there already" : "")
             + (tally[ImportOutcome.Skipped] > 0 ? $"; {tally[ImportOutcome.Skipped]} skipped" : "")
@@ -41,8 +41,8 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
     {
         if (failure.Error is ImportFileException)
         {
-            session.Tell($"ostore: {failure.Error.Message}");
-            session.Tell(tally[ImportOutcome.Written] is > 0 and var written ? $"{written} records were imported before that." : "No record was imported.");
+            session.Notify($"ostore: {failure.Error.Message}");
+            session.Notify(tally[ImportOutcome.Written] is > 0 and var written ? $"{written} records were imported before that." : "No record was imported.");
             return ExitCode.Failed;
         }
 
@@ -51,16 +51,17 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
             StoreException error => await Failures.ExplainAsync(error, session),
             OperationCanceledException => new Failure(ExitCode.Failed, "cancelled", "Cancelled."),
             FormatException error => new Failure(
-                ExitCode.Failed, "bad-line", $"This is no record: {error.Message.TrimEnd('.')}.", failure.Line == 1 ? Formats : null),
+                ExitCode.Failed, "bad-line", $"The record is invalid: {error.Message.TrimEnd('.')}.", failure.Line == 1 ? Formats : null),
             var error => new Failure(ExitCode.Failed, "bad-line", error.Message),
         };
-        session.Tell($"ostore: The import ended at {input.Unit} {failure.Line}{(failure.Key is { } key ? $", {KeyText.Show(key)}" : "")}: {explained.Message}");
+        session.Notify(
+            $"ostore: The import stopped at {input.Unit} {failure.Line}{(failure.Key is { } key ? $", {KeyText.Show(key)}" : "")}: {explained.Message}");
         if (explained.Hint is not null)
         {
-            session.Tell(explained.Hint);
+            session.Notify(explained.Hint);
         }
 
-        session.Tell($"The first {tally.DoneLines} {input.Unit}s are done, and some later ones may be. {AdviceFor(failure)}");
+        session.Notify($"The first {tally.DoneLines} {input.Unit}s are done, and some later ones may be. {AdviceFor(failure)}");
         return explained.Exit;
     }
 
@@ -72,9 +73,9 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
 
     private IEnumerable<string> FindMessages()
     {
-        if (input.Doubtful is { } key)
+        if (input.FirstPlainTextKey is { } key)
         {
-            yield return $"Values were read as base64, but some, as that of {KeyText.Show(key)}, are then no text. "
+            yield return $"Values were read as base64, but some of them, such as the value of {KeyText.Show(key)}, do not decode to text. "
                 + "If the file has plain text, import it again with --format ndjson-text.";
         }
 
@@ -106,7 +107,7 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
         if (input.Foreign.LeftOut is { Count: > 0 } members)
         {
             var hadLease = members.Keys.Any(static name => name.ToLowerInvariant() is "lease" or "session");
-            yield return $"Left out, because a record here cannot hold it: {string.Join(", ", members.Select(left => $"{left.Key} of {left.Value} records"))}."
+            yield return $"Left out fields that this store does not have: {string.Join(", ", members.Select(left => $"{left.Key} of {left.Value} records"))}."
                 + (hadLease ? " Records that had a lease or a session are now permanent." : "");
         }
 
@@ -114,36 +115,6 @@ internal sealed class ImportReport(CliSession session, ImportTally tally, Import
         {
             yield return "Revisions and fencing tokens were not advanced, so they may be lower than those of the exported store. "
                 + "Advancing them needs feature level 3: upgrade all datacenters, run `ostore upgrade finalize`, and import again with --if-absent.";
-        }
-    }
-
-    private void WriteJson(Utf8JsonWriter json)
-    {
-        json.WriteString("status"u8, tally.IsComplete ? "complete"u8 : "incomplete"u8);
-        json.WriteString("format"u8, Format);
-        json.WriteNumber("records"u8, tally.Records);
-        foreach (var outcome in Enum.GetValues<ImportOutcome>())
-        {
-            json.WriteNumber(JsonNamingPolicy.CamelCase.ConvertName(outcome.ToString()), tally[outcome]);
-        }
-
-        json.WriteNumber("valueBytes"u8, tally.ValueBytes);
-        json.WriteNumber("doneLines"u8, tally.DoneLines);
-        json.WriteStartArray("createdKeyspaces"u8);
-        foreach (var name in targets.Keyspaces.Created)
-        {
-            json.WriteStringValue(name);
-        }
-
-        json.WriteEndArray();
-        if (targets.AdvancedTo is { } revision)
-        {
-            json.WriteNumber("advancedTo"u8, revision.Value);
-        }
-
-        if (tally.Failure is { } failure)
-        {
-            json.WriteNumber("failedLine"u8, failure.Line);
         }
     }
 }

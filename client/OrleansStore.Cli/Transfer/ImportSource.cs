@@ -37,7 +37,7 @@ internal sealed class ImportSource
     public ForeignExport Foreign { get; }
 
     /// <summary>The key of the first record whose value looks like plain text but decodes from base64 to invalid UTF-8, or null if there is none.</summary>
-    public StoreKey? Doubtful { get; private set; }
+    public StoreKey? FirstPlainTextKey { get; private set; }
 
     /// <summary>Whether the file is the export of a single empty keyspace. Valid after the end of the file.</summary>
     public bool IsEmptyExport => Format == ImportFormat.Ndjson && _records == 0 && !_hasFrame;
@@ -117,10 +117,10 @@ internal sealed class ImportSource
             return Foreign.Parse(part);
         }
 
-        var record = TransferRecord.Parse(part, valuesAreText: Format == ImportFormat.NdjsonText, out var isDoubtful);
+        var record = TransferRecord.Parse(part, valuesAreText: Format == ImportFormat.NdjsonText, out var mayBePlainText);
 
         // With --format the caller has said how values are encoded.
-        Doubtful ??= isDoubtful && _options.Format == ImportFormat.Auto ? record.Key : null;
+        FirstPlainTextKey ??= mayBePlainText && _options.Format == ImportFormat.Auto ? record.Key : null;
         return record;
     }
 

@@ -37,7 +37,7 @@ internal sealed class ImportTargets(CliSession session, ImportOptions options)
             _source = ChooseSource(keyspaces, destination);
             if (_source != destination)
             {
-                session.Tell($"ostore: The records of the file's keyspace {_source} are imported into {destination}.");
+                session.Notify($"ostore: The records of the file's keyspace {_source} are imported into {destination}.");
             }
         }
 

@@ -23,7 +23,7 @@ internal sealed class JsonArrayReader
     {
         Before = 1,
         Inside = 2,
-        Behind = 3,
+        After = 3,
         End = 4,
     }
 
@@ -85,7 +85,7 @@ internal sealed class JsonArrayReader
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            throw new FormatException($"it is not JSON, or not all of it ({e.Message})", e);
+            throw new FormatException($"it is not JSON, or it is truncated ({e.Message})", e);
         }
     }
 
@@ -101,19 +101,19 @@ internal sealed class JsonArrayReader
         if (!reader.Read())
         {
             // The text is finished if the array and the stream have both ended.
-            _place = _isComplete && _place == Place.Behind ? Place.End : _place;
+            _place = _isComplete && _place == Place.After ? Place.End : _place;
             return false;
         }
 
         switch (_place)
         {
             case Place.Before when _member is null:
-                _place = reader.TokenType == JsonTokenType.StartArray ? Place.Inside : throw new FormatException("it is no array");
+                _place = reader.TokenType == JsonTokenType.StartArray ? Place.Inside : throw new FormatException("it is not a JSON array");
                 return true;
             case Place.Before:
                 return TryFindMember(ref reader);
             case Place.Inside when reader.TokenType == JsonTokenType.EndArray:
-                _place = Place.Behind;
+                _place = Place.After;
                 return true;
             case Place.Inside:
                 var start = (int)reader.TokenStartIndex;
@@ -148,7 +148,7 @@ internal sealed class JsonArrayReader
             case JsonTokenType.StartObject when reader.CurrentDepth == 0:
                 return true;
             case JsonTokenType.EndObject:
-                _place = Place.Behind;
+                _place = Place.After;
                 return true;
             case JsonTokenType.PropertyName when !reader.ValueTextEquals(_member):
                 return TryReadOtherMember(ref reader);
@@ -158,10 +158,10 @@ internal sealed class JsonArrayReader
                     return false;
                 }
 
-                _place = reader.TokenType == JsonTokenType.StartArray ? Place.Inside : throw new FormatException($"its {_member} is no array");
+                _place = reader.TokenType == JsonTokenType.StartArray ? Place.Inside : throw new FormatException($"its {_member} is not a JSON array");
                 return true;
             default:
-                throw new FormatException("it is no object");
+                throw new FormatException("it is not a JSON object");
         }
     }
 
@@ -169,7 +169,7 @@ internal sealed class JsonArrayReader
     {
         if (_isComplete)
         {
-            throw new FormatException("it ends too early");
+            throw new FormatException("the file is truncated");
         }
 
         if (_end - _start > _maxElementBytes)

@@ -27,7 +27,7 @@ internal sealed class KeyspaceRestorer(CliSession session, bool usesDefaultPlace
             }
             else if (keyspace.Buckets is not null && KeyspaceDefinition.Of(present).Describe() is var actual && actual != keyspace.Describe())
             {
-                session.Tell($"ostore: The keyspace {keyspace.Name} exists and keeps its settings ({actual}). The file has others ({keyspace.Describe()}).");
+                session.Notify($"ostore: The keyspace {keyspace.Name} exists and keeps its settings ({actual}). The file has others ({keyspace.Describe()}).");
             }
         }
 
@@ -55,7 +55,7 @@ internal sealed class KeyspaceRestorer(CliSession session, bool usesDefaultPlace
             }
             catch (StoreException)
             {
-                session.Tell($"ostore: The quotas of the keyspace {keyspace.Name} ({quotas}) are not set. Set them with `ostore keyspace set`.");
+                session.Notify($"ostore: The quotas of the keyspace {keyspace.Name} ({quotas}) are not set. Set them with `ostore keyspace set`.");
                 throw;
             }
         }
@@ -72,7 +72,8 @@ internal sealed class KeyspaceRestorer(CliSession session, bool usesDefaultPlace
     {
         if (usesDefaultPlacement && keyspace.Datacenters.Any())
         {
-            session.Tell($"ostore: The keyspace {keyspace.Name} gets the default placement. The file places it in {string.Join(", ", keyspace.Datacenters)}.");
+            session.Notify(
+                $"ostore: The keyspace {keyspace.Name} gets the default placement. The file places it in {string.Join(", ", keyspace.Datacenters)}.");
             keyspace = keyspace.WithoutPlacement();
         }
 

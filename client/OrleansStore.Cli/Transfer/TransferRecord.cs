@@ -81,20 +81,20 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
     /// <summary>Parses a line. The result keeps no reference to the line's memory.</summary>
     /// <param name="line">The line.</param>
     /// <param name="valuesAreText">Whether the member <c>value</c> is plain text instead of base64.</param>
-    /// <param name="isDoubtful">Whether the value could be plain text that happens to be valid base64, in a line that this tool did not write.</param>
+    /// <param name="mayBePlainText">Whether the value could be plain text that happens to be valid base64, in a line that this tool did not write.</param>
     /// <exception cref="FormatException">The line is not a valid record. The message is a clause that gives the reason.</exception>
-    public static TransferRecord Parse(ReadOnlyMemory<byte> line, bool valuesAreText, out bool isDoubtful)
+    public static TransferRecord Parse(ReadOnlyMemory<byte> line, bool valuesAreText, out bool mayBePlainText)
     {
         TextInput.RequireUtf8(line.Span);
         try
         {
             using var json = JsonDocument.Parse(line, Strict);
-            return Parse(json.RootElement, valuesAreText, out isDoubtful);
+            return Parse(json.RootElement, valuesAreText, out mayBePlainText);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             // InvalidOperationException is thrown when a string with an unpaired surrogate is read, which the parser accepts.
-            throw new FormatException($"it is not JSON, or not all of it ({e.Message})", e);
+            throw new FormatException($"it is not JSON, or it is truncated ({e.Message})", e);
         }
         catch (UsageException e)
         {
@@ -102,11 +102,11 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
         }
     }
 
-    private static TransferRecord Parse(JsonElement json, bool valuesAreText, out bool isDoubtful)
+    private static TransferRecord Parse(JsonElement json, bool valuesAreText, out bool mayBePlainText)
     {
         if (json.ValueKind != JsonValueKind.Object)
         {
-            throw new FormatException("it is no object");
+            throw new FormatException("it is not a JSON object");
         }
 
         foreach (var member in json.EnumerateObject())
@@ -114,7 +114,7 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
             // Reject unknown members, because ignoring them would lose data.
             if (member.Name is not ("keyspace" or "key" or "keyBase64" or "revision" or "contentType" or "expires" or "lease" or "flags" or "value" or "text"))
             {
-                throw new FormatException($"'{member.Name}' is no member of a record");
+                throw new FormatException($"'{member.Name}' is not a field of a record");
             }
         }
 
@@ -122,11 +122,11 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
         {
             ({ } text, null) => KeyText.Parse(text),
             (null, { } text) => KeyText.Parse(text, isBase64: true),
-            _ => throw new FormatException("it has no key, or two"),
+            _ => throw new FormatException("it has no key, or has both \"key\" and \"keyBase64\""),
         };
         var value = ReadValue(json, valuesAreText);
         var revision = Number(json, "revision", ulong.MaxValue);
-        isDoubtful = !valuesAreText && revision is null && Text(json, "value") is { } written && LooksLikeText(written) && !Utf8.IsValid(value);
+        mayBePlainText = !valuesAreText && revision is null && Text(json, "value") is { } written && LooksLikeText(written) && !Utf8.IsValid(value);
         var contentType = Text(json, "contentType");
         return new TransferRecord(key, value, contentType == StoreItem.DefaultContentType ? null : contentType)
         {
@@ -140,7 +140,7 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
 
     private static WallTime? ReadExpiry(JsonElement json) => Text(json, "expires") is not { } text ? null
         : WallTime.TryParse(text, out var end) && end > WallTime.Zero ? end
-        : throw new FormatException($"its expires, '{text}', is not a time such as 2026-01-31T12:00:00Z");
+        : throw new FormatException($"its expiry time, '{text}', is not a time such as 2026-01-31T12:00:00Z");
 
     private static LeaseId? ReadLease(JsonElement json) => Text(json, "lease") is not { } text ? null
         : LeaseId.TryParse(text, out var lease) ? lease
@@ -157,11 +157,11 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
             case ({ } base64, null):
                 return Base64.IsValid(base64)
                     ? Convert.FromBase64String(base64)
-                    : throw new FormatException("its value is not base64; plain text stands in a member \"text\", or is read with --format ndjson-text");
+                    : throw new FormatException("its value is not base64; for plain text, use the field \"text\" or --format ndjson-text");
             case (null, null):
                 throw new FormatException("it has no value");
             default:
-                throw new FormatException("it has a value and a text");
+                throw new FormatException("it has both \"value\" and \"text\"");
         }
     }
 
@@ -174,7 +174,7 @@ internal sealed record TransferRecord(StoreKey Key, ReadOnlyMemory<byte> Value, 
 
     private static string? Text(JsonElement json, string name) => Member(json, name) is not { } text ? null
         : text.ValueKind == JsonValueKind.String ? text.GetString()
-        : throw new FormatException($"its {name} is no text");
+        : throw new FormatException($"its {name} is not a string");
 
     private static ulong? Number(JsonElement json, string name, ulong max) => Member(json, name) is not { } value ? null
         : JsonNumbers.TryRead(value, out var number) && number <= max ? number

@@ -16,24 +16,14 @@ internal static class FaultList
     /// <summary>Creates the option. Omitting it selects all faults.</summary>
     public static Option<FaultKind[]?> CreateOption()
     {
-        var option = new Option<FaultKind[]?>("--faults")
-        {
-            Description = $"What is done to the cluster: any of {string.Join(", ", Words.Select(word => word.Word))}, with commas between; {All}; {None}. What is named must happen, or it is an error. Of {All}, the default, "
-                + "what is not possible, or takes longer than --duration allows, is left out, and said.",
-            HelpName = "KIND,KIND",
-            CustomParser = result =>
-            {
-                var text = result.Tokens[0].Value;
-                if (TryParse(text, out var kinds))
-                {
-                    return kinds;
-                }
-
-                result.AddError(
-                    $"--faults is '{text}'; it must be some of {string.Join(", ", Words.Select(word => word.Word))} with commas between, or {All}, or {None}.");
-                return null;
-            },
-        };
+        var kinds = string.Join(", ", Words.Select(word => word.Word));
+        var option = NewOption.Parsed<FaultKind[]>(
+            "--faults",
+            "KIND,KIND",
+            $"The faults to inject: {All}, {None}, or a list of {kinds}. It is an error if a listed fault cannot run. "
+                + $"With {All}, faults that are impossible or do not fit in --duration are skipped and reported. Default: {All}.",
+            $"{All}, {None}, or a comma-separated list of {kinds}",
+            static text => TryParse(text, out var parsed) ? parsed : null);
         option.CompletionSources.Clear();
         option.CompletionSources.Add(_ => Words.Select(word => word.Word).Append(All).Append(None).Select(word => new CompletionItem(word)));
         return option;

@@ -21,9 +21,10 @@ internal sealed class VerifyCommand : CliCommand
         : base(
             runner,
             "verify",
-            "Lets many clients work while processes die and links fail, and checks that every answer was right. Starts three datacenters of its own on this machine and does everything to them; with "
-                + "--endpoints it watches a running cluster under load, writes keys that begin with verify-, removes them at the end, and breaks nothing. Ends with 0 if the history is linearizable and no "
-                + "acknowledged write was lost, 1 if not, 6 if the cluster could not be reached.",
+            "Checks that a store gives correct results while processes are killed and links fail.\n"
+                + "By default it starts three temporary datacenters on this machine, and injects the faults into them. With --endpoints, it checks a running "
+                + "store under load and injects no faults; it writes keys that start with verify- and deletes them at the end. "
+                + "Exits with 0 if the history is linearizable and no acknowledged write was lost, 1 if not, and 6 if the store could not be reached.",
             "ostore verify",
             "ostore verify --duration 10m --report verify.html",
             "ostore verify --faults kill,stop,blackhole,pair --clients 128 --load half",
@@ -110,7 +111,7 @@ internal sealed class VerifyCommand : CliCommand
         catch (StoreException e)
         {
             // The session's endpoints belong to another store, so probing them would not explain why these datacenters are not ready.
-            throw new FailureException(new Failure(Failures.ExitOf(e.Code), Failures.NameOf(e.Code), e.Message));
+            throw new FailureException(e.Code, e.Message);
         }
         catch (Win32Exception e)
         {
@@ -128,7 +129,7 @@ internal sealed class VerifyCommand : CliCommand
         var run = new NemesisRun(plan.Run, target, session.Host.Time);
         foreach (var (kind, reason) in run.LeftOut.OrderBy(left => left.Key))
         {
-            session.Tell($"ostore: Left out {FaultList.WordOf(kind)}: {reason}.");
+            session.Notify($"ostore: Left out {FaultList.WordOf(kind)}: {reason}.");
         }
 
         var work = run.RunAsync(cancellationToken);
@@ -143,8 +144,8 @@ internal sealed class VerifyCommand : CliCommand
             NemesisPhase.Starting => "waiting for the datacenters",
             NemesisPhase.Measuring => $"measuring the load, {status.Answered:N0} operations",
             NemesisPhase.Faults => $"{status.Answered:N0} operations{(status.Fault is null ? "" : ", " + status.Fault)}",
-            NemesisPhase.Recovering => "all is healed; waiting for every client",
-            NemesisPhase.Removing => "removing its keys",
+            NemesisPhase.Recovering => "faults are healed; waiting for all clients to recover",
+            NemesisPhase.Removing => "deleting the test keys",
             NemesisPhase.Reading => "reading every key through every datacenter",
             _ => "checking the history",
         };

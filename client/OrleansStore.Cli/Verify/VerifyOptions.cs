@@ -15,50 +15,44 @@ namespace OrleansStore.Cli.Verify;
 internal sealed class VerifyOptions
 {
     private readonly DefaultedOption<TimeSpan> _duration = DurationOption.Create(
-        "--duration", "How long clients work while faults come.", TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(1), TimeSpan.FromHours(24));
+        "--duration", "How long to run the load and the faults.", TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(1), TimeSpan.FromHours(24));
+
     private readonly Option<FaultKind[]?> _faults = FaultList.CreateOption();
     private readonly DefaultedOption<int> _clients = CountOption.Create(
-        "--clients",
-        "How many clients there are, each with one request at a time, dealt out to the datacenters in turn.",
-        64, 1, NemesisOptions.MaxClients);
-    private readonly DefaultedOption<int> _keys = CountOption.Create(
-        "--keys", "How many keys are in use at a time; they are replaced by others as they are used up.", 256, 1, 1_000_000);
-    private readonly Option<double?> _rate = new("--rate") { Description = "How many operations a second all clients begin together.", HelpName = "NUMBER" };
-    private readonly DefaultedOption<LoadKind> _load = ChoiceOf<LoadKind>.Option(
-        "--load", "Without --rate: half of what the clients can, which is measured first, or all of it.", LoadKind.Half);
-    private readonly Option<string?> _silo = new("--silo")
-    {
-        Description = "The server program to start. Default: the installed ostore-server, or the one built in this clone.",
-        HelpName = "PATH"
-    };
-    private readonly DefaultedOption<int> _buckets = CountOption.Create("--buckets", "How many buckets its own cluster has; a power of two.", 64, 1, 65_536);
-    private readonly DefaultedOption<TimeSpan> _delay = DurationOption.Create(
-        "--delay", "How long its own datacenters are apart, one way: a round trip takes twice that.", TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromSeconds(10));
-    private readonly DefaultedOption<TimeSpan> _jitter = DurationOption.Create(
-        "--jitter", "How much longer, at most, drawn for each piece.", TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromSeconds(10));
-    private readonly Option<long?> _bandwidth = new("--bandwidth")
-    {
-        Description = "How many kilobytes a second one connection between its own datacenters carries in one direction. Default: no limit.",
-        HelpName = "KB"
-    };
-    private readonly DefaultedOption<TimeSpan> _recovery = DurationOption.Create(
-        "--recovery", "How soon after a fault every datacenter must be ready and every client answered; also how long is waited for the cluster at first.",
-        TimeSpan.FromSeconds(30), TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1));
-    private readonly Option<string?> _report = new("--report") { Description = "Where to write a page for a browser about the run.", HelpName = "FILE" };
-    private readonly Option<ulong?> _seed = new("--seed")
-    {
-        Description = "What the choices of clients and faults follow from. Default: random; it is told.",
-        HelpName = "NUMBER"
-    };
+        "--clients", "The number of concurrent clients. They are spread evenly over the datacenters.", 64, 1, NemesisOptions.MaxClients);
 
-    public VerifyOptions(Command command)
-    {
-        Option[] all = [_duration, _faults, _clients, _keys, _rate, _load, _silo, _buckets, _delay, _jitter, _bandwidth, _recovery, _report, _seed];
-        foreach (var option in all)
-        {
-            command.Options.Add(option);
-        }
-    }
+    private readonly DefaultedOption<int> _keys = CountOption.Create(
+        "--keys", "The number of keys in use at a time. Keys are replaced by new ones during the run.", 256, 1, 1_000_000);
+
+    private readonly Option<double?> _rate = NewOption.Number<double>("--rate", "NUMBER", "The operations per second of all clients together.");
+    private readonly DefaultedOption<LoadKind> _load = ChoiceOf<LoadKind>.Option(
+        "--load", "Without --rate: measure the maximum rate and use half of it, or run at full speed.", LoadKind.Half);
+
+    private readonly Option<string?> _silo = NewOption.Text(
+        "--silo", "PATH", "The server program to start. Default: the installed ostore-server, or the one built in this clone.");
+
+    private readonly DefaultedOption<int> _buckets = CountOption.Create(
+        "--buckets", "The number of buckets of the temporary store, a power of two.", 64, 1, 65_536);
+
+    private readonly DefaultedOption<TimeSpan> _delay = DurationOption.Create(
+        "--delay", "The one-way network delay between the temporary datacenters.", TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromSeconds(10));
+
+    private readonly DefaultedOption<TimeSpan> _jitter = DurationOption.Create(
+        "--jitter", "The maximum random delay that is added to --delay.", TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromSeconds(10));
+
+    private readonly Option<long?> _bandwidth = NewOption.Number<long>(
+        "--bandwidth", "KB", "The limit in kilobytes per second for each direction of a connection between the temporary datacenters. Default: no limit.");
+
+    private readonly DefaultedOption<TimeSpan> _recovery = DurationOption.Create(
+        "--recovery", "How soon after a fault all datacenters must be ready and all clients served. Also how long to wait for the store at the start.",
+        TimeSpan.FromSeconds(30), TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1));
+
+    private readonly Option<string?> _report = NewOption.Text("--report", "FILE", "Write an HTML report of the run to this file.");
+    private readonly Option<ulong?> _seed = NewOption.Number<ulong>(
+        "--seed", "NUMBER", "The seed for the choice of operations and faults. Default: random. The result shows the seed.");
+
+    public VerifyOptions(Command command) =>
+        command.AddAll(_duration, _faults, _clients, _keys, _rate, _load, _silo, _buckets, _delay, _jitter, _bandwidth, _recovery, _report, _seed);
 
     /// <summary>Reads and validates the settings of the verification.</summary>
     /// <param name="session">Endpoints, deadline and namespace.</param>
@@ -85,7 +79,7 @@ internal sealed class VerifyOptions
             RecoveryBound = _recovery.Read(arguments),
             Keyspace = session.Keyspace is null or StoreKeyspace.DefaultName || isAttached
                 ? session.Keyspace ?? StoreKeyspace.DefaultName
-                : throw new UsageException("--keyspace goes with --endpoints: a cluster of this tool's own has no other keyspace."),
+                : throw new UsageException("--keyspace can only be used with --endpoints. The temporary store has only the default keyspace."),
             KeyPrefix = string.Create(CultureInfo.InvariantCulture, $"{space}verify-{random.Name:x16}/"),
             Seed = arguments.GetValue(_seed) ?? random.Seed,
         };
@@ -133,19 +127,15 @@ internal sealed class VerifyOptions
             throw new UsageException($"--buckets is {_buckets.Read(arguments)}; it must be a power of two.");
         }
 
-        if (arguments.GetValue(_rate) is { } rate && (_load.IsGiven(arguments) || !double.IsFinite(rate)))
+        if (arguments.GetValue(_rate) is { } rate && (arguments.Has(_load) || !double.IsFinite(rate)))
         {
-            throw new UsageException(_load.IsGiven(arguments)
-                ? "--rate and --load say the same thing in two ways; only one of them is taken."
+            throw new UsageException(arguments.Has(_load)
+                ? "--rate and --load both set the request rate. Give only one of them."
                 : $"--rate is {rate}; it must be a number above 0.");
         }
 
-        if (isAttached
-            && Array.Find<Option>([_silo, _buckets, _delay, _jitter, _bandwidth],
-                option => arguments.GetResult(option) is OptionResult { Implicit: false }) is { } own)
-        {
-            throw new UsageException($"{own.Name} is for a cluster that this tool starts, but --endpoints names one that runs already; give only one of them.");
-        }
+        arguments.Refuse(
+            "with --endpoints, because it only applies to a store that verify starts", isAttached ? [_silo, _buckets, _delay, _jitter, _bandwidth] : []);
     }
 
     // Returns a command line that repeats the run, including its seed.
@@ -160,12 +150,12 @@ internal sealed class VerifyOptions
         Add("--keys", true, run.Keys);
         Add("--rate", run.Rate is not null, run.Rate);
         Add("--load", run.Rate is null, ChoiceOf<LoadKind>.WordOf(_load.Read(arguments)));
-        Add("--buckets", _buckets.IsGiven(arguments), _buckets.Read(arguments));
-        Add("--delay", _delay.IsGiven(arguments), DurationOption.Show(_delay.Read(arguments)));
-        Add("--jitter", _jitter.IsGiven(arguments), DurationOption.Show(_jitter.Read(arguments)));
+        Add("--buckets", arguments.Has(_buckets), _buckets.Read(arguments));
+        Add("--delay", arguments.Has(_delay), DurationOption.Show(_delay.Read(arguments)));
+        Add("--jitter", arguments.Has(_jitter), DurationOption.Show(_jitter.Read(arguments)));
         Add("--bandwidth", arguments.GetValue(_bandwidth) is not null, arguments.GetValue(_bandwidth));
         Add("--timeout", run.CallTimeout != new NemesisOptions { KeyPrefix = "-" }.CallTimeout, DurationOption.Show(run.CallTimeout));
-        Add("--recovery", _recovery.IsGiven(arguments), DurationOption.Show(run.RecoveryBound));
+        Add("--recovery", arguments.Has(_recovery), DurationOption.Show(run.RecoveryBound));
         Add("--keyspace", run.Keyspace != StoreKeyspace.DefaultName, run.Keyspace);
         Add("--seed", true, run.Seed);
         return command.ToString();

@@ -1,97 +1,62 @@
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Verification.Nemesis;
-using OrleansStore.Verification.Nemesis.Statistics;
 
 namespace OrleansStore.Cli.Verify;
 
 /// <summary>Prints the result of a verification.</summary>
 internal static class VerifyReport
 {
-    public static void Write(CliSession session, NemesisReport report, VerifyPlan plan)
+    public static void Write(CliSession session, NemesisReport report, VerifyPlan plan) =>
+        session.WriteResult(VerifyResults.ToOutput(report, plan), VerifyJson.Default.VerifyOutput, Lines(report, plan));
+
+    private static List<string> Lines(NemesisReport report, VerifyPlan plan) =>
+    [
+        $"{report.Target}; {report.Options.Clients} clients, {LoadOf(report)}, {report.Worked.TotalSeconds:F0} s",
+        "",
+        .. ImpactTable(report).Lines(),
+        "",
+        .. OperationTable(report).Lines(),
+        "",
+        .. Findings(report).OfType<string>().Select(TerminalText.PlainLines),
+        $"again: {plan.Command}",
+        report.Verdict,
+    ];
+
+    /// <summary>Describes what was checked and what was found. A finding that does not apply to this run is null.</summary>
+    private static List<string?> Findings(NemesisReport report)
     {
-        if (session.IsJson)
-        {
-            session.WriteJson(json => VerifyJson.Write(json, report, plan));
-        }
-        else
-        {
-            WriteText(session.Output, report, plan);
-        }
+        var (watches, holders) = (report.Watches, report.Holders);
+        return
+        [
+            $"{report.History.Operations:N0} operations checked in {report.History.Parts:N0} parts; {report.Repeats:N0} writes repeated with the same id; "
+                + $"after the last fault every client was answered within {Seconds(report.Recovery)} s",
+            watches.LeftOut is not null ? $"Watches were not checked: {watches.LeftOut}"
+                : watches.Watches > 0 ? $"{watches.Watches} watches received {watches.Changes:N0} changes, and resumed elsewhere if their datacenter failed"
+                : null,
+            watches.EndsChecked is { } ends ? $"The end of watches was checked after {ends}" : null,
+            holders.LeftOut is not null ? $"Locks and leases were not checked: {holders.LeftOut}"
+                : holders is not { Locks: 0, Leases: 0 } ? $"Locks were held {holders.Locks:N0} times, and there were {holders.Leases:N0} leases"
+                : null,
+            holders.Transfers > 0
+                ? $"{holders.Transfers:N0} transactions moved money between accounts in different buckets, and {holders.Sums:N0} read all accounts"
+                : null,
+            .. report.Complaints,
+            .. report.Omitted.OrderBy(static pair => pair.Key).GroupBy(static pair => pair.Value, static pair => FaultList.WordOf(pair.Key))
+                .Select(static faults => $"Left out {string.Join(", ", faults)}: {faults.Key}."),
+            report.KeysLeft > 0 ? $"{report.KeysLeft:N0} keys could not be deleted. List them with `ostore scan --prefix {report.Options.KeyPrefix}`." : null,
+            .. report.History.Counterexample?.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries) ?? [],
+        ];
     }
 
-    /// <summary>The name of a row of impacts.</summary>
-    public static string NameOf(FaultImpact impact) => impact.Kind is { } kind ? FaultList.WordOf(kind) : "before any";
-
-    private static void WriteText(TextWriter output, NemesisReport report, VerifyPlan plan)
-    {
-        output.WriteLine($"{report.Target}; {report.Options.Clients} clients, {LoadOf(report)}, {report.Worked.TotalSeconds:F0} s");
-        output.WriteLine();
-        WriteImpacts(output, report);
-        output.WriteLine();
-        WriteOperations(output, report);
-        output.WriteLine();
-        output.WriteLine(
-            $"{report.History.Operations:N0} operations checked in {report.History.Parts:N0} parts; {report.Repeats:N0} writes sent again under their id; " +
-            $"after the last fault every client was answered within {Seconds(report.Recovery)} s");
-        if (report.Watches is not { Watches: 0, LeftOut: null })
-        {
-            output.WriteLine(report.Watches.LeftOut is { } reason
-                ? TerminalText.PlainLines($"Nobody watched: {reason}")
-                : $"{report.Watches.Watches} watches, which went on elsewhere when their datacenter failed, were told of {report.Watches.Changes:N0} changes");
-        }
-
-        if (report.Watches.EndsChecked is { } ends)
-        {
-            output.WriteLine($"The end of watches was checked after {ends}");
-        }
-
-        if (report.Holders is not { Locks: 0, Leases: 0, LeftOut: null })
-        {
-            output.WriteLine(report.Holders.LeftOut is { } reason
-                ? TerminalText.PlainLines($"Nobody held locks or leases: {reason}")
-                : $"Locks were held {report.Holders.Locks:N0} times, and there were {report.Holders.Leases:N0} leases");
-            if (report.Holders.Transfers > 0)
-            {
-                output.WriteLine($"Money was moved {report.Holders.Transfers:N0} times between accounts in many buckets, and all of them were read {report.Holders.Sums:N0} times in one transaction");
-            }
-        }
-
-        foreach (var sentence in report.Complaints)
-        {
-            output.WriteLine(TerminalText.PlainLines(sentence));
-        }
-
-        foreach (var omitted in report.Omitted.OrderBy(omitted => omitted.Key).GroupBy(omitted => omitted.Value))
-        {
-            output.WriteLine($"Left out {string.Join(", ", omitted.Select(pair => FaultList.WordOf(pair.Key)))}: {omitted.Key}.");
-        }
-
-        if (report.KeysLeft > 0)
-        {
-            output.WriteLine($"{report.KeysLeft:N0} keys could not be removed; `ostore scan --prefix {report.Options.KeyPrefix}` lists those that are left.");
-        }
-
-        if (report.History.Counterexample is { } counterexample)
-        {
-            foreach (var line in counterexample.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries))
-            {
-                output.WriteLine(TerminalText.Plain(line));
-            }
-        }
-
-        output.WriteLine($"again: {plan.Command}");
-        output.WriteLine(report.Verdict);
-    }
-
-    private static void WriteImpacts(TextWriter output, NemesisReport report)
+    private static TextTable ImpactTable(NemesisReport report)
     {
         var table = new TextTable("fault", "#times", "#worst gap s", "#worst latency s", "#silence s", "#answered", "errors");
         foreach (var impact in report.Impacts)
         {
             var errors = string.Join(", ", impact.Errors.Select(error => $"{error.Value:N0} {Failures.NameOf(error.Key)}"));
             table.Add(
-                NameOf(impact),
+                impact.Kind is { } kind ? FaultList.WordOf(kind) : "before any",
                 impact.Kind is null ? "" : $"{impact.Count}",
                 Seconds(impact.WorstGap),
                 Seconds(impact.WorstLatency),
@@ -100,10 +65,10 @@ internal static class VerifyReport
                 errors.Length == 0 ? "none" : errors);
         }
 
-        table.WriteTo(output);
+        return table;
     }
 
-    private static void WriteOperations(TextWriter output, NemesisReport report)
+    private static TextTable OperationTable(NemesisReport report)
     {
         var table = new TextTable("operation", "#answered", "#rejected", "#unknown", "#failed", "#p50 ms", "#p99 ms", "#max ms");
         foreach (var row in report.Operations)
@@ -113,14 +78,14 @@ internal static class VerifyReport
                 Milliseconds(row.P50), Milliseconds(row.P99), Milliseconds(row.Max));
         }
 
-        table.WriteTo(output);
+        return table;
     }
 
     private static string LoadOf(NemesisReport report) => report switch
     {
         { MeasuredMaximum: { } maximum, Rate: { } rate } => $"{rate:N0} operations/s, half of {maximum:N0}",
         { Rate: { } rate } => $"{rate:N0} operations/s",
-        _ => "as fast as they are answered",
+        _ => "no rate limit",
     };
 
     private static string Seconds(TimeSpan time) => $"{time.TotalSeconds:F2}";

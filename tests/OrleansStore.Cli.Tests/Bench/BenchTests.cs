@@ -27,7 +27,8 @@ public sealed class BenchTests(RealStore real)
     [InlineData("cas", "client")]
     public async Task Bench_MeasuresEveryMix(string mix, string driver)
     {
-        var result = (await _ostore.RunAsync(["bench", mix, "--driver", driver, "--distribution", "zipf", "--output", "json", "--prefix", $"b/{mix}{driver}/", .. Short])).Ends(ExitCode.Ok).Json;
+        var result = (await _ostore.RunAsync(["bench", mix, "--driver", driver, "--distribution", "zipf", "--output", "json", "--prefix", $"b/{mix}{driver}/",
+            .. Short])).Ends(ExitCode.Ok).Json;
 
         var latency = result.GetProperty("latencyMs").GetProperty("all");
         var percentiles = Percentiles.Select(name => latency.GetProperty(name).GetDouble()).ToArray();
@@ -42,7 +43,8 @@ public sealed class BenchTests(RealStore real)
     [Fact]
     public async Task Bench_WritesWhatItSaysItWrites()
     {
-        (await _ostore.RunAsync(["bench", "put", "--preload", "--value-size", "33", "--prefix", "b/what%2F", "--namespace", "bench", .. Short])).Ends(ExitCode.Ok);
+        (await _ostore.RunAsync(["bench", "put", "--preload", "--value-size", "33", "--prefix", "b/what%2F", "--namespace", "bench", .. Short]))
+            .Ends(ExitCode.Ok);
 
         using var store = real.Connect();
         List<StoreItem> items = [];
@@ -146,7 +148,8 @@ public sealed class BenchTests(RealStore real)
         var time = new SteppedTime();
         await using var server = Timed(time, request => request.Number % 7 == 3 ? ScriptedReply.Reset() : ScriptedReply.Put(1));
 
-        var result = (await new Ostore(server.Address) { Time = time }.RunAsync(["bench", "put", "--output", "json", "--allow-errors", .. Short])).Ends(ExitCode.Ok).Json;
+        var result = (await new Ostore(server.Address) { Time = time }.RunAsync(["bench", "put", "--output", "json", "--allow-errors", .. Short]))
+            .Ends(ExitCode.Ok).Json;
 
         Assert.True(result.GetProperty("errors").GetProperty("connection-lost").GetInt64() > 0);
         Assert.True(result.GetProperty("operations").GetInt64() > 0);
@@ -190,7 +193,8 @@ public sealed class BenchTests(RealStore real)
             return ScriptedReply.Put(1);
         });
 
-        var result = (await new Ostore(server.Address).RunAsync([], stop.Token, "bench", "put", "--duration", "10m", "--warm-up", "0", "--output", "json")).Ends(ExitCode.Failed);
+        var result = (await new Ostore(server.Address).RunAsync([], stop.Token, "bench", "put", "--duration", "10m", "--warm-up", "0", "--output", "json"))
+            .Ends(ExitCode.Failed);
 
         Assert.True(result.Json.GetProperty("stoppedEarly").GetBoolean());
         Assert.InRange(result.Json.GetProperty("operations").GetInt64(), 30, 300);

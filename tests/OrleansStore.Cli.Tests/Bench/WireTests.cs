@@ -12,8 +12,10 @@ public sealed class WireTests
     [Theory]
     [InlineData("Get", 0, "GET /v1/kv/p/000000042 HTTP/1.1\r\nHost: 127.0.0.1:1\r\nOrleansStore-Timeout: 5000\r\n\r\n")]
     [InlineData("Put", 0, "PUT /v1/kv/p/000000042 HTTP/1.1\r\nHost: 127.0.0.1:1\r\nOrleansStore-Timeout: 5000\r\nContent-Length: 3\r\n\r\n...")]
-    [InlineData("ConditionalPut", 7, "PUT /v1/kv/p/000000042 HTTP/1.1\r\nHost: 127.0.0.1:1\r\nOrleansStore-Timeout: 5000\r\nContent-Length: 3\r\nIf-Match: \"7\"\r\n\r\n...")]
-    [InlineData("ConditionalPut", 0, "PUT /v1/kv/p/000000042 HTTP/1.1\r\nHost: 127.0.0.1:1\r\nOrleansStore-Timeout: 5000\r\nContent-Length: 3\r\nIf-None-Match: *\r\n\r\n...")]
+    [InlineData("ConditionalPut", 7,
+        "PUT /v1/kv/p/000000042 HTTP/1.1\r\nHost: 127.0.0.1:1\r\nOrleansStore-Timeout: 5000\r\nContent-Length: 3\r\nIf-Match: \"7\"\r\n\r\n...")]
+    [InlineData("ConditionalPut", 0,
+        "PUT /v1/kv/p/000000042 HTTP/1.1\r\nHost: 127.0.0.1:1\r\nOrleansStore-Timeout: 5000\r\nContent-Length: 3\r\nIf-None-Match: *\r\n\r\n...")]
     public void Request_IsWrittenAsTheInterfaceTakesIt(string operation, ulong revision, string expected)
     {
         var plan = Plans.Of(BenchMix.Put);

@@ -1,6 +1,9 @@
 namespace OrleansStore.Cli.Tests.Support;
 
-/// <summary>Standard input from somebody who has written something, writes no more and does not close it. As on a console, a read that has begun does not look at its token.</summary>
+/// <summary>
+/// Standard input from somebody who has written something, writes no more and does not close it. As on a console, a read that has begun does not look at
+/// its token.
+/// </summary>
 internal sealed class OpenPipe(byte[] written) : MemoryStream(written)
 {
     private readonly TaskCompletionSource _reading = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -19,7 +19,8 @@ internal sealed class Ostore(params IEnumerable<Uri> endpoints)
 
     public Task<CliResult> RunAsync(params string[] arguments) => RunAsync([], CancellationToken.None, arguments);
 
-    public Task<CliResult> RunAsync(byte[] input, CancellationToken cancellationToken, params string[] arguments) => RunAsync(new MemoryStream(input), cancellationToken, arguments);
+    public Task<CliResult> RunAsync(byte[] input, CancellationToken cancellationToken, params string[] arguments) =>
+        RunAsync(new MemoryStream(input), cancellationToken, arguments);
 
     public async Task<CliResult> RunAsync(Stream input, CancellationToken cancellationToken, params string[] arguments)
     {

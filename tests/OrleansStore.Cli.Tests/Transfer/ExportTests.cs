@@ -28,7 +28,8 @@ public sealed class ExportTests
         Assert.True(exported.Json.GetProperty("fromSurvivor").GetBoolean());
         Assert.Contains("dc1 cannot reach dc2, dc3", exported.Errors);
         Assert.Contains("may be missing", exported.Errors);
-        Assert.Contains(server.Requests, request => request.Target.Contains("start=a%00", StringComparison.Ordinal) && request.Target.Contains("consistency=uncommitted", StringComparison.Ordinal));
+        Assert.Contains(server.Requests, request =>
+            request.Target.Contains("start=a%00", StringComparison.Ordinal) && request.Target.Contains("consistency=uncommitted", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -51,12 +52,13 @@ public sealed class ExportTests
     [Fact]
     public async Task Export_SaysWhatNoSurvivorHas()
     {
-        await using var server = new ScriptedServer(_ => ScriptedReply.Of(200, """{"items":[{"key":"a","revision":1,"size":1,"contentType":"x","value":"AA=="}],"next":null,"lostBuckets":7}"""));
+        await using var server = new ScriptedServer(
+            _ => ScriptedReply.Of(200, """{"items":[{"key":"a","revision":1,"size":1,"contentType":"x","value":"AA=="}],"next":null,"lostBuckets":7}"""));
 
         var exported = (await Patient(server).RunAsync("export", "--from-survivor")).Ends(ExitCode.Unavailable);
 
         Assert.Equal(["a"], KeysOf(exported.Lines));
-        Assert.Contains("7 buckets are not in it", exported.Errors);
+        Assert.Contains("7 buckets of the keyspace default were skipped", exported.Errors);
     }
 
     [Fact]
@@ -111,7 +113,8 @@ public sealed class ExportTests
     private static ScriptedServer Serve(string status) => new(request =>
         request.Target == "/v1/status" ? ScriptedReply.Of(200, status)
         : request.Target.Contains("consistency=uncommitted", StringComparison.Ordinal) ? Page("b", "null")
-        : request.Target.Contains("cursor=", StringComparison.Ordinal) || !request.Target.StartsWith("/v1/kv", StringComparison.Ordinal) ? ScriptedReply.Problem(503, "unavailable", ("Retry-After", "1"))
+        : request.Target.Contains("cursor=", StringComparison.Ordinal) || !request.Target.StartsWith("/v1/kv", StringComparison.Ordinal)
+            ? ScriptedReply.Problem(503, "unavailable", ("Retry-After", "1"))
         : Page("a", "\"c\""));
 
     private static ScriptedReply Page(string key, string next) =>

@@ -79,10 +79,10 @@ public sealed class ImportFormatTests(RealStore real)
     }
 
     [Theory]
-    [InlineData("[1]", "it is no object")]
+    [InlineData("[1]", "it is not a JSON object")]
     [InlineData("""[{"key":"a","value":"?"}]""", "not base64")]
-    [InlineData("""[{"key":"a","value":""}""", "not JSON, or not all of it")]
-    [InlineData("""{"kvs":{}}""", "no array")]
+    [InlineData("""[{"key":"a","value":""}""", "not JSON, or it is truncated")]
+    [InlineData("""{"kvs":{}}""", "not a JSON array")]
     [InlineData("""{"kvs":[{"value":""}]}""", "no key")]
     public async Task Import_SaysWhatIsWrong_InFilesOfOthers(string text, string part)
     {

@@ -28,7 +28,8 @@ public sealed class TransferTests(RealStore real)
 
         using var folder = new TestFolder();
         var path = Path.Combine(folder.Path, "all.ndjson");
-        var exported = (await _ostore.RunAsync(["export", path, "--namespace", from, "--output", "json", .. asBase64 ? ["--key-base64"] : Array.Empty<string>()])).Ends(ExitCode.Ok).Json;
+        var exported = (await _ostore.RunAsync(
+            ["export", path, "--namespace", from, "--output", "json", .. asBase64 ? ["--key-base64"] : Array.Empty<string>()])).Ends(ExitCode.Ok).Json;
         var imported = (await _ostore.RunAsync("import", path, "--namespace", to, "--expect", "300", "--output", "json")).Ends(ExitCode.Ok).Json;
 
         Assert.Equal(300, exported.GetProperty("records").GetInt32());
@@ -103,7 +104,8 @@ public sealed class TransferTests(RealStore real)
     [Fact]
     public async Task Import_SkipsLines_AndCountsThem()
     {
-        var tally = (await ImportAsync(Line("x5/a", "1") + "\n" + Line("x5/b", "2") + Line("x5/c", "3").TrimEnd(), "--skip", "2", "--output", "json", "--expect", "3"))
+        var tally = (await ImportAsync(
+            Line("x5/a", "1") + "\n" + Line("x5/b", "2") + Line("x5/c", "3").TrimEnd(), "--skip", "2", "--output", "json", "--expect", "3"))
             .Ends(ExitCode.Ok).Json;
 
         Assert.Equal(3, tally.GetProperty("records").GetInt32());
@@ -118,10 +120,10 @@ public sealed class TransferTests(RealStore real)
 
     [Theory]
     [InlineData("garbage", "not JSON")]
-    [InlineData("""{"key":"x","val""", "not JSON, or not all of it")]
+    [InlineData("""{"key":"x","val""", "not JSON, or it is truncated")]
     [InlineData("""{"key":"x"}""", "no value")]
     [InlineData("""{"value":""}""", "no key")]
-    [InlineData("""{"key":"x","keyBase64":"eA","value":""}""", "or two")]
+    [InlineData("""{"key":"x","keyBase64":"eA","value":""}""", "or has both")]
     [InlineData("""{"key":"x","value":"?"}""", "not base64")]
     [InlineData("""{"key":"x","value":"","ttl":1}""", "'ttl'")]
     [InlineData("""{"key":"x","value":"","contentType":"\ud800"}""", "not JSON")]
@@ -182,7 +184,8 @@ public sealed class TransferTests(RealStore real)
             : ScriptedReply.Put(1));
         var lines = string.Concat(Enumerable.Range(1, 9).Select(i => Line($"k{i}", "v")));
 
-        var failed = (await new Ostore(server.Address) { Time = new SteppedTime() }.RunAsync(Encoding.UTF8.GetBytes(lines), default, "import", "-", "--callers", "1", "--timeout", "300ms", "--output", "json"))
+        var failed = (await new Ostore(server.Address) { Time = new SteppedTime() }.RunAsync(
+            Encoding.UTF8.GetBytes(lines), default, "import", "-", "--callers", "1", "--timeout", "300ms", "--output", "json"))
             .Ends(ExitCode.Unavailable);
 
         Assert.Contains("at line 3, k3", failed.Errors);
@@ -231,7 +234,8 @@ public sealed class TransferTests(RealStore real)
         using var folder = new TestFolder();
         var path = Path.Combine(folder.Path, "part.ndjson");
 
-        var failed = (await new Ostore(server.Address) { Time = new SteppedTime() }.RunAsync(["export", path, "--timeout", "300ms", .. options])).Ends(ExitCode.Unavailable);
+        var failed = (await new Ostore(server.Address) { Time = new SteppedTime() }.RunAsync(["export", path, "--timeout", "300ms", .. options]))
+            .Ends(ExitCode.Unavailable);
 
         Assert.Contains("after 1 records", failed.Errors);
         Assert.Contains($"--start {start}.", failed.Errors);
@@ -248,7 +252,8 @@ public sealed class TransferTests(RealStore real)
         Assert.Contains("importing", (await new Ostore(real.Addresses) { IsTerminal = true }.RunAsync(input, default, "import", "-")).Ends(ExitCode.Ok).Errors);
     }
 
-    private static string Line(string key, string value) => $$"""{"key":"{{key}}","value":"{{Convert.ToBase64String(Encoding.UTF8.GetBytes(value))}}"}""" + "\n";
+    private static string Line(string key, string value) =>
+        $$"""{"key":"{{key}}","value":"{{Convert.ToBase64String(Encoding.UTF8.GetBytes(value))}}"}""" + "\n";
 
     private static async Task<List<string>> AllAsync(IStore store)
     {
@@ -261,5 +266,6 @@ public sealed class TransferTests(RealStore real)
         return all;
     }
 
-    private Task<CliResult> ImportAsync(string lines, params string[] arguments) => _ostore.RunAsync(Encoding.UTF8.GetBytes(lines), default, ["import", "-", .. arguments]);
+    private Task<CliResult> ImportAsync(string lines, params string[] arguments) =>
+        _ostore.RunAsync(Encoding.UTF8.GetBytes(lines), default, ["import", "-", .. arguments]);
 }

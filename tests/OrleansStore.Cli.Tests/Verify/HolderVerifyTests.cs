@@ -7,8 +7,11 @@ using OrleansStore.Embedded;
 
 namespace OrleansStore.Cli.Tests.Verify;
 
-/// <summary>What <c>ostore verify</c> says of locks, leases and transactions over several buckets: of those that end, of those that do not, and where nobody can tell.</summary>
-[Trait("Category", "Integration")]
+/// <summary>
+/// What <c>ostore verify</c> says of locks, leases and transactions over several buckets: of those that end, of those that do not, and where nobody can
+/// tell.
+/// </summary>
+[Trait("Category", "Slow")]
 public sealed class HolderVerifyTests
 {
     private static readonly string[] Short = ["verify", "--duration", "3s", "--clients", "4", "--keys", "24", "--rate", "200", "--seed", "7"];
@@ -20,7 +23,7 @@ public sealed class HolderVerifyTests
 
         result.Ends(ExitCode.Ok);
         Assert.Contains("Locks were held", result.Output);
-        Assert.Contains("Money was moved", result.Output);
+        Assert.Contains("transactions moved money", result.Output);
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed class OwnClusterTests : IDisposable
         Assert.Contains("dc1 ended by itself with exit code 4:\nthe disk is on fire", failed.Errors);
     }
 
-    [LinuxFact]
+    [LinuxFact, Trait("Category", "Slow")]
     public async Task NothingIsLeft_WhenTheTerminalCloses()
     {
         var program = Write("echo $$ > \"$0.$2\"; exec sleep 600");
@@ -32,7 +32,8 @@ public sealed class OwnClusterTests : IDisposable
         var tool = Path.Combine(Path.GetDirectoryName(BuiltFiles.Output("client/OrleansStore.Cli"))!, "ostore.dll");
 
         // Under nohup this test, and all that it starts, would ignore the signal.
-        var start = new ProcessStartInfo("env", ["--default-signal=HUP", "dotnet", tool, "verify", "--silo", program, "--faults", "none", "--recovery", "10m"]) { RedirectStandardError = true };
+        var start = new ProcessStartInfo("env",
+            ["--default-signal=HUP", "dotnet", tool, "verify", "--silo", program, "--faults", "none", "--recovery", "10m"]) { RedirectStandardError = true };
         start.Environment["TMPDIR"] = temporary;
         using var process = Process.Start(start)!;
         await Until.TrueAsync("three processes run", () => Processes(program).Count == 3);

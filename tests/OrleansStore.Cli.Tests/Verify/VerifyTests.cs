@@ -22,14 +22,17 @@ public sealed class VerifyTests
         Assert.Contains("Linearizable, and no acknowledged write lost.", result.Output);
         Assert.Contains("--seed 7", result.Output);
         Assert.Contains("--endpoints", result.Output);
-        Assert.Contains("Left out kill, stop, partition, one-way, pair, blackhole, stall, disk-full, all-killed, replace, slow-clients, memory-full, relocate: the cluster is not this tool's", result.Output);
-        foreach (var kind in new[] { "kill", "stop", "partition", "one-way", "pair", "blackhole", "stall", "disk-full", "all-killed", "replace", "slow-clients", "memory-full", "relocate" })
+        Assert.Contains(
+            "Left out kill, stop, partition, one-way, pair, blackhole, stall, disk-full, all-killed, replace, slow-clients, memory-full, relocate: "
+                + "the cluster is not this tool's", result.Output);
+        foreach (var kind in new[] { "kill", "stop", "partition", "one-way", "pair", "blackhole", "stall", "disk-full", "all-killed", "replace", "slow-clients",
+            "memory-full", "relocate" })
         {
             Assert.Contains($"Left out {kind}: the cluster is not this tool's", result.Errors);
         }
     }
 
-    [Theory]
+    [Theory, Trait("Category", "Slow")]
     [InlineData(Lie.LostWrite)]
     [InlineData(Lie.StaleRead)]
     [InlineData(Lie.FlippedByte)]
@@ -59,7 +62,7 @@ public sealed class VerifyTests
         Assert.Contains("not linearizable", json.GetProperty("counterexample").GetString());
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Slow")]
     public async Task StoreThatForgetsIds_IsFoundOut_ByTwoAnswersToOne()
     {
         var (result, _) = await VerifyAsync(Lie.SecondEffect, 1, [.. Short, "--output", "json"]);
@@ -68,7 +71,7 @@ public sealed class VerifyTests
     }
 
     // Each of them leaves a history that is linearizable.
-    [Theory]
+    [Theory, Trait("Category", "Slow")]
     [InlineData(Lie.ForeignId, "requests were refused", "IdempotencyMismatch")]
     [InlineData(Lie.NoRoom, "not everything came back", "writes had no answer")]
     [InlineData(Lie.StoppedReplica, "not everything came back", "stopped by themselves: 5")]
@@ -81,7 +84,7 @@ public sealed class VerifyTests
         Assert.Contains(reason, result.Output);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Slow")]
     public async Task Result_IsOneObject_InJson()
     {
         var json = (await VerifyAsync(Lie.None, 1, [.. Short, "--faults", "none", "--output", "json"])).Result.Ends(ExitCode.Ok).Json;
@@ -99,7 +102,8 @@ public sealed class VerifyTests
     [Fact]
     public async Task Verify_EndsWith6_WhenNobodyIsThere()
     {
-        var failed = (await new Ostore().RunAsync("verify", "--endpoints", $"http://127.0.0.1:{FreePorts.Take()}", "--recovery", "200ms")).Ends(ExitCode.Unavailable);
+        var failed = (await new Ostore().RunAsync("verify", "--endpoints", $"http://127.0.0.1:{FreePorts.Take()}", "--recovery", "200ms"))
+            .Ends(ExitCode.Unavailable);
 
         Assert.Empty(failed.Bytes);
         Assert.Contains("refuses connections", failed.Errors);
@@ -132,7 +136,8 @@ public sealed class VerifyTests
         };
         await using var web = await LyingStore.ServeAsync(store);
 
-        var stopped = (await new Ostore().RunAsync([], stop.Token, "verify", "--endpoints", web.Urls.First(), "--duration", "10m", "--clients", "4", "--rate", "200")).Ends(ExitCode.Failed);
+        var stopped = (await new Ostore()
+            .RunAsync([], stop.Token, "verify", "--endpoints", web.Urls.First(), "--duration", "10m", "--clients", "4", "--rate", "200")).Ends(ExitCode.Failed);
 
         Assert.Contains("Stopped early: linearizable and nothing lost up to then.", stopped.Output);
     }
@@ -145,7 +150,8 @@ public sealed class VerifyTests
         var store = new LyingStore(Lie.None, 1) { OnWrite = () => wrote = true };
         await using var web = await LyingStore.ServeAsync(store);
 
-        var refused = (await new Ostore().RunAsync([.. Short, "--endpoints", web.Urls.First(), "--report", Path.Combine(folder.Path, "nowhere", "verify.html")])).Ends(ExitCode.Failed);
+        var refused = (await new Ostore()
+            .RunAsync([.. Short, "--endpoints", web.Urls.First(), "--report", Path.Combine(folder.Path, "nowhere", "verify.html")])).Ends(ExitCode.Failed);
 
         Assert.False(wrote);
         Assert.Contains("nowhere", refused.Errors);
@@ -169,7 +175,8 @@ public sealed class VerifyTests
         };
         await using var web = await LyingStore.ServeAsync(store);
 
-        var failed = (await new Ostore().RunAsync([.. Short, "--endpoints", web.Urls.First(), "--report", Path.Combine(place, "verify.html")])).Ends(ExitCode.Failed);
+        var failed = (await new Ostore().RunAsync([.. Short, "--endpoints", web.Urls.First(), "--report", Path.Combine(place, "verify.html")]))
+            .Ends(ExitCode.Failed);
 
         Assert.Contains("Linearizable, and no acknowledged write lost.", failed.Output);
         Assert.Contains("place", failed.Errors);
@@ -186,7 +193,7 @@ public sealed class VerifyTests
         Assert.Empty((await new Ostore().RunAsync("scan", "--endpoints", web.Urls.First())).Ends(ExitCode.Ok).Output);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Slow")]
     public async Task KeysThatCannotBeRemoved_AreCounted()
     {
         var (result, _) = await VerifyAsync(Lie.NoRoom, 200, [.. Short, "--recovery", "1s", "--timeout", "300ms", "--output", "json"]);
@@ -194,7 +201,7 @@ public sealed class VerifyTests
         Assert.True(result.Ends(ExitCode.Failed).Json.GetProperty("keysLeft").GetInt32() >= 4);
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Slow")]
     public async Task EveryFaultThatWasAskedFor_Happens_InTheLeastTimeForIt()
     {
         await using var web = await LyingStore.ServeAsync(new LyingStore(Lie.None, 1));
@@ -215,9 +222,11 @@ public sealed class VerifyTests
         var target = new PatientTarget(new Uri("http://127.0.0.1:1"));
         var options = new NemesisOptions { KeyPrefix = "p/", Duration = TimeSpan.FromSeconds(5), Faults = [FaultKind.Kill, FaultKind.Pair] };
 
-        Assert.Contains("pair cannot happen: all that was asked for takes at least 8 s", Assert.Throws<ArgumentException>(() => new NemesisRun(options, target, TimeProvider.System)).Message);
+        Assert.Contains("pair cannot happen: all that was asked for takes at least 8 s",
+            Assert.Throws<ArgumentException>(() => new NemesisRun(options, target, TimeProvider.System)).Message);
         Assert.Equal([FaultKind.Pair], new NemesisRun(options with { RequiresAllFaults = false }, target, TimeProvider.System).LeftOut.Keys);
-        Assert.Throws<ArgumentException>(() => new NemesisRun(options with { RequiresAllFaults = false, Duration = TimeSpan.FromSeconds(1) }, target, TimeProvider.System));
+        Assert.Throws<ArgumentException>(
+            () => new NemesisRun(options with { RequiresAllFaults = false, Duration = TimeSpan.FromSeconds(1) }, target, TimeProvider.System));
     }
 
     [Theory]

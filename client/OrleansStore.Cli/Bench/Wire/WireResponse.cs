@@ -24,7 +24,7 @@ internal readonly record struct WireResponse(int Length, BenchReply Reply, bool 
         var headEnd = input.IndexOf("\r\n\r\n"u8);
         if (headEnd < 0)
         {
-            return input.Length > MaxHeadBytes ? throw new FormatException("The head of a response has no end.") : false;
+            return input.Length > MaxHeadBytes ? throw new FormatException("The response headers are too long.") : false;
         }
 
         var status = ReadStatus(input);
@@ -40,7 +40,7 @@ internal readonly record struct WireResponse(int Length, BenchReply Reply, bool 
             {
                 length ??= Utf8Parser.TryParse(value, out int bytes, out var used) && used == value.Length
                     ? bytes
-                    : throw new FormatException("A response has no length.");
+                    : throw new FormatException("The response has no valid Content-Length.");
             }
             else if (TryGetValue(line, "etag"u8, out value))
             {
@@ -52,7 +52,7 @@ internal readonly record struct WireResponse(int Length, BenchReply Reply, bool 
             }
         }
 
-        var total = headEnd + 4 + (length ?? throw new FormatException("A response has no length."));
+        var total = headEnd + 4 + (length ?? throw new FormatException("The response has no valid Content-Length."));
         if (input.Length < total)
         {
             return false;
@@ -66,7 +66,7 @@ internal readonly record struct WireResponse(int Length, BenchReply Reply, bool 
     private static int ReadStatus(ReadOnlySpan<byte> input) =>
         input.StartsWith("HTTP/1.1 "u8) && Utf8Parser.TryParse(input.Slice(StatusAt, StatusDigits), out int status, out var used) && used == StatusDigits
             ? status
-            : throw new FormatException("This is no HTTP/1.1.");
+            : throw new FormatException("The response is not HTTP/1.1.");
 
     private static bool TryGetValue(ReadOnlySpan<byte> line, ReadOnlySpan<byte> lowerName, out ReadOnlySpan<byte> value)
     {

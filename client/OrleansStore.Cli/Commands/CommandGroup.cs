@@ -1,0 +1,95 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using OrleansStore.Cli.Options;
+using OrleansStore.Cli.Sessions;
+
+namespace OrleansStore.Cli.Commands;
+
+/// <summary>A command such as <c>ostore datacenter</c> that only has subcommands.</summary>
+/// <remarks>
+/// The group has a hidden copy of every option of its subcommands. A subcommand that lacks the option inherits the copy, which refuses it. Without the
+/// copy, the parser would read <c>--force</c> in <c>keyspace list --force</c> as the name of a keyspace.
+/// </remarks>
+internal abstract class CommandGroup(CommandRunner runner, string name, string help) : DocumentedCommand(name, help)
+{
+    public override IEnumerable<string> Examples => Subcommands.OfType<DocumentedCommand>().Select(static command => command.Examples.First());
+
+    /// <summary>
+    /// Moves a subcommand directly behind its group, so that its options may come first, as in <c>datacenter --weight 2 add dc4</c>. Any other command
+    /// line keeps its meaning.
+    /// </summary>
+    public static IReadOnlyList<string> MoveSubcommandFirst(Command root, IReadOnlyList<string> arguments)
+    {
+        List<string> words = [.. arguments];
+        var groupAt = SkipOptions(root, words, 0);
+        if (root.Subcommands.FirstOrDefault(command => command.Name == words.ElementAtOrDefault(groupAt)) is not CommandGroup group)
+        {
+            return arguments;
+        }
+
+        var commandAt = SkipOptions(group, words, groupAt + 1);
+        return group.Subcommands.Any(command => command.Name == words.ElementAtOrDefault(commandAt))
+            ? [.. words[..(groupAt + 1)], words[commandAt], .. words[(groupAt + 1)..commandAt], .. words[(commandAt + 1)..]]
+            : arguments;
+    }
+
+    /// <summary>Adds a subcommand.</summary>
+    /// <param name="command">The word that selects it.</param>
+    /// <param name="commandHelp">A one-line summary. Any further lines are details, which only its own help shows.</param>
+    /// <param name="symbols">Its arguments and options. Several subcommands may share one.</param>
+    /// <param name="body">Runs it.</param>
+    /// <param name="examples">At least one example command line. The help of the group shows the first.</param>
+    protected void Add(string command, string commandHelp, Symbol[] symbols, CommandRunner.Body body, params IReadOnlyList<string> examples)
+    {
+        var subcommand = new Subcommand(runner, command, commandHelp, body, examples);
+        subcommand.AddAll(symbols);
+        Subcommands.Add(subcommand);
+        this.AddAll([.. subcommand.Options.ExceptBy(Options.Select(static option => option.Name), static option => option.Name).Select(CreateHiddenCopy)]);
+    }
+
+    /// <summary>Returns the index of the first word from <paramref name="at"/> on that is neither an option nor the value of one.</summary>
+    private static int SkipOptions(Command command, List<string> words, int at)
+    {
+        for (; at < words.Count && words[at].StartsWith('-'); at++)
+        {
+            var option = command.AllOptions().FirstOrDefault(option => option.Name == words[at] || option.Aliases.Contains(words[at]));
+            if (option is Option<bool> { Hidden: true } && !bool.TryParse(words.ElementAtOrDefault(at + 1), out _))
+            {
+                // After the move, the flag would take a name such as "false" for its value.
+                words[at] += "=true";
+            }
+            else if (option is { Arity.MaximumNumberOfValues: > 0 })
+            {
+                at++;
+            }
+        }
+
+        return at;
+    }
+
+    private Option CreateHiddenCopy(Option option)
+    {
+        Option copy = option is Option<bool> ? new Option<bool>(option.Name) : new Option<string>(option.Name);
+        (copy.Hidden, copy.Recursive) = (true, true);
+        copy.Validators.Add(RefuseUnlessOff);
+        return copy;
+    }
+
+    // A flag with the value false asks for nothing, so every subcommand accepts it.
+    private void RefuseUnlessOff(OptionResult result)
+    {
+        var isOff = result is { Option: Option<bool>, Tokens: [var value] } && bool.TryParse(value.Value, out var isOn) && !isOn;
+        if (!result.Implicit && !isOff)
+        {
+            var owners = Subcommands.Where(command => command.Options.Any(option => option.Name == result.Option.Name));
+            result.AddError($"{result.Option.Name} can only be used with {string.Join(", ", owners.Select(command => $"`ostore {Name} {command.Name}`"))}.");
+        }
+    }
+
+    private sealed class Subcommand(CommandRunner runner, string name, string help, CommandRunner.Body body, IReadOnlyList<string> examples)
+        : CliCommand(runner, name, help, examples)
+    {
+        protected override Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken) =>
+            body(session, arguments, cancellationToken);
+    }
+}
