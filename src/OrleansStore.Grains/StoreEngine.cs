@@ -22,7 +22,7 @@ namespace OrleansStore.Grains;
 /// </summary>
 internal sealed partial class StoreEngine(
     IOptions<OrleansStoreOptions> options,
-    BucketActivations activations,
+    BucketGrains bucketGrains,
     GatewayStreams streams,
     StoreTopologyHint topology,
     IServiceProvider services,
@@ -76,9 +76,9 @@ internal sealed partial class StoreEngine(
             var settings = _options.ToDatacenter();
             settings.Addresses = ListAddresses();
             var datacenter = _options.IsShared
-                ? await StoreDatacenter.StartSharedAsync(settings, ListenAsync, activations, cluster, loggers, time)
-                : await StoreDatacenter.StartAsync(settings, ListenAsync, activations, loggers, time);
-            activations.Attach(datacenter.Buckets);
+                ? await StoreDatacenter.StartSharedAsync(settings, ListenAsync, bucketGrains, cluster, loggers, time)
+                : await StoreDatacenter.StartAsync(settings, ListenAsync, bucketGrains, loggers, time);
+            bucketGrains.Replicas = datacenter.Buckets;
             topology.BucketCount = datacenter.BucketCount;
             (_datacenter, _gateways) = (datacenter, gateways);
             _ = Task.Factory.StartNew(() => WatchAsync(datacenter), CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default);
@@ -116,7 +116,8 @@ internal sealed partial class StoreEngine(
             {
                 throw new StoreException(
                     ErrorCode.DataFolderInUse,
-                    $"Silo {other} of this cluster runs the store of {_options.Datacenter} already. Several silos need a PostgreSQL database that they share; files belong to one silo.");
+                    $"Silo {other} of this cluster runs the store of {_options.Datacenter} already. Only one silo can use files. "
+                    + "To run several silos, give them a shared PostgreSQL database.");
             }
         }
 
@@ -177,6 +178,6 @@ internal sealed partial class StoreEngine(
         }
     }
 
-    [LoggerMessage(8001, LogLevel.Critical, "The store of {Datacenter} cannot go on; its silo ends")]
+    [LoggerMessage(8001, LogLevel.Critical, "The store of {Datacenter} has failed, so its silo shuts down")]
     private static partial void LogEnded(ILogger logger, string datacenter, Exception reason);
 }

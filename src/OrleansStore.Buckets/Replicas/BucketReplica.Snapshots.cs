@@ -108,6 +108,10 @@ public sealed partial class BucketReplica
         ObserveTransferEnd(peer);
     }
 
+    /// <summary>Orders a snapshot at the next flush, however short the log is, unless the newest one covers an applied index.</summary>
+    internal void RequestSnapshot(LogIndex index) =>
+        _isSnapshotWanted |= MayTakeSnapshot && index <= _applied && index > (Latest?.Metadata.Index ?? LogIndex.None);
+
     private void Install(RaftSnapshot snapshot)
     {
         var isHere = _received.Remove(snapshot.Handle, out var state);

@@ -38,7 +38,7 @@ public interface ISiloCluster
     /// <returns>The topology with the change applied, encoded by <see cref="Placement.Topology.Encode"/>.</returns>
     /// <exception cref="StoreException">The change was refused, or the silo did not respond.</exception>
     ValueTask<ReadOnlyMemory<byte>> ChangeDatacenterAsync(SiloName silo, DatacenterChange change) =>
-        throw new StoreException(ErrorCode.BadRequest, "Datacenters of several silos cannot be added, drained or removed on this engine.");
+        throw new StoreException(ErrorCode.BadRequest, "This engine cannot change the topology from a datacenter that has several silos.");
 
     /// <summary>Asks the silo that holds the links to propose a topology, provided that it is the successor of the current one.</summary>
     /// <param name="silo">The target silo, which must not be this one.</param>
@@ -46,5 +46,5 @@ public interface ISiloCluster
     /// <returns>The topology in force afterwards, in the same form.</returns>
     /// <exception cref="StoreException">The proposal was refused, or the silo did not respond.</exception>
     ValueTask<ReadOnlyMemory<byte>> ProposeTopologyAsync(SiloName silo, byte[] topology) =>
-        throw new StoreException(ErrorCode.Unavailable, $"Silo {silo} holds the links: ask that one, or another datacenter.", isTransient: true);
+        throw new StoreException(ErrorCode.Unavailable, $"Silo {silo} holds the links. Send the request to it or to another datacenter.", isTransient: true);
 }

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Text;
 using OrleansStore.Datacenters.Identity;
@@ -29,27 +28,28 @@ internal sealed record LinkReport(long Number, string? OwnClock, ImmutableArray<
     public byte[] Encode()
     {
         using var stream = new MemoryStream();
-        Number64(stream, Number);
-        Text(stream, OwnClock);
-        Number16(stream, (ushort)Links.Length);
+        using var writer = new BinaryWriter(stream);
+        writer.Write(Number);
+        WriteText(writer, OwnClock);
+        writer.Write((ushort)Links.Length);
         foreach (var link in Links)
         {
-            Number16(stream, link.Peer.Value);
-            stream.WriteByte((byte)link.State);
-            Text(stream, link.Reason);
-            Number64(stream, link.RoundTrip?.Ticks ?? long.MinValue);
-            Number64(stream, link.Skew?.Ticks ?? long.MinValue);
-            Number64(stream, link.QueuedBytes);
-            Number64(stream, link.Refused);
-            Number64(stream, link.Bytes.Sent);
-            Number64(stream, link.Bytes.Received);
+            writer.Write(link.Peer.Value);
+            writer.Write((byte)link.State);
+            WriteText(writer, link.Reason);
+            writer.Write(link.RoundTrip?.Ticks ?? long.MinValue);
+            writer.Write(link.Skew?.Ticks ?? long.MinValue);
+            writer.Write(link.QueuedBytes);
+            writer.Write(link.Refused);
+            writer.Write(link.Bytes.Sent);
+            writer.Write(link.Bytes.Received);
         }
 
-        Number32(stream, PeerIdentity.CurrentFeatureLevel);
+        writer.Write(PeerIdentity.CurrentFeatureLevel);
         foreach (var link in Links)
         {
-            Number32(stream, (uint)link.Condition);
-            Number32(stream, link.FeatureLevel);
+            writer.Write((uint)link.Condition);
+            writer.Write(link.FeatureLevel);
         }
 
         return stream.ToArray();
@@ -58,115 +58,52 @@ internal sealed record LinkReport(long Number, string? OwnClock, ImmutableArray<
     /// <exception cref="CorruptionException">The bytes are not a valid report.</exception>
     public static LinkReport Decode(ReadOnlySpan<byte> bytes)
     {
+        using var reader = new BinaryReader(new MemoryStream(bytes.ToArray()));
         try
         {
-            var number = Number64(ref bytes);
-            var clock = Text(ref bytes);
-            var links = ImmutableArray.CreateBuilder<LinkStatus>();
-            for (var count = Number16(ref bytes); links.Count < count;)
+            var (number, clock, links) = (reader.ReadInt64(), ReadText(reader), new LinkStatus[reader.ReadUInt16()]);
+            for (var i = 0; i < links.Length; i++)
             {
-                links.Add(Link(ref bytes));
+                links[i] = new LinkStatus(new DatacenterId(reader.ReadUInt16()), (LinkState)reader.ReadByte(), ReadText(reader))
+                {
+                    RoundTrip = ReadTime(reader),
+                    Skew = ReadTime(reader),
+                    QueuedBytes = reader.ReadInt64(),
+                    Refused = reader.ReadInt64(),
+                    Bytes = (reader.ReadInt64(), reader.ReadInt64()),
+                };
             }
 
-            if (bytes.IsEmpty)
+            if (reader.BaseStream.Position == bytes.Length)
             {
-                return new LinkReport(number, clock, links.ToImmutable());
+                return new LinkReport(number, clock, [.. links]);
             }
 
-            var level = Number32(ref bytes);
-            for (var i = 0; i < links.Count; i++)
+            var level = reader.ReadUInt32();
+            for (var i = 0; i < links.Length; i++)
             {
-                links[i] = links[i] with { Condition = (DatacenterCondition)Number32(ref bytes), FeatureLevel = Number32(ref bytes) };
+                links[i] = links[i] with { Condition = (DatacenterCondition)reader.ReadUInt32(), FeatureLevel = reader.ReadUInt32() };
             }
 
-            return new LinkReport(number, clock, links.ToImmutable()) { FeatureLevel = level };
+            return new LinkReport(number, clock, [.. links]) { FeatureLevel = level };
         }
-        catch (ArgumentOutOfRangeException exception)
+        catch (EndOfStreamException exception)
         {
-            throw new CorruptionException("What another silo says of the links ends early.", exception);
+            throw new CorruptionException("The link report from another silo is truncated.", exception);
         }
     }
 
-    private static LinkStatus Link(ref ReadOnlySpan<byte> bytes)
+    private static void WriteText(BinaryWriter writer, string? text)
     {
-        var peer = new DatacenterId(Number16(ref bytes));
-        var state = (LinkState)bytes[..1][0];
-        bytes = bytes[1..];
-        return new LinkStatus(peer, state, Text(ref bytes))
-        {
-            RoundTrip = Time(ref bytes),
-            Skew = Time(ref bytes),
-            QueuedBytes = Number64(ref bytes),
-            Refused = Number64(ref bytes),
-            Bytes = (Number64(ref bytes), Number64(ref bytes)),
-        };
-    }
-
-    private static void Number16(MemoryStream stream, ushort value)
-    {
-        Span<byte> bytes = stackalloc byte[sizeof(ushort)];
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes, value);
-        stream.Write(bytes);
-    }
-
-    private static void Number32(MemoryStream stream, uint value)
-    {
-        Span<byte> bytes = stackalloc byte[sizeof(uint)];
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes, value);
-        stream.Write(bytes);
-    }
-
-    private static void Number64(MemoryStream stream, long value)
-    {
-        Span<byte> bytes = stackalloc byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64LittleEndian(bytes, value);
-        stream.Write(bytes);
-    }
-
-    private static void Text(MemoryStream stream, string? text)
-    {
-        var bytes = text is null ? [] : Encoding.UTF8.GetBytes(text);
+        var bytes = Encoding.UTF8.GetBytes(text ?? "");
         var length = Math.Min(bytes.Length, MaxTextBytes);
-        Span<byte> prefix = stackalloc byte[sizeof(int)];
-        BinaryPrimitives.WriteInt32LittleEndian(prefix, text is null ? -1 : length);
-        stream.Write(prefix);
-        stream.Write(bytes.AsSpan(0, length));
+        writer.Write(text is null ? -1 : length);
+        writer.Write(bytes, 0, length);
     }
 
-    private static ushort Number16(ref ReadOnlySpan<byte> bytes)
-    {
-        var value = BinaryPrimitives.ReadUInt16LittleEndian(bytes);
-        bytes = bytes[sizeof(ushort)..];
-        return value;
-    }
+    private static TimeSpan? ReadTime(BinaryReader reader) => reader.ReadInt64() is var ticks && ticks == long.MinValue ? null : new TimeSpan(ticks);
 
-    private static uint Number32(ref ReadOnlySpan<byte> bytes)
-    {
-        var value = BinaryPrimitives.ReadUInt32LittleEndian(bytes);
-        bytes = bytes[sizeof(uint)..];
-        return value;
-    }
-
-    private static long Number64(ref ReadOnlySpan<byte> bytes)
-    {
-        var value = BinaryPrimitives.ReadInt64LittleEndian(bytes);
-        bytes = bytes[sizeof(long)..];
-        return value;
-    }
-
-    private static TimeSpan? Time(ref ReadOnlySpan<byte> bytes) => Number64(ref bytes) is var ticks && ticks == long.MinValue ? null : new TimeSpan(ticks);
-
-    private static string? Text(ref ReadOnlySpan<byte> bytes)
-    {
-        var length = BinaryPrimitives.ReadInt32LittleEndian(bytes);
-        bytes = bytes[sizeof(int)..];
-        if (length < 0)
-        {
-            return null;
-        }
-
-        var text = Encoding.UTF8.GetString(bytes[..length]);
-        bytes = bytes[length..];
-        return text;
-    }
+    private static string? ReadText(BinaryReader reader) => reader.ReadInt32() is var length && length < 0 ? null
+        : length <= reader.BaseStream.Length - reader.BaseStream.Position ? Encoding.UTF8.GetString(reader.ReadBytes(length))
+        : throw new EndOfStreamException();
 }

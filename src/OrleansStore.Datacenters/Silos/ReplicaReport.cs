@@ -69,7 +69,7 @@ public static class ReplicaReport
         var replicaBytes = ReplicaBytes + (!bytes.IsEmpty && bytes[0] == VotersVersion ? VotersBytes : 0);
         if (bytes.IsEmpty || bytes[0] is not (FormatVersion or VotersVersion) || (bytes.Length - 1) % replicaBytes != 0)
         {
-            throw new CorruptionException($"{bytes.Length} bytes of another silo are no report of replicas.");
+            throw new CorruptionException($"The replica report from another silo ({bytes.Length} bytes) has an invalid version or length.");
         }
 
         var replicas = ImmutableArray.CreateBuilder<SeenReplica>(bytes.Length / replicaBytes);
@@ -88,7 +88,7 @@ public static class ReplicaReport
     {
         if (!BucketId.TryUnpack(BinaryPrimitives.ReadUInt64LittleEndian(bytes), out var bucket) || bytes[9] < 1 || bytes[9] > States.Length)
         {
-            throw new CorruptionException("Another silo reports a replica of no bucket, or in no state.");
+            throw new CorruptionException("The replica report from another silo has an invalid bucket id or state.");
         }
 
         var status = new LocalReplicaStatus(

@@ -54,7 +54,7 @@ internal readonly ref struct SiloFrame(SiloFrameKind kind, LinkClass linkClass, 
         if (length < 0 || length > rest.Length - HeaderBytes
             || (SiloFrameKind)rest[0] is < SiloFrameKind.Inward or > SiloFrameKind.Rise || (LinkClass)rest[1] is not (LinkClass.Control or LinkClass.Bulk))
         {
-            throw new CorruptionException($"{rest.Length} bytes of another silo are no frame.");
+            throw new CorruptionException($"The last {rest.Length} bytes of a batch from another silo do not start with a valid frame.");
         }
 
         var frame = new SiloFrame(

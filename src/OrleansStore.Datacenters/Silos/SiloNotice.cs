@@ -65,7 +65,7 @@ internal sealed record SiloNotice(bool IsMarkDue, string? Forgotten, ImmutableAr
     {
         if (source.Length < HeaderBytes || source.Length < HeaderBytes + (MemberBytes * source[1]))
         {
-            throw new CorruptionException($"What another silo has noticed has {source.Length} bytes.");
+            throw new CorruptionException($"A notice from another silo is invalid ({source.Length} bytes).");
         }
 
         var flags = source[0];

@@ -17,12 +17,12 @@ public sealed partial class SiloSwitch
         if (_ownCondition != own)
         {
             _ownCondition = own;
-            TellCondition();
+            PublishCondition();
         }
     }
 
     /// <summary>Reports the datacenter's condition to the links if this silo holds them. Otherwise, sends this silo's condition to the holder.</summary>
-    private void TellCondition()
+    private void PublishCondition()
     {
         var own = _ownCondition;
         if (_held is { } held)
@@ -41,7 +41,7 @@ public sealed partial class SiloSwitch
 
             held.Links.ReportCondition(own);
         }
-        else if (own != DatacenterCondition.None && Present is { Report.FeatureLevel: >= 2 } present)
+        else if (own != DatacenterCondition.None && CurrentReport is { Report.FeatureLevel: >= 2 } present)
         {
             Span<byte> payload = stackalloc byte[sizeof(uint)];
             BinaryPrimitives.WriteUInt32LittleEndian(payload, (uint)own);
@@ -49,14 +49,14 @@ public sealed partial class SiloSwitch
         }
     }
 
-    private void HearCondition(SiloName from, ReadOnlySpan<byte> payload)
+    private void OnCondition(SiloName from, ReadOnlySpan<byte> payload)
     {
         if (payload.Length < sizeof(uint))
         {
-            throw new CorruptionException($"What silo {from} says that it lacks has {payload.Length} bytes.");
+            throw new CorruptionException($"The resource report from silo {from} is too short: {payload.Length} bytes.");
         }
 
         _conditions[from] = ((DatacenterCondition)BinaryPrimitives.ReadUInt32LittleEndian(payload), _time.GetTimestamp());
-        TellCondition();
+        PublishCondition();
     }
 }

@@ -14,7 +14,7 @@ public sealed partial class SiloSwitch
     /// <returns>True if the notice arrived. If false, it may still have arrived, but sending it twice is harmless.</returns>
     internal async Task<bool> TryTellHolderAsync(SiloNotice notice)
     {
-        if (_held is not null || Present is not { Report.FeatureLevel: >= PeerIdentity.NoticeLevel } present)
+        if (_held is not null || CurrentReport is not { Report.FeatureLevel: >= PeerIdentity.NoticeLevel } present)
         {
             return false;
         }

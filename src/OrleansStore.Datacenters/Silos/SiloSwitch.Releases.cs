@@ -13,7 +13,7 @@ public sealed partial class SiloSwitch
     private readonly ConcurrentDictionary<SiloName, (ushort Level, long At)> _supports = new();
 
     // 1 if another silo has requested a feature level upgrade that this silo has not handled yet.
-    private int _isRiseAskedFor;
+    private int _isUpgradeRequested;
 
     /// <summary>The highest data feature level that this silo's program supports.</summary>
     internal ushort Supported { get; init; } = FeatureLevels.Supported;
@@ -39,19 +39,19 @@ public sealed partial class SiloSwitch
     /// <summary>Asks the silo that holds the links to raise the feature level.</summary>
     internal void AskForRise()
     {
-        if (Present is { Report.FeatureLevel: >= PeerIdentity.ReleaseLevel } present)
+        if (CurrentReport is { Report.FeatureLevel: >= PeerIdentity.ReleaseLevel } present)
         {
             TrySend(present.From, new SiloFrame(SiloFrameKind.Rise, LinkClass.Control, 0, DatacenterId.None, []));
         }
     }
 
     /// <summary>Returns whether another silo has requested a feature level upgrade since the last call.</summary>
-    internal bool TakeAskedForRise() => Interlocked.Exchange(ref _isRiseAskedFor, 0) == 1;
+    internal bool TakeAskedForRise() => Interlocked.Exchange(ref _isUpgradeRequested, 0) == 1;
 
     /// <summary>Sends this silo's supported feature level to the silo that holds the links.</summary>
-    private void TellSupport()
+    private void PublishSupport()
     {
-        if (_held is null && Present is { Report.FeatureLevel: >= PeerIdentity.ReleaseLevel } present)
+        if (_held is null && CurrentReport is { Report.FeatureLevel: >= PeerIdentity.ReleaseLevel } present)
         {
             Span<byte> payload = stackalloc byte[sizeof(ushort)];
             BinaryPrimitives.WriteUInt16LittleEndian(payload, Supported);
@@ -59,11 +59,11 @@ public sealed partial class SiloSwitch
         }
     }
 
-    private void HearSupport(SiloName from, ReadOnlySpan<byte> payload)
+    private void OnSupport(SiloName from, ReadOnlySpan<byte> payload)
     {
         if (payload.Length < sizeof(ushort))
         {
-            throw new CorruptionException($"What silo {from} says that it knows has {payload.Length} bytes.");
+            throw new CorruptionException($"The feature level report from silo {from} is too short: {payload.Length} bytes.");
         }
 
         _supports[from] = (BinaryPrimitives.ReadUInt16LittleEndian(payload), _time.GetTimestamp());

@@ -13,28 +13,28 @@ public sealed partial class SiloSwitch
     /// <summary>How long a report remains valid.</summary>
     public static readonly TimeSpan ReportPatience = TimeSpan.FromMilliseconds(1000);
 
-    private readonly Lock _hearing = new();
+    private readonly Lock _reportGate = new();
     private long _highest;
 
     /// <summary>Whether this silo still holds links although it has received a report from a newer holder.</summary>
     internal bool IsSuperseded => _held is { } held && held.Number < Interlocked.Read(ref _highest);
 
     /// <summary>The last link report received, or null if there is none or it has expired.</summary>
-    private HeardReport? Present => _heard is { } heard && _time.GetElapsedTime(heard.At) <= ReportPatience ? heard : null;
+    private ReceivedReport? CurrentReport => _lastReport is { } heard && _time.GetElapsedTime(heard.At) <= ReportPatience ? heard : null;
 
     /// <summary>Makes this silo the holder of the links.</summary>
     /// <param name="links">The links, which deliver incoming payloads to this switch.</param>
     /// <param name="number">The sequence number of the link ownership.</param>
     internal void Hold(PeerLinks links, long number)
     {
-        lock (_hearing)
+        lock (_reportGate)
         {
             Forget();
             _highest = Math.Max(_highest, number);
             _held = new HeldLinks(links, number);
         }
 
-        TellCondition();
+        PublishCondition();
         LogHeld(_cluster.Self, number);
         Report();
     }
@@ -52,17 +52,17 @@ public sealed partial class SiloSwitch
     private void Tick()
     {
         DropGone();
-        TellCondition();
-        TellSupport();
+        PublishCondition();
+        PublishSupport();
         if (_held is not null)
         {
             Report();
             return;
         }
 
-        lock (_hearing)
+        lock (_reportGate)
         {
-            if (_heard is not null && Present is null)
+            if (_lastReport is not null && CurrentReport is null)
             {
                 Forget();
             }
@@ -86,9 +86,9 @@ public sealed partial class SiloSwitch
         }
     }
 
-    private void Hear(SiloName from, LinkReport report)
+    private void OnReport(SiloName from, LinkReport report)
     {
-        lock (_hearing)
+        lock (_reportGate)
         {
             if (report.Number < _highest)
             {
@@ -103,12 +103,12 @@ public sealed partial class SiloSwitch
                 return;
             }
 
-            var before = _heard;
-            _heard = new HeardReport(from, report, _time.GetTimestamp());
+            var before = _lastReport;
+            _lastReport = new ReceivedReport(from, report, _time.GetTimestamp());
             foreach (var peer in _peers)
             {
                 // The link went down with the silo that held it, whatever the next holder reports.
-                if (StateIn(before, peer) == LinkState.Up && (before!.From != from || StateIn(_heard, peer) != LinkState.Up))
+                if (StateIn(before, peer) == LinkState.Up && (before!.From != from || StateIn(_lastReport, peer) != LinkState.Up))
                 {
                     _buckets?.OnLinkChanged(peer, LinkState.Down);
                 }
@@ -119,8 +119,8 @@ public sealed partial class SiloSwitch
     // Called under the lock.
     private void Forget()
     {
-        var before = _heard;
-        _heard = null;
+        var before = _lastReport;
+        _lastReport = null;
         foreach (var peer in _peers)
         {
             if (StateIn(before, peer) == LinkState.Up)
@@ -130,9 +130,9 @@ public sealed partial class SiloSwitch
         }
     }
 
-    private LinkStatus? ReportOf(DatacenterId peer) => Present?.Report.Links.FirstOrDefault(link => link.Peer == peer);
+    private LinkStatus? ReportOf(DatacenterId peer) => CurrentReport?.Report.Links.FirstOrDefault(link => link.Peer == peer);
 
-    private static LinkState StateIn(HeardReport? heard, DatacenterId peer) =>
+    private static LinkState StateIn(ReceivedReport? heard, DatacenterId peer) =>
         heard?.Report.Links.FirstOrDefault(link => link.Peer == peer)?.State ?? LinkState.Down;
 
     [LoggerMessage(6202, LogLevel.Information, "Silo {Silo} holds the links of its datacenter, as number {Number}")]
@@ -140,5 +140,5 @@ public sealed partial class SiloSwitch
 
     private sealed record HeldLinks(PeerLinks Links, long Number);
 
-    private sealed record HeardReport(SiloName From, LinkReport Report, long At);
+    private sealed record ReceivedReport(SiloName From, LinkReport Report, long At);
 }

@@ -50,7 +50,7 @@ public sealed partial class SiloSwitch
         {
             if (silo.Tag == tag)
             {
-                return PassOn(silo, from, linkClass, hops, payload);
+                return Forward(silo, from, linkClass, hops, payload);
             }
         }
 
@@ -61,9 +61,9 @@ public sealed partial class SiloSwitch
     private bool RouteTo(BucketId bucket, DatacenterId from, LinkClass linkClass, byte hops, ReadOnlySpan<byte> payload)
     {
         // New callers queue behind those that wait already.
-        if (!_waiting.IsWaiting(bucket) && TryPlace(bucket, out var silo))
+        if (!_waiting.IsWaiting(bucket) && TryFindSilo(bucket, out var silo))
         {
-            return Hand(silo, from, linkClass, hops, payload);
+            return DeliverOrForward(silo, from, linkClass, hops, payload);
         }
 
         var isWaiting = _waiting.TryAdd(bucket, from, linkClass, hops, payload, out var isFirst);
@@ -77,7 +77,7 @@ public sealed partial class SiloSwitch
     }
 
     /// <summary>Finds the silo for a bucket's payloads, if it is known.</summary>
-    private bool TryPlace(BucketId bucket, out SiloName silo)
+    private bool TryFindSilo(BucketId bucket, out SiloName silo)
     {
         // A bucket without a replica in this datacenter has no actor. Any silo can report that, or forward the request to another datacenter.
         if (_cluster.IsHere(bucket) || !HasReplica(bucket))
@@ -86,17 +86,17 @@ public sealed partial class SiloSwitch
             return true;
         }
 
-        return _places.TryGetValue(bucket, out silo) && silo != _cluster.Self;
+        return _locations.TryGetValue(bucket, out silo) && silo != _cluster.Self;
     }
 
     private bool HasReplica(BucketId bucket) =>
         _placement.Contains(bucket)
         && (_placement.IsHeldBy(bucket, _local) || _former.ContainsKey(bucket) || (_placement.HasChanged && _placement.FoundersOf(bucket).Contains(_local)));
 
-    private bool Hand(SiloName silo, DatacenterId from, LinkClass linkClass, byte hops, ReadOnlySpan<byte> payload) =>
-        silo == _cluster.Self ? Deliver(from, linkClass, payload) : PassOn(silo, from, linkClass, hops, payload);
+    private bool DeliverOrForward(SiloName silo, DatacenterId from, LinkClass linkClass, byte hops, ReadOnlySpan<byte> payload) =>
+        silo == _cluster.Self ? Deliver(from, linkClass, payload) : Forward(silo, from, linkClass, hops, payload);
 
-    private bool PassOn(SiloName silo, DatacenterId from, LinkClass linkClass, byte hops, ReadOnlySpan<byte> payload) =>
+    private bool Forward(SiloName silo, DatacenterId from, LinkClass linkClass, byte hops, ReadOnlySpan<byte> payload) =>
         hops < MaxHops && TrySend(silo, new SiloFrame(SiloFrameKind.Inward, linkClass, (byte)(hops + 1), from, payload));
 
     private async Task LocateAsync(BucketId bucket)
@@ -104,14 +104,14 @@ public sealed partial class SiloSwitch
         var place = await _cluster.LocateAsync(bucket);
         if (place is { } known)
         {
-            _places[bucket] = known;
+            _locations[bucket] = known;
         }
 
         while (_waiting.TryTake(bucket, out var frame))
         {
             if (place is { } silo)
             {
-                Hand(silo, frame!.From, frame.Class, frame.Hops, frame.Payload);
+                DeliverOrForward(silo, frame!.From, frame.Class, frame.Hops, frame.Payload);
             }
         }
 
@@ -124,11 +124,11 @@ public sealed partial class SiloSwitch
         var (type, sender, recipient) = HeartbeatsCodec.Decode(payload, heartbeats);
         var isTaken = true;
         var buffer = new ArrayBufferWriter<byte>();
-        foreach (var group in heartbeats.GroupBy(heartbeat => TryPlace(heartbeat.Bucket, out var silo) ? silo : (SiloName?)null))
+        foreach (var group in heartbeats.GroupBy(heartbeat => TryFindSilo(heartbeat.Bucket, out var silo) ? silo : (SiloName?)null))
         {
             if (group.Key is { } silo)
             {
-                isTaken &= Hand(silo, from, linkClass, hops, Encode([.. group]));
+                isTaken &= DeliverOrForward(silo, from, linkClass, hops, Encode([.. group]));
                 continue;
             }
 

@@ -35,7 +35,7 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
     private readonly ConcurrentDictionary<OutboxKey, SiloOutbox> _outboxes = new();
 
     // The last known silo of each bucket. Other buckets are located when needed.
-    private readonly ConcurrentDictionary<BucketId, SiloName> _places = new();
+    private readonly ConcurrentDictionary<BucketId, SiloName> _locations = new();
     private readonly WaitingFrames _waiting;
     private readonly ITimer _timer;
 
@@ -45,7 +45,7 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
     private volatile DatacenterId[] _peers;
     private volatile IPeerHandler? _buckets;
     private volatile HeldLinks? _held;
-    private volatile HeardReport? _heard;
+    private volatile ReceivedReport? _lastReport;
 
     /// <summary>Creates a switch that delivers nothing until <see cref="Start"/> is called.</summary>
     /// <param name="cluster">The silos of this datacenter.</param>
@@ -65,10 +65,10 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
     }
 
     /// <summary>The silo known to hold the links, or null if there is none.</summary>
-    public SiloName? Holder => _held is not null ? _cluster.Self : Present?.From;
+    public SiloName? Holder => _held is not null ? _cluster.Self : CurrentReport?.From;
 
     /// <inheritdoc/>
-    public string? OwnClock => _held is { } held ? held.Links.OwnClock : Present?.Report.OwnClock;
+    public string? OwnClock => _held is { } held ? held.Links.OwnClock : CurrentReport?.Report.OwnClock;
 
     /// <summary>Switches to a new topology.</summary>
     internal void ChangeTopology(PlacementMap next)
@@ -115,7 +115,7 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
     /// <inheritdoc/>
     public IReadOnlyList<LinkStatus> Status() =>
         _held is { } held ? held.Links.Status()
-        : Present is { } present ? present.Report.Links
+        : CurrentReport is { } present ? present.Report.Links
         : [.. _peers.Select(peer => new LinkStatus(peer, LinkState.Down, "no silo of this datacenter holds the links"))];
 
     /// <inheritdoc/>
@@ -142,7 +142,7 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
         {
             if (batch.IsEmpty || batch[0] != SiloFrame.FormatVersion)
             {
-                throw new CorruptionException($"A batch of silo {from} has another format than {SiloFrame.FormatVersion}.");
+                throw new CorruptionException($"A batch from silo {from} does not have format version {SiloFrame.FormatVersion}.");
             }
 
             for (var rest = batch[1..]; !rest.IsEmpty;)
@@ -186,22 +186,22 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
                 _held?.Links.TrySend(frame.Datacenter, frame.Class, frame.Payload);
                 break;
             case SiloFrameKind.Report:
-                Hear(from, LinkReport.Decode(frame.Payload));
+                OnReport(from, LinkReport.Decode(frame.Payload));
                 break;
             case SiloFrameKind.Condition:
-                HearCondition(from, frame.Payload);
+                OnCondition(from, frame.Payload);
                 break;
             case SiloFrameKind.Support:
-                HearSupport(from, frame.Payload);
+                OnSupport(from, frame.Payload);
                 break;
             case SiloFrameKind.Notice:
                 Noticed?.Invoke(SiloNotice.Decode(frame.Payload));
                 break;
             case SiloFrameKind.Rise:
-                _isRiseAskedFor = 1;
+                _isUpgradeRequested = 1;
                 break;
             default:
-                throw new CorruptionException($"Silo {from} sends a payload for datacenter {frame.Datacenter}, which is no peer.");
+                throw new CorruptionException($"Silo {from} sent a payload for datacenter {frame.Datacenter}, which is not a peer.");
         }
     }
 
@@ -216,7 +216,7 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
     {
         foreach (var bucket in buckets)
         {
-            _places.TryRemove(KeyValuePair.Create(bucket, silo));
+            _locations.TryRemove(KeyValuePair.Create(bucket, silo));
         }
     }
 
@@ -232,11 +232,11 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
             }
         }
 
-        foreach (var place in _places)
+        foreach (var place in _locations)
         {
             if (!members.Contains(place.Value))
             {
-                _places.TryRemove(place);
+                _locations.TryRemove(place);
             }
         }
 
@@ -251,6 +251,6 @@ public sealed partial class SiloSwitch : IPeerLinks, IPeerHandler, IAsyncDisposa
 
     private readonly record struct OutboxKey(SiloName Silo, LinkClass Class);
 
-    [LoggerMessage(6201, LogLevel.Warning, "A message of silo {Silo} was dropped")]
+    [LoggerMessage(6201, LogLevel.Warning, "An invalid message from silo {Silo} was dropped")]
     private partial void LogBadBatch(SiloName silo, Exception reason);
 }

@@ -1,43 +1,124 @@
+using System.Diagnostics.CodeAnalysis;
 using Orleans.Concurrency;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Placement;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Replicas;
 
 namespace OrleansStore.Grains.Buckets;
 
-/// <summary>One bucket of this datacenter. Its activation allows the replica to be in this silo's memory, and its deactivation closes the replica.</summary>
+/// <summary>This datacenter's replica of one bucket. The grains with the same key in the other clusters are the other members of its Raft group.</summary>
 /// <remarks>
-/// Orleans' idle collection is disabled for this grain, because it counts only grain calls, whereas a replica is kept busy by its peers. The grain is
-/// deactivated after the replica has slept for a while.
+/// <para>The activation owns the replica. The replica is loaded only under an activation, and is closed when the grain deactivates. The grain deactivates
+/// when the replica is unloaded. Orleans' idle collection is disabled, because it counts only grain calls, whereas a replica is kept busy by its peers.</para>
+/// <para>The grain is reentrant, so that the replica can commit concurrent writes together. Its own mailbox orders them.</para>
 /// </remarks>
 [Reentrant, BucketPlacement, CollectionAgeLimit(AlwaysActive = true)]
-internal sealed class BucketGrain(BucketActivations activations, ILocalSiloDetails silo) : Grain, IBucketGrain
+[SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, and the replica may still cancel it after the deactivation.")]
+internal sealed class BucketGrain(BucketGrains grains, ILocalSiloDetails silo) : Grain, IBucketGrain, IBucketReplicaGrain, IBucketActivation
 {
-    private BucketActivation? _activation;
+    private static readonly DeactivationReason Unloaded = new(DeactivationReasonCode.ApplicationRequested, "The replica was unloaded.");
+
+    // Ends the running calls when the replica is unloaded. Orleans deactivates a grain only after its calls have ended, and a call that waited for the next
+    // activation to load the replica would never end.
+    private readonly CancellationTokenSource _unloaded = new();
+
+    // The replica's turns run outside the grain's scheduler, so the two flags need a lock.
+    private readonly Lock _gate = new();
+    private bool _ownsReplica;
+    private bool _isDeactivating;
+    private BucketId _bucket;
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        if (!BucketId.TryUnpack((ulong)this.GetPrimaryKeyLong(), out var bucket))
+        if (!BucketId.TryUnpack((ulong)this.GetPrimaryKeyLong(), out _bucket))
         {
-            throw new ArgumentException($"The key {this.GetPrimaryKeyLong():x} is no bucket.");
+            throw new ArgumentException($"The grain key {this.GetPrimaryKeyLong():x} is not a valid bucket id. Use BucketId.Packed as the key.");
         }
 
-        _activation = activations.Admit(bucket, GrainContext);
+        grains.Register(_bucket, this);
         return Task.CompletedTask;
     }
 
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
-        if (_activation is { } activation)
+        bool ownsReplica;
+        lock (_gate)
         {
-            await activations.DismissAsync(activation, cancellationToken);
+            (ownsReplica, _isDeactivating) = (_ownsReplica, true);
+        }
+
+        try
+        {
+            if (ownsReplica && grains.Replicas is { } replicas)
+            {
+                // Cancellation ends only the wait. The replica is still closed.
+                await replicas.CloseAsync(_bucket).WaitAsync(cancellationToken);
+            }
+        }
+        finally
+        {
+            grains.Unregister(_bucket, this);
         }
     }
 
+    public ValueTask<byte[]?> ExecuteAsync(byte[] request) => grains.Replicas?.ExecuteAsync(_bucket, request, _unloaded.Token) ?? default;
+
+    public Task<byte[]> GetStatusAsync(TimeSpan timeout) => AdministerAsync(replica => replica.GetStatusAsync(timeout, _unloaded.Token));
+
+    public Task<byte[]> TakeSnapshotAsync(TimeSpan timeout) => AdministerAsync(replica => replica.TakeSnapshotAsync(timeout, _unloaded.Token));
+
+    public Task<byte[]> TransferLeadershipAsync(string datacenter, TimeSpan timeout) =>
+        AdministerAsync(replica => replica.TransferLeadershipAsync(datacenter, timeout, _unloaded.Token));
+
     public ValueTask WakeAsync()
     {
-        activations.Wake(_activation!.Bucket);
+        grains.Replicas?.Wake(_bucket);
         return ValueTask.CompletedTask;
     }
 
     public ValueTask<string> LocateAsync() => new(silo.SiloAddress.ToParsableString());
+
+    /// <summary>Takes ownership of the replica, which is about to be loaded. Callable from any thread.</summary>
+    /// <returns>False if the grain is deactivating. The next activation then owns the replica.</returns>
+    public bool TryOwnReplica()
+    {
+        lock (_gate)
+        {
+            _ownsReplica |= !_isDeactivating;
+            return !_isDeactivating;
+        }
+    }
+
+    void IBucketActivation.Leave()
+    {
+        lock (_gate)
+        {
+            (_ownsReplica, _isDeactivating) = (false, true);
+        }
+
+        GrainContext.Deactivate(Unloaded, CancellationToken.None);
+        _unloaded.Cancel();
+    }
+
+    private async Task<byte[]> AdministerAsync(Func<ReplicaAdministration, Task<BucketDetails>> operation)
+    {
+        AdministrationReply reply;
+        try
+        {
+            var replicas = grains.Replicas ?? throw new StoreException(ErrorCode.Unavailable, "The silo is still starting. Try again.", isTransient: true);
+            reply = new(await operation(new ReplicaAdministration(replicas, _bucket)) with { Silo = silo.SiloAddress.Endpoint.ToString() });
+        }
+        catch (StoreException error)
+        {
+            reply = new(null, error.Code, error.Message, error.IsTransient);
+        }
+        catch (OperationCanceledException) when (_unloaded.IsCancellationRequested)
+        {
+            var cause = grains.Replicas?.FailureOf(_bucket)?.Message ?? "Try again.";
+            reply = new(null, ErrorCode.Unavailable, $"The replica of bucket {_bucket.Number} was unloaded during the request. {cause}", IsTransient: true);
+        }
+
+        return reply.Encode();
+    }
 }

@@ -22,10 +22,10 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
 {
     // The time allowed in addition to stopping the store. Orleans records its departure in the membership table, and keeps retrying if the table is
     // unreachable.
-    private static readonly TimeSpan LeavePatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(2);
 
     // A silo that ended in this process a moment ago may still be closing its ports.
-    private static readonly TimeSpan PortPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PortTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PortRetryDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly IHost _host;
@@ -94,8 +94,8 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         catch
         {
             // Stop the host first. Otherwise its running components would use disposed services and crash the process with their own exception.
-            await AbandonAsync(host.StopAsync(new CancellationToken(canceled: true)), LeavePatience, logger);
-            await AbandonAsync(DisposeAsync(host).AsTask(), LeavePatience / 2, logger);
+            await AbandonAsync(host.StopAsync(new CancellationToken(canceled: true)), LeaveTimeout, logger);
+            await AbandonAsync(DisposeAsync(host).AsTask(), LeaveTimeout / 2, logger);
             credentials?.Dispose();
             throw;
         }
@@ -111,8 +111,8 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         if (Interlocked.Exchange(ref _isStopped, 1) == 0)
         {
             // Half of the time is for leaving gracefully, and half for the remaining work after cancellation.
-            using var clean = new CancellationTokenSource(_options.StopPatience + (LeavePatience / 2));
-            await EndAsync(_host.StopAsync(clean.Token), _options.StopPatience + LeavePatience, _logger);
+            using var clean = new CancellationTokenSource(_options.StopPatience + (LeaveTimeout / 2));
+            await EndAsync(_host.StopAsync(clean.Token), _options.StopPatience + LeaveTimeout, _logger);
             await DisposeAsync();
         }
     }
@@ -122,23 +122,23 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
     {
         if (Interlocked.Exchange(ref _isStopped, 1) == 0)
         {
-            await EndAsync(_host.StopAsync(new CancellationToken(canceled: true)), LeavePatience, _logger);
+            await EndAsync(_host.StopAsync(new CancellationToken(canceled: true)), LeaveTimeout, _logger);
         }
 
-        await EndAsync(DisposeAsync(_host).AsTask(), LeavePatience / 2, _logger);
+        await EndAsync(DisposeAsync(_host).AsTask(), LeaveTimeout / 2, _logger);
         _credentials?.Dispose();
     }
 
     /// <summary>Waits for a shutdown task, up to a timeout.</summary>
-    private static async Task EndAsync(Task ending, TimeSpan patience, ILogger logger)
+    private static async Task EndAsync(Task ending, TimeSpan timeout, ILogger logger)
     {
         try
         {
-            await ending.WaitAsync(patience);
+            await ending.WaitAsync(timeout);
         }
         catch (TimeoutException)
         {
-            LogAbandoned(logger, patience);
+            LogAbandoned(logger, timeout);
         }
         catch (Exception reason) when (reason is OperationCanceledException or DbException)
         {
@@ -228,7 +228,7 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
                 socket.Listen();
                 return;
             }
-            catch (SocketException reason) when (reason.SocketErrorCode != SocketError.AddressAlreadyInUse || Stopwatch.GetElapsedTime(began) > PortPatience)
+            catch (SocketException reason) when (reason.SocketErrorCode != SocketError.AddressAlreadyInUse || Stopwatch.GetElapsedTime(began) > PortTimeout)
             {
                 throw new IOException($"{options.Store.Datacenter} cannot listen on {options.Address}:{port}: {reason.Message}", reason);
             }
@@ -252,13 +252,13 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         (to.Links, to.Storage, to.Buckets, to.Router) = (from.Links, from.Storage, from.Buckets, from.Router);
     }
 
-    [LoggerMessage(20, LogLevel.Warning, "The silo could not leave its cluster within {Patience} and stops without waiting any longer")]
-    private static partial void LogAbandoned(ILogger logger, TimeSpan patience);
+    [LoggerMessage(20, LogLevel.Warning, "The silo could not leave its cluster within {Timeout} and stops without waiting any longer")]
+    private static partial void LogAbandoned(ILogger logger, TimeSpan timeout);
 
     [LoggerMessage(21, LogLevel.Warning, "The silo left its cluster, but could not record that in the membership table")]
     private static partial void LogLeftUnclean(ILogger logger, Exception reason);
 
-    [LoggerMessage(22, LogLevel.Debug, "The silo failed to start and could not be stopped in order")]
+    [LoggerMessage(22, LogLevel.Debug, "The silo failed to start and could not be stopped cleanly")]
     private static partial void LogNotStopped(ILogger logger, Exception reason);
 
     private static ValueTask DisposeAsync(IHost host)

@@ -38,7 +38,7 @@ public sealed class OrleansDatacenterOptions
 
         if (Clustering is not null && Store.Postgres is null)
         {
-            mistakes.Add("Several silos of one datacenter need a PostgreSQL database that they share; files belong to one silo.");
+            mistakes.Add("Several silos of one datacenter need a shared PostgreSQL database. Only one silo can use files.");
         }
 
         if (!Store.Security.IsTls && !Store.Security.InsecurePeers && !IPAddress.IsLoopback(Address))

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Grains.Abstractions;
@@ -35,13 +36,13 @@ public static class SiloBuilderExtensions
         services.TryAddSingleton<StoreSilos>();
         services.TryAddSingleton<GatewayStreams>();
         services.TryAddSingleton<StoreTopologyHint>();
-        services.TryAddSingleton<BucketActivations>();
-        services.TryAddSingleton<SiloPosts>();
+        services.TryAddSingleton(static provider =>
+            ActivatorUtilities.CreateInstance<BucketGrains>(provider, provider.GetRequiredService<IOptions<OrleansStoreOptions>>().Value.IsShared));
+        services.TryAddSingleton<SiloServiceClient>();
         services.TryAddSingleton<ISiloCluster, SiloCluster>();
-        services.TryAddSingleton<LinkEntrance>();
         services.TryAddSingleton<IStoreRouter, LocalRouter>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(static provider => provider.GetRequiredService<StoreEngine>());
-        silo.AddGrainService<SiloPost>();
+        silo.AddGrainService<SiloService>();
         services.AddPlacementDirector<BucketPlacement, BucketPlacementDirector>();
         return silo;
     }

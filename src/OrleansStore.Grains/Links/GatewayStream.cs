@@ -79,7 +79,7 @@ internal sealed class GatewayStream : IPeerConnection
     // A peer cannot impersonate another datacenter, because responses go to the gateway that presents the certificate for the name in the hello. See
     // infra/docs/design/orleans-engine.md for the argument.
     public string? FindNameMismatch(string datacenter) =>
-        datacenter == Remote ? null : $"the stream belongs to {Remote}, its holder calls itself {datacenter}";
+        datacenter == Remote ? null : $"the stream belongs to {Remote}, but the peer identifies itself as {datacenter}";
 
     public async ValueTask EndAsync()
     {
@@ -97,7 +97,7 @@ internal sealed class GatewayStream : IPeerConnection
     }
 
     /// <summary>Breaks the stream because the other side aborted it.</summary>
-    public void BreakFromOutside() => Break("the peer broke the connection");
+    public void BreakFromOutside() => Break("the peer aborted the connection");
 
     /// <summary>Receives a batch.</summary>
     /// <returns>True once there is capacity for more, or false if the stream has ended.</returns>
@@ -109,7 +109,7 @@ internal sealed class GatewayStream : IPeerConnection
         {
             if (_isBroken != 0 || batch.Sequence < _nextReceived || _early.Count >= MaxEarly)
             {
-                Break("the peer sent what it may not");
+                Break("the peer sent an invalid batch");
                 return false;
             }
 

@@ -17,7 +17,7 @@ internal sealed class GatewayStreams
     public void Detach(GatewayTransport transport)
     {
         // Invariant: only one transport is attached at a time, and the next is attached after this method has returned.
-        Diagnostics.Invariant.Check(_transport == transport, "a transport is detached that is not attached");
+        Diagnostics.Invariant.Check(_transport == transport, "only the attached transport can be detached");
         _transport = null;
         foreach (var stream in _streams.Values)
         {

@@ -37,7 +37,7 @@ internal sealed class GatewayTransport : IPeerTransport, IRosterTransport
             Learn(new PeerName(peer.Id, peer.Name), peer.Address);
             if (gateways.Find(peer.Name, LinkClass.Control) is null)
             {
-                throw new StoreException(ErrorCode.BadRequest, $"The store has a datacenter {peer.Name}: the remotes must say where its gateways are.");
+                throw new StoreException(ErrorCode.BadRequest, $"The store has a datacenter {peer.Name}. Add its gateways to the remotes.");
             }
         }
 
@@ -73,7 +73,7 @@ internal sealed class GatewayTransport : IPeerTransport, IRosterTransport
     /// <inheritdoc/>
     public async ValueTask<IPeerConnection> DialAsync(DatacenterId peer, LinkClass linkClass, CancellationToken cancellationToken)
     {
-        var gateway = _gateways.Find(_names[peer], linkClass) ?? throw new IOException($"nobody has said where the gateways of {_names[peer]} are");
+        var gateway = _gateways.Find(_names[peer], linkClass) ?? throw new IOException($"no gateway of {_names[peer]} is known");
         var stream = new GatewayStream(new StreamId(new UInt128(_random.NextUInt64(), _random.NextUInt64())), Local, gateway, _streams);
         _streams.Add(stream);
         try

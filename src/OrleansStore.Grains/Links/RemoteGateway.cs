@@ -56,7 +56,7 @@ internal sealed partial class RemoteGateway : IAsyncDisposable
         var client = Client();
         if (!await client.CallAsync(client.Gateway.OpenAsync(stream, from, Datacenter, isBulk)).AsTask().WaitAsync(cancellationToken))
         {
-            throw new IOException($"{Datacenter} does not take connections of {from} yet");
+            throw new IOException($"{Datacenter} does not accept connections from {from} yet");
         }
     }
 
@@ -158,9 +158,9 @@ internal sealed partial class RemoteGateway : IAsyncDisposable
         }
     }
 
-    [LoggerMessage(7001, LogLevel.Error, "The client of {Datacenter} cannot start; it tries again in {Delay}")]
+    [LoggerMessage(7001, LogLevel.Error, "The client for {Datacenter} failed to start; retrying in {Delay}")]
     private static partial void LogNotConnected(ILogger logger, Exception reason, string datacenter, TimeSpan delay);
 
-    [LoggerMessage(7002, LogLevel.Warning, "A gateway of {Datacenter} does not answer although it is connected; its connections are closed and made anew")]
+    [LoggerMessage(7002, LogLevel.Warning, "A gateway of {Datacenter} is connected but does not answer; reconnecting")]
     private static partial void LogSilent(ILogger logger, string datacenter);
 }

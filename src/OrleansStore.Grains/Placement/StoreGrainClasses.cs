@@ -15,9 +15,9 @@ internal sealed class StoreGrainClasses : TypeManifestProviderBase
 {
     private static readonly Assembly Own = typeof(StoreGrainClasses).Assembly;
 
-    /// <summary>The grain classes of this assembly.</summary>
+    /// <summary>The grain classes of this assembly. Generated proxies also implement the grain interfaces, but do not derive from Grain.</summary>
     public static IEnumerable<Type> All =>
-        Own.GetTypes().Where(static type => type is { IsClass: true, IsAbstract: false } && type.IsAssignableTo(typeof(IGrain)));
+        Own.GetTypes().Where(static type => type is { IsClass: true, IsAbstract: false } && type.IsAssignableTo(typeof(Grain)));
 
     protected override void ConfigureInner(TypeManifestOptions options)
     {

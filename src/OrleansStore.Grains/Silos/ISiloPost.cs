@@ -7,6 +7,7 @@ namespace OrleansStore.Grains.Silos;
 /// <summary>
 /// The grain service for messages between the silos of a cluster. Each silo has one, which is addressed directly and not through the grain directory.
 /// </summary>
+/// <remarks>Orleans derives the address of the service from the full name of this interface, so it must not be renamed or moved.</remarks>
 internal interface ISiloPost : IGrainService
 {
     /// <summary>Receives a batch from another silo's switch. The batch is opaque and has its own versioning.</summary>

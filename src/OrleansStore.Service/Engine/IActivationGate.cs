@@ -9,11 +9,14 @@ public interface IActivationGate
 {
     /// <summary>
     /// Whether the buckets of this datacenter are spread over several processes, each bucket in one of them. The value never changes. If it is true:
-    /// a request for a bucket in another process is sent over the links, addressed to the local datacenter;
+    /// a request for a bucket in another process is sent to its actor, or over the links to the local datacenter;
     /// buckets with due work are woken through <see cref="WakeAsync"/>;
     /// and a bucket that another process has opened is unloaded instead of failed, because it may come back.
     /// </summary>
     bool IsShared { get; }
+
+    /// <summary>The actors that own the replicas; null if the engine has none.</summary>
+    internal IBucketActors? Actors => null;
 
     /// <summary>
     /// Whether this process may hold the bucket now, according to local knowledge. Does not block. Always true if <see cref="IsShared"/> is false.

@@ -31,6 +31,11 @@ public interface IBucketClient
     {
     }
 
+    /// <summary>Returns the administration operations for this datacenter's replica of a bucket.</summary>
+    /// <exception cref="StoreException">The bucket does not exist, or has no replica in this datacenter.</exception>
+    internal IBucketAdministration AdministrationOf(BucketId bucket) =>
+        throw new StoreException(ErrorCode.Unavailable, "This engine does not support the administration of buckets.");
+
     /// <summary>Passes a request to a replica, at most once.</summary>
     /// <remarks>
     /// At the request's deadline the replica gives up and sends a refusal. Without that refusal, a write that was never proposed counts as

@@ -18,7 +18,7 @@ public sealed class OpenGate : IActivationGate
     public ValueTask<IBucketActivation?> EnterAsync(BucketId bucket) => new(Always);
 
     /// <inheritdoc/>
-    public ValueTask<bool> WakeAsync(BucketId bucket) => throw new InvalidOperationException("A datacenter of one process wakes its buckets itself.");
+    public ValueTask<bool> WakeAsync(BucketId bucket) => throw new InvalidOperationException("WakeAsync must not be called if IsShared is false.");
 
     private sealed class Activation : IBucketActivation
     {

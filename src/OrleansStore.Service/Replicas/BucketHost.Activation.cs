@@ -215,7 +215,7 @@ internal sealed partial class BucketHost
     /// Ends this activation after a storage error. If another process of the datacenter has taken the bucket, it is unloaded and may come back. Any other error
     /// fails the replica permanently.
     /// </summary>
-    private void GiveWay(StoreException reason)
+    private void UnloadOrFail(StoreException reason)
     {
         if (IsTaken(reason))
         {

@@ -42,7 +42,7 @@ internal sealed partial class BucketHost
         }
 
         ReportForgetful(replica);
-        TellFollowers(replica);
+        AnswerFollowers(replica);
         ObserveParts(replica);
         var status = replica.Status;
         if (_lastStatus?.Value != status)
@@ -241,15 +241,15 @@ internal sealed partial class BucketHost
     {
         // The queue is empty if storage has failed meanwhile, and the bucket with it. Entries that a snapshot or a compaction has made obsolete are queued
         // ahead of the write that frees their space.
-        var makesRoom = _blockedWrites.Any(static write => write.InstalledSnapshot is not null || write.CompactedTo is not null);
-        while (_blockedWrites.TryPeek(out var write) && TryAppend(write, makesRoom))
+        var freesSpace = _blockedWrites.Any(static write => write.InstalledSnapshot is not null || write.CompactedTo is not null);
+        while (_blockedWrites.TryPeek(out var write) && TryAppend(write, freesSpace))
         {
             _blockedWrites.TryDequeue(out _);
         }
     }
 
     /// <returns>False if the write must wait for queue capacity or disk space.</returns>
-    private bool TryAppend(ReplicaWrite write, bool makesRoom = false)
+    private bool TryAppend(ReplicaWrite write, bool freesSpace = false)
     {
         if (State == HostState.Failed)
         {
@@ -263,7 +263,7 @@ internal sealed partial class BucketHost
                 InstalledSnapshot = write.InstalledSnapshot,
                 Entries = write.Entries,
                 CompactedTo = write.CompactedTo,
-                MakesRoom = makesRoom,
+                MakesRoom = freesSpace,
                 DueTime = write.DueTime is { } due ? StoredTimes.ToDueTime(due.At) : null,
             },
             write.Token);
@@ -280,7 +280,7 @@ internal sealed partial class BucketHost
             default:
                 // A newer activation owns the storage, or storage has failed. This activation must stop (invariants "one writer per replica" and "a failed
                 // fsync is final").
-                Fail(_silo.StorageFailure ?? new StoreException(ErrorCode.WriterFenced, $"Storage of bucket {Bucket} answered {status}."));
+                Fail(_silo.StorageFailure ?? new StoreException(ErrorCode.WriterFenced, $"The storage refused a write of bucket {Bucket}: {status}."));
                 return true;
         }
     }

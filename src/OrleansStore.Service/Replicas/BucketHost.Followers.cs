@@ -87,7 +87,7 @@ internal sealed partial class BucketHost
     }
 
     /// <summary>Answers the waiting requests whose revision has been applied.</summary>
-    private void TellFollowers(BucketReplica replica)
+    private void AnswerFollowers(BucketReplica replica)
     {
         if (replica.State.IsHollow)
         {

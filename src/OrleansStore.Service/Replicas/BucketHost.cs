@@ -291,6 +291,10 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
             _leftUpTo = vacate.Commit;
             _replica?.LeftUpTo = _leftUpTo;
         }
+        else if (input is HostInput.Visit visit)
+        {
+            visit.Action(_replica);
+        }
         else if (input is HostInput.FollowersDue)
         {
             ExpireFollowers();
@@ -317,7 +321,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         {
             case HostInput.Message message when message.Content.To == Id:
                 // Without the claim messages are ignored, too: they may be meant for the activation that took over, and refer to what that one acknowledged.
-                if (HoldsClaim && !IsTooMuch(replica, message.Content))
+                if (HoldsClaim && !LacksMemoryFor(replica, message.Content))
                 {
                     replica.Receive(time, message.Content);
                 }
@@ -330,7 +334,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
                 Complete(replica, time, completion);
                 break;
             case HostInput.Fenced fenced when fenced.Writer == _log!.Writer:
-                GiveWay(new StoreException(ErrorCode.WriterFenced, $"A newer writer of bucket {Bucket} was opened elsewhere."));
+                UnloadOrFail(new StoreException(ErrorCode.WriterFenced, $"A newer writer of bucket {Bucket} was opened elsewhere."));
                 break;
             case HostInput.Capacity:
                 RetryBlockedWrites();
@@ -366,7 +370,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
     /// A message is dropped only if the other replicas have free memory or already hold the entries. Otherwise the entries would never commit, nor would a
     /// delete behind them. If most replicas lack memory, leaders refuse writes that grow the bucket, so few such entries arrive.
     /// </remarks>
-    private bool IsTooMuch(BucketReplica replica, in RaftMessage message) =>
+    private bool LacksMemoryFor(BucketReplica replica, in RaftMessage message) =>
         _silo.Memory.State == MemoryState.Critical && message.Type == RaftMessageType.Append
         && (HasMajorityMemory(_silo.ClusterView, replica.Config) || message.Commit >= message.Index + (ulong)message.Entries.Length)
         && replica.BringsMore(message);
@@ -405,7 +409,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
 
         if (completion.Failure is { } failure)
         {
-            GiveWay(failure);
+            UnloadOrFail(failure);
             return;
         }
 

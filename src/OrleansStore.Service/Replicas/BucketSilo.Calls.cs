@@ -3,10 +3,11 @@ using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Service.Replicas;
 
-/// <content>Calls to replicas: of this process through their mailboxes, of others through the links.</content>
+/// <content>Calls to replicas: of this process through their mailboxes, of other processes through their actors or the links.</content>
 public sealed partial class BucketSilo
 {
     // A replica sends its refusal at the deadline. This allows time for the refusal to arrive.
@@ -24,6 +25,7 @@ public sealed partial class BucketSilo
 
     // Calls that wait for an answer, by correlation id.
     private readonly ConcurrentDictionary<ulong, PendingCall> _calls = new();
+    private readonly ActorCalls? _actorCalls;
     private readonly uint _callTag;
     private uint _lastCall;
 
@@ -50,8 +52,13 @@ public sealed partial class BucketSilo
             return new(new CallResult(CallStatus.Answered, Refusals.NotLeader(request)));
         }
 
-        return datacenter == Local && Gate.IsHere(bucket)
-            ? AwaitAsync(datacenter, request, id => TryPost(bucket, id, request), cancellationToken)
+        if (datacenter == Local && Gate.IsHere(bucket))
+        {
+            return AwaitAsync(datacenter, request, id => TryPost(bucket, id, request), cancellationToken);
+        }
+
+        return datacenter == Local && _actorCalls?.CanSend(request, Now) == true && Placement.Contains(bucket) && Placement.IsHeldBy(bucket, Local)
+            ? AwaitAsync(datacenter, request, id => TrySendToActor(bucket, id, request, context), cancellationToken)
             : AwaitAsync(datacenter, request, id => TrySend(datacenter, DatacenterId.None, bucket, id, request, context), cancellationToken);
     }
 
@@ -62,6 +69,51 @@ public sealed partial class BucketSilo
         ArgumentNullException.ThrowIfNull(request);
         ArgumentOutOfRangeException.ThrowIfEqual(relay, Local);
         return AwaitAsync(relay, request, id => TrySend(relay, datacenter, bucket, id, request, context), cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    IBucketAdministration IBucketClient.AdministrationOf(BucketId bucket)
+    {
+        // The constructor checks that the bucket has a replica here. Other buckets must not get an actor.
+        var local = new ReplicaAdministration(this, bucket);
+        return Gate.Actors?.AdministrationOf(bucket) ?? local;
+    }
+
+    /// <summary>Executes a request that another process of this datacenter has sent to the actor of a bucket.</summary>
+    /// <param name="bucket">The bucket of the actor.</param>
+    /// <param name="envelope">An encoded <see cref="ForwardedRequest"/>.</param>
+    /// <param name="unloaded">Signals that the actor has lost its replica. It is deactivating, and must not wait any longer.</param>
+    /// <returns>An encoded <see cref="ForwardedReply"/>; null if the request is invalid or the reply is too large.</returns>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    internal async ValueTask<byte[]?> ExecuteAsync(BucketId bucket, byte[] envelope, CancellationToken unloaded)
+    {
+        ForwardedRequest forwarded;
+        try
+        {
+            forwarded = ForwardedRequestCodec.Decode(envelope, Now);
+            if (forwarded.Bucket != bucket)
+            {
+                throw new CorruptionException($"A request for bucket {forwarded.Bucket} was sent to the actor of bucket {bucket}.");
+            }
+        }
+        catch (Exception reason) when (reason is CorruptionException or UnknownPayloadException)
+        {
+            LogBadPayload(Local, reason);
+            return null;
+        }
+
+        CallResult result;
+        try
+        {
+            result = await AwaitAsync(Local, forwarded.Request, id => !unloaded.IsCancellationRequested && TryPost(bucket, id, forwarded.Request), unloaded);
+        }
+        catch (OperationCanceledException) when (unloaded.IsCancellationRequested)
+        {
+            // The request stays in the mailbox, and the next activation may execute it.
+            result = new CallResult(CallStatus.Lost);
+        }
+
+        return Messenger.EncodeReply(forwarded.CorrelationId, bucket, result);
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -92,6 +144,28 @@ public sealed partial class BucketSilo
     private bool TrySend(DatacenterId to, DatacenterId destination, BucketId bucket, ulong id, BucketRequest request, RequestContext context) =>
         IsReachable(to) && CanRead(to, request) && Messenger.TrySendRequest(to, id, bucket, request, context, destination, Now);
 
+    private bool TrySendToActor(BucketId bucket, ulong id, BucketRequest request, RequestContext context)
+    {
+        if (Messenger.EncodeRequest(id, bucket, request, context, Now) is not { } envelope)
+        {
+            return false;
+        }
+
+        // The task does not fault. The pending call ends at its deadline if the actor takes longer.
+        _ = CallActorAsync(bucket, id, envelope);
+        return true;
+    }
+
+    private async Task CallActorAsync(BucketId bucket, ulong id, byte[] envelope) => Complete(Local, id, await _actorCalls!.CallAsync(bucket, envelope));
+
+    private void Complete(DatacenterId from, ulong id, in CallResult result)
+    {
+        if (_calls.TryGetValue(id, out var call) && call.Datacenter == from)
+        {
+            call.Completion.TrySetResult(result);
+        }
+    }
+
     private static bool NeedsCoordination(BucketRequest request) =>
         request is WriteRequest { Transaction.NeedsCoordination: true } or PartRequest or QueryRequest;
 
@@ -112,22 +186,16 @@ public sealed partial class BucketSilo
             return false;
         }
 
-        if (!host.TryPost(new HostInput.Request(request, Now, reply => Answer(id, reply))))
+        if (!host.TryPost(new HostInput.Request(request, Now, reply => Complete(Local, id, ToResult(reply)))))
         {
-            Answer(id, Refusals.Throttled(request));
+            Complete(Local, id, ToResult(Refusals.Throttled(request)));
         }
 
         return true;
     }
 
-    private void Answer(ulong id, BucketReply reply)
-    {
-        if (_calls.TryGetValue(id, out var call))
-        {
-            // A reply without an answer comes from a replica that failed while the request was under way.
-            call.Completion.TrySetResult(reply.IsAnswer ? new CallResult(CallStatus.Answered, reply) : new CallResult(CallStatus.Lost));
-        }
-    }
+    // A reply without an answer comes from a replica that failed while the request was under way.
+    private static CallResult ToResult(in BucketReply reply) => reply.IsAnswer ? new CallResult(CallStatus.Answered, reply) : new CallResult(CallStatus.Lost);
 
     private void ExpireCalls()
     {

@@ -55,7 +55,7 @@ public sealed partial class BucketSilo
             var missed = _missed;
             var isNew = _mustCompare || !missed.IsKnown;
             _mustCompare = false;
-            var others = await AskPositionsAsync(Now);
+            var others = await QueryPositionsAsync(Now);
             var own = await ListPositionsAsync();
             if (!isNew)
             {
@@ -73,7 +73,7 @@ public sealed partial class BucketSilo
             _catchUp = new CatchUpState(_catchUp.IsDone || isDone, missed.Buckets.Count);
             WakeMissing(missed.Buckets);
         }
-        catch (Exception reason) when (IsPassing(reason))
+        catch (Exception reason) when (IsTransient(reason))
         {
             _mustCompare = true;
         }

@@ -22,7 +22,7 @@ public sealed partial class BucketSilo
     /// <returns>The epochs, including the local one. Datacenters that did not respond are omitted.</returns>
     public async ValueTask<IReadOnlyDictionary<DatacenterId, Epoch>> AskEpochsAsync()
     {
-        var answers = await AskPositionsAsync(Now);
+        var answers = await QueryPositionsAsync(Now);
         return answers.Where(static answer => answer.Value.Report is not null).Select(static answer => (answer.Key, answer.Value.Report!.Epoch))
             .Append((Local, Messenger.Epoch)).ToDictionary();
     }
@@ -127,7 +127,7 @@ public sealed partial class BucketSilo
                 await Task.Delay(EraseAgainAfter, _environment.Time, Stopping);
             }
         }
-        catch (Exception reason) when (IsPassing(reason))
+        catch (Exception reason) when (IsTransient(reason))
         {
             // The silo is stopping, its storage has failed, or another silo has opened the bucket. The next start or sweep finishes the removal.
         }

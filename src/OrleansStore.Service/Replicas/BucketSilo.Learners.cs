@@ -32,7 +32,7 @@ public sealed partial class BucketSilo
         {
             var placement = Placement;
             var own = await ListPositionsAsync();
-            var others = await AskPositionsAsync(Now);
+            var others = await QueryPositionsAsync(Now);
             foreach (var bucket in placement.AllBuckets.Where(bucket => placement.LayoutOf(bucket).Synchronous.Contains(Local)))
             {
                 foreach (var learner in placement.LearnersOf(bucket))
@@ -48,7 +48,7 @@ public sealed partial class BucketSilo
                 }
             }
         }
-        catch (Exception reason) when (IsPassing(reason))
+        catch (Exception reason) when (IsTransient(reason))
         {
             _mayLearnersLag = true;
         }

@@ -111,7 +111,7 @@ public sealed partial class BucketSilo
         foreach (var bucket in ListOwnBuckets().Union(ListCountedOn()))
         {
             total++;
-            settled += HasComeOver(bucket, stored) ? 1 : 0;
+            settled += IsSettledOrUnneeded(bucket, stored) ? 1 : 0;
         }
 
         // After a topology change, the groups that still depend on this datacenter are known only after the first move check.
@@ -140,9 +140,9 @@ public sealed partial class BucketSilo
         }
 
         // Ticks no longer expire these queries, and background work waits for them.
-        foreach (var question in _questions.Values)
+        foreach (var query in _positionQueries.Values)
         {
-            question.End();
+            query.End();
         }
 
         await Task.WhenAll(_background.Keys);
@@ -162,7 +162,7 @@ public sealed partial class BucketSilo
         (_storage?.ListBuckets() ?? []).ToDictionary(summary => summary.Bucket, summary => summary.HardState.Commit);
 
     /// <summary>Whether this datacenter votes in a bucket's group, or is not needed by it.</summary>
-    private bool HasComeOver(BucketId bucket, Dictionary<BucketId, LogIndex> stored) => Placement.DatacentersOf(bucket).Contains(Local)
+    private bool IsSettledOrUnneeded(BucketId bucket, Dictionary<BucketId, LogIndex> stored) => Placement.DatacentersOf(bucket).Contains(Local)
         ? IsSettled(bucket, stored)
         : Moves is not null && (!_countedOn.Contains(bucket) || FindFinalConfig(bucket, stored) is not null);
 

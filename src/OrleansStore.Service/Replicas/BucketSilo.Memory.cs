@@ -34,7 +34,7 @@ public sealed partial class BucketSilo
 
     /// <summary>Whether another bucket may be loaded now. Always true if none is being loaded.</summary>
     /// <param name="bytes">The size of its snapshot.</param>
-    private bool HasRoomToActivate(long bytes) =>
+    private bool HasMemoryToActivate(long bytes) =>
         _activating == 0 || (_activating < Options.MaxConcurrentActivations && _activatingBytes + bytes <= Memory.Usage.LimitBytes / LoadingDivisor);
 
     /// <summary>Whether a snapshot may be received. If memory is critical, it must be no larger than the one that it replaces.</summary>

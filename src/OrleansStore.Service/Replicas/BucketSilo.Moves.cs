@@ -135,7 +135,7 @@ public sealed partial class BucketSilo
                 await CloseAsync(bucket);
             }
         }
-        catch (Exception reason) when (IsPassing(reason))
+        catch (Exception reason) when (IsTransient(reason))
         {
             // The next pass tries again.
         }
@@ -151,7 +151,7 @@ public sealed partial class BucketSilo
         try
         {
             var placement = Placement;
-            var others = await AskPositionsAsync(Now);
+            var others = await QueryPositionsAsync(Now);
             var own = await ListPositionsAsync();
             var settled = 0;
             HashSet<BucketId> countedOn = [];
@@ -195,7 +195,7 @@ public sealed partial class BucketSilo
             var progress = new MoveProgress(placement.Topology.Epoch, settled, placement.AllBuckets.Length);
             _moves = progress with { Remaining = _estimate.Update(progress, Now) };
         }
-        catch (Exception reason) when (IsPassing(reason))
+        catch (Exception reason) when (IsTransient(reason))
         {
             // The next pass tries again.
         }

@@ -10,8 +10,8 @@ namespace OrleansStore.Service.Replicas;
 public sealed partial class BucketSilo
 {
     // The maximum number of relayed requests in flight (invariant "everything is bounded").
-    private const int MaxPassingOn = 4096;
-    private int _passingOn;
+    private const int MaxRelaying = 4096;
+    private int _relaying;
 
     /// <inheritdoc/>
     public void OnPayload(DatacenterId from, LinkClass linkClass, ReadOnlySpan<byte> payload)
@@ -84,7 +84,8 @@ public sealed partial class BucketSilo
                 OnRequest(from, ForwardedRequestCodec.Decode(payload, Now));
                 break;
             case WireKind.Reply:
-                OnReply(from, ForwardedReplyCodec.Decode(payload));
+                var reply = ForwardedReplyCodec.Decode(payload);
+                Complete(from, reply.CorrelationId, reply.Result);
                 break;
             case WireKind.SnapshotOffer:
                 OnOffer(from, SnapshotTransferCodec.DecodeOffer(payload));
@@ -94,7 +95,7 @@ public sealed partial class BucketSilo
                 OnChunk(from, chunk.Bucket, chunk.TransferId, chunk.Offset, chunk.Bytes);
                 break;
             case WireKind.PositionsQuestion:
-                OnPositionsQuestion(from, PositionsCodec.DecodeQuestion(payload));
+                OnPositionQuery(from, PositionsCodec.DecodeQuestion(payload));
                 break;
             case WireKind.Positions:
                 OnPositions(from, PositionsCodec.Decode(payload));
@@ -151,7 +152,7 @@ public sealed partial class BucketSilo
         var (bucket, id) = (forwarded.Bucket, forwarded.CorrelationId);
         if (forwarded.Destination != DatacenterId.None && forwarded.Destination != Local)
         {
-            PassOn(from, forwarded);
+            Relay(from, forwarded);
             return;
         }
 
@@ -162,43 +163,30 @@ public sealed partial class BucketSilo
             return;
         }
 
-        var isTaken = host.TryPost(new HostInput.Request(forwarded.Request, Now, reply => Messenger.TrySendReply(
-            from,
-            id,
-            bucket,
-            reply.IsAnswer ? new CallResult(CallStatus.Answered, reply) : new CallResult(CallStatus.Lost))));
-        if (!isTaken)
+        if (!host.TryPost(new HostInput.Request(forwarded.Request, Now, reply => Messenger.TrySendReply(from, id, bucket, ToResult(reply)))))
         {
             Messenger.TrySendReply(from, id, bucket, new CallResult(CallStatus.Answered, Refusals.Throttled(forwarded.Request)));
         }
     }
 
     /// <summary>Passes a request on for a datacenter whose own link to its destination is broken (partial partition).</summary>
-    private void PassOn(DatacenterId from, ForwardedRequest forwarded)
+    private void Relay(DatacenterId from, ForwardedRequest forwarded)
     {
-        if (Interlocked.Increment(ref _passingOn) > MaxPassingOn || forwarded.Destination == from)
+        if (Interlocked.Increment(ref _relaying) > MaxRelaying || forwarded.Destination == from)
         {
-            Interlocked.Decrement(ref _passingOn);
+            Interlocked.Decrement(ref _relaying);
             Messenger.TrySendReply(from, forwarded.CorrelationId, forwarded.Bucket, new CallResult(CallStatus.NotSent));
             return;
         }
 
-        Run(() => _ = PassOnAsync());
+        Run(() => _ = ForwardAsync());
 
-        async Task PassOnAsync()
+        async Task ForwardAsync()
         {
             var context = new RequestContext(AnswerGrace, forwarded.Principal);
             var result = await CallAsync(forwarded.Destination, forwarded.Bucket, forwarded.Request, context, CancellationToken.None);
-            Interlocked.Decrement(ref _passingOn);
+            Interlocked.Decrement(ref _relaying);
             Messenger.TrySendReply(from, forwarded.CorrelationId, forwarded.Bucket, result);
-        }
-    }
-
-    private void OnReply(DatacenterId from, ForwardedReply reply)
-    {
-        if (_calls.TryGetValue(reply.CorrelationId, out var call) && call.Datacenter == from)
-        {
-            call.Completion.TrySetResult(reply.Result);
         }
     }
 }

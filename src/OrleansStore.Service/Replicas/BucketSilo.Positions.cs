@@ -13,26 +13,27 @@ public sealed partial class BucketSilo
     private const uint PositionsLevel = 2;
 
     // The timeout of a position query. The query is repeated when it is next needed.
-    private static readonly TimeSpan PositionPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PositionQueryTimeout = TimeSpan.FromSeconds(2);
 
     // Listing 65,536 buckets takes tens of milliseconds, so concurrent callers share one result.
     private static readonly TimeSpan OwnPositionsAge = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _positionGate = new();
-    private readonly ConcurrentDictionary<ulong, PositionQuestion> _questions = new();
-    private readonly ConcurrentDictionary<DatacenterId, PositionQuestion> _lastQuestions = new();
+    private readonly ConcurrentDictionary<ulong, PositionQuery> _positionQueries = new();
+    private readonly ConcurrentDictionary<DatacenterId, PositionQuery> _lastPositionQueries = new();
     private (MonotonicTime At, Epoch Epoch, Task<PositionReport> Report)? _ownPositions;
 
     /// <summary>Queries the log positions of all reachable datacenters.</summary>
     /// <param name="notBefore">The response to a query sent at or after this time may be reused.</param>
-    private async Task<IReadOnlyDictionary<DatacenterId, PositionAnswer>> AskPositionsAsync(MonotonicTime notBefore)
+    internal async Task<IReadOnlyDictionary<DatacenterId, PositionAnswer>> QueryPositionsAsync(MonotonicTime notBefore)
     {
         var asked = new List<(DatacenterId Peer, Task<PositionReport?>? Answer)>();
         foreach (var datacenter in Placement.Topology.Datacenters)
         {
             if (datacenter.Id != Local && IsReachable(datacenter.Id))
             {
-                asked.Add((datacenter.Id, _environment.Links.FeatureLevelOf(datacenter.Id) < PositionsLevel ? null : Ask(datacenter.Id, notBefore).Answer));
+                var isOlder = _environment.Links.FeatureLevelOf(datacenter.Id) < PositionsLevel;
+                asked.Add((datacenter.Id, isOlder ? null : StartQuery(datacenter.Id, notBefore).Answer));
             }
         }
 
@@ -45,33 +46,34 @@ public sealed partial class BucketSilo
         return answers;
     }
 
-    private PositionQuestion Ask(DatacenterId peer, MonotonicTime notBefore)
+    private PositionQuery StartQuery(DatacenterId peer, MonotonicTime notBefore)
     {
-        if (_lastQuestions.TryGetValue(peer, out var last) && last.AskedAt >= notBefore && !(last.Answer is { IsCompletedSuccessfully: true, Result: null }))
+        if (_lastPositionQueries.TryGetValue(peer, out var last) && last.SentAt >= notBefore
+            && !(last.Answer is { IsCompletedSuccessfully: true, Result: null }))
         {
             return last;
         }
 
         var id = CallId.Create(_callTag, Interlocked.Increment(ref _lastCall));
-        var question = new PositionQuestion(peer, Now);
-        _questions[id] = _lastQuestions[peer] = question;
-        if (_isStopping || !Messenger.TrySendPositionsQuestion(peer, id))
+        var query = new PositionQuery(peer, Now);
+        _positionQueries[id] = _lastPositionQueries[peer] = query;
+        if (_isStopping || !Messenger.TrySendPositionQuery(peer, id))
         {
-            question.End();
+            query.End();
         }
 
-        return question;
+        return query;
     }
 
     private void OnPositions(DatacenterId from, PositionsPart part)
     {
-        if (_questions.TryGetValue(part.CorrelationId, out var question) && question.Peer == from)
+        if (_positionQueries.TryGetValue(part.CorrelationId, out var query) && query.Peer == from)
         {
-            question.Take(part);
+            query.Take(part);
         }
     }
 
-    private void OnPositionsQuestion(DatacenterId from, ulong id) => RunInTurns(async () =>
+    private void OnPositionQuery(DatacenterId from, ulong id) => RunInTurns(async () =>
     {
         if (_isLeaving)
         {
@@ -84,7 +86,7 @@ public sealed partial class BucketSilo
         {
             report = await ListPositionsAsync();
         }
-        catch (Exception reason) when (IsPassing(reason))
+        catch (Exception reason) when (IsTransient(reason))
         {
             Messenger.TrySendPositions(from, PositionsPart.Unknown(id));
             return;
@@ -104,7 +106,7 @@ public sealed partial class BucketSilo
     });
 
     // Storage is unreachable, which readiness reports, or is closing.
-    private static bool IsPassing(Exception reason) => reason is StoreException or IOException or OperationCanceledException;
+    private static bool IsTransient(Exception reason) => reason is StoreException or IOException or OperationCanceledException;
 
     /// <summary>Lists the log positions of this datacenter's replicas in all its processes.</summary>
     private Task<PositionReport> ListPositionsAsync()
@@ -153,7 +155,7 @@ public sealed partial class BucketSilo
         }
     }
 
-    /// <summary>The positions while every bucket is where it was founded. A replica that is not listed votes, unless the datacenter joins.</summary>
+    /// <summary>The positions if the topology has never changed. A replica that is not listed votes, unless the datacenter joins.</summary>
     private IEnumerable<ReplicaPosition> ListRingPositions(
         PlacementMap placement, Dictionary<BucketId, SeenReplica> seen, Dictionary<BucketId, BucketSummary> logs, bool isJoining)
     {
@@ -192,23 +194,23 @@ public sealed partial class BucketSilo
         return new ReplicaPosition(stored.Bucket, votes, stored.LastIndex, commit < stored.LastIndex ? commit : stored.LastIndex);
     }
 
-    private void ExpireQuestions()
+    private void ExpirePositionQueries()
     {
-        foreach (var (id, question) in _questions)
+        foreach (var (id, query) in _positionQueries)
         {
-            if (question.Answer.IsCompleted || Now - question.AskedAt > PositionPatience)
+            if (query.Answer.IsCompleted || Now - query.SentAt > PositionQueryTimeout)
             {
-                question.End();
-                _questions.TryRemove(id, out _);
+                query.End();
+                _positionQueries.TryRemove(id, out _);
             }
         }
     }
 
     private void ForgetPositionsOf(DatacenterId peer)
     {
-        if (_lastQuestions.TryRemove(peer, out var question))
+        if (_lastPositionQueries.TryRemove(peer, out var query))
         {
-            question.End();
+            query.End();
         }
     }
 }

@@ -11,7 +11,7 @@ public sealed partial class BucketSilo
     private static readonly TimeSpan CountInterval = TimeSpan.FromMilliseconds(500);
 
     // Longer than an election plus the resolution of a transaction. Older locks need an operator's attention.
-    private static readonly TimeSpan LockPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LockedKeyThreshold = TimeSpan.FromSeconds(5);
 
     private volatile BucketReach? _reach;
     private volatile LockedKeys? _lockedKeys;
@@ -19,7 +19,7 @@ public sealed partial class BucketSilo
     private ClusterView? _countedIn;
     private MonotonicTime _countedAt;
     private int _failedReplicas;
-    private bool _isLossTold;
+    private bool _isLossLogged;
 
     /// <inheritdoc/>
     public string? NotReadyReason => Readiness.NotReadyReason;
@@ -54,7 +54,7 @@ public sealed partial class BucketSilo
             ],
             IsDiskFull = storage is { Space: not DiskSpaceState.Ample },
             IsMemoryShort = _clusterView.IsMemoryShort,
-            ClockComplaint = _clockComplaint,
+            ClockComplaint = _clockSkew,
         };
     }
 
@@ -74,7 +74,7 @@ public sealed partial class BucketSilo
         var stuck = new SortedList<BucketId, BucketHost.SeenPart>();
         foreach (var (bucket, host) in _active)
         {
-            if (host.OldestPart is { } part && Now - part.Since >= LockPatience)
+            if (host.OldestPart is { } part && Now - part.Since >= LockedKeyThreshold)
             {
                 stuck[bucket] = part;
             }
@@ -114,12 +114,12 @@ public sealed partial class BucketSilo
         }
 
         _reach = new BucketReach(Placement.AllBuckets.Length, without, lost) { Pinned = pinned };
-        if (lost > 0 && !_isLossTold)
+        if (lost > 0 && !_isLossLogged)
         {
             LogBucketsLost(lost, Placement.AllBuckets.Length);
         }
 
-        _isLossTold = lost > 0;
+        _isLossLogged = lost > 0;
     }
 
     private (bool HasMajority, bool IsLost) ReachOf(BucketId bucket, ClusterView cluster) =>

@@ -68,7 +68,7 @@ public sealed partial class BucketSilo
         catch (StoreException reason) when (reason.Code == ErrorCode.DiskFull)
         {
             // The lack of space is already logged. The bucket orders another snapshot soon.
-            LogNoRoomForSnapshot(bucket, reason.Message);
+            LogNoSpaceForSnapshot(bucket, reason.Message);
             return null;
         }
         catch (Exception reason) when (reason is StoreException or IOException or ArgumentException)

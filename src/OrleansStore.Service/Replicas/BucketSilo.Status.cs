@@ -31,16 +31,16 @@ public sealed partial class BucketSilo : IStoreStatusSource
         var stored = ListStoredCommits();
         var placement = Placement;
         return (placement.HasChanged ? ListOwnBuckets().Union(stored.Keys).Union(ListCountedOn()).Order() : ListOwnBuckets()).Select(
-            bucket => new SeenReplica(bucket, Gate.IsHere(bucket), HasComeOver(bucket, stored), Recall(bucket))
+            bucket => new SeenReplica(bucket, Gate.IsHere(bucket), IsSettledOrUnneeded(bucket, stored), LastKnownStatus(bucket))
             {
                 Voters = placement.HasChanged ? VotersOf(bucket, stored) : 0
             });
     }
 
     /// <summary>The status of a bucket's replica in this process; null if there is no replica, or another process may host it.</summary>
-    private LocalReplicaStatus? FindReplica(BucketId bucket) => Placement.IsHeldBy(bucket, Local) && Gate.IsHere(bucket) ? Recall(bucket) : null;
+    private LocalReplicaStatus? FindReplica(BucketId bucket) => Placement.IsHeldBy(bucket, Local) && Gate.IsHere(bucket) ? LastKnownStatus(bucket) : null;
 
-    private LocalReplicaStatus Recall(BucketId bucket)
+    private LocalReplicaStatus LastKnownStatus(BucketId bucket)
     {
         if (!_hosts.TryGetValue(bucket, out var host) || host.LastStatus is not { } status)
         {
@@ -55,7 +55,7 @@ public sealed partial class BucketSilo : IStoreStatusSource
             status.Term,
             status.Commit,
             isAwake ? status.Applied : LogIndex.None,
-            host.State == HostState.Failed ? "failed" : isAwake ? Describe(status) : "hibernated");
+            host.State == HostState.Failed ? "failed" : isAwake ? RoleOf(status) : "hibernated");
     }
 
     /// <summary>Counts the local replicas by state. Buckets that were never used count as hibernated.</summary>
@@ -80,7 +80,7 @@ public sealed partial class BucketSilo : IStoreStatusSource
         return counts;
     }
 
-    private static string Describe(ReplicaStatus status) => status.Role switch
+    internal static string RoleOf(ReplicaStatus status) => status.Role switch
     {
         RaftRole.Leader => "leader",
         RaftRole.Follower => "follower",

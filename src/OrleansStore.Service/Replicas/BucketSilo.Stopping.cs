@@ -6,7 +6,7 @@ namespace OrleansStore.Service.Replicas;
 public sealed partial class BucketSilo
 {
     // Followers learn the commit index with the next heartbeat, and seem to be behind until then.
-    private static readonly TimeSpan LagPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxLagWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LagInterval = TimeSpan.FromMilliseconds(100);
 
     private Task<StopAdvice>? _advice;
@@ -35,11 +35,11 @@ public sealed partial class BucketSilo
     {
         try
         {
-            return await CompareWithOthersAsync(Now + LagPatience);
+            return await CompareWithOthersAsync(Now + MaxLagWait);
         }
-        catch (Exception reason) when (IsPassing(reason))
+        catch (Exception reason) when (IsTransient(reason))
         {
-            return StopAdvice.Unknown($"The storage of this datacenter cannot be asked: {reason.Message}");
+            return StopAdvice.Unknown($"The storage of this datacenter cannot be read: {reason.Message}");
         }
     }
 
@@ -51,7 +51,7 @@ public sealed partial class BucketSilo
         // A refusal may use recent positions, which limits the cost of tight polling. An approval needs fresh ones, because another datacenter may have begun
         // to stop.
         var isNew = false;
-        var others = await AskPositionsAsync(new MonotonicTime(Now.Ticks - ComparisonInterval.Ticks));
+        var others = await QueryPositionsAsync(new MonotonicTime(Now.Ticks - ComparisonInterval.Ticks));
         var own = await ListPositionsAsync();
         var committed = StopDecider.FindCommitted(own, others);
         while (true)
@@ -64,7 +64,7 @@ public sealed partial class BucketSilo
             var advice = decider.Decide(committed, others, own);
             if (advice.IsSafe && !isNew)
             {
-                (others, isNew) = (await AskPositionsAsync(Now), true);
+                (others, isNew) = (await QueryPositionsAsync(Now), true);
                 continue;
             }
 
@@ -76,7 +76,7 @@ public sealed partial class BucketSilo
 
             await Task.Delay(LagInterval, _environment.Time);
             var answered = others.Where(static other => other.Value.Report is not null).Select(static other => other.Key).ToHashSet();
-            (others, isNew) = (await AskPositionsAsync(Now), true);
+            (others, isNew) = (await QueryPositionsAsync(Now), true);
             if (others.Any(other => other.Value.Report is not null && !answered.Contains(other.Key)))
             {
                 // A datacenter has responded for the first time, so include its commit indexes.

@@ -9,7 +9,7 @@ public sealed partial class BucketSilo
     // The total snapshot size of the buckets that are being loaded. Guarded by _gate.
     private long _activatingBytes;
     private int _isTicking;
-    private string? _clockComplaint;
+    private string? _clockSkew;
 
     /// <summary>
     /// Brings a bucket into memory when its turn comes: a storm of wake-ups must not load everything at once (invariant "everything is bounded").
@@ -60,7 +60,7 @@ public sealed partial class BucketSilo
             }
 
             var bytes = _storage?.Snapshots.Newest(next.Bucket)?.SizeBytes ?? 0;
-            if (!HasRoomToActivate(bytes))
+            if (!HasMemoryToActivate(bytes))
             {
                 return null;
             }
@@ -95,7 +95,7 @@ public sealed partial class BucketSilo
                 WakeWaiting();
                 ExpireCalls();
                 ExpireFollowers();
-                ExpireQuestions();
+                ExpirePositionQueries();
                 ExpireTransfers();
                 CheckSpace();
             }
@@ -134,21 +134,21 @@ public sealed partial class BucketSilo
         // Both ticks and link changes call this. The lock ensures that the later measurement wins.
         lock (_gate)
         {
-            var complaint = _environment.Links.OwnClock;
-            if (complaint is null != _clockComplaint is null)
+            var skew = _environment.Links.OwnClock;
+            if (skew is null != _clockSkew is null)
             {
-                if (complaint is null)
+                if (skew is null)
                 {
                     LogClockAgrees();
                 }
                 else
                 {
-                    LogClockSkew(complaint);
+                    LogClockSkew(skew);
                 }
             }
 
-            _clockComplaint = complaint;
-            MayLead = complaint is null && !_isStopping;
+            _clockSkew = skew;
+            MayLead = skew is null && !_isStopping;
         }
     }
 }

@@ -7,7 +7,7 @@ public sealed partial class BucketSilo
     // flight are lost. New elections therefore start as others end. Buckets that another datacenter should lead are cheaper, and are woken meanwhile.
     private const int MaxWakesPerTick = 128;
     private const int MaxCampaigns = 64;
-    private static readonly TimeSpan CampaignPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CampaignTimeout = TimeSpan.FromSeconds(1);
 
     // Buckets that want to be woken, the next one first. Guarded by _gate.
     private readonly SortedSet<(WallTime At, BucketId Bucket)> _due = [];
@@ -56,7 +56,7 @@ public sealed partial class BucketSilo
         lock (_gate)
         {
             _wakesLeft = MaxWakesPerTick;
-            _campaigning.RemoveAll(woken => Now - woken.Since > CampaignPatience || HasLeader(woken.Bucket));
+            _campaigning.RemoveAll(woken => Now - woken.Since > CampaignTimeout || HasLeader(woken.Bucket));
         }
 
         while (TakeDue() is { } bucket)

@@ -60,7 +60,7 @@ public sealed partial class BucketSilo : IWatchedBuckets
 
         // A datacenter may respond with slightly older, cached positions.
         var asked = new MonotonicTime(Now.Ticks - OwnPositionsAge.Ticks);
-        var others = await AskPositionsAsync(Now);
+        var others = await QueryPositionsAsync(Now);
         return new LogEnds(asked, Placement, Local, await ListPositionsAsync(), others);
     }
 

@@ -15,8 +15,7 @@ namespace OrleansStore.Service.Replicas;
 /// <remarks>The silo is independent of the engine: all its dependencies come through <see cref="SiloEnvironment"/>. Safe for concurrent use.</remarks>
 public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogCompletions, IAsyncDisposable
 {
-    private static readonly TimeSpan MaxRestWhereShared = TimeSpan.FromMinutes(1);
-
+    private static readonly TimeSpan MaxSharedUnloadDelay = TimeSpan.FromMinutes(1);
 
     // Replaced when the topology changes. Only its placement differs.
     private volatile SiloEnvironment _environment;
@@ -49,10 +48,10 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
     {
         ArgumentNullException.ThrowIfNull(environment);
         ArgumentNullException.ThrowIfNull(options);
-        var mistakes = options.Validate();
-        if (mistakes.Count > 0)
+        var errors = options.Validate();
+        if (errors.Count > 0)
         {
-            throw new ArgumentException(string.Join(' ', mistakes), nameof(options));
+            throw new ArgumentException(string.Join(' ', errors), nameof(options));
         }
 
         _environment = environment;
@@ -73,6 +72,7 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
             () => _watches!.Count,
             () => _storage?.Statistics,
             () => Memory);
+        _actorCalls = Gate.Actors is { } actors ? new ActorCalls(actors, reason => LogBadPayload(Local, reason)) : null;
         _missed = new MissedWrites(environment.Placement, environment.Local);
         _received = new TurnGroup(this);
         _completed = new TurnGroup(this);
@@ -113,6 +113,8 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
     internal PlacementMap Placement => _environment.Placement;
 
     internal IMemberDirectory Members => _environment.Members;
+
+    internal TimeProvider Time => _environment.Time;
 
     internal IActivationGate Gate => _environment.Gate;
 
@@ -191,7 +193,7 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
     /// How long a hibernating bucket stays in memory. The time is short with several silos, because a bucket can move to another silo only while it is
     /// unloaded.
     /// </summary>
-    internal TimeSpan UnloadAfter => Gate.IsShared && Options.UnloadAfter > MaxRestWhereShared ? MaxRestWhereShared : Options.UnloadAfter;
+    internal TimeSpan UnloadAfter => Gate.IsShared && Options.UnloadAfter > MaxSharedUnloadDelay ? MaxSharedUnloadDelay : Options.UnloadAfter;
 
     /// <inheritdoc/>
     public void OnCompleted(in AppendCompletion completion)

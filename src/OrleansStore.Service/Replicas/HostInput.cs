@@ -45,6 +45,12 @@ internal abstract record HostInput
         public override bool Wakes => true;
     }
 
+    /// <summary>Runs an action in a turn. Its argument is null if the replica could not be loaded.</summary>
+    public sealed record Visit(Action<BucketReplica?> Action) : HostInput
+    {
+        public override bool Wakes => true;
+    }
+
     /// <summary>The process is about to stop, so the replica hands over leadership.</summary>
     public sealed record Resign : HostInput;
 

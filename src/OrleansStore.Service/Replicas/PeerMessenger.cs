@@ -84,6 +84,21 @@ internal sealed class PeerMessenger(IPeerLinks links)
         return isSent;
     }
 
+    /// <summary>Encodes a request for an actor. Returns null if it is too large.</summary>
+    public byte[]? EncodeRequest(ulong id, BucketId bucket, BucketRequest request, RequestContext context, MonotonicTime now)
+    {
+        var buffer = Rent();
+        var forwarded = new ForwardedRequest(bucket, Epoch, id, request, context.Principal) { Trace = Activity.Current?.Context };
+        return Take(buffer, ForwardedRequestCodec.TryEncode(forwarded, now, buffer));
+    }
+
+    /// <summary>Encodes the reply of an actor. Returns null if it is too large.</summary>
+    public byte[]? EncodeReply(ulong id, BucketId bucket, in CallResult result)
+    {
+        var buffer = Rent();
+        return Take(buffer, ForwardedReplyCodec.TryEncode(new ForwardedReply(bucket, Epoch, id, result), buffer));
+    }
+
     public bool TrySend(DatacenterId to, SnapshotOffer offer) => TrySend(to, LinkClass.Bulk, offer, SnapshotTransferCodec.Encode);
 
     public bool TrySendChunk(DatacenterId to, BucketId bucket, ulong transfer, long offset, ReadOnlyMemory<byte> data) =>
@@ -100,8 +115,8 @@ internal sealed class PeerMessenger(IPeerLinks links)
             new SnapshotProgress(bucket, Epoch, transfer, nextOffset, status),
             static (progress, buffer) => SnapshotTransferCodec.Encode(progress, buffer));
 
-    public bool TrySendPositionsQuestion(DatacenterId to, ulong id) =>
-        TrySend(to, LinkClass.Control, (Epoch, Id: id), static (question, buffer) => PositionsCodec.EncodeQuestion(question.Epoch, question.Id, buffer));
+    public bool TrySendPositionQuery(DatacenterId to, ulong id) =>
+        TrySend(to, LinkClass.Control, (Epoch, Id: id), static (query, buffer) => PositionsCodec.EncodeQuestion(query.Epoch, query.Id, buffer));
 
     /// <remarks>The positions are sent with the epoch in which they were read, which may no longer be current.</remarks>
     public bool TrySendPositions(DatacenterId to, PositionsPart part) =>
@@ -165,6 +180,13 @@ internal sealed class PeerMessenger(IPeerLinks links)
         { ExpiresAt: not null } write => result with { Reply = result.Reply with { Write = write with { ExpiresAt = null } } },
         _ => result,
     };
+
+    private byte[]? Take(PayloadBuffer buffer, bool isEncoded)
+    {
+        var bytes = isEncoded ? buffer.WrittenSpan.ToArray() : null;
+        Return(buffer);
+        return bytes;
+    }
 
     private PayloadBuffer Rent() => _buffers.TryDequeue(out var buffer) ? buffer : new PayloadBuffer();
 

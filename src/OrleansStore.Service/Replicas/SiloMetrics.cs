@@ -41,7 +41,7 @@ internal sealed class SiloMetrics : IDisposable
             "{replica}",
             "Local replicas by state.");
         _wait = Time("orleansstore.buckets.wait.duration", "How long requests waited in the mailbox of their bucket.");
-        _commit = Time("orleansstore.buckets.commit.duration", "From the append of an entry by its leader here to its commit; a sample per bucket at a time.");
+        _commit = Time("orleansstore.buckets.commit.duration", "Time from the append of an entry on a local leader to its commit (sampled).");
         _logWait = Time("orleansstore.storage.wait.duration", "How long the first append of a batch waited for the batch before.");
         _logWrite = Time("orleansstore.storage.sync.duration", "How long it took to write a batch of the log and make it durable.");
         Count("orleansstore.buckets.elections", "{election}", "Elections won here.", () => Interlocked.Read(ref _elections));
@@ -49,7 +49,7 @@ internal sealed class SiloMetrics : IDisposable
         Count("orleansstore.buckets.commits", "{entry}", "Entries that local replicas learned to be committed.", () => Interlocked.Read(ref _committed));
         Count("orleansstore.buckets.activations", "{activation}", "Times that a replica was brought into memory.", () => Interlocked.Read(ref _activations));
         Observe("orleansstore.buckets.queued_requests", "{request}", "Requests that wait in mailboxes.", countQueued);
-        Observe("orleansstore.watches", "{watch}", "Callers that follow keys.", countWatches);
+        Observe("orleansstore.watches", "{watch}", "Open watches.", countWatches);
         Observe(
             "orleansstore.memory.used",
             "By",
@@ -59,7 +59,7 @@ internal sealed class SiloMetrics : IDisposable
         Observe(
             "orleansstore.memory.state",
             "{state}",
-            "1 there is room, 2 memory is short, 3 writes that make the store larger are refused, 4 replicas take nothing more.",
+            "Memory state: 1 ample, 2 short, 3 writes that grow the store are refused, 4 replicas refuse entries.",
             () => (long)memory().State);
         Count("orleansstore.storage.syncs", "{sync}", "Batches of the log made durable, with one fsync each.", () => storage()?.Batches ?? 0);
         Count("orleansstore.storage.appends", "{append}", "Appends that became durable.", () => storage()?.Appends ?? 0);
@@ -67,7 +67,7 @@ internal sealed class SiloMetrics : IDisposable
         Count(
             "orleansstore.storage.copied",
             "By",
-            "Bytes of live records copied forward so that old segments could go.",
+            "Bytes of live records copied forward so that old segments could be deleted.",
             () => storage()?.BytesCopiedForward ?? 0);
         Observe("orleansstore.storage.queued", "By", "Bytes that wait for the next batch of the log.", () => storage()?.QueuedBytes ?? 0);
         Observe("orleansstore.storage.log", "By", "Bytes used in the log files.", () => storage()?.LogBytes ?? 0);
@@ -75,17 +75,17 @@ internal sealed class SiloMetrics : IDisposable
         Observe(
             "orleansstore.storage.free",
             "By",
-            "Bytes that the storage may still write on its volume; 0 where it cannot measure that.",
+            "Bytes that the storage may still write on its volume; 0 if that cannot be measured.",
             () => storage()?.Space.AvailableBytes ?? 0);
         Observe(
             "orleansstore.storage.reserve",
             "By",
-            "Bytes of free disk space below which writes but deletes are refused.",
+            "Bytes of free disk space below which all writes except deletes are refused.",
             () => storage()?.Space.ReserveBytes ?? 0);
         Observe(
             "orleansstore.storage.space",
             "{state}",
-            "Room on the disk: 1 ample, 2 below the reserve, 3 critical, 0 unknown.",
+            "Disk space: 1 ample, 2 below the reserve, 3 critical, 0 unknown.",
             () => (long)(storage()?.Space.State ?? 0));
         Observe("orleansstore.storage.segments", "{file}", "Log files.", () => storage()?.Segments ?? 0);
     }

@@ -63,8 +63,8 @@ public sealed class SiloOptions
     /// <summary>Returns all errors, each with the offending values. The list is empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate()
     {
-        var mistakes = new List<string>(ForReplica(Raft.Id, priority: 0).Validate());
-        mistakes.AddRange(Limits.FindErrors());
+        var errors = new List<string>(ForReplica(Raft.Id, priority: 0).Validate());
+        errors.AddRange(Limits.FindErrors());
         Require(UnloadAfter >= TimeSpan.Zero, $"UnloadAfter = {UnloadAfter} must not be below 0.");
         Require(MaxConcurrentActivations > 0, $"MaxConcurrentActivations = {MaxConcurrentActivations} must be above 0.");
         Require(MaxConcurrentSnapshots > 0, $"MaxConcurrentSnapshots = {MaxConcurrentSnapshots} must be above 0.");
@@ -72,13 +72,13 @@ public sealed class SiloOptions
         Require(CopyBytesPerSecond is null or >= MinCopyBytesPerSecond, $"CopyBytesPerSecond = {CopyBytesPerSecond} must be at least {MinCopyBytesPerSecond}.");
         Require(MaxWatches > 0, $"MaxWatches = {MaxWatches} must be above 0.");
         Require(MemoryLimitBytes is null or >= MinMemoryLimitBytes, $"MemoryLimitBytes = {MemoryLimitBytes} must be at least {MinMemoryLimitBytes}.");
-        return mistakes;
+        return errors;
 
         void Require(bool condition, string mistake)
         {
             if (!condition)
             {
-                mistakes.Add(mistake);
+                errors.Add(mistake);
             }
         }
     }

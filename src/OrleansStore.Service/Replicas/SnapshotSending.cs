@@ -13,7 +13,7 @@ internal sealed class SnapshotSending(ulong id, RaftMessage message)
     private bool _isDelivered;
 
     // Null while no response is expected.
-    private MonotonicTime? _lastHeard;
+    private MonotonicTime? _lastProgressAt;
 
     public ulong Id => id;
 
@@ -24,7 +24,7 @@ internal sealed class SnapshotSending(ulong id, RaftMessage message)
     {
         lock (_gate)
         {
-            return _lastHeard is { } time ? now - time : TimeSpan.Zero;
+            return _lastProgressAt is { } time ? now - time : TimeSpan.Zero;
         }
     }
 
@@ -33,7 +33,7 @@ internal sealed class SnapshotSending(ulong id, RaftMessage message)
     {
         lock (_gate)
         {
-            _lastHeard = now;
+            _lastProgressAt = now;
         }
     }
 
@@ -42,7 +42,7 @@ internal sealed class SnapshotSending(ulong id, RaftMessage message)
     {
         lock (_gate)
         {
-            _lastHeard = null;
+            _lastProgressAt = null;
         }
     }
 
@@ -51,7 +51,7 @@ internal sealed class SnapshotSending(ulong id, RaftMessage message)
     {
         lock (_gate)
         {
-            _lastHeard = _lastHeard is null ? null : heardAt;
+            _lastProgressAt = _lastProgressAt is null ? null : heardAt;
 
             // After a restart of the receiver this may be less than before.
             _acknowledged = offset;

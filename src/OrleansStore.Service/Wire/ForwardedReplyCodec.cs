@@ -79,7 +79,7 @@ public static class ForwardedReplyCodec
         var kind = (ReplyKind)reader.Enum("reply kind", (byte)ReplyKind.Query);
         var isAnswered = kind is <= ReplyKind.Page or >= ReplyKind.History;
         var options = reader.Options(
-            "reply options", (byte)((isAnswered ? WithLeader : 0) | (kind == ReplyKind.Write ? WithExpiry : 0) | (TellsApplied(kind) ? WithApplied : 0)));
+            "reply options", (byte)((isAnswered ? WithLeader : 0) | (kind == ReplyKind.Write ? WithExpiry : 0) | (HasAppliedIndex(kind) ? WithApplied : 0)));
         var hasLeader = (options & WithLeader) != 0;
         var leader = new ReplicaId(hasLeader ? reader.Fixed64("leader") : 0);
         reader.Require(!hasLeader || leader != ReplicaId.None, "leader", leader.Value);
@@ -103,7 +103,7 @@ public static class ForwardedReplyCodec
     }
 
     // Read results carry the applied index themselves.
-    private static bool TellsApplied(ReplyKind kind) => kind is ReplyKind.Write or ReplyKind.Outcome or ReplyKind.Vote or ReplyKind.Query;
+    private static bool HasAppliedIndex(ReplyKind kind) => kind is ReplyKind.Write or ReplyKind.Outcome or ReplyKind.Vote or ReplyKind.Query;
 
     private static Vote ReadVote(ref WireReader reader)
     {
@@ -123,7 +123,7 @@ public static class ForwardedReplyCodec
         var hasLeader = reply.Result.Status == CallStatus.Answered && answer.Leader != ReplicaId.None;
         writer.Byte((byte)kind);
         var expiresAt = kind == ReplyKind.Write ? answer.Write!.ExpiresAt : null;
-        var applied = TellsApplied(kind) ? answer.Applied : LogIndex.None;
+        var applied = HasAppliedIndex(kind) ? answer.Applied : LogIndex.None;
         writer.Byte((byte)((hasLeader ? WithLeader : 0) | (expiresAt is null ? 0 : WithExpiry) | (applied == LogIndex.None ? 0 : WithApplied)));
         if (hasLeader)
         {

@@ -76,7 +76,7 @@ public static class ForwardedRequestCodec
         catch (ArgumentException e)
         {
             // The request types validate their arguments. Here a violation means a corrupt payload, not a caller's mistake.
-            throw new CorruptionException($"A forwarded request breaks a rule of requests: {e.Message}", e);
+            throw new CorruptionException($"A forwarded request is invalid: {e.Message}", e);
         }
         catch (UnknownCommandException e)
         {

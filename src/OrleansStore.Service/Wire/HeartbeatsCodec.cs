@@ -44,7 +44,7 @@ public static class HeartbeatsCodec
         Epoch epoch, RaftMessageType type, ReplicaId from, ReplicaId to, ReadOnlySpan<BucketHeartbeat> heartbeats, IBufferWriter<byte> output)
     {
         ArgumentNullException.ThrowIfNull(output);
-        Invariant.Check(IsType(type) && from != ReplicaId.None && to != ReplicaId.None, $"{type} from {from} to {to} is no heartbeat");
+        Invariant.Check(IsType(type) && from != ReplicaId.None && to != ReplicaId.None, $"{type} from {from} to {to} is not a heartbeat");
         Invariant.Check(heartbeats.Length is > 0 and <= MaxHeartbeats, $"{heartbeats.Length} heartbeats must be in [1, {MaxHeartbeats}]");
         var counter = default(WireWriter);
         Write(ref counter, epoch, type, from, to, heartbeats);
@@ -98,7 +98,7 @@ public static class HeartbeatsCodec
         writer.Varint((uint)heartbeats.Length);
         foreach (ref readonly var heartbeat in heartbeats)
         {
-            Invariant.Check(heartbeat.Term != Term.None, "a leader, and whoever answers it, is in a term");
+            Invariant.Check(heartbeat.Term != Term.None, "a heartbeat and its response have a term");
             writer.Varint(heartbeat.Bucket.Packed);
             writer.Varint(heartbeat.Term.Value);
             if (type == RaftMessageType.Heartbeat)

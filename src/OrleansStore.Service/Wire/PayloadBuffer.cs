@@ -31,14 +31,14 @@ internal sealed class PayloadBuffer : IBufferWriter<byte>
     /// <inheritdoc/>
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
-        EnsureRoom(sizeHint);
+        EnsureCapacity(sizeHint);
         return _bytes.AsMemory(WrittenCount);
     }
 
     /// <inheritdoc/>
     public Span<byte> GetSpan(int sizeHint = 0)
     {
-        EnsureRoom(sizeHint);
+        EnsureCapacity(sizeHint);
         return _bytes.AsSpan(WrittenCount);
     }
 
@@ -53,7 +53,7 @@ internal sealed class PayloadBuffer : IBufferWriter<byte>
         }
     }
 
-    private void EnsureRoom(int sizeHint)
+    private void EnsureCapacity(int sizeHint)
     {
         if (_bytes.Length - WrittenCount >= Math.Max(sizeHint, 1))
         {

@@ -55,7 +55,7 @@ public readonly record struct PayloadHeader(WireKind Kind, BucketId Bucket, Epoc
     internal static PayloadHeader Read(ref WireReader reader, WireKind kind)
     {
         var header = Read(ref reader);
-        return header.Kind == kind ? header : throw new CorruptionException($"A payload of kind {header.Kind} was taken for one of kind {kind}.");
+        return header.Kind == kind ? header : throw new CorruptionException($"A payload of kind {header.Kind} was decoded as kind {kind}.");
     }
 
     internal void Write(ref WireWriter writer)

@@ -56,8 +56,8 @@ public static class RaftCodec
     public static bool TryEncode(BucketId bucket, Epoch epoch, in RaftMessage message, IBufferWriter<byte> output)
     {
         ArgumentNullException.ThrowIfNull(output);
-        var mistake = RaftMessageRules.FindMistake(message);
-        Invariant.Check(mistake is null, $"{message.Type} from {message.From} to {message.To}: {mistake}");
+        var violation = RaftMessageRules.FindViolation(message);
+        Invariant.Check(violation is null, $"{message.Type} from {message.From} to {message.To}: {violation}");
         if (message.Entries.Length > WireLimits.MaxEntries)
         {
             return false;
@@ -106,8 +106,8 @@ public static class RaftCodec
             SentAt = ReadSentAt(ref reader, fields),
         };
         message = ReadContent(ref reader, fields, message);
-        return RaftMessageRules.FindMistake(message) is { } mistake
-            ? throw new CorruptionException($"A {type} message from {message.From} to {message.To} breaks a rule: {mistake}")
+        return RaftMessageRules.FindViolation(message) is { } violation
+            ? throw new CorruptionException($"A {type} message from {message.From} to {message.To} is invalid: {violation}")
             : message;
     }
 

@@ -11,7 +11,7 @@ internal static class RaftMessageRules
 {
     /// <summary>Finds a broken rule.</summary>
     /// <returns>A fixed sentence, or null.</returns>
-    public static string? FindMistake(in RaftMessage message)
+    public static string? FindViolation(in RaftMessage message)
     {
         if (message.Type is < RaftMessageType.PreVote or > RaftMessageType.HibernateResponse)
         {
@@ -20,32 +20,32 @@ internal static class RaftMessageRules
 
         if (message.From == ReplicaId.None || message.To == ReplicaId.None)
         {
-            return "Sender and recipient are replicas.";
+            return "The sender or the recipient is missing.";
         }
 
         if (message.Term == Term.None && !MayHaveNoTerm(message.Type))
         {
-            return "Only what is handed to a leader, and the refusal of a pre-vote, may name no term.";
+            return "The term is missing.";
         }
 
         if (message.Reject && !message.IsResponse)
         {
-            return "Only an answer can refuse.";
+            return "Only a response may have the reject flag.";
         }
 
         if (message.IsTransfer && message.Type is not (RaftMessageType.PreVote or RaftMessageType.Vote))
         {
-            return "Only a vote can be part of a transfer.";
+            return "Only a vote request may have the transfer flag.";
         }
 
-        return FindLogMistake(message) ?? FindSnapshotMistake(message) ?? FindEntriesMistake(message);
+        return FindLogViolation(message) ?? FindSnapshotViolation(message) ?? FindEntriesViolation(message);
     }
 
     // A replica that was never in a term refuses a pre-vote at term 0, its own.
     private static bool MayHaveNoTerm(RaftMessageType type) => type is RaftMessageType.Propose or RaftMessageType.ReadIndex
         or RaftMessageType.TransferLeadership or RaftMessageType.PreVoteResponse;
 
-    private static string? FindLogMistake(in RaftMessage message)
+    private static string? FindLogViolation(in RaftMessage message)
     {
         if (message.Type is not (RaftMessageType.PreVote or RaftMessageType.Vote or RaftMessageType.Append or RaftMessageType.Hibernate))
         {
@@ -54,13 +54,13 @@ internal static class RaftMessageRules
 
         if ((message.Index == LogIndex.None) != (message.LogTerm == Term.None))
         {
-            return "An index and the term of the entry there are 0 together or not at all.";
+            return "Only one of the log index and the log term is 0.";
         }
 
         return message.LogTerm > message.Term ? "The log is from a later term than the message." : null;
     }
 
-    private static string? FindSnapshotMistake(in RaftMessage message)
+    private static string? FindSnapshotViolation(in RaftMessage message)
     {
         if ((message.Snapshot is not null) != (message.Type == RaftMessageType.InstallSnapshot))
         {
@@ -70,26 +70,26 @@ internal static class RaftMessageRules
         return message.Snapshot is { } snapshot && snapshot.Metadata.Term > message.Term ? "The snapshot is from a later term than the message." : null;
     }
 
-    private static string? FindEntriesMistake(in RaftMessage message) => message.Type switch
+    private static string? FindEntriesViolation(in RaftMessage message) => message.Type switch
     {
-        RaftMessageType.Append => FindAppendMistake(message),
-        RaftMessageType.Propose => FindProposalMistake(message.Entries.Span),
+        RaftMessageType.Append => FindAppendViolation(message),
+        RaftMessageType.Propose => FindProposalViolation(message.Entries.Span),
         _ => message.Entries.IsEmpty ? null : "Only appends and forwarded proposals have entries.",
     };
 
-    private static string? FindAppendMistake(in RaftMessage message)
+    private static string? FindAppendViolation(in RaftMessage message)
     {
         var last = new EntryId(message.LogTerm, message.Index);
         foreach (ref readonly var entry in message.Entries.Span)
         {
             if (last.Index.Value == ulong.MaxValue || entry.Index.Value != last.Index.Value + 1)
             {
-                return "Entries are consecutive.";
+                return "The entries are not consecutive.";
             }
 
             if (entry.Term == Term.None || entry.Term < last.Term || entry.Term > message.Term)
             {
-                return "Terms of entries are above 0, never fall, and do not exceed the message's.";
+                return "The term of an entry is 0, below that of the previous entry, or above that of the message.";
             }
 
             if (!IsKnown(entry.Type))
@@ -103,18 +103,18 @@ internal static class RaftMessageRules
         return null;
     }
 
-    private static string? FindProposalMistake(ReadOnlySpan<Entry> entries)
+    private static string? FindProposalViolation(ReadOnlySpan<Entry> entries)
     {
         if (entries.IsEmpty)
         {
-            return "A forwarded proposal has entries.";
+            return "A forwarded proposal has no entries.";
         }
 
         foreach (ref readonly var entry in entries)
         {
             if (entry.Id != default)
             {
-                return "The leader gives proposals their term and index.";
+                return "A forwarded proposal already has a term or an index.";
             }
 
             if (!IsKnown(entry.Type))

@@ -185,7 +185,7 @@ internal static class RequestBodyCodec
     {
         if (outcome.RequestId.Form == RequestIdForm.None)
         {
-            throw new ArgumentException("A request without identity has no outcome to ask for.", nameof(outcome));
+            throw new ArgumentException("An outcome query needs a request id.", nameof(outcome));
         }
 
         if (outcome.FirstSent is { IsStorable: false })

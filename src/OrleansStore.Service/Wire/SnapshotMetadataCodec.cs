@@ -20,7 +20,7 @@ internal static class SnapshotMetadataCodec
 
     public static void Write(ref WireWriter writer, SnapshotMetadata metadata)
     {
-        Invariant.Check(!metadata.IsEmpty && metadata.Term != Term.None, "a snapshot stands for a place in the log");
+        Invariant.Check(!metadata.IsEmpty && metadata.Term != Term.None, "a snapshot has a log index and a term");
         Invariant.Check(!metadata.Config.Voters.IsEmpty, "a group has voters");
         writer.Varint(metadata.Index.Value);
         writer.Varint(metadata.Term.Value);
@@ -47,7 +47,7 @@ internal static class SnapshotMetadataCodec
         }
         catch (ArgumentException e)
         {
-            throw new CorruptionException($"The configuration of a snapshot breaks a rule: {e.Message}", e);
+            throw new CorruptionException($"The configuration of a snapshot is invalid: {e.Message}", e);
         }
     }
 

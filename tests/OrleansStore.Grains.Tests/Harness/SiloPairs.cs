@@ -154,7 +154,7 @@ public sealed class SiloPairs : IAsyncDisposable
 
     internal StoreEngine Engine(int datacenter, int silo) => Service<StoreEngine>(datacenter, silo);
 
-    internal BucketActivations Activations(int datacenter, int silo) => Service<BucketActivations>(datacenter, silo);
+    internal BucketGrains Activations(int datacenter, int silo) => Service<BucketGrains>(datacenter, silo);
 
     internal OrleansDatacenterOptions Options(int datacenter, int silo, string? name = null) => new()
     {

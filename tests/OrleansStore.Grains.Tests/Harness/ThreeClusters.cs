@@ -53,7 +53,7 @@ public sealed class ThreeClusters : IAsyncDisposable
 
     internal StoreEngine Engine(int datacenter) => Service<StoreEngine>(datacenter);
 
-    internal BucketActivations Activations(int datacenter) => Service<BucketActivations>(datacenter);
+    internal BucketGrains Activations(int datacenter) => Service<BucketGrains>(datacenter);
 
     internal TestCluster Cluster(int datacenter) => _clusters[datacenter]!;
 

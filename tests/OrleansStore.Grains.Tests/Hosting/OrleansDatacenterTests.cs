@@ -64,7 +64,7 @@ public sealed class OrleansDatacenterTests
 
         var refused = await Assert.ThrowsAsync<StoreException>(() => second.StartAsync());
 
-        Assert.Contains("files belong to one silo", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Only one silo can use files", refused.Message, StringComparison.Ordinal);
         await first.StopAsync();
 
         IHost Build(string data, int siloPort)

@@ -32,7 +32,8 @@ public sealed class ClusterViewTests
         var cluster = ClusterView.Refresh(null, lone.Environment, mayLead: true, refusesWritesWith: null, here, MemoryState.Ample);
 
         Assert.Equal(first, cluster.FirstToLead([There, Here, Third]).Value);
-        Assert.Equal(spared, cluster.FindSpared(GroupConfig.Create([IdOf(Here), IdOf(There)], learners: [IdOf(Third)])).Select(member => (int)member.Datacenter));
+        Assert.Equal(spared, cluster.FindSpared(GroupConfig.Create([IdOf(Here), IdOf(There)], learners: [IdOf(Third)])).Select(member =>
+            (int)member.Datacenter));
         return Task.CompletedTask;
     });
 }

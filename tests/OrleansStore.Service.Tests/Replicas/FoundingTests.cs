@@ -18,10 +18,12 @@ public sealed class FoundingTests
         var topology = LoneSilo.Placement.Topology;
         foreach (var number in (ushort[])[4, 5, 6])
         {
-            topology = topology.Replace(topology.ToDraft() with { Datacenters = topology.Datacenters.Add(new Datacenter(new DatacenterId(number), $"dc{number}")) });
+            topology = topology.Replace(topology.ToDraft() with
+                { Datacenters = topology.Datacenters.Add(new Datacenter(new DatacenterId(number), $"dc{number}")) });
         }
 
-        topology = topology.Replace(topology.ToDraft() with { Datacenters = [.. topology.Datacenters.Select(datacenter => datacenter with { IsDraining = datacenter.Id.Value <= 3 })] });
+        topology = topology.Replace(topology.ToDraft() with
+            { Datacenters = [.. topology.Datacenters.Select(datacenter => datacenter with { IsDraining = datacenter.Id.Value <= 3 })] });
         lone.Silo.ChangeTopology(PlacementMap.Create(topology));
 
         lone.Silo.Wake(LoneSilo.Bucket);

@@ -61,7 +61,8 @@ public sealed class MembershipStepTests
         Assert.True(MembershipStep.IsSettled(GroupConfig.Create([here, third]), wanted, around));
     });
 
-    // Members 1, 2 and 3; the ring wants 1, 3 and 4, and 4 has caught up. The incarnation of 3 is gone, and the next one has not caught up: whoever is lost next must not stop the group.
+    // Members 1, 2 and 3; the ring wants 1, 3 and 4, and 4 has caught up. The incarnation of 3 is gone, and the next one has not caught up: whoever is lost
+    // next must not stop the group.
     [Fact]
     public void NewDatacenter_TakesThePlaceOfOneThatWasLost_BeforeThatOfOneThatGoes() => new VirtualTime().Run(async () =>
     {

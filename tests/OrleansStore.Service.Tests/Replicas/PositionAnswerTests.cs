@@ -9,7 +9,8 @@ namespace OrleansStore.Service.Tests.Replicas;
 [Trait("Category", "Unit")]
 public sealed class PositionAnswerTests
 {
-    // Others drop their copy of a bucket that all call settled. What was seen a moment ago is shared among those who ask, but it was seen in the topology of that moment.
+    // Others drop their copy of a bucket that all call settled. What was seen a moment ago is shared among those who ask, but it was seen in the topology of
+    // that moment.
     [Fact]
     public void Answer_DescribesTheTopologyThatItNames_RightAfterAChange()
     {
@@ -20,12 +21,14 @@ public sealed class PositionAnswerTests
             Assert.Empty((await AskAsync(lone, 1)).Positions);
 
             // A folder that did not found a keyspace lists all its buckets.
-            var next = LoneSilo.Placement.Topology.AddKeyspace("new", new BucketCount(2), static datacenter => ReplicaId.Create(datacenter.Value, datacenter == LoneSilo.Here ? 7UL : 1));
+            var next = LoneSilo.Placement.Topology.AddKeyspace("new", new BucketCount(2), static datacenter =>
+                ReplicaId.Create(datacenter.Value, datacenter == LoneSilo.Here ? 7UL : 1));
             lone.Silo.ChangeTopology(PlacementMap.Create(next));
             var answer = await AskAsync(lone, 2);
 
             Assert.Equal(next.Epoch, answer.Epoch);
-            Assert.Equal([(next.LastKeyspace, false), (next.LastKeyspace, false)], answer.Positions.Select(position => (position.Bucket.Keyspace, position.Votes)));
+            Assert.Equal([(next.LastKeyspace, false), (next.LastKeyspace, false)],
+                answer.Positions.Select(position => (position.Bucket.Keyspace, position.Votes)));
         });
     }
 
@@ -73,7 +76,8 @@ public sealed class PositionAnswerTests
         time.Run(async () =>
         {
             var lone = await LoneSilo.StartAsync(time);
-            var next = LoneSilo.Placement.Topology.AddKeyspace("new", new BucketCount(1), LoneSilo.IdOf, layout: new KeyspaceLayout([LoneSilo.Here, LoneSilo.There], [], DatacenterId.None));
+            var next = LoneSilo.Placement.Topology.AddKeyspace("new", new BucketCount(1), LoneSilo.IdOf,
+                layout: new KeyspaceLayout([LoneSilo.Here, LoneSilo.There], [], DatacenterId.None));
             lone.ListReplicas = silo => silo.ListReplicas().Select(replica => replica with { IsSettled = true, Voters = voters });
             lone.Silo.ChangeTopology(PlacementMap.Create(next));
 

@@ -24,7 +24,8 @@ internal sealed class SlowSnapshots(TimeProvider time, TimeSpan verification) : 
         return new Zeros(snapshot);
     }
 
-    public ValueTask<ISnapshotWriter> CreateAsync(BucketId bucket, Revision revision, SnapshotMetadata metadata, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public ValueTask<ISnapshotWriter> CreateAsync(BucketId bucket, Revision revision, SnapshotMetadata metadata, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
     public ValueTask<ISnapshotReceiver> ReceiveAsync(SnapshotDescriptor snapshot, CancellationToken cancellationToken) => throw new NotSupportedException();
 
@@ -36,7 +37,8 @@ internal sealed class SlowSnapshots(TimeProvider time, TimeSpan verification) : 
 
         public ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken) => throw new NotSupportedException();
 
-        public ValueTask<int> ReadStoredAsync(long offset, Memory<byte> buffer, CancellationToken cancellationToken) => new((int)Math.Min(buffer.Length, descriptor.SizeBytes - offset));
+        public ValueTask<int> ReadStoredAsync(long offset, Memory<byte> buffer, CancellationToken cancellationToken) =>
+            new((int)Math.Min(buffer.Length, descriptor.SizeBytes - offset));
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

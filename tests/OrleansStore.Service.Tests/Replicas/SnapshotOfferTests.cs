@@ -17,7 +17,8 @@ public sealed class SnapshotOfferTests
 {
     private readonly VirtualTime _time = new();
 
-    // Without this answer a leader whose own log begins behind what it knows of the member offers for ever: only its appends would tell it more, and it has none to send.
+    // Without this answer a leader whose own log begins behind what it knows of the member offers for ever: only its appends would tell it more, and it has
+    // none to send.
     [Fact]
     public void OldSnapshot_IsRefused_AndTheLeaderHearsWhatIsCommittedHere() => _time.Run(async () =>
     {
@@ -27,7 +28,8 @@ public sealed class SnapshotOfferTests
 
         var old = SnapshotAt(lone.Silo, entries[1]);
         lone.Receive(Payloads.Encode(new SnapshotOffer(
-            LoneSilo.Placement.Topology.Epoch, TransferId: 7, old, LoneSilo.IdOf(LoneSilo.There), LoneSilo.IdOf(LoneSilo.Here), LoneSilo.Term, SentAt: default)));
+            LoneSilo.Placement.Topology.Epoch, TransferId: 7, old, LoneSilo.IdOf(LoneSilo.There), LoneSilo.IdOf(LoneSilo.Here), LoneSilo.Term,
+                SentAt: default)));
         await lone.UntilAsync(() => lone.Sent.Count >= 2);
 
         var progress = SnapshotTransferCodec.DecodeProgress(lone.Sent.Single(payload => PayloadHeader.Read(payload).Kind == WireKind.SnapshotProgress));
@@ -110,7 +112,8 @@ public sealed class SnapshotOfferTests
         var lone = LoneSilo.Create(_time);
 
         lone.Receive(Payloads.Encode(new ForwardedRequest(
-            LoneSilo.Bucket, LoneSilo.Placement.Topology.Epoch, 9, new ReadRequest(StoreKey.FromText("a"), ReadConsistency.Linearizable, Payloads.Now), new ClaimsPrincipal())));
+            LoneSilo.Bucket, LoneSilo.Placement.Topology.Epoch, 9, new ReadRequest(StoreKey.FromText("a"), ReadConsistency.Linearizable, Payloads.Now),
+                new ClaimsPrincipal())));
 
         var reply = ForwardedReplyCodec.Decode(Assert.Single(lone.Sent));
         Assert.Equal((9UL, CallStatus.NotSent), (reply.CorrelationId, reply.Result.Status));
@@ -127,7 +130,8 @@ public sealed class SnapshotOfferTests
         host.Post(new HostInput.Snapshotted(writer, snapshot.Metadata, snapshot));
         await lone.UntilAsync(() => host.Sendable == snapshot);
         lone.Sent.Clear();
-        lone.Silo.SendSnapshot(host, new RaftMessage { Type = RaftMessageType.InstallSnapshot, From = LoneSilo.IdOf(LoneSilo.Here), To = LoneSilo.IdOf(LoneSilo.There), Term = LoneSilo.Term });
+        lone.Silo.SendSnapshot(host, new RaftMessage
+            { Type = RaftMessageType.InstallSnapshot, From = LoneSilo.IdOf(LoneSilo.Here), To = LoneSilo.IdOf(LoneSilo.There), Term = LoneSilo.Term });
         await lone.UntilAsync(() => lone.Sent.Any(IsOffer));
         return SnapshotTransferCodec.DecodeOffer(lone.Sent.First(IsOffer)).TransferId;
 

@@ -2,7 +2,7 @@ using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Service.Tests.Wire;
 
-/// <summary>Bytes that no encoder wrote are refused by an exception that says so, or are the one encoding of something else; never anything in between.</summary>
+/// <summary>Damaged bytes are either refused with a decoding exception, or are the canonical encoding of another payload.</summary>
 public sealed class DamageTests
 {
     [Fact, Trait("Category", "Property")]

@@ -94,7 +94,8 @@ public sealed class ForwardRulesTests
     {
         var (traceId, spanId) = (GoldenPayloads.Trace.TraceId, GoldenPayloads.Trace.SpanId);
         var (noTraceId, noSpanId) = (ActivityTraceId.CreateFromBytes(new byte[16]), ActivitySpanId.CreateFromBytes(new byte[8]));
-        foreach (var trace in new ActivityContext[] { default, new(noTraceId, spanId, default), new(traceId, noSpanId, default), new(traceId, default, default) })
+        foreach (var trace in new ActivityContext[]
+            { default, new(noTraceId, spanId, default), new(traceId, noSpanId, default), new(traceId, default, default) })
         {
             var request = Read(GoldenPayloads.Deadline) with { Trace = trace };
             Assert.Null(ForwardedRequestCodec.Decode(Payloads.Encode(request), Payloads.Now).Trace);
@@ -107,7 +108,8 @@ public sealed class ForwardRulesTests
         var none = GoldenPayloads.Request(new OutcomeRequest(RequestId.None, null, GoldenPayloads.Deadline));
         Assert.Throws<ArgumentException>(() => Payloads.Encode(none));
         var keyed = GoldenPayloads.Request(new OutcomeRequest(RequestId.ForKey("k"), null, GoldenPayloads.Deadline));
-        Assert.Throws<ArgumentException>(() => Payloads.Encode(keyed with { Request = new OutcomeRequest(RequestId.ForKey("k"), new WallTime(-1), GoldenPayloads.Deadline) }));
+        Assert.Throws<ArgumentException>(() =>
+            Payloads.Encode(keyed with { Request = new OutcomeRequest(RequestId.ForKey("k"), new WallTime(-1), GoldenPayloads.Deadline) }));
 
         // Form 3, length, key, no first sent: turn it into form 1, none.
         var payload = Payloads.Encode(keyed);

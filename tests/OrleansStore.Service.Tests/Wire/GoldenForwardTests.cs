@@ -33,8 +33,10 @@ public sealed class GoldenForwardTests
     [Fact]
     public void RememberedWrite_HasGoldenBytes() => Check(
         GoldenPayloads.Request(new WriteRequest(
-            new RequestIdentity(RequestId.ForSession(SessionId.Create(new WallTime(1_000_000_000_000), 7, 9), 5), 4), GoldenPayloads.PutIfAbsent, GoldenPayloads.Deadline, RemembersRejection: true)),
-        Anonymous + "05 02 0900000000000000 07000010A5D4E800 0500000000000000 0400000000000000 01 01 02 00000000 0100 61 01 00000000 0100 61 00000000 01 00 00 02000000 6869");
+            new RequestIdentity(RequestId.ForSession(SessionId.Create(new WallTime(1_000_000_000_000), 7, 9), 5), 4), GoldenPayloads.PutIfAbsent,
+                GoldenPayloads.Deadline, RemembersRejection: true)),
+        Anonymous + "05 02 0900000000000000 07000010A5D4E800 0500000000000000 0400000000000000 01 01 02 00000000 0100 61 01 00000000 0100 61 00000000 01 00 00 "
+            + "02000000 6869");
 
     [Fact]
     public void Outcome_HasGoldenBytes() => Check(
@@ -52,7 +54,8 @@ public sealed class GoldenForwardTests
     {
         var seen = new LogIndex(300);
         Check(
-            GoldenPayloads.Request(new ReadRequest(new StoreKey(NamespaceId.System, "a"u8.ToArray()), ReadConsistency.Eventual, GoldenPayloads.Deadline) { After = seen }), Anonymous + "03 04 AC02 01 01 61");
+            GoldenPayloads.Request(new ReadRequest(new StoreKey(NamespaceId.System, "a"u8.ToArray()), ReadConsistency.Eventual, GoldenPayloads.Deadline)
+                { After = seen }), Anonymous + "03 04 AC02 01 01 61");
         Check(new BucketReply(0, Write: new WriteResult(WriteStatus.Unavailable, Revision.None)) { Applied = seen }, "01 04 AC02 0A 00 00 00");
     }
 
@@ -66,11 +69,15 @@ public sealed class GoldenForwardTests
     public void PageOfThePast_HasGoldenBytes()
     {
         var now = new ScanRequest(NamespaceId.Default, "p"u8.ToArray(), default, "q"u8.ToArray(), maxBytes: 300);
-        Check(GoldenPayloads.Request(new PageRequest(At(ReadMoment.At(new Revision(9))), GoldenPayloads.Deadline)), Anonymous + "04 01 03 00 64 AC02 01 70 00 01 71 09");
-        Check(GoldenPayloads.Request(new PageRequest(At(ReadMoment.At(new WallTime(1_000_000_000_001))), GoldenPayloads.Deadline)), Anonymous + "04 01 05 00 64 AC02 01 70 00 01 71 0110A5D4E8000000");
-        Check(GoldenPayloads.Request(new PageRequest(At(ReadMoment.DeletedSince(new WallTime(1_000_000_000_001))), GoldenPayloads.Deadline)), Anonymous + "04 01 07 00 64 AC02 01 70 00 01 71 0110A5D4E8000000");
+        Check(GoldenPayloads.Request(new PageRequest(At(ReadMoment.At(new Revision(9))), GoldenPayloads.Deadline)),
+            Anonymous + "04 01 03 00 64 AC02 01 70 00 01 71 09");
+        Check(GoldenPayloads.Request(new PageRequest(At(ReadMoment.At(new WallTime(1_000_000_000_001))), GoldenPayloads.Deadline)),
+            Anonymous + "04 01 05 00 64 AC02 01 70 00 01 71 0110A5D4E8000000");
+        Check(GoldenPayloads.Request(new PageRequest(At(ReadMoment.DeletedSince(new WallTime(1_000_000_000_001))), GoldenPayloads.Deadline)),
+            Anonymous + "04 01 07 00 64 AC02 01 70 00 01 71 0110A5D4E8000000");
         Check(
-            new BucketReply(0, Page: new ScanPage(ReadStatus.Compacted, [], null, new Revision(42), new LogIndex(100)) { Oldest = (new Revision(7), new WallTime(1_000_000_000_001)) }),
+            new BucketReply(0, Page: new ScanPage(ReadStatus.Compacted, [], null, new Revision(42), new LogIndex(100))
+                { Oldest = (new Revision(7), new WallTime(1_000_000_000_001)) }),
             "04 00 06 2A 64 00 07 0110A5D4E8000000");
 
         ScanRequest At(ReadMoment moment) => new(now.Namespace, now.Prefix, now.Start, now.End, maxBytes: now.MaxBytes) { Moment = moment };
@@ -81,7 +88,8 @@ public sealed class GoldenForwardTests
     {
         Check(GoldenPayloads.Request(new HistoryRequest(null, new Revision(300), Waits: true, GoldenPayloads.Deadline)), Anonymous + "06 01 AC02");
         Check(
-            GoldenPayloads.Request(new HistoryRequest(new KeyRange(NamespaceId.Default, "a"u8.ToArray(), "b"u8.ToArray()), new Revision(5), Waits: false, GoldenPayloads.Deadline)),
+            GoldenPayloads.Request(new HistoryRequest(new KeyRange(NamespaceId.Default, "a"u8.ToArray(), "b"u8.ToArray()), new Revision(5), Waits: false,
+                GoldenPayloads.Deadline)),
             Anonymous + "06 02 05 00 01 61 01 62");
     }
 
@@ -90,9 +98,12 @@ public sealed class GoldenForwardTests
     {
         // After kind and options a command as it stands in logs (GoldenCommandTests).
         var resolve = new ResolveCommand(new WallTime(3), new PartId(new WallTime(9), 1), PartVerdict.Abort);
-        Check(GoldenPayloads.Request(new PartRequest(resolve, Waits: true, GoldenPayloads.Deadline)), Anonymous + "07 01 01 07 0300000000000000 02 0900000000000000 01000000000000000000000000000000 00");
-        Check(GoldenPayloads.Request(new PartRequest(resolve, Waits: true, GoldenPayloads.Deadline) { IsOverQuota = true }), Anonymous + "09 07 01 01 07 0300000000000000 02 0900000000000000 01000000000000000000000000000000 00");
-        Check(new BucketReply(0) { Vote = new Vote(VoteStatus.No, new WriteResult(WriteStatus.Throttled, new Revision(42)), new WallTime(9)) }, "08 00 04 0900000000000000 08 2A 00 00");
+        Check(GoldenPayloads.Request(new PartRequest(resolve, Waits: true, GoldenPayloads.Deadline)),
+            Anonymous + "07 01 01 07 0300000000000000 02 0900000000000000 01000000000000000000000000000000 00");
+        Check(GoldenPayloads.Request(new PartRequest(resolve, Waits: true, GoldenPayloads.Deadline) { IsOverQuota = true }),
+            Anonymous + "09 07 01 01 07 0300000000000000 02 0900000000000000 01000000000000000000000000000000 00");
+        Check(new BucketReply(0) { Vote = new Vote(VoteStatus.No, new WriteResult(WriteStatus.Throttled, new Revision(42)), new WallTime(9)) },
+            "08 00 04 0900000000000000 08 2A 00 00");
     }
 
     [Fact]
@@ -113,17 +124,20 @@ public sealed class GoldenForwardTests
         var changes = new RevisionChanges(
             new Revision(5),
             new WallTime(1_000_000_000_001),
-            [new RecordChange(RecordChangeKind.Expire, record.Key, new Revision(5), null), new RecordChange(RecordChangeKind.Put, record.Key, new Revision(5), record)]);
+            [new RecordChange(RecordChangeKind.Expire, record.Key, new Revision(5), null),
+                new RecordChange(RecordChangeKind.Put, record.Key, new Revision(5), record)]);
         Check(
             new BucketReply(0) { History = new HistoryAnswer(HistoryAnswerStatus.Read, [changes], new Revision(9), new Revision(2), new LogIndex(100)) },
             "07 00 01 09 02 64 01 05 0110A5D4E8000000 02 03 " + RecordHead + "01 " + RecordHead + "01 " + RecordNumbers + "6869");
 
         var removal = new RecordChange(RecordChangeKind.Delete, record.Key, new Revision(6), null);
-        var removals = new RevisionChanges(new Revision(6), new WallTime(1_000_000_000_001), [removal with { Previous = record }, removal with { LacksPrevious = true }]);
+        var removals = new RevisionChanges(new Revision(6), new WallTime(1_000_000_000_001),
+            [removal with { Previous = record }, removal with { LacksPrevious = true }]);
         Check(
             new BucketReply(0) { History = new HistoryAnswer(HistoryAnswerStatus.Read, [removals], new Revision(9), new Revision(2), new LogIndex(100)) },
             "07 00 01 09 02 64 01 06 0110A5D4E8000000 02 42 " + RecordHead + RecordHead + "01 " + RecordNumbers + "6869 82 " + RecordHead);
-        Check(new BucketReply(0) { History = new HistoryAnswer(HistoryAnswerStatus.Compacted, [], new Revision(9), new Revision(2), LogIndex.None) }, "07 00 02 09 02 00");
+        Check(new BucketReply(0) { History = new HistoryAnswer(HistoryAnswerStatus.Compacted, [], new Revision(9), new Revision(2), LogIndex.None) },
+            "07 00 02 09 02 00");
     }
 
     [Fact]
@@ -193,13 +207,15 @@ public sealed class GoldenForwardTests
         CheckNumbers<HistoryAnswerStatus>("Read Compacted Unavailable");
         CheckNumbers<RecordChangeKind>("Put Delete Expire");
         CheckNumbers<WriteStatus>(
-            "Applied PreconditionFailed NotLeader OutcomeUnknown NotFound RequestExpired IdempotencyMismatch Throttled NeverApplied Unavailable DiskFull MemoryFull NotUpgraded OutOfRange NotANumber " +
+            "Applied PreconditionFailed NotLeader OutcomeUnknown NotFound RequestExpired IdempotencyMismatch Throttled NeverApplied Unavailable DiskFull "
+                + "MemoryFull NotUpgraded OutOfRange NotANumber " +
             "RangeTooLarge LockLost LockHeld LeaseEnded LeaseLimit QuotaExceeded KeyspaceDeleting");
     }
 
     private static void CheckNumbers<TEnum>(string names)
         where TEnum : struct, Enum =>
-        Assert.Equal(names.Split(' ').Select((name, i) => name.Split('=') is [var apart, var number] ? (apart, int.Parse(number, CultureInfo.InvariantCulture)) : (name, i + 1)), Enum.GetValues<TEnum>().Order().Select(value => (value.ToString(), Convert.ToInt32(value, null))));
+        Assert.Equal(names.Split(' ').Select((name, i) => name.Split('=') is [var apart, var number] ? (apart, int.Parse(number, CultureInfo.InvariantCulture))
+            : (name, i + 1)), Enum.GetValues<TEnum>().Order().Select(value => (value.ToString(), Convert.ToInt32(value, null))));
 
     private static void Check(ForwardedRequest request, string hex)
     {

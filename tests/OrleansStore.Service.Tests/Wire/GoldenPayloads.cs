@@ -32,7 +32,8 @@ internal static class GoldenPayloads
     public static readonly SnapshotOffer Offer = new(
         Epoch, 0x0102, new SnapshotDescriptor(Bucket, new Revision(42), Metadata, 300), Leader, Follower, new Term(4), new MonotonicTime(1000));
 
-    public static RaftMessage Heartbeat => Message(RaftMessageType.Heartbeat) with { Commit = new LogIndex(300), Context = 9, SentAt = new MonotonicTime(1000) };
+    public static RaftMessage Heartbeat =>
+        Message(RaftMessageType.Heartbeat) with { Commit = new LogIndex(300), Context = 9, SentAt = new MonotonicTime(1000) };
 
     public static RaftMessage Append => Message(RaftMessageType.Append) with
     {
@@ -61,7 +62,8 @@ internal static class GoldenPayloads
     public static ClaimsPrincipal Ann => new(new ClaimsIdentity([new Claim(ClaimTypes.Name, "ann")], "Certificate"));
 
     public static ActivityContext Trace => new(
-        ActivityTraceId.CreateFromString("0102030405060708090a0b0c0d0e0f10"), ActivitySpanId.CreateFromString("1112131415161718"), ActivityTraceFlags.Recorded, isRemote: true);
+        ActivityTraceId.CreateFromString("0102030405060708090a0b0c0d0e0f10"), ActivitySpanId.CreateFromString("1112131415161718"), ActivityTraceFlags.Recorded,
+            isRemote: true);
 
     public static Transaction PutIfAbsent => Transaction.Of(Operation.Put(KeyA, "hi"u8.ToArray()), Guard.NotExists(KeyA));
 

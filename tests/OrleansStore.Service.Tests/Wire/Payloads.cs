@@ -119,7 +119,8 @@ internal static class Payloads
         return new PositionsPart(random.Number(), parts, random.Below(parts), random.Chance(50), [.. buckets.Select(bucket =>
         {
             var last = random.Number();
-            return new ReplicaPosition(bucket, random.Chance(50), new LogIndex(last), new LogIndex(last - random.Number(0, last))) { Voters = random.Chance(50) ? random.Number() : 0, IsSettled = random.Chance(50) };
+            return new ReplicaPosition(bucket, random.Chance(50), new LogIndex(last), new LogIndex(last - random.Number(0, last)))
+                { Voters = random.Chance(50) ? random.Number() : 0, IsSettled = random.Chance(50) };
         })]);
     }
 

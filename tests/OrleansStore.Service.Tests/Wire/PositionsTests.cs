@@ -13,11 +13,14 @@ public sealed class PositionsTests
     public void QuestionAndAnswer_HaveGoldenBytes()
     {
         Assert.Equal(Bytes("08" + Header + "8202"), Payloads.EncodeQuestion(GoldenPayloads.Epoch, 0x0102));
-        ReplicaPosition[] positions = [new(new BucketId(3), true, new LogIndex(300), new LogIndex(299)), new(new BucketId(300), false, new LogIndex(1), new LogIndex(1))];
+        ReplicaPosition[] positions = [new(new BucketId(3), true, new LogIndex(300), new LogIndex(299)),
+            new(new BucketId(300), false, new LogIndex(1), new LogIndex(1))];
         Assert.Equal(
-            Bytes("09" + Header + "8202 02 01 01 02  03 01 AC02 01  AC02 00 01 00"), Payloads.Encode(GoldenPayloads.Epoch, new PositionsPart(0x0102, 2, 1, true, [.. positions])));
+            Bytes("09" + Header + "8202 02 01 01 02  03 01 AC02 01  AC02 00 01 00"),
+                Payloads.Encode(GoldenPayloads.Epoch, new PositionsPart(0x0102, 2, 1, true, [.. positions])));
         positions = [positions[0] with { Voters = 0x102, IsSettled = true }];
-        Assert.Equal(Bytes("09" + Header + "8202 01 00 00 01  03 07 8202 AC02 01"), Payloads.Encode(GoldenPayloads.Epoch, new PositionsPart(0x0102, 1, 0, false, [.. positions])));
+        Assert.Equal(Bytes("09" + Header + "8202 01 00 00 01  03 07 8202 AC02 01"),
+            Payloads.Encode(GoldenPayloads.Epoch, new PositionsPart(0x0102, 1, 0, false, [.. positions])));
         Assert.Equal(Bytes("09" + Header + "8202 00"), Payloads.Encode(GoldenPayloads.Epoch, PositionsPart.Unknown(0x0102)));
     }
 
@@ -35,8 +38,11 @@ public sealed class PositionsTests
     [Fact]
     public void LongestPart_FitsBesideHeartbeats()
     {
-        var positions = Enumerable.Range(0, PositionsCodec.MaxPositions).Select(number => new ReplicaPosition(new BucketId(uint.MaxValue - (uint)(PositionsCodec.MaxPositions - number), 255), true, new LogIndex(ulong.MaxValue), LogIndex.None) { Voters = ulong.MaxValue });
-        Assert.InRange(Payloads.Encode(GoldenPayloads.Epoch, new PositionsPart(ulong.MaxValue, PositionsCodec.MaxParts, 0, true, [.. positions])).Length, 1, WireLimits.MaxControlForwardBytes);
+        var positions = Enumerable.Range(0, PositionsCodec.MaxPositions).Select(number =>
+            new ReplicaPosition(new BucketId(uint.MaxValue - (uint)(PositionsCodec.MaxPositions - number), 255), true, new LogIndex(ulong.MaxValue),
+            LogIndex.None) { Voters = ulong.MaxValue });
+        Assert.InRange(Payloads.Encode(GoldenPayloads.Epoch, new PositionsPart(ulong.MaxValue, PositionsCodec.MaxParts, 0, true, [.. positions])).Length, 1,
+            WireLimits.MaxControlForwardBytes);
     }
 
     private static byte[] Bytes(string hex) => Convert.FromHexString(hex.Replace(" ", string.Empty, StringComparison.Ordinal));

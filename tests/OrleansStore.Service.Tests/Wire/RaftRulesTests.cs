@@ -51,7 +51,8 @@ public sealed class RaftRulesTests
         RefusesEntries((5, 11));
         Refuses(GoldenPayloads.Append with { Entries = new[] { new Entry(new Term(3), new LogIndex(11), 0, default) } });
         Refuses(GoldenPayloads.Append with { Entries = new[] { new Entry(new Term(3), new LogIndex(11), (EntryType)3, default) } });
-        Refuses(GoldenPayloads.Append with { Index = new LogIndex(ulong.MaxValue), Entries = new[] { new Entry(new Term(3), LogIndex.None, EntryType.Normal, default) } });
+        Refuses(GoldenPayloads.Append with
+            { Index = new LogIndex(ulong.MaxValue), Entries = new[] { new Entry(new Term(3), LogIndex.None, EntryType.Normal, default) } });
     }
 
     [Fact]

@@ -24,7 +24,8 @@ internal static class RandomForwards
             2 => AfterWhatWasSeen(new ReadRequest(Key(random), Consistency(random), deadline), random),
             3 => new HistoryRequest(random.Chance(50) ? Range(random) : null, new Revision(random.Number()), random.Chance(50), deadline),
             4 => new PartRequest(Part(random), random.Chance(50), deadline),
-            5 => new QueryRequest(new Transaction([Guard.Exists(Key(random))], [Operation.Get(Key(random))]), random.Chance(50) ? new Revision(random.Number()) : null, deadline),
+            5 => new QueryRequest(new Transaction([Guard.Exists(Key(random))], [Operation.Get(Key(random))]),
+                random.Chance(50) ? new Revision(random.Number()) : null, deadline),
             _ => AfterWhatWasSeen(new PageRequest(Scan(random), deadline), random),
         };
         return new ForwardedRequest(RandomMessages.Bucket(random), RandomMessages.Epoch(random), random.Number(), request, Principal(random))
@@ -45,9 +46,11 @@ internal static class RandomForwards
             3 => new CallResult(CallStatus.Answered, new BucketReply(0, Read: Read(random), Leader: leader)),
             4 => new CallResult(CallStatus.Answered, new BucketReply(0, Page: Page(random), Leader: leader)),
             5 => new CallResult(CallStatus.Answered, new BucketReply(0, Leader: leader) { History = History(random) }),
-            6 => new CallResult(CallStatus.Answered, new BucketReply(0, Leader: leader) { Vote = new Vote((VoteStatus)(1 + random.Below(4)), Write(random), Time(random, 0)) }),
+            6 => new CallResult(CallStatus.Answered,
+                new BucketReply(0, Leader: leader) { Vote = new Vote((VoteStatus)(1 + random.Below(4)), Write(random), Time(random, 0)) }),
             7 => new CallResult(CallStatus.Answered, new BucketReply(0, Leader: leader) { Query = Write(random) }),
-            _ => new CallResult(CallStatus.Answered, new BucketReply(0, Write: Write(random) with { ExpiresAt = random.Chance(30) ? Time(random, 1) : null }, Leader: leader)),
+            _ => new CallResult(CallStatus.Answered,
+                new BucketReply(0, Write: Write(random) with { ExpiresAt = random.Chance(30) ? Time(random, 1) : null }, Leader: leader)),
         };
         result = result with { Reply = result.Reply with { Applied = new LogIndex(result.Reply.IsAnswer && random.Chance(50) ? random.Number(min: 1) : 0) } };
         return new ForwardedReply(RandomMessages.Bucket(random), RandomMessages.Epoch(random), random.Number(), result);
@@ -156,7 +159,8 @@ internal static class RandomForwards
             Steps = hasSteps ? [.. outcomes.Select(outcome => Step(random, outcome))] : [],
             DurableCopies = (int)random.Number(max: ushort.MaxValue),
             RetryAfter = Advice(random),
-            Memory = status == WriteStatus.MemoryFull ? new MemoryUsage((long)random.Number(max: long.MaxValue), (long)random.Number(max: long.MaxValue)) : null,
+            Memory = status == WriteStatus.MemoryFull ? new MemoryUsage((long)random.Number(max: long.MaxValue), (long)random.Number(max: long.MaxValue))
+                : null,
         };
     }
 
@@ -164,7 +168,8 @@ internal static class RandomForwards
     {
         OperationOutcome.Incremented => new StepResult { Number = (long)random.Number(max: ulong.MaxValue) },
         OperationOutcome.RangeDeleted => new StepResult { Number = random.Below(StoreLimits.MaxRangeDeletions), HasMore = random.Chance(50) },
-        OperationOutcome.Read when random.Chance(50) => new StepResult { Records = [Record(random, Key(random), withValue: true)], HasMore = random.Chance(50) },
+        OperationOutcome.Read when random.Chance(50) =>
+            new StepResult { Records = [Record(random, Key(random), withValue: true)], HasMore = random.Chance(50) },
         OperationOutcome.Read => new StepResult { Number = random.Chance(50) ? random.Below(100) : null, IsCompacted = random.Chance(50) },
         _ => default,
     };
@@ -225,8 +230,10 @@ internal static class RandomForwards
             for (var j = 1 + random.Below(3); j > 0; j--)
             {
                 var (kind, key) = ((RecordChangeKind)(1 + random.Below(3)), Key(random));
-                var record = kind == RecordChangeKind.Put ? Record(random, key, withValue: true) with { CreateRevision = new Revision(1), ModifyRevision = revision } : null;
-                var previous = random.Chance(50) ? Record(random, key, withValue: true) with { CreateRevision = new Revision(1), ModifyRevision = new Revision(revision.Value - 1) } : null;
+                var record = kind == RecordChangeKind.Put ? Record(random, key, withValue: true) with
+                    { CreateRevision = new Revision(1), ModifyRevision = revision } : null;
+                var previous = random.Chance(50) ? Record(random, key, withValue: true) with
+                    { CreateRevision = new Revision(1), ModifyRevision = new Revision(revision.Value - 1) } : null;
                 changes.Add(new RecordChange(kind, key, revision, record) { Previous = previous, LacksPrevious = previous is null && random.Chance(20) });
             }
 

@@ -15,7 +15,8 @@ public sealed class SnapshotTransferTests
     [Fact]
     public void Offer_HasGoldenBytes()
     {
-        const string golden = "04010300000000000000" + "0700000000000000" + "0201000000000000" + "0500000000000100" + "0600000000000200" + "04" + "E803000000000000" + "2A" + "AC02" +
+        const string golden = "04010300000000000000" + "0700000000000000" + "0201000000000000" + "0500000000000100" + "0600000000000200" + "04"
+            + "E803000000000000" + "2A" + "AC02" +
             "C80103" + "01" + "02" + "0500000000000100" + "0600000000000200" + "01" + "0500000000000100" + "00" + "00";
         Assert.Equal(golden, Convert.ToHexString(Payloads.Encode(GoldenPayloads.Offer)));
         Assert.Equal(WireText.Of(GoldenPayloads.Offer), WireText.Of(SnapshotTransferCodec.DecodeOffer(Convert.FromHexString(golden))));

@@ -55,7 +55,8 @@ public sealed class WireLimitsTests
         Assert.Equal(WireText.Of(append), WireText.Of(RaftCodec.Decode(payload)));
 
         var put = transaction.Operations[0];
-        var page = new ScanPage(ReadStatus.Found, [LargestRecord(put.Key, put.Value, put.ContentType)], LongestNext(), new Revision(ulong.MaxValue), new LogIndex(ulong.MaxValue));
+        var page = new ScanPage(ReadStatus.Found, [LargestRecord(put.Key, put.Value, put.ContentType)], LongestNext(), new Revision(ulong.MaxValue),
+            new LogIndex(ulong.MaxValue));
         _ = Payloads.Encode(GoldenPayloads.Reply(page with { RetryAfter = WireLimits.MaxRetryAfter }));
     }
 
@@ -185,7 +186,8 @@ public sealed class WireLimitsTests
             new StoreKey(new NamespaceId(uint.MaxValue), new[] { (byte)i }),
             [.. Enumerable.Range(0, StoreLimits.MaxGuardRevisions).Select(revision => new Revision(ulong.MaxValue - (ulong)revision))])).ToImmutableArray();
         var contentType = new string('c', StoreLimits.MaxContentTypeBytes);
-        var room = StoreLimits.MaxTransactionBytes - StoreLimits.MaxGuards - (2 * (StoreLimits.MaxKeyBytes + StoreLimits.MaxContentTypeBytes)) - StoreLimits.MaxValueBytes;
+        var room = StoreLimits.MaxTransactionBytes - StoreLimits.MaxGuards - (2 * (StoreLimits.MaxKeyBytes + StoreLimits.MaxContentTypeBytes))
+            - StoreLimits.MaxValueBytes;
         return new Transaction(guards, [Put(1, StoreLimits.MaxValueBytes), Put(2, room)], StoreLimits.MaxValueBytes);
 
         Operation Put(byte filler, int valueBytes)

@@ -109,6 +109,9 @@ internal sealed partial class KeyspaceRouter : ITopologyObserver, IDisposable
 
     private int ScanParallelism => Math.Max(_options.SharedScanParallelism, _options.ScanParallelism / ScanSlots.Count);
 
+    /// <summary>Returns the administration operations for the local replica of a bucket of this keyspace.</summary>
+    public IBucketAdministration AdministrationOf(uint number) => _client.AdministrationOf(new BucketId(number) { Keyspace = _map.Keyspace });
+
     public BucketId BucketOf(StoreKey key) => _map.BucketOf(key.Namespace, key.Bytes.Span);
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

@@ -12,11 +12,11 @@ namespace OrleansStore.Grains.Silos;
 /// Receives the messages from the other silos of the cluster. It is reentrant, so that a stream batch that waits for capacity does not block other calls.
 /// </summary>
 [Reentrant]
-internal sealed class SiloPost(GrainId id, Silo silo, ILoggerFactory loggers, StoreEngine engine, GatewayStreams streams)
+internal sealed class SiloService(GrainId id, Silo silo, ILoggerFactory loggers, StoreEngine engine, GatewayStreams streams)
     : GrainService(id, silo, loggers), ISiloPost
 {
     // Shorter than the caller's timeout, because a proposal that stayed pending would block all later ones.
-    private static readonly TimeSpan ProposalPatience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(15);
 
     public ValueTask<ulong[]?> DeliverAsync(string from, byte[] batch) =>
         new(engine.Switch is { } network ? [.. network.Receive(new SiloName(from), batch).Select(static bucket => bucket.Packed)] : null);
@@ -35,8 +35,8 @@ internal sealed class SiloPost(GrainId id, Silo silo, ILoggerFactory loggers, St
 
     public async ValueTask<(byte[]? Topology, int Code, string Message, bool IsTransient)> ProposeTopologyAsync(byte[] topology)
     {
-        using var patience = new CancellationTokenSource(ProposalPatience);
-        return await AnswerAsync(() => engine.Datacenter.ProposeTopologyAsync(topology, patience.Token));
+        using var timeout = new CancellationTokenSource(ProposalTimeout);
+        return await AnswerAsync(() => engine.Datacenter.ProposeTopologyAsync(topology, timeout.Token));
     }
 
     public ValueTask<bool> OpenAsync(StreamId stream, string from, string to, bool isBulk) =>

@@ -5,15 +5,15 @@ namespace OrleansStore.Service.Replicas;
 
 /// <summary>A pending position query to another datacenter, which collects the parts of the response. Safe for concurrent use.</summary>
 /// <param name="peer">The queried datacenter.</param>
-/// <param name="askedAt">The time of the query.</param>
-internal sealed class PositionQuestion(DatacenterId peer, MonotonicTime askedAt)
+/// <param name="sentAt">The time of the query.</param>
+internal sealed class PositionQuery(DatacenterId peer, MonotonicTime sentAt)
 {
     private readonly TaskCompletionSource<PositionReport?> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Dictionary<int, PositionsPart> _parts = [];
 
     public DatacenterId Peer => peer;
 
-    public MonotonicTime AskedAt => askedAt;
+    public MonotonicTime SentAt => sentAt;
 
     /// <summary>The response; null if none arrived.</summary>
     public Task<PositionReport?> Answer => _answer.Task;

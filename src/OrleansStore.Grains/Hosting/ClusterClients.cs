@@ -5,10 +5,10 @@ using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
 using Orleans.Messaging;
 using OrleansStore.Datacenters.Links;
-using OrleansStore.Grains.Hosting;
+using OrleansStore.Grains.Links;
 using OrleansStore.Service.Peers;
 
-namespace OrleansStore.Grains.Links;
+namespace OrleansStore.Grains.Hosting;
 
 /// <summary>Creates the clients for the clusters of the other datacenters.</summary>
 internal sealed class ClusterClients(OrleansStoreOptions options, ILoggerFactory loggers)

@@ -1,0 +1,21 @@
+namespace OrleansStore.Service.Engine;
+
+/// <summary>The engine port for calling the actor that owns a bucket's replica, in any process of this datacenter. Safe for concurrent use.</summary>
+internal interface IBucketActors
+{
+    /// <summary>The longest timeout of a request that is sent to an actor. An actor cannot deactivate while it executes a request.</summary>
+    static readonly TimeSpan MaxRequestTimeout = TimeSpan.FromSeconds(4);
+
+    /// <summary>Whether the actors in all processes can execute requests. False while a process runs an older release.</summary>
+    bool CanExecute { get; }
+
+    /// <summary>Sends a request to the actor of a bucket, at most once. Does not throw.</summary>
+    /// <param name="bucket">A bucket that has a replica in this datacenter.</param>
+    /// <param name="request">An encoded <c>ForwardedRequest</c>.</param>
+    /// <returns>An encoded <c>ForwardedReply</c>, or null if the call failed. The request may then have been executed.</returns>
+    ValueTask<byte[]?> ExecuteAsync(BucketId bucket, byte[] request);
+
+    /// <summary>Returns the administration operations of a bucket's actor.</summary>
+    /// <param name="bucket">A bucket that has a replica in this datacenter.</param>
+    IBucketAdministration AdministrationOf(BucketId bucket);
+}
