@@ -37,6 +37,24 @@ internal sealed class ClusterRouter(IGrainFactory grains, TimeProvider time, str
     public ValueTask<RouterAnswer<OutcomeResult>> GetOutcomeAsync(StoreKey key, RequestId requestId, WallTime? firstSent, TimeSpan timeout) =>
         BoundAsync(_inKeyspace?.GetOutcomeAsync(key, requestId, firstSent, timeout) ?? _router.GetOutcomeAsync(key, requestId, firstSent, timeout), timeout);
 
+    public async ValueTask<RouterAnswer<TResult>> ExecuteAsync<TResult>(RouterRequest<TResult> request, TimeSpan timeout)
+        where TResult : class
+    {
+        try
+        {
+            if (FindEnvelopeGrain() is { } grain)
+            {
+                return await BoundAsync(grain.ExecuteAsync(request, timeout), timeout);
+            }
+        }
+        catch (TypeLoadException)
+        {
+            // During an upgrade, the gateway may still run release 0.2. It could not decode the envelope, so the request had no effect.
+        }
+
+        return await request.SendWithoutEnvelopeAsync(this, timeout);
+    }
+
     public IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync(WatchRequest request, CancellationToken cancellationToken) =>
         grains.GetGrain<IWatchGrain>(Guid.NewGuid()) is var watch && keyspace is null
             ? watch.WatchAsync(request, cancellationToken)
@@ -45,6 +63,20 @@ internal sealed class ClusterRouter(IGrainFactory grains, TimeProvider time, str
     public string KeyspaceName => keyspace ?? StoreKeyspace.DefaultName;
 
     public IStoreRouter InKeyspace(string name) => new ClusterRouter(grains, time, name);
+
+    /// <summary>Returns null if all silos run release 0.2. The result is not cached, because silos can be upgraded or rolled back at any time.</summary>
+    private IEnvelopeGrain? FindEnvelopeGrain()
+    {
+        try
+        {
+            return grains.GetGrain<IEnvelopeGrain>(KeyspaceName);
+        }
+        catch (ArgumentException)
+        {
+            // Orleans found no implementation of the interface in the cluster.
+            return null;
+        }
+    }
 
     private async ValueTask<RouterAnswer<T>> BoundAsync<T>(ValueTask<RouterAnswer<T>> call, TimeSpan timeout)
         where T : class => await call.AsTask().WaitAsync(timeout + AnswerGrace, time);

@@ -2,10 +2,12 @@ using System.Collections.Immutable;
 using System.Text;
 using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Retries;
+using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Abstractions.Requests;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
-/// <summary>The part of <see cref="GrainTransport"/> that serves locks and leases.</summary>
+/// <summary>The part of <see cref="GrainTransport"/> that sends the requests for locks and leases, each in an envelope.</summary>
 internal sealed class GrainCoordination(IForwardingStore store, RouterClient client) : ITransport
 {
     private readonly LeaseKeeper _leaseKeeper = new(store);
@@ -13,24 +15,27 @@ internal sealed class GrainCoordination(IForwardingStore store, RouterClient cli
     public ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch
     {
         Request.TakeLock take => take.Return<T>(TakeLockAsync(take, cancellationToken)),
-        Request.KeepLock keep => keep.Return<T>(ReadAsync(keep.Token.Key, StandingOf, keep.Timeout, keep.Timeout, cancellationToken)),
-        Request.ReleaseLock release => release.Return<T>(DeleteAsync(release.Token.Key, "lock", release.Timeout, cancellationToken)),
-        Request.FindLock find => find.Return<T>(ReadAsync(LockToken.KeyOf(find.Name), LockOf, find.Timeout, timeToLive: null, cancellationToken)),
+        Request.KeepLock { Token: var token } keep =>
+            keep.Return<T>(ReadAsync(new KeepLock(token.Name, token.Fence, token.Nonce), StandingOf, keep.Timeout, keep.Timeout, cancellationToken)),
+        Request.ReleaseLock { Token: var token } release =>
+            release.Return<T>(EndAsync(id => new ReleaseLock(token.Name, token.Fence, token.Nonce, id), "lock", release.Timeout, cancellationToken)),
+        Request.FindLock find => find.Return<T>(ReadAsync(new GetLock(find.Name), LockOf, find.Timeout, timeToLive: null, cancellationToken)),
         Request.GrantLease grant => grant.Return<T>(GrantLeaseAsync(grant, cancellationToken)),
         Request.KeepLease keep => keep.Return<T>(
-            ReadAsync(keep.Lease.KeepAliveKey, static read => read.Status == ReadStatus.Found, keep.Timeout, keep.Timeout, cancellationToken)),
+            ReadAsync(new KeepLease(keep.Lease.Value), static read => read.Status == ReadStatus.Found, keep.Timeout, keep.Timeout, cancellationToken)),
         Request.KeepLeaseInBatch keep => keep.Return<T>(_leaseKeeper.KeepAsync(keep.Lease, keep.Timeout, cancellationToken)),
         Request.KeepLeases keep => keep.Return<T>(KeepLeasesAsync(keep, cancellationToken)),
-        Request.FindLease find => find.Return<T>(ReadAsync(find.Lease.StateKey, LeaseOf, find.Timeout, timeToLive: null, cancellationToken)),
-        Request.RevokeLease revoke => revoke.Return<T>(DeleteAsync(revoke.Lease.Key, "lease", revoke.Timeout, cancellationToken)),
+        Request.FindLease find => find.Return<T>(ReadAsync(new GetLease(find.Lease.Value), LeaseOf, find.Timeout, timeToLive: null, cancellationToken)),
+        Request.RevokeLease revoke => revoke.Return<T>(EndAsync(id => new RevokeLease(revoke.Lease.Value, id), "lease", revoke.Timeout, cancellationToken)),
         _ => throw new NotSupportedException($"The Orleans client does not support the request {request.GetType().Name}."),
     };
 
     public IAsyncEnumerable<T> StreamAsync<T>(StreamRequest<T> request, CancellationToken cancellationToken) => request switch
     {
-        Request.ListLocks list => (IAsyncEnumerable<T>)Pages.ReadAsync<byte[], ListedLock>(
-            (cursor, end) => ListLocksAsync(list.Prefix, cursor ?? [], end), keepsContext: true, cancellationToken),
-        Request.ListLeases => (IAsyncEnumerable<T>)Pages.ReadAsync<byte[], ListedLease>(ListLeasesAsync, keepsContext: true, cancellationToken),
+        Request.ListLocks list => (IAsyncEnumerable<T>)ListAsync(cursor => new ListLocks(list.Prefix.ToArray(), cursor), cancellationToken)
+            .Select(static held => new ListedLock(held.Name, Describe(held.Fence, held.Value, held.Since, held.Holders, held.Waiters))),
+        Request.ListLeases => (IAsyncEnumerable<T>)ListAsync(static cursor => new ListLeases(cursor), cancellationToken)
+            .Select(static lease => new ListedLease(new LeaseId(lease.Id), lease.TimeToLive)),
         _ => throw new NotSupportedException($"The Orleans client does not support the request {request.GetType().Name}."),
     };
 
@@ -38,29 +43,40 @@ internal sealed class GrainCoordination(IForwardingStore store, RouterClient cli
         read.Status == ReadStatus.NotFound ? LockStanding.Lost : read.RetryAfter is null ? LockStanding.Held : LockStanding.Waiting;
 
     private static LockInfo? LockOf(ReadResult read) => read.Status == ReadStatus.Found && LockState.Of(read.Record!) is var state
-        ? new LockInfo(
-            state.First.Fence.Value, Encoding.UTF8.GetString(state.Value.Span), DateTimeOffset.FromUnixTimeMilliseconds(state.Since.UnixMilliseconds),
-            state.Holders, state.Waiters)
+        ? Describe(state.First.Fence, state.Value.Span, state.Since, state.Holders, state.Waiters)
         : null;
+
+    private static LockInfo Describe(Revision fence, ReadOnlySpan<byte> value, WallTime since, int holders, int waiters) =>
+        new(fence.Value, Encoding.UTF8.GetString(value), DateTimeOffset.FromUnixTimeMilliseconds(since.UnixMilliseconds), holders, waiters);
 
     private static LeaseState? LeaseOf(ReadResult read) => read.Status == ReadStatus.Found ? LeaseState.Of(read.Record!) : null;
 
     private ValueTask<T> ReadAsync<T>(
-        StoreKey key, Func<ReadResult, T> convert, TimeSpan? timeout, TimeSpan? timeToLive, CancellationToken cancellationToken) =>
+        RouterRequest<ReadResult> request, Func<ReadResult, T> convert, TimeSpan? timeout, TimeSpan? timeToLive, CancellationToken cancellationToken) =>
         client.RunAsync(
-            key,
-            static (router, key, time) => router.ReadAsync(key, ReadConsistency.Linearizable, time),
+            request,
+            static (router, request, time) => router.ExecuteAsync(request, time),
             (_, read) => read.Status is ReadStatus.Found or ReadStatus.NotFound
                 ? Attempt<T>.Answered(convert(read))
                 : Verdicts.NotServed<T>(read.Status == ReadStatus.Throttled, read.RetryAfter),
             timeout, timeToLive: timeToLive, cancellationToken: cancellationToken);
 
-    private ValueTask<WriteOutcome> CommitAsync(Transaction transaction, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        client.CommitAsync(transaction, idempotencyKey: null, timeout, seen: null, cancellationToken);
+    private IAsyncEnumerable<T> ListAsync<T>(Func<byte[], RouterRequest<ListingPage<T>>> createRequest, CancellationToken cancellationToken) =>
+        Pages.ReadAsync<byte[], T>(
+            (cursor, end) => client.RunAsync(
+                createRequest(cursor ?? []),
+                static (router, request, time) => router.ExecuteAsync(request, time),
+                static (_, page) => page.Status == ReadStatus.Found
+                    ? Attempt<(IReadOnlyList<T>, byte[]?)>.Answered((page.Items, page.Next))
+                    : Verdicts.NotServed<(IReadOnlyList<T>, byte[]?)>(page.Status == ReadStatus.Throttled, page.RetryAfter),
+                timeout: null, cancellationToken: end),
+            keepsContext: true,
+            cancellationToken);
 
-    private async ValueTask<bool> DeleteAsync(StoreKey key, string kind, TimeSpan? timeout, CancellationToken cancellationToken)
+    private async ValueTask<bool> EndAsync(
+        Func<RequestIdentity, RouterRequest<WriteResult>> createRequest, string kind, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        var outcome = await CommitAsync(Transaction.Of(Operation.Delete(key)), timeout, cancellationToken);
+        var outcome = await client.WriteAsync(createRequest, timeout, cancellationToken);
         return outcome is WriteOutcome.Applied applied ? applied.HasChanged : throw outcome.ToExpiringFailure(kind);
     }
 
@@ -68,14 +84,15 @@ internal sealed class GrainCoordination(IForwardingStore store, RouterClient cli
     {
         var (name, options, bits) = (take.Name, take.Options, client.Retries.Random.NextUInt64());
         var nonce = client.Router.KeyspaceName is { } keyspace ? LockNonce.Create(keyspace, bits) : bits;
-        var operation = Operation.Lock(
-            new LockToken(name, Revision.None, nonce), options.TimeToLive, options.Permits, take.Waits, Encoding.UTF8.GetBytes(options.Value));
+        var value = Encoding.UTF8.GetBytes(options.Value);
         try
         {
-            return await CommitAsync(Transaction.Of(operation), take.Timeout, cancellationToken) switch
+            var outcome = await client.WriteAsync(
+                id => new AcquireLock(name, nonce, options.TimeToLive, options.Permits, take.Waits, value, id), take.Timeout, cancellationToken);
+            return outcome switch
             {
                 WriteOutcome.Applied taken => new LockPlace(new LockToken(name, taken.Revision, nonce), taken.Operations is [OperationOutcome.Created]),
-                var outcome => throw LockWithdrawal.Abandon(
+                _ => throw LockWithdrawal.Abandon(
                     store, name, outcome, fence => Task.FromResult<LockPlace?>(new LockPlace(new LockToken(name, fence, nonce), IsHeld: false))),
             };
         }
@@ -88,7 +105,7 @@ internal sealed class GrainCoordination(IForwardingStore store, RouterClient cli
     private async ValueTask<LeaseId> GrantLeaseAsync(Request.GrantLease grant, CancellationToken cancellationToken)
     {
         var lease = new LeaseId(new UInt128(client.Retries.Random.NextUInt64(), client.Retries.Random.NextUInt64()));
-        var outcome = await CommitAsync(Transaction.Of(Operation.Grant(lease, grant.TimeToLive), Guard.NotExists(lease.Key)), grant.Timeout, cancellationToken);
+        var outcome = await client.WriteAsync(id => new GrantLease(lease.Value, grant.TimeToLive, id), grant.Timeout, cancellationToken);
         return outcome is WriteOutcome.Applied ? lease : throw outcome.ToExpiringFailure("lease");
     }
 
@@ -99,29 +116,4 @@ internal sealed class GrainCoordination(IForwardingStore store, RouterClient cli
             ? Verdicts.NotServed<ImmutableArray<bool?>>(isThrottled: false, retryAfter: null)
             : Attempt<ImmutableArray<bool?>>.Answered([.. times.Select(static time => time is null ? (bool?)null : time > TimeSpan.Zero)]),
         keep.Timeout, timeToLive: keep.Timeout, cancellationToken: cancellationToken);
-
-    private async ValueTask<(IReadOnlyList<ListedLock> Items, byte[]? Next)> ListLocksAsync(
-        ReadOnlyMemory<byte> prefix, byte[] cursor, CancellationToken cancellationToken)
-    {
-        var page = await client.ReadPageAsync(CoordinationListing.ScanLocks(cursor), options: null, maxStaleness: null, cancellationToken);
-        var (names, next) = CoordinationListing.SelectLocks(page.Records, page.Next, prefix, ScanRequest.MaxLimit);
-        List<ListedLock> locks = [];
-        foreach (var name in names)
-        {
-            // The lock may have been released after the scan.
-            if (await store.FindLockAsync(name, timeout: null, cancellationToken) is { } info)
-            {
-                locks.Add(new ListedLock(name, info));
-            }
-        }
-
-        return (locks, next);
-    }
-
-    private async ValueTask<(IReadOnlyList<ListedLease> Items, byte[]? Next)> ListLeasesAsync(byte[]? cursor, CancellationToken cancellationToken)
-    {
-        var page = await client.ReadPageAsync(CoordinationListing.ScanLeases(cursor ?? []), options: null, maxStaleness: null, cancellationToken);
-        var (leases, next) = CoordinationListing.SelectLeases(page.Records, page.Next, ScanRequest.MaxLimit);
-        return ([.. leases.Select(static lease => new ListedLease(lease.Item1, lease.Item2))], next);
-    }
 }

@@ -37,7 +37,7 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
         static (router, get, time) => RouterClient.TermsOf(get.Options.Consistency, get.Options.MaxStaleness, get.Options.Seen) is { } terms
             ? router.ReadAsync(get.Key, terms, time)
             : router.ReadAsync(get.Key, get.Options.Consistency, time),
-        static (_, result) => Verdicts.OfRead<StoreItem?>(result, static read => read.Status == ReadStatus.Found ? StoreItems.Of(read.Record!) : null),
+        static (_, result) => Verdicts.OfGet(result),
         request.Options?.Timeout, request.Options?.Seen, cancellationToken: cancellationToken);
 
     private async ValueTask<StoreItem?> GetPastAsync(StoreKey key, Revision revision, ReadOptions options, CancellationToken cancellationToken)

@@ -32,8 +32,17 @@ internal sealed class RouterClient(IStoreRouter router, RetryLoop retries)
         _tickets.CommitAsync(idempotencyKey, timeout, (ticket, left) => RunAsync(
             (transaction, ticket),
             static (router, write, time) => router.WriteAsync(write.transaction, write.ticket.Identity, time),
-            static (write, result) => Verdicts.OfWrite(write.transaction, write.ticket.Id, result),
+            static (write, result) => Verdicts.OfWrite(write.transaction.Guards.Length, write.ticket.Id, result),
             left, seen, timeToLive: null, ticket, cancellationToken));
+
+    /// <summary>Runs a write in an envelope, which is created for each attempt from the identity of the write.</summary>
+    public ValueTask<WriteOutcome> WriteAsync(
+        Func<RequestIdentity, RouterRequest<WriteResult>> createRequest, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        _tickets.CommitAsync(key: null, timeout, (ticket, left) => RunAsync(
+            ticket,
+            (router, write, time) => router.ExecuteAsync(createRequest(write.Identity), time),
+            static (write, result) => Verdicts.OfWrite(guardCount: 0, write.Id, result),
+            left, seen: null, timeToLive: null, ticket, cancellationToken));
 
     /// <summary>Reads one page of a scan.</summary>
     public ValueTask<ScanAnswer> ReadPageAsync(ScanRequest request, CallOptions? options, TimeSpan? maxStaleness, CancellationToken cancellationToken) =>

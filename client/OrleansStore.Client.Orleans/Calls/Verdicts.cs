@@ -9,11 +9,12 @@ internal static class Verdicts
     private const string Throttled = "The store is overloaded, or a transaction holds a lock on the key. Try again later.";
     private const string Unavailable = "The store cannot serve the request now. Try again later.";
 
-    /// <summary>Classifies a read of one record, and converts it if it is final.</summary>
-    public static Attempt<T> OfRead<T>(ReadResult result, Func<ReadResult, T> convert) =>
-        result is { Status: ReadStatus.Found, Record: not null } or { Status: ReadStatus.NotFound }
-            ? Attempt<T>.Answered(convert(result))
-            : NotServed<T>(result.Status == ReadStatus.Throttled, result.RetryAfter);
+    public static Attempt<StoreItem?> OfGet(ReadResult result) => result switch
+    {
+        { Status: ReadStatus.Found, Record: { } record } => Attempt<StoreItem?>.Answered(StoreItems.Of(record)),
+        { Status: ReadStatus.NotFound } => Attempt<StoreItem?>.Answered(null),
+        _ => NotServed<StoreItem?>(result.Status == ReadStatus.Throttled, result.RetryAfter),
+    };
 
     public static Attempt<ScanAnswer> OfPage(ScanRequest request, ScanAnswer page) => page.Status switch
     {
@@ -34,7 +35,7 @@ internal static class Verdicts
     };
 
     // A delete of a missing record is not a failure. The outcome of each operation reports it.
-    public static Attempt<WriteOutcome> OfWrite(Transaction transaction, RequestId id, WriteResult result) => result.Status switch
+    public static Attempt<WriteOutcome> OfWrite(int guardCount, RequestId id, WriteResult result) => result.Status switch
     {
         WriteStatus.Applied or WriteStatus.NotFound => Attempt<WriteOutcome>.Answered(
             new WriteOutcome.Applied(id, result.Revision, result.DurableCopies, result.Operations)
@@ -44,7 +45,7 @@ internal static class Verdicts
             }),
         WriteStatus.OutOfRange => Attempt<WriteOutcome>.Answered(new WriteOutcome.PreconditionFailed(id, failedGuard: null) { Reason = ErrorCode.OutOfRange }),
         WriteStatus.PreconditionFailed =>
-            Attempt<WriteOutcome>.Answered(new WriteOutcome.PreconditionFailed(id, result.FailedGuard ?? (transaction.Guards.Length == 1 ? 0 : null))),
+            Attempt<WriteOutcome>.Answered(new WriteOutcome.PreconditionFailed(id, result.FailedGuard ?? (guardCount == 1 ? 0 : null))),
         _ => OfFailedWrite<WriteOutcome>(result.Status, result.RetryAfter),
     };
 

@@ -1,3 +1,4 @@
+using System.Reflection;
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
 using OrleansStore.Client.Tests.Support;
@@ -32,5 +33,41 @@ public sealed class OlderSiloTests
     {
         Assert.Empty(await Store.ScanAsync(new ScanOptions()).ToListAsync());
         Assert.Equal(1, _firstRelease.Calls);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Locks_Work_IfTheClusterOrItsGatewayHasNoEnvelope(bool isOnlyTheGatewayOld)
+    {
+        List<object?> keysRead = [];
+        var router = Fake<IRouterGrain>((_, arguments) =>
+        {
+            keysRead.Add(arguments[0]);
+            return ValueTask.FromResult(new RouterAnswer<ReadResult> { Result = new ReadResult(ReadStatus.NotFound, null, Revision.None, LogIndex.None) });
+        });
+        var envelope = Fake<IEnvelopeGrain>((_, _) => throw new TypeLoadException("Unable to parse or load type."));
+        var grains = Fake<IGrainFactory>((getGrain, _) => getGrain.ReturnType == typeof(IRouterGrain) ? router
+            : isOnlyTheGatewayOld ? envelope
+            : throw new ArgumentException("Could not find an implementation for the interface."));
+
+        Assert.Null(await new GrainStore(grains, new GrainStoreOptions { Timeout = CallOptions.MaxTimeout }).FindLockAsync("a"));
+
+        Assert.Equal(LockToken.KeyOf(StoreKey.FromText("a")), Assert.Single(keysRead));
+    }
+
+    private static T Fake<T>(Func<MethodInfo, object?[], object> answer)
+        where T : class
+    {
+        var fake = DispatchProxy.Create<T, ScriptedProxy>();
+        ((ScriptedProxy)(object)fake).Answer = answer;
+        return fake;
+    }
+
+    public class ScriptedProxy : DispatchProxy
+    {
+        public Func<MethodInfo, object?[], object>? Answer { get; set; }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => Answer!(targetMethod!, args!);
     }
 }
