@@ -11,7 +11,7 @@ internal static class ContractJson
     /// <summary>The serializer options of all bodies.</summary>
     public static readonly JsonSerializerOptions Options = new(ContractContext.Default.Options)
     {
-        TypeInfoResolver = ContractContext.Default.WithAddedModifier(OmitDefaults),
+        TypeInfoResolver = ContractContext.Default.WithAddedModifier(OmitDefaults).WithAddedModifier(RejectNullElements),
     };
 
     public static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
@@ -23,6 +23,20 @@ internal static class ContractJson
     /// <exception cref="JsonException">The text is not JSON, a required member is missing, or a member has the wrong type.</exception>
     public static T Read<T>(ReadOnlySpan<byte> json) =>
         JsonSerializer.Deserialize(json, TypeOf<T>()) ?? throw new JsonException("The body is null, but an object is expected.");
+
+    /// <summary>Reads an answer from a server that may not be a store. Returns null if the text is not such an answer.</summary>
+    public static T? TryRead<T>(ReadOnlySpan<byte> json)
+        where T : class
+    {
+        try
+        {
+            return Read<T>(json);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
 
     public static void Write<T>(Utf8JsonWriter writer, T body) => JsonSerializer.Serialize(writer, body, TypeOf<T>());
 
@@ -37,6 +51,21 @@ internal static class ContractJson
             {
                 member.ShouldSerialize ??= (_, value) => !Equals(value, omitted);
             }
+        }
+    }
+
+    // The serializer checks the nullability of members, but not that of array elements.
+    private static void RejectNullElements(JsonTypeInfo type)
+    {
+        if (type is { Kind: JsonTypeInfoKind.Enumerable, ElementType.IsValueType: false })
+        {
+            type.OnDeserialized = static list =>
+            {
+                if (((IEnumerable<object?>)list).Contains(null))
+                {
+                    throw new JsonException("An array contains null.");
+                }
+            };
         }
     }
 }

@@ -22,8 +22,8 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
     public string? Acknowledge
     {
         get;
-        set => field = value is null or KeyspaceAnswer.Quorum or KeyspaceAnswer.AllSynchronous
-            ? value ?? KeyspaceAnswer.Quorum
+        set => field = value is null or WireNames.Quorum or WireNames.AllSynchronous
+            ? value ?? WireNames.Quorum
             : throw new MalformedJsonException("The value must be quorum or all-sync.");
     }
 
@@ -42,9 +42,18 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
     /// <summary>How many reads, writes and scan pages each silo accepts per second.</summary>
     public int? QuotaRequests { get; set => field = Limit(value); }
 
-    public KeyspacePolicy ToPolicy() => new KeyspaceAnswer(
-        string.Empty, 0, 0, string.Empty, string.Empty, false, Synchronous, Asynchronous, Witness, Acknowledge, DefaultTtl, History, HistoryBytes, QuotaBytes,
-        QuotaRequests).ToPolicy();
+    public KeyspacePolicy ToPolicy() => new()
+    {
+        Synchronous = Synchronous,
+        Asynchronous = Asynchronous,
+        Witness = Witness,
+        Acknowledge = WireNames.ParseAcknowledgement(Acknowledge),
+        DefaultTimeToLive = DefaultTtl,
+        History = History,
+        HistoryBytes = HistoryBytes,
+        QuotaBytes = QuotaBytes,
+        QuotaRequests = QuotaRequests,
+    };
 
     private static IReadOnlyList<string> Names(IReadOnlyList<string>? names) =>
         names?.Count > MaxNames ? throw new MalformedJsonException($"The array has {names.Count} elements. At most {MaxNames} are allowed.") : names ?? [];
@@ -79,8 +88,6 @@ internal sealed record KeyspaceAnswer(
     IReadOnlyList<string>? Asynchronous = null, string? Witness = null, string? Acknowledge = null, TimeSpan? DefaultTtl = null, TimeSpan? History = null,
     long? HistoryBytes = null, long? QuotaBytes = null, int? QuotaRequests = null, long? Bytes = null, long? Records = null)
 {
-    public const string Quorum = "quorum";
-    public const string AllSynchronous = "all-sync";
     public const string Ring = "ring";
     public const string Deleting = "deleting";
 
@@ -89,7 +96,7 @@ internal sealed record KeyspaceAnswer(
         Synchronous = Synchronous,
         Asynchronous = Asynchronous,
         Witness = Witness,
-        Acknowledge = Acknowledge switch { null => null, AllSynchronous => Acknowledgement.AllSynchronous, _ => Acknowledgement.Quorum },
+        Acknowledge = WireNames.ParseAcknowledgement(Acknowledge),
         DefaultTimeToLive = DefaultTtl,
         History = History,
         HistoryBytes = HistoryBytes,

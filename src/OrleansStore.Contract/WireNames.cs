@@ -5,6 +5,9 @@ namespace OrleansStore.Contract;
 /// <summary>The names that the HTTP API uses for the members of enums.</summary>
 internal static class WireNames
 {
+    public const string Quorum = "quorum";
+    public const string AllSynchronous = "all-sync";
+
     // Codes from 100 upwards describe the environment of a process. They are never sent.
     private static readonly Dictionary<ErrorCode, string> ErrorNames = Enum.GetValues<ErrorCode>()
         .Where(static code => code < ErrorCode.StorageFailed)
@@ -37,6 +40,10 @@ internal static class WireNames
     /// <exception cref="MalformedJsonException">This release does not know the outcome.</exception>
     public static OperationOutcome ParseOutcome(string name) =>
         Outcomes.TryGetValue(name, out var outcome) ? outcome : throw new MalformedJsonException($"'{name}' is not the outcome of an operation.");
+
+    /// <summary>Parses the setting <c>acknowledge</c>. A name from a later release counts as the default.</summary>
+    public static Acknowledgement? ParseAcknowledgement(string? name) =>
+        name switch { null => null, AllSynchronous => Acknowledgement.AllSynchronous, _ => Acknowledgement.Quorum };
 
     public static string Of(CompareOperator op) =>
         op switch { CompareOperator.Equal => "=", CompareOperator.NotEqual => "!=", CompareOperator.Less => "<", _ => ">" };

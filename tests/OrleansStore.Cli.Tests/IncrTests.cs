@@ -41,7 +41,7 @@ public sealed class IncrTests(RealStore real)
     [Theory]
     [InlineData("""{"if":[{"key":"a"}],"then":[]}""", "if[0]")]
     [InlineData("""{"if":[{"key":"a","count":1}],"then":[]}""", "if[0]")]
-    [InlineData("""{"if":[{"key":"a","version":1,"op":"=="}],"then":[]}""", "op is one of")]
+    [InlineData("""{"if":[{"key":"a","version":1,"op":"=="}],"then":[]}""", "if[0].op: The operator must be one of")]
     [InlineData("""{"then":[{"get":{"key":"a","limit":1}}]}""", "then[0].get")]
     [InlineData("""{"then":[{"get":{"key":"a"},"delete":{"key":"a"}}]}""", "then[0]")]
     public async Task Transaction_IsRefused_WhereItIsWrong(string json, string place) =>

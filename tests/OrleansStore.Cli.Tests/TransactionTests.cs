@@ -83,18 +83,18 @@ public sealed class TransactionTests(RealStore real)
 
     [Theory]
     [InlineData("{", "not JSON")]
-    [InlineData("[]", "no object")]
-    [InlineData("{}", "at least one guard or operation")]
+    [InlineData("[]", "must be an object")]
+    [InlineData("{}", "neither a condition nor an operation")]
     [InlineData("""{"then":[],"when":[]}""", "'when'")]
     [InlineData("""{"guards":[{"key":"a"}]}""", "guards[0]")]
     [InlineData("""{"guards":[{"key":"a","exist":true}]}""", "'exist'")]
     [InlineData("""{"guards":[{"key":"a","revision":-1}]}""", "revision")]
-    [InlineData("""{"then":[{"put":{"key":"a"}}]}""", "then[0].put: value")]
+    [InlineData("""{"then":[{"put":{"key":"a"}}]}""", "then[0].put: The value is missing")]
     [InlineData("""{"then":[{"put":{"key":"a","value":"?"}}]}""", "not base64")]
     [InlineData("""{"then":[{"put":{"key":"a%","value":""}}]}""", "%25")]
     [InlineData("""{"then":[{"put":{"key":"a","value":"","contentType":"\ud800"}}]}""", "not JSON")]
     [InlineData("""{"\udc00":[]}""", "not JSON")]
-    [InlineData("""{"then":[{"delete":{"key":"a"},"put":{"key":"b","value":""}}]}""", "either a put or a delete")]
+    [InlineData("""{"then":[{"delete":{"key":"a"},"put":{"key":"b","value":""}}]}""", "exactly one of put, delete")]
     [InlineData("""{"then":[{"delete":{"key":"a"}},{"delete":{"key":"a"}}]}""", "twice")]
     public async Task Transaction_SaysWhereItIsWrong(string json, string part) =>
         Assert.Contains(part, (await _ostore.RunAsync(Encoding.UTF8.GetBytes(json), default, "txn", "-")).Ends(ExitCode.Usage).Errors);

@@ -7,7 +7,7 @@ namespace OrleansStore.Client.Tests;
 public sealed class LockWithdrawalTests
 {
     private static readonly LockToken Token = new(StoreKey.FromText("job"), new Revision(7), 1);
-    private static readonly ScriptedReply Granted = ScriptedReply.Of(201, $$"""{"lock":"{{Token}}"}""");
+    private static readonly ScriptedReply Granted = ScriptedReply.Of(201, $$"""{"name":"job","lock":"{{Token}}","fence":7,"ttl":"30s"}""");
     private static readonly string ReleaseTarget = $"/v1/locks/job?lock={Token}";
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class LockWithdrawalTests
     {
         var (time, timeToLive) = (new SteppedTime(), TimeSpan.FromSeconds(3));
         await using var frozen = Scripted.Silent(time, timeToLive / 6);
-        await using var healthy = ScriptedServer.Answering(ScriptedReply.Of(200, """{"remaining":3}"""));
+        await using var healthy = ScriptedServer.Answering(ScriptedReply.Of(200, $$"""{"lease":"{{new LeaseId(1)}}","ttl":"3s","remaining":3}"""));
         using var store = Scripted.Connect([frozen.Address, healthy.Address], time: time);
 
         var keeping = isLock ? KeepLockAsync() : ((ILeaseSource)store).KeepLeaseAsync(new LeaseId(1), timeToLive, CancellationToken.None).AsTask();

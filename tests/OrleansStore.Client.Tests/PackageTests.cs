@@ -15,7 +15,7 @@ public sealed class PackageTests : IDisposable
     [Fact]
     public async Task Package_HoldsLibraryDocumentationReadmeAndSymbols_AndRestores()
     {
-        foreach (var project in new[] { "src/OrleansStore.Abstractions", "client/OrleansStore.Client" })
+        foreach (var project in new[] { "src/OrleansStore.Abstractions", "src/OrleansStore.Contract", "client/OrleansStore.Client" })
         {
             await BuiltFiles.RunAsync(
                 BuiltFiles.Root, "pack", project, "--no-build", "--no-restore", "-c", BuiltFiles.Configuration, "-o", _folder.Path, "-nologo");
@@ -50,7 +50,7 @@ public sealed class PackageTests : IDisposable
             .Order();
         Assert.Equal(
             ["Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Options",
-                "OrleansStore.Abstractions"], dependencies);
+                "OrleansStore.Abstractions", "OrleansStore.Contract"], dependencies);
         Assert.DoesNotContain(metadata.Descendants(), element => element.Name.LocalName == "frameworkReference");
         return (names, Value("version")!);
     }

@@ -84,6 +84,7 @@ public sealed class ContractTests
     [InlineData("null")]
     [InlineData("""{"items":[]}""")]
     [InlineData("""{"items":null,"next":null}""")]
+    [InlineData("""{"items":[null],"next":null}""")]
     [InlineData("""{"items":[{"lease":null,"ttl":"1s"}],"next":null}""")]
     public void Answer_IsRefused_WithoutARequiredMember(string body) =>
         Assert.ThrowsAny<JsonException>(() => ContractJson.Read<PageAnswer<LeaseAnswer>>(Encoding.UTF8.GetBytes(body)));

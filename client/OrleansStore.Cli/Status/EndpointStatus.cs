@@ -1,10 +1,12 @@
+using OrleansStore.Contract;
+
 namespace OrleansStore.Cli.Status;
 
 /// <summary>The result of a status request to one endpoint.</summary>
 /// <param name="Address">The endpoint.</param>
 /// <param name="Status">The status, or null if the request failed.</param>
 /// <param name="Problem">The reason for the failure, or null if the request succeeded.</param>
-internal sealed record EndpointStatus(Uri Address, DatacenterStatus? Status, string? Problem)
+internal sealed record EndpointStatus(Uri Address, StatusAnswer? Status, string? Problem)
 {
     /// <summary>The scheme and authority, which name the endpoint in messages.</summary>
     public string Origin => Address.GetLeftPart(UriPartial.Authority);

@@ -1,4 +1,5 @@
 using OrleansStore.Cli.Sessions;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Status;
 
@@ -13,7 +14,7 @@ internal static class LostMajority
     public static async Task<string?> FindAsync(CliSession session, CancellationToken cancellationToken)
     {
         using var client = new StatusClient(session.Endpoints, session.Host.ProbeTimeout, session.Host.Time, session.Proxy);
-        var answers = (await client.AskAllAsync(cancellationToken)).Select(answer => answer.Status).OfType<DatacenterStatus>().ToList();
+        var answers = (await client.AskAllAsync(cancellationToken)).Select(answer => answer.Status).OfType<StatusAnswer>().ToList();
 
         // One isolated datacenter proves nothing if another one still reaches a majority.
         return answers.Count > 0 && answers.All(IsWithoutMajority)
@@ -21,11 +22,11 @@ internal static class LostMajority
             : null;
     }
 
-    private static bool IsWithoutMajority(DatacenterStatus status)
+    private static bool IsWithoutMajority(StatusAnswer status)
     {
         var replicas = Math.Min(status.Datacenters.Count, MaxReplicas);
         return replicas - LostOf(status).Count() < (replicas / 2) + 1;
     }
 
-    private static IEnumerable<string> LostOf(DatacenterStatus status) => status.Links.Where(link => link.State != "up").Select(link => link.Peer);
+    private static IEnumerable<string> LostOf(StatusAnswer status) => status.Links.Where(link => link.State != "up").Select(link => link.Peer);
 }

@@ -1,49 +1,66 @@
 using System.Net;
-using System.Net.Http.Json;
 using System.Text.Json;
 using OrleansStore.Cli.Endpoints;
 using OrleansStore.Client.Http;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Status;
 
-/// <summary>Requests the status of the store from endpoints. The request wakes no bucket.</summary>
+/// <summary>Queries several datacenters directly, without retries or failover. The requests wake no bucket.</summary>
 internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeout, TimeProvider time, ProxyAccess proxy, string? keyspace = null) : IDisposable
 {
     private readonly HttpClient _client = new(EndpointProbe.CreateHandler(proxy)) { Timeout = System.Threading.Timeout.InfiniteTimeSpan };
 
-    /// <summary>Queries all endpoints concurrently.</summary>
+    /// <summary>Requests the status from all endpoints concurrently.</summary>
     /// <returns>The results, in the order of the endpoints.</returns>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async Task<IReadOnlyList<EndpointStatus>> AskAllAsync(CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
-        var answers = await Task.WhenAll(endpoints.Select(endpoint => AskAsync(endpoint, either.Token)));
+        var replies = await GetAllAsync<StatusAnswer>(
+            keyspace is null ? "/v1/status" : $"/v1/keyspaces/{keyspace}/status", isProbe: false, cancellationToken);
+        return [.. replies.Select(static reply => new EndpointStatus(reply.Endpoint, reply.Answer, reply.Problem))];
+    }
+
+    /// <summary>Gets a resource from all endpoints concurrently.</summary>
+    /// <param name="path">The path of the resource.</param>
+    /// <param name="isProbe">Whether the resource is a probe. A probe also has an answer with status 503, and an older release may lack it.</param>
+    /// <param name="cancellationToken">Ends the waiting with <see cref="OperationCanceledException"/>.</param>
+    /// <returns>For each endpoint, its answer or the reason why it has none.</returns>
+    public async Task<(Uri Endpoint, T? Answer, string? Problem)[]> GetAllAsync<T>(string path, bool isProbe, CancellationToken cancellationToken)
+        where T : class
+    {
+        using var deadline = new CancellationTokenSource(timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        var replies = await Task.WhenAll(endpoints.Select(endpoint => GetAsync<T>(endpoint, path, isProbe, either.Token)));
         cancellationToken.ThrowIfCancellationRequested();
-        return answers;
+        return replies;
     }
 
     public void Dispose() => _client.Dispose();
 
-    private async Task<EndpointStatus> AskAsync(Uri endpoint, CancellationToken cancellationToken)
+    private async Task<(Uri Endpoint, T? Answer, string? Problem)> GetAsync<T>(Uri endpoint, string path, bool isProbe, CancellationToken cancellationToken)
+        where T : class
     {
         try
         {
-            using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(endpoint, keyspace is null ? "/v1/status" : $"/v1/keyspaces/{keyspace}/status"));
+            using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(endpoint, path));
             proxy.AddTo(request.Headers);
-            using var response = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-            return response.StatusCode == HttpStatusCode.OK
-                && await response.Content.ReadFromJsonAsync(StatusJson.Default.DatacenterStatus, cancellationToken) is { } status
-                ? new EndpointStatus(endpoint, status, null)
-                : new EndpointStatus(endpoint, null, $"answers {(int)response.StatusCode}, as no store does");
+            using var response = await _client.SendAsync(request, cancellationToken);
+            return (response.StatusCode, isProbe) switch
+            {
+                (HttpStatusCode.OK, _) or (HttpStatusCode.ServiceUnavailable, true) =>
+                    (endpoint, ContractJson.Read<T>(await response.Content.ReadAsByteArrayAsync(cancellationToken)), null),
+                (HttpStatusCode.NotFound, true) => (endpoint, null, "runs an older release, which does not support this check"),
+                _ => (endpoint, null, $"answers {(int)response.StatusCode}, so it does not seem to be a store"),
+            };
         }
         catch (JsonException)
         {
-            return new EndpointStatus(endpoint, null, "answers something that is no status of a store");
+            return (endpoint, null, "answers in an unknown format, so it does not seem to be a store");
         }
         catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException)
         {
-            return new EndpointStatus(endpoint, null, EndpointProbe.ReasonOf(e));
+            return (endpoint, null, EndpointProbe.ReasonOf(e));
         }
     }
 }

@@ -1,66 +1,54 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Status;
 
 /// <summary>Writes the status of a store as JSON.</summary>
 internal static class StatusReport
 {
+    /// <summary>Writes the member <c>datacenters</c> into an open object.</summary>
     public static void Write(Utf8JsonWriter json, IReadOnlyList<EndpointStatus> endpoints, bool withBuckets)
     {
-        json.WriteStartArray("datacenters"u8);
-        foreach (var endpoint in endpoints)
-        {
-            json.WriteStartObject();
-            json.WriteString("endpoint"u8, endpoint.Origin);
-            if (endpoint.Status is { } status)
-            {
-                WriteDatacenter(json, status, withBuckets);
-            }
-            else
-            {
-                json.WriteString("problem"u8, endpoint.Problem);
-            }
-
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
+        json.WritePropertyName("datacenters"u8);
+        object[] views = [.. endpoints.Select(each =>
+            each.Status is { } status ? ToView(each.Origin, status, withBuckets) : (object)new FailureView(each.Origin, each.Problem))];
+        JsonSerializer.Serialize(json, views, StatusReportJson.Default.ObjectArray);
     }
 
-    private static void WriteDatacenter(Utf8JsonWriter json, DatacenterStatus status, bool withBuckets)
-    {
-        json.WriteString("datacenter"u8, status.Datacenter);
-        json.WriteString("storeId"u8, status.StoreId);
-        json.WriteNumber("epoch"u8, status.Epoch);
-        if (status.Ready is { } isReady)
-        {
-            json.WriteBoolean("ready"u8, isReady);
-            json.WritePropertyName("reasons"u8);
-            JsonSerializer.Serialize(json, status.Reasons, StatusJson.Default.IReadOnlyListReasonView);
-        }
-
-        json.WriteNumber("bucketCount"u8, status.Buckets.Count);
-        json.WriteNumber("leads"u8, status.LedCount);
-        json.WriteNumber("primaryOf"u8, status.PrimaryCount);
-        json.WriteStartObject("replicas"u8);
-        foreach (var (state, count) in status.States)
-        {
-            json.WriteNumber(state, count);
-        }
-
-        json.WriteEndObject();
-        json.WritePropertyName("links"u8);
-        JsonSerializer.Serialize(json, status.Links, StatusJson.Default.IReadOnlyListLinkView);
-        if (status.Keyspaces is { } keyspaces)
-        {
-            json.WritePropertyName("keyspaces"u8);
-            JsonSerializer.Serialize(json, keyspaces, StatusJson.Default.IReadOnlyListKeyspaceView);
-        }
-
-        if (withBuckets)
-        {
-            json.WritePropertyName("buckets"u8);
-            JsonSerializer.Serialize(json, status.Buckets, StatusJson.Default.IReadOnlyListBucketView);
-        }
-    }
+    private static DatacenterView ToView(string endpoint, StatusAnswer status, bool withBuckets) => new(
+        endpoint, status.Datacenter, status.StoreId, status.Epoch, status.Ready, status.Ready is null ? null : status.Reasons ?? [], status.Buckets.Count,
+        status.LedCount(), status.PrimaryCount(), status.States(),
+        status.Links.Select(static link => new LinkView(link.Peer, link.State, link.Reason, link.RoundTripMs, link.SkewMs, link.QueuedBytes)),
+        status.Keyspaces?.Select(static each => new KeyspaceView(
+            each.Name, each.Buckets, each.Primary, each.State, each.Policy, each.Led, each.WithoutMajority, each.Unreachable, each.FollowsCallers)),
+        withBuckets
+            ? status.Buckets.Select(static each => new BucketView(each.Id, each.Primary, each.Leader, each.Term, each.Commit, each.Applied, each.State))
+            : null);
 }
+
+// The output has fewer members than the answers of the HTTP API, and scripts depend on its format.
+internal sealed record DatacenterView(
+    string Endpoint,
+    string Datacenter,
+    string? StoreId,
+    ulong Epoch,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] bool? Ready,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<ReasonEntry>? Reasons,
+    int BucketCount,
+    int Leads,
+    int PrimaryOf,
+    Dictionary<string, int> Replicas,
+    IEnumerable<LinkView> Links,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IEnumerable<KeyspaceView>? Keyspaces,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IEnumerable<BucketView>? Buckets);
+
+internal sealed record FailureView(string Endpoint, string? Problem);
+
+internal sealed record LinkView(string Peer, string State, string? Reason, double? RoundTripMs, double? SkewMs, long QueuedBytes);
+
+internal sealed record BucketView(ulong Id, string Primary, string? Leader, ulong Term, ulong Commit, ulong Applied, string State);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(object[])), JsonSerializable(typeof(DatacenterView)), JsonSerializable(typeof(FailureView))]
+internal sealed partial class StatusReportJson : JsonSerializerContext;

@@ -1,4 +1,5 @@
 using OrleansStore.Cli.Rendering;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Status;
 
@@ -8,13 +9,13 @@ internal static class StatusText
     /// <summary>Returns the full status as lines.</summary>
     public static IEnumerable<string> Lines(IReadOnlyList<EndpointStatus> endpoints, bool withBuckets)
     {
-        var known = endpoints.Select(endpoint => endpoint.Status).OfType<DatacenterStatus>().ToList();
+        var known = endpoints.Select(endpoint => endpoint.Status).OfType<StatusAnswer>().ToList();
         foreach (var store in known.Select(status => status.StoreId).Distinct())
         {
-            yield return store is null ? "no store yet: it is created when all datacenters are there" : $"store {store}";
+            yield return store is null ? "no store yet: it is created when all datacenters are running" : $"store {store}";
         }
 
-        foreach (var (status, reason) in known.SelectMany(status => status.Reasons.Select(reason => (status, reason))))
+        foreach (var (status, reason) in known.SelectMany(status => (status.Reasons ?? []).Select(reason => (status, reason))))
         {
             yield return $"{status.Datacenter} {(reason.Blocking ? "is not ready" : "warns")}: {reason.Detail}";
         }
@@ -22,8 +23,8 @@ internal static class StatusText
         // The datacenter with the latest topology comes first, so its settings of a keyspace are the ones shown.
         var keyspaces = known.OrderByDescending(status => status.Epoch)
             .SelectMany(status => (status.Keyspaces ?? []).Select(view => (status.Datacenter, View: view))).ToList();
-        foreach (var same in keyspaces.Where(each => each.View.Trouble is not null)
-            .GroupBy(each => (each.View.Name, each.View.Trouble), each => each.Datacenter))
+        foreach (var same in keyspaces.Where(each => each.View.Trouble() is not null)
+            .GroupBy(each => (each.View.Name, Trouble: each.View.Trouble()), each => each.Datacenter))
         {
             yield return $"keyspace {same.Key.Name}, seen from {string.Join(", ", same)}, {same.Key.Trouble}";
         }
@@ -47,7 +48,8 @@ internal static class StatusText
 
     /// <summary>Returns a one-line summary, for <c>--watch</c> without a terminal.</summary>
     public static string Line(IReadOnlyList<EndpointStatus> endpoints) => string.Join("; ", endpoints.Select(endpoint => endpoint.Status is { } status
-        ? $"{status.Datacenter} leads {status.LedCount} of {status.Buckets.Count}, links {status.Links.Count(link => link.State == "up")}/{status.Links.Count} up{(status.Ready == false ? ", not ready" : "")}"
+        ? $"{status.Datacenter} leads {status.LedCount()} of {status.Buckets.Count}, "
+            + $"links {status.Links.Count(link => link.State == "up")}/{status.Links.Count} up{(status.Ready == false ? ", not ready" : "")}"
         : $"{endpoint.Origin} {endpoint.Problem}"));
 
     private static TextTable Datacenters(IReadOnlyList<EndpointStatus> endpoints)
@@ -62,9 +64,9 @@ internal static class StatusText
                     endpoint.Origin,
                     $"{status.Epoch}",
                     $"{status.Buckets.Count}",
-                    $"{status.LedCount}",
-                    $"{status.PrimaryCount}",
-                    string.Join(", ", status.States.Select(state => $"{state.Count} {state.State}")));
+                    $"{status.LedCount()}",
+                    $"{status.PrimaryCount()}",
+                    string.Join(", ", status.States().Select(state => $"{state.Value} {state.Key}")));
             }
             else
             {
@@ -75,7 +77,7 @@ internal static class StatusText
         return table;
     }
 
-    private static TextTable Keyspaces(IEnumerable<(string Datacenter, KeyspaceView View)> seen)
+    private static TextTable Keyspaces(IEnumerable<(string Datacenter, KeyspaceHealthEntry View)> seen)
     {
         var table = new TextTable("keyspace", "#buckets", "primary", "led by", "policy");
         foreach (var views in seen.GroupBy(each => each.View.Name))
@@ -90,7 +92,7 @@ internal static class StatusText
         return table;
     }
 
-    private static TextTable Links(IEnumerable<DatacenterStatus> known)
+    private static TextTable Links(IEnumerable<StatusAnswer> known)
     {
         var table = new TextTable("link", "state", "#round trip ms", "#clock ahead ms", "#queued bytes", "reason");
         foreach (var status in known)
@@ -106,14 +108,14 @@ internal static class StatusText
     }
 
     // Each datacenter that responded gets a column with the state and the applied index of its replica.
-    private static TextTable Buckets(IReadOnlyList<DatacenterStatus> known)
+    private static TextTable Buckets(IReadOnlyList<StatusAnswer> known)
     {
         var table = new TextTable(["bucket", "primary", "leader", "#term", "#commit", .. known.Select(status => status.Datacenter)]);
         var views = known.Select(status => status.Buckets.ToDictionary(bucket => bucket.Id)).ToList();
         foreach (var id in views.SelectMany(view => view.Keys).Distinct().Order())
         {
             var own = views.Select(view => view.GetValueOrDefault(id)).ToList();
-            var seen = own.OfType<BucketView>().ToList();
+            var seen = own.OfType<BucketEntry>().ToList();
             table.Add(
             [
                 $"{id}",

@@ -23,14 +23,14 @@ internal sealed record ParsedTransaction(Transaction Transaction, ImmutableArray
         }
 
         var guard = guards[failed];
-        var demand = guard.Kind switch
+        var requirement = guard.Kind switch
         {
             GuardKind.Exists => "exists",
             GuardKind.NotExists => "does not exist",
             GuardKind.RevisionIn => $"has revision {guard.Revisions[0].Value}",
-            GuardKind.Compare or GuardKind.CompareRange => "compares as demanded",
+            GuardKind.Compare or GuardKind.CompareRange => "satisfies the comparison",
             _ => "has the given value",
         };
-        return $"Guard {Places[failed]} does not hold: that {KeyText.Show(guard.Key)} {demand}.";
+        return $"Guard {Places[failed]} does not hold. It requires that {KeyText.Show(guard.Key)} {requirement}.";
     }
 }

@@ -12,7 +12,7 @@ internal sealed class TransactionOptions
     private readonly Option<string[]> _absent = Create("--if-absent", "KEY", "Only if this key has no record.");
     private readonly Option<string[]> _revision = Create("--if-revision", "KEY=REVISION", "Only if this key was last changed at this revision.");
     private readonly Option<string[]> _value = Create("--if-value", "KEY=TEXT", "Only if this key has this value, as UTF-8.");
-    private readonly Option<string[]> _put = Create("--put", "KEY=TEXT", "Put this value, as UTF-8. In a key = is written %3D.");
+    private readonly Option<string[]> _put = Create("--put", "KEY=TEXT", "Put this value, as UTF-8. Write = in a key as %3D.");
     private readonly Option<string[]> _delete = Create("--delete", "KEY", "Delete this key.");
 
     public TransactionOptions(Command command)
@@ -54,9 +54,9 @@ internal sealed class TransactionOptions
 
     private static (StoreKey Key, string Text) Pair(Option<string[]> option, string text) => text.Split('=', 2) is [var key, var value]
         ? (KeyText.Parse(key), value)
-        : throw new UsageException($"{option.Name} is '{text}'; it must be {option.HelpName}.");
+        : throw new UsageException($"{option.Name} is '{text}', but it must have the form {option.HelpName}.");
 
     private static Revision RevisionOf(string text) => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var revision)
         ? new Revision(revision)
-        : throw new UsageException($"'{text}' in --if-revision is not a revision; a revision is a whole number, as `ostore get KEY --output json` shows it.");
+        : throw new UsageException($"'{text}' in --if-revision is not a revision. Use the whole number that `ostore get KEY --output json` shows.");
 }

@@ -1,6 +1,7 @@
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Cli.Status;
 using OrleansStore.Client;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Transfer;
 
@@ -67,7 +68,7 @@ internal sealed record ExportPlan(IReadOnlyList<KeyspaceDefinition> Keyspaces)
     {
         using var client = new StatusClient(session.Endpoints, session.Host.ProbeTimeout, session.Host.Time, session.Proxy);
         var answers = await client.AskAllAsync(cancellationToken);
-        return answers.Select(static answer => answer.Status).OfType<DatacenterStatus>().MaxBy(static status => status.Epoch) is { } latest
+        return answers.Select(static answer => answer.Status).OfType<StatusAnswer>().MaxBy(static status => status.Epoch) is { } latest
             ? [KeyspaceDefinition.Default, .. (latest.Keyspaces ?? []).Where(static view => view.State != "deleting").Select(KeyspaceDefinition.Of)]
             : null;
     }

@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using OrleansStore.Cli.Status;
 using OrleansStore.Client;
-using OrleansStore.Client.Http.Answers;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Transfer;
 
@@ -41,7 +40,7 @@ internal sealed record KeyspaceDefinition(string Name)
 
     /// <summary>Converts an entry of a datacenter's status, which has the policy as text: <c>synchronous=dc1,dc2 default-ttl=30s</c>.</summary>
     /// <exception cref="FormatException">The policy has a setting that this release does not know.</exception>
-    public static KeyspaceDefinition Of(KeyspaceView view)
+    public static KeyspaceDefinition Of(KeyspaceHealthEntry view)
     {
         var json = new JsonObject { ["name"] = view.Name, ["buckets"] = view.Buckets, ["primary"] = view.FollowsCallers ? FollowCallers : view.Primary };
         foreach (var setting in view.Policy.Split(' ', StringSplitOptions.RemoveEmptyEntries))
@@ -116,8 +115,8 @@ internal sealed record KeyspaceDefinition(string Name)
         "witness" => policy with { Witness = Text(member.Value) },
         "acknowledge" when member.Value.ValueEquals("all-sync") => policy with { Acknowledge = Acknowledgement.AllSynchronous },
         "acknowledge" when member.Value.ValueEquals("quorum") => policy,
-        "defaultTtl" => policy with { DefaultTimeToLive = JsonFields.ToLength(Text(member.Value)) },
-        "history" => policy with { History = JsonFields.ToLength(Text(member.Value)) },
+        "defaultTtl" => policy with { DefaultTimeToLive = Duration(member.Value) },
+        "history" => policy with { History = Duration(member.Value) },
         "historyBytes" => policy with { HistoryBytes = JsonNumbers.Read(member.Value) },
         "quotaBytes" => policy with { QuotaBytes = JsonNumbers.Read(member.Value) },
         "quotaRequests" => policy with { QuotaRequests = (int)JsonNumbers.Read(member.Value, int.MaxValue) },
@@ -125,4 +124,8 @@ internal sealed record KeyspaceDefinition(string Name)
     };
 
     private static string Text(JsonElement json) => json.GetString() ?? throw new FormatException("a keyspace setting is null");
+
+    private static TimeSpan Duration(JsonElement json) => DurationText.TryRead(Text(json), StoreLimits.MaxTimeToLive, out var length)
+        ? length
+        : throw new FormatException($"'{Text(json)}' is not a duration such as 30s or 10m.");
 }

@@ -12,13 +12,15 @@ internal sealed class HttpAdministration(CallEnvironment environment)
 
     public ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch
     {
-        Request.ListKeyspaces list => list.Return<T>(_storeWide.RunAsync(KeyspaceCall.List(), list.Timeout, cancellationToken)),
-        Request.PutKeyspace put => put.Return<T>(ReadKeyspaceAsync(KeyspaceCall.Put(put.Name, put.Options), put.Options?.Timeout, cancellationToken)),
-        Request.MeasureKeyspace measure => measure.Return<T>(ReadKeyspaceAsync(KeyspaceCall.Measure(measure.Name), measure.Timeout, cancellationToken)),
+        Request.ListKeyspaces list => list.Return<T>(_storeWide.RunAsync(AdministrationCalls.ListKeyspaces(), list.Timeout, cancellationToken)),
+        Request.PutKeyspace put =>
+            put.Return<T>(_storeWide.RunAsync(AdministrationCalls.PutKeyspace(put.Name, put.Options), put.Options?.Timeout, cancellationToken)),
+        Request.MeasureKeyspace measure =>
+            measure.Return<T>(_storeWide.RunAsync(AdministrationCalls.MeasureKeyspace(measure.Name), measure.Timeout, cancellationToken)),
         Request.DeleteKeyspace delete => delete.Return<T>(DeleteKeyspaceAsync(delete, cancellationToken)),
         Request.AdvanceRevisions advance => advance.Return<T>(AdvanceRevisionsAsync(advance.Options, cancellationToken)),
-        Request.GetVersion get => get.Return<T>(_storeWide.RunAsync(new VersionCall(isFinal: false), get.Timeout, cancellationToken)),
-        Request.FinalizeUpgrade finalize => finalize.Return<T>(_storeWide.RunAsync(new VersionCall(isFinal: true), finalize.Timeout, cancellationToken)),
+        Request.GetVersion get => get.Return<T>(_storeWide.RunAsync(AdministrationCalls.GetVersion(), get.Timeout, cancellationToken)),
+        Request.FinalizeUpgrade finalize => finalize.Return<T>(_storeWide.RunAsync(AdministrationCalls.FinalizeUpgrade(), finalize.Timeout, cancellationToken)),
         Request.GetTopology get => get.Return<T>(_storeWide.RunAsync(new TopologyCall(HttpMethod.Get, "/v1/topology"), get.Timeout, cancellationToken)),
         Request.ChangeDatacenter change =>
             change.Return<T>(_storeWide.RunAsync(TopologyCall.Change(change.Name, change.Action, change.Options), change.Options?.Timeout, cancellationToken)),
@@ -27,15 +29,12 @@ internal sealed class HttpAdministration(CallEnvironment environment)
         _ => throw new NotSupportedException($"The HTTP client does not support the request {request.GetType().Name}."),
     };
 
-    private async ValueTask<StoreKeyspace> ReadKeyspaceAsync(KeyspaceCall call, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        (await _storeWide.RunAsync(call, timeout, cancellationToken).ConfigureAwait(false))[0];
-
     private async ValueTask<bool> DeleteKeyspaceAsync(Request.DeleteKeyspace delete, CancellationToken cancellationToken)
     {
         try
         {
-            await _storeWide.RunAsync(KeyspaceCall.Delete(delete.Name, delete.IsForced), delete.Timeout, cancellationToken).ConfigureAwait(false);
-            return true;
+            return await _storeWide.RunAsync(AdministrationCalls.DeleteKeyspace(delete.Name, delete.IsForced), delete.Timeout, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (StoreException e) when (e.Code == ErrorCode.KeyspaceNotFound)
         {
@@ -48,7 +47,7 @@ internal sealed class HttpAdministration(CallEnvironment environment)
         var lowest = new Revision(ulong.MaxValue);
         for (int? cursor = 0; cursor is { } first;)
         {
-            (var revision, cursor) = await environment.RunAsync(new AdvanceRevisionsCall(first), options, cancellationToken).ConfigureAwait(false);
+            (var revision, cursor) = await environment.RunAsync(AdministrationCalls.AdvanceRevisions(first), options, cancellationToken).ConfigureAwait(false);
             lowest = revision < lowest ? revision : lowest;
         }
 

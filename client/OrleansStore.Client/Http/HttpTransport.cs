@@ -17,22 +17,22 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
 
     public ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch
     {
-        Request.Get get => get.Return<T>(environment.RunAsync(new GetCall(CarriedOverHttp.Check(get.Key), get.Options), get.Options, cancellationToken)),
+        Request.Get get => get.Return<T>(environment.RunAsync(new GetCall(HttpLimits.Check(get.Key), get.Options), get.Options, cancellationToken)),
         Request.Commit commit => commit.Return<T>(CommitAsync(commit, cancellationToken)),
         Request.GetOutcome { Options.Keyspace: { } keyspace } get =>
             get.Return<T>(store.InKeyspace(keyspace).GetOutcomeAsync(get.Key, get.Id, get.Options! with { Keyspace = null }, cancellationToken)),
         Request.GetOutcome get => get.Return<T>(
-            environment.RunAsync(new OutcomeCall(CarriedOverHttp.Check(get.Key), get.Id, get.Options?.FirstSentTime), get.Options, cancellationToken)),
+            environment.RunAsync(RecordCalls.GetOutcome(HttpLimits.Check(get.Key), get.Id, get.Options?.FirstSentTime), get.Options, cancellationToken)),
         Request.DeletePrefix delete => delete.Return<T>(DeletePrefixAsync(delete, cancellationToken)),
         Request.TakeLock take => take.Return<T>(TakeLockAsync(take, cancellationToken)),
-        Request.KeepLock keep => keep.Return<T>(environment.KeepAliveAsync(new KeepLockCall(keep.Token), keep.Timeout, cancellationToken)),
+        Request.KeepLock keep => keep.Return<T>(environment.KeepAliveAsync(LockCalls.Keep(keep.Token), keep.Timeout, cancellationToken)),
         Request.ReleaseLock release => release.Return<T>(ReleaseLockAsync(release, cancellationToken)),
-        Request.FindLock find => find.Return<T>(environment.RunAsync(new FindLockCall(CarriedOverHttp.Check(find.Name)), find.Timeout, cancellationToken)),
+        Request.FindLock find => find.Return<T>(environment.RunAsync(LockCalls.Find(HttpLimits.Check(find.Name)), find.Timeout, cancellationToken)),
         Request.GrantLease grant => grant.Return<T>(GrantLeaseAsync(grant, cancellationToken)),
-        Request.KeepLease keep => keep.Return<T>(environment.KeepAliveAsync(new KeepLeaseCall(keep.Lease), keep.Timeout, cancellationToken)),
+        Request.KeepLease keep => keep.Return<T>(environment.KeepAliveAsync(LeaseCalls.Keep(keep.Lease), keep.Timeout, cancellationToken)),
         Request.KeepLeaseInBatch keep => keep.Return<T>(_leaseKeeper.KeepAsync(keep.Lease, keep.Timeout, cancellationToken)),
-        Request.KeepLeases keep => keep.Return<T>(environment.KeepAliveAsync(new KeepLeasesCall(keep.Leases), keep.Timeout, cancellationToken)),
-        Request.FindLease find => find.Return<T>(environment.RunAsync(new FindLeaseCall(find.Lease), find.Timeout, cancellationToken)),
+        Request.KeepLeases keep => keep.Return<T>(environment.KeepAliveAsync(LeaseCalls.Keep(keep.Leases), keep.Timeout, cancellationToken)),
+        Request.FindLease find => find.Return<T>(environment.RunAsync(LeaseCalls.Find(find.Lease), find.Timeout, cancellationToken)),
         Request.RevokeLease revoke => revoke.Return<T>(RevokeLeaseAsync(revoke, cancellationToken)),
         _ => _administration.ExecuteAsync(request, cancellationToken),
     };
@@ -41,17 +41,17 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
     {
         Request.Scan { Options: var options } => (IAsyncEnumerable<T>)Pages.ReadAsync<string, StoreItem>(
             (cursor, end) => ReadPageAsync(options, cursor, end), options.HasCallback, cancellationToken),
-        Request.Watch watch => (IAsyncEnumerable<T>)new WatchRun(environment, CarriedOverHttp.Check(watch.Target)).RunAsync(cancellationToken),
+        Request.Watch watch => (IAsyncEnumerable<T>)new WatchRun(environment, HttpLimits.Check(watch.Target)).RunAsync(cancellationToken),
         Request.ListLocks list => (IAsyncEnumerable<T>)Pages.ReadAsync<string, ListedLock>(
-            (cursor, end) => environment.RunAsync(ListingCall.ForLocks(list.Prefix, cursor), timeout: null, end), keepsContext: false, cancellationToken),
+            (cursor, end) => environment.RunAsync(LockCalls.List(list.Prefix, cursor), timeout: null, end), keepsContext: false, cancellationToken),
         Request.ListLeases => (IAsyncEnumerable<T>)Pages.ReadAsync<string, ListedLease>(
-            (cursor, end) => environment.RunAsync(ListingCall.ForLeases(cursor), timeout: null, end), keepsContext: false, cancellationToken),
+            (cursor, end) => environment.RunAsync(LeaseCalls.List(cursor), timeout: null, end), keepsContext: false, cancellationToken),
         _ => throw new NotSupportedException($"The HTTP client does not support the request {request.GetType().Name}."),
     };
 
     private ValueTask<WriteOutcome> CommitAsync(Request.Commit commit, CancellationToken cancellationToken)
     {
-        CarriedOverHttp.Check(commit.Transaction);
+        HttpLimits.Check(commit.Transaction);
         return _tickets.CommitAsync(commit.Options?.IdempotencyKey, commit.Options?.Timeout, (ticket, left) =>
         {
             var call = PutCall.TryCreate(commit.Transaction, ticket, environment.Keyspace is null) ?? (WriteCall)new TransactionCall(
@@ -61,7 +61,7 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
     }
 
     private ValueTask<DeletePrefixOutcome> DeletePrefixAsync(Request.DeletePrefix delete, CancellationToken cancellationToken) =>
-        PrefixRun.RunAsync(delete.Prefix, delete.Options, step => environment.RunAsync(new PrefixDeletionCall(step), delete.Options, cancellationToken));
+        PrefixRun.RunAsync(delete.Prefix, delete.Options, step => environment.RunAsync(RecordCalls.DeletePrefix(step), delete.Options, cancellationToken));
 
     private async ValueTask<(IReadOnlyList<StoreItem> Items, string? Next)> ReadPageAsync(
         ScanOptions options, string? cursor, CancellationToken cancellationToken)
@@ -82,13 +82,13 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
 
     private async ValueTask<LockPlace?> TakeLockAsync(Request.TakeLock take, CancellationToken cancellationToken)
     {
-        var name = CarriedOverHttp.Check(take.Name);
-        TakeLockCall? call = null;
+        var name = HttpLimits.Check(take.Name);
+        JsonWriteCall<LockPlace>? call = null;
         WriteTicket? used = null;
         try
         {
             var outcome = await _tickets.CommitAsync(null, take.Timeout, (ticket, left) => SendAsync(ticket, left, cancellationToken)).ConfigureAwait(false);
-            return call!.Place ?? throw LockWithdrawal.Abandon(store, name, outcome, _ => RepeatAsync());
+            return call!.Value ?? throw LockWithdrawal.Abandon(store, name, outcome, _ => RepeatAsync());
         }
         catch (StoreException e) when (e.Code == ErrorCode.LockHeld)
         {
@@ -97,7 +97,7 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
 
         ValueTask<WriteOutcome> SendAsync(WriteTicket ticket, TimeSpan? timeout, CancellationToken end)
         {
-            (call, used) = (new TakeLockCall(name, take.Options, take.Waits, ticket), ticket);
+            (call, used) = (LockCalls.Take(name, take.Options, take.Waits, ticket), ticket);
             return environment.RunAsync(call, timeout, end);
         }
 
@@ -105,7 +105,7 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
         async Task<LockPlace?> RepeatAsync()
         {
             _ = await SendAsync(used!, timeout: null, CancellationToken.None).ConfigureAwait(false);
-            return call!.Place;
+            return call!.Value;
         }
     }
 
@@ -114,7 +114,7 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
         try
         {
             var outcome = await _tickets.CommitAsync(null, release.Timeout, (ticket, left) =>
-                new HttpAttempts<WriteOutcome>(environment, new ReleaseLockCall(release.Token, ticket), seen: null)
+                new HttpAttempts<WriteOutcome>(environment, LockCalls.Release(release.Token, ticket), seen: null)
                     .RunAsync(left, timeToLive: release.Timeout, cancellationToken)).ConfigureAwait(false);
             return outcome is WriteOutcome.Applied ? true : throw outcome.ToExpiringFailure("lock");
         }
@@ -126,10 +126,10 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
 
     private async ValueTask<LeaseId> GrantLeaseAsync(Request.GrantLease grant, CancellationToken cancellationToken)
     {
-        GrantLeaseCall? call = null;
+        JsonWriteCall<LeaseId?>? call = null;
         var outcome = await _tickets.CommitAsync(null, grant.Timeout, (ticket, left) =>
-            environment.RunAsync(call = new GrantLeaseCall(grant.TimeToLive, ticket), left, cancellationToken)).ConfigureAwait(false);
-        return call!.Lease ?? throw outcome.ToExpiringFailure("lease");
+            environment.RunAsync(call = LeaseCalls.Grant(grant.TimeToLive, ticket), left, cancellationToken)).ConfigureAwait(false);
+        return call!.Value ?? throw outcome.ToExpiringFailure("lease");
     }
 
     private async ValueTask<bool> RevokeLeaseAsync(Request.RevokeLease revoke, CancellationToken cancellationToken)
@@ -137,7 +137,7 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
         try
         {
             var outcome = await _tickets.CommitAsync(null, revoke.Timeout, (ticket, left) =>
-                environment.RunAsync(new EndLeaseCall(revoke.Lease, ticket), left, cancellationToken)).ConfigureAwait(false);
+                environment.RunAsync(LeaseCalls.Revoke(revoke.Lease, ticket), left, cancellationToken)).ConfigureAwait(false);
 
             // If a retry finds no lease after an attempt with an unknown outcome, treat the lease as revoked by that attempt.
             return outcome is WriteOutcome.Applied or WriteOutcome.Unknown { Cause: StoreException { Code: ErrorCode.NotFound } }

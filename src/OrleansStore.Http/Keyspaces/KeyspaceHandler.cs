@@ -79,7 +79,7 @@ internal static class KeyspaceHandler
     public static KeyspaceAnswer ToAnswer(KeyspaceStatus keyspace, KeyspaceUsage? usage = null)
     {
         var policy = keyspace.Policy;
-        var acknowledge = policy.Acknowledge switch { null => null, Acknowledgement.Quorum => KeyspaceAnswer.Quorum, _ => KeyspaceAnswer.AllSynchronous };
+        var acknowledge = policy.Acknowledge switch { null => null, Acknowledgement.Quorum => WireNames.Quorum, _ => WireNames.AllSynchronous };
         return new(
             keyspace.Name, keyspace.Id.Value, keyspace.Buckets, keyspace.Primary ?? KeyspaceAnswer.Ring,
             keyspace.IsDeleting ? KeyspaceAnswer.Deleting : "active", keyspace.FollowsCallers, policy.Synchronous, policy.Asynchronous, policy.Witness,

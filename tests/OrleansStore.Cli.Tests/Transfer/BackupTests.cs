@@ -1,9 +1,9 @@
 using System.Text;
-using OrleansStore.Cli.Status;
 using OrleansStore.Cli.Tests.Support;
 using OrleansStore.Cli.Transfer;
 using OrleansStore.Client;
 using OrleansStore.Client.Tests.Support;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Tests.Transfer;
 
@@ -202,7 +202,7 @@ public sealed class BackupTests(RealStore own) : IClassFixture<RealStore>
             QuotaRequests = 7,
         };
 
-        var definition = KeyspaceDefinition.Of(new KeyspaceView("orders", 4, "dc1", "active", policy.ToString(), 0, 0, []));
+        var definition = KeyspaceDefinition.Of(new KeyspaceHealthEntry("orders", 1, 4, "dc1", "active", policy.ToString(), 0, 0, []));
 
         Assert.Equal(new KeyspaceDefinition("orders") { Buckets = 4, Primary = "dc1", Policy = policy }, definition);
     }

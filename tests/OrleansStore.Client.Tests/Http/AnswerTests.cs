@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using OrleansStore.Client.Http.Answers;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Tests.Http;
 
@@ -16,12 +17,12 @@ public sealed class AnswerTests
         var page = ScanAnswer.Read(
             Utf8("""{"later":[{"a":[1]}],"items":[{"later":{"b":null},"key":"a","revision":1,"size":2,"contentType":"x/y","value":"AQI="}],"next":null}"""),
             includesValues: true);
-        var write = WriteAnswer.Read(Utf8("""{"later":{},"revision":18446744073709551615,"durability":2,"operations":["deleted"]}"""));
+        var written = Utf8("""{"later":{},"revision":18446744073709551615,"durability":2,"operations":["deleted"]}""");
         var problem = Problem.TryRead(Utf8("""{"later":[],"code":"throttled","failedGuard":{"index":3,"key":"a"}}"""));
 
         Assert.Equal([1, 2], Assert.Single(page.Items).Value.ToArray());
-        Assert.Equal(new Revision(ulong.MaxValue), write.Revision);
-        Assert.Equal([OperationOutcome.Deleted], write.Operations.AsEnumerable());
+        Assert.Equal(new Revision(ulong.MaxValue), WriteAnswer.Read(written).Revision);
+        Assert.Equal([OperationOutcome.Deleted], ContractJson.Read<TransactionAnswer>(written).Operations);
         Assert.Equal(new Problem(ErrorCode.Throttled, "throttled", 3), problem);
     }
 
@@ -63,13 +64,22 @@ public sealed class AnswerTests
     }
 
     [Theory]
-    [InlineData("""{"operations":["made"]}""")]
-    [InlineData("""{"operations":[1]}""")]
+    [InlineData("""{"durability":2}""")]
     [InlineData("""{"revision":"1"}""")]
     [InlineData("""{"revision":1.5}""")]
     [InlineData("""{"revision":1,"durability":4294967296}""")]
     [InlineData("[]")]
-    public void WriteAnswer_IsRefused_WhenAMemberIsSomethingElse(string json) => AssertRefused(json, body => WriteAnswer.Read(body).Revision);
+    public void WriteAnswer_IsRefused_WhenAMemberIsSomethingElse(string json)
+    {
+        AssertRefused(json, body => WriteAnswer.Read(body).Revision);
+        AssertRefused(json, body => ContractJson.Read<TransactionAnswer>(body));
+    }
+
+    [Theory]
+    [InlineData("""{"revision":1,"operations":["made"]}""")]
+    [InlineData("""{"revision":1,"operations":[1]}""")]
+    [InlineData("""{"revision":1,"results":[null]}""")]
+    public void TransactionAnswer_IsRefused_WithAnUnknownOutcome(string json) => AssertRefused(json, body => ContractJson.Read<TransactionAnswer>(body));
 
     [Fact]
     public void ProblemCodes_AreThoseOfTheErrorCodes()
@@ -83,9 +93,9 @@ public sealed class AnswerTests
             "lease-ended", "lease-limit", "count-differs", "unsafe", "keyspace-not-found", "keyspace-differs", "keyspace-deleting", "quota-exceeded",
         ];
 
-        Assert.Equal(Enum.GetValues<ErrorCode>().Where(code => (int)code < 100), names.Select(name => ProblemCodes.Parse(name)!.Value));
-        Assert.Null(ProblemCodes.Parse("internal-error"));
-        Assert.Null(ProblemCodes.Parse(null));
+        Assert.Equal(Enum.GetValues<ErrorCode>().Where(code => (int)code < 100), names.Select(name => WireNames.ParseErrorCode(name)!.Value));
+        Assert.Null(WireNames.ParseErrorCode("internal-error"));
+        Assert.Null(WireNames.ParseErrorCode(null));
     }
 
     private static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(text);

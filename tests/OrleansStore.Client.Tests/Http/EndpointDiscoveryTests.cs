@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using OrleansStore.Client.Http.Endpoints;
 using OrleansStore.Client.Tests.Support;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Tests.Http;
 
@@ -11,7 +12,7 @@ public sealed class EndpointDiscoveryTests
     private const string Store = "s1";
 
     private readonly SteppedTime _time = new();
-    private readonly Dictionary<string, KnownEndpoints> _answers = [];
+    private readonly Dictionary<string, EndpointsAnswer> _answers = [];
     private readonly List<string> _asked = [];
     private ImmutableArray<Uri> _learnt = [];
 
@@ -41,7 +42,7 @@ public sealed class EndpointDiscoveryTests
     {
         Serve("http://a", "dc1", ("dc2", "http://nobody"), ("dc3", "http://other"), ("dc4", "http://swapped"), ("dc5", "no address"), ("dc6", "http://u:p@x"),
             ("dc7", "http://x/path"), ("dc8", "ftp://x"));
-        _answers["http://other/"] = new KnownEndpoints("s2", "dc3", []);
+        _answers["http://other/"] = new EndpointsAnswer("s2", "dc3", []);
         Serve("http://swapped", "dc9");
         await SearchAsync(Create("http://a"));
         Assert.Equal("", Learnt);
@@ -76,14 +77,14 @@ public sealed class EndpointDiscoveryTests
     private EndpointDiscovery Create(params string[] given) =>
         new([.. given.Select(static address => new Uri(address))], _time, AskAsync, learnt => _learnt = learnt);
 
-    private ValueTask<KnownEndpoints?> AskAsync(Uri address, CancellationToken cancellationToken)
+    private ValueTask<EndpointsAnswer?> AskAsync(Uri address, CancellationToken cancellationToken)
     {
         _asked.Add(address.ToString());
         return new(_answers.GetValueOrDefault(address.ToString()));
     }
 
     private void Serve(string address, string datacenter, params (string, string)[] endpoints) =>
-        _answers[new Uri(address).ToString()] = new KnownEndpoints(Store, datacenter, [.. endpoints]);
+        _answers[new Uri(address).ToString()] = new EndpointsAnswer(Store, datacenter, [.. endpoints.Select(each => new EndpointEntry(each.Item1, each.Item2))]);
 
     private static async Task SearchAsync(EndpointDiscovery discovery)
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Requests;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Tests.Http;
 
@@ -41,7 +42,7 @@ public sealed class KeyTextTests
                 bytes[i] = (byte)(random.Next(2) == 0 ? random.Next(256) : "ab./~-_%{}"[random.Next(10)]);
             }
 
-            var text = KeyTarget.Encode(bytes);
+            var text = PercentEncoding.Encode(bytes);
 
             Assert.True(Dumb(bytes) == text, $"seed {seed}, round {round}");
             Assert.True(KeyText.Decode(Encoding.ASCII.GetBytes(text)) == new StoreKey(NamespaceId.Default, bytes), $"seed {seed}, round {round}");

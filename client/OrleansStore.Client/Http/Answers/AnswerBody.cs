@@ -40,7 +40,7 @@ internal static class AnswerBody
                 var read = await stream.ReadAsync(buffer.GetMemory(), cancellationToken).ConfigureAwait(false);
                 if (read == 0)
                 {
-                    return announced is null ? buffer : throw new EndOfStreamException("The answer ends before its announced length.");
+                    return announced is null ? buffer : throw new EndOfStreamException("The response is shorter than its Content-Length.");
                 }
 
                 buffer.Advance(read);

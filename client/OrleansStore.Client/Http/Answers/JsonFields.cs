@@ -1,21 +1,14 @@
-using System.Globalization;
 using System.Text.Json;
 
 namespace OrleansStore.Client.Http.Answers;
 
-/// <summary>Reads JSON responses member by member. Unknown members are skipped, because a later release may add some.</summary>
+/// <summary>Reads the responses of the hot paths member by member. Unknown members are skipped, because a later release may add some.</summary>
 internal static class JsonFields
 {
-    private static readonly (string Unit, TimeSpan One)[] Units =
-    [
-        ("ms", TimeSpan.FromMilliseconds(1)), ("s", TimeSpan.FromSeconds(1)), ("m", TimeSpan.FromMinutes(1)), ("h", TimeSpan.FromHours(1)),
-        ("d", TimeSpan.FromDays(1)),
-    ];
-
     /// <summary>Reads the id of a lease.</summary>
     /// <exception cref="FormatException">The text is not a lease id.</exception>
     public static LeaseId Lease(ref Utf8JsonReader reader) =>
-        LeaseId.TryParse(Text(ref reader), out var lease) ? lease : throw new FormatException("The answer names a lease that is none.");
+        LeaseId.TryParse(Text(ref reader), out var lease) ? lease : throw new FormatException("The response has an invalid lease id.");
 
     /// <summary>Reads the beginning of an object.</summary>
     /// <exception cref="FormatException">The expected token is missing or invalid.</exception>
@@ -59,25 +52,7 @@ internal static class JsonFields
     /// <summary>Parses a time.</summary>
     /// <exception cref="FormatException">The text has the wrong format.</exception>
     public static DateTimeOffset ToTime(string text) =>
-        WallTime.TryParse(text, out var time)
-            ? DateTimeOffset.FromUnixTimeMilliseconds(time.UnixMilliseconds)
-            : throw new FormatException($"The answer has '{text}' where a time belongs.");
-
-    /// <summary>Parses a duration such as <c>500ms</c>, <c>30s</c>, <c>10m</c>, <c>24h</c> or <c>7d</c>.</summary>
-    /// <exception cref="FormatException">The text has the wrong format.</exception>
-    public static TimeSpan ToLength(string text)
-    {
-        foreach (var (unit, one) in Units)
-        {
-            if (text.EndsWith(unit, StringComparison.Ordinal)
-                && int.TryParse(text.AsSpan(0, text.Length - unit.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-            {
-                return number * one;
-            }
-        }
-
-        throw new FormatException($"The answer has '{text}' where a length of time belongs.");
-    }
+        WallTime.TryParse(text, out var time) ? time.ToOffset() : throw new FormatException($"The response has '{text}', but a time is expected.");
 
     /// <summary>Reads a whole number in [0, <paramref name="max"/>].</summary>
     /// <exception cref="FormatException">The expected token is missing or invalid.</exception>
@@ -85,22 +60,6 @@ internal static class JsonFields
     {
         Demand(ref reader, JsonTokenType.Number);
         return reader.TryGetUInt64(out var number) && number <= max ? number : throw Unexpected(ref reader);
-    }
-
-    /// <summary>Reads a signed 64-bit integer.</summary>
-    /// <exception cref="FormatException">The expected token is missing or invalid.</exception>
-    public static long Integer(ref Utf8JsonReader reader)
-    {
-        Demand(ref reader, JsonTokenType.Number);
-        return reader.TryGetInt64(out var number) ? number : throw Unexpected(ref reader);
-    }
-
-    /// <summary>Reads true or false.</summary>
-    /// <exception cref="FormatException">The expected token is missing or invalid.</exception>
-    public static bool Boolean(ref Utf8JsonReader reader)
-    {
-        Advance(ref reader);
-        return reader.TokenType is JsonTokenType.True or JsonTokenType.False ? reader.GetBoolean() : throw Unexpected(ref reader);
     }
 
     /// <summary>Skips a value.</summary>
@@ -117,13 +76,13 @@ internal static class JsonFields
     {
         if (!reader.Read())
         {
-            throw new FormatException("The answer ends too early.");
+            throw new FormatException("The response ends too early.");
         }
     }
 
     /// <summary>Creates the exception for an unexpected token.</summary>
     public static FormatException Unexpected(ref Utf8JsonReader reader) =>
-        new($"The answer has an unexpected {reader.TokenType} at byte {reader.TokenStartIndex}.");
+        new($"The response has an unexpected {reader.TokenType} at byte {reader.TokenStartIndex}.");
 
     private static void Demand(ref Utf8JsonReader reader, JsonTokenType type)
     {

@@ -1,41 +1,13 @@
-using System.Globalization;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Answers;
 
-/// <summary>Reads percent-encoded keys.</summary>
+/// <summary>Reads the percent-encoded keys of scans and watches.</summary>
 internal static class KeyText
 {
-    private const int EscapeLength = 3;
-
-    /// <summary>Decodes a key.</summary>
-    /// <param name="text">ASCII.</param>
+    /// <summary>Decodes a key from ASCII.</summary>
     /// <exception cref="FormatException">An escape is invalid, or the key is empty or too long.</exception>
-    public static StoreKey Decode(ReadOnlySpan<byte> text)
-    {
-        Span<byte> bytes = stackalloc byte[StoreLimits.MaxKeyBytes];
-        var length = 0;
-        while (!text.IsEmpty)
-        {
-            if (length == bytes.Length)
-            {
-                throw new FormatException($"A key in the answer has more than {StoreLimits.MaxKeyBytes} bytes.");
-            }
-
-            var isEscape = text[0] == '%';
-            if (!isEscape)
-            {
-                bytes[length] = text[0];
-            }
-            else if (text.Length < EscapeLength
-                || !byte.TryParse(text[1..EscapeLength], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out bytes[length]))
-            {
-                throw new FormatException("A key in the answer has a broken escape.");
-            }
-
-            text = text[(isEscape ? EscapeLength : 1)..];
-            length++;
-        }
-
-        return length > 0 ? new StoreKey(NamespaceId.Default, bytes[..length].ToArray()) : throw new FormatException("A key in the answer is empty.");
-    }
+    public static StoreKey Decode(ReadOnlySpan<byte> text) => PercentEncoding.Unescape(text) is { Length: >= 1 and <= StoreLimits.MaxKeyBytes } bytes
+        ? new StoreKey(NamespaceId.Default, bytes)
+        : throw new FormatException($"A key in the response has an invalid escape, is empty, or has more than {StoreLimits.MaxKeyBytes} bytes.");
 }

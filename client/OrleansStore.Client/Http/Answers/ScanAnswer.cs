@@ -57,11 +57,11 @@ internal sealed record ScanAnswer(IReadOnlyList<StoreItem> Items, string? Next, 
         // A page that does not say whether it is the last one would end a scan too early.
         return items is not null && hasNext
             ? new ScanAnswer(items, next, lostBuckets) { Gap = gap }
-            : throw new FormatException("The page lacks its items or what follows.");
+            : throw new FormatException("The page has no 'items' or no 'next'.");
     }
 
     /// <summary>Reads an array of records.</summary>
-    internal static List<StoreItem> ReadItems(ref Utf8JsonReader reader, bool includesValues)
+    private static List<StoreItem> ReadItems(ref Utf8JsonReader reader, bool includesValues)
     {
         List<StoreItem> items = [];
         JsonFields.OpenArray(ref reader);
@@ -126,7 +126,7 @@ internal sealed record ScanAnswer(IReadOnlyList<StoreItem> Items, string? Next, 
 
         if (key.IsDefault || revision is null || size is null || (includesValues && value?.Length != size))
         {
-            throw new FormatException("An item lacks its key, revision or size, or a value of that size.");
+            throw new FormatException("An item of the page has no key, revision or size, or its value does not have that size.");
         }
 
         return new StoreItem(key, new Revision(revision.Value), value, size.Value, contentType) { ExpiresAt = expiresAt, Lease = lease, Flags = flags };

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Endpoints;
 
@@ -15,7 +16,7 @@ namespace OrleansStore.Client.Http.Endpoints;
 internal sealed class EndpointDiscovery(
     ImmutableArray<Uri> given,
     TimeProvider time,
-    Func<Uri, CancellationToken, ValueTask<KnownEndpoints?>> fetch,
+    Func<Uri, CancellationToken, ValueTask<EndpointsAnswer?>> fetch,
     Action<ImmutableArray<Uri>> learn)
 {
     /// <summary>How long a discovery result is used before it is refreshed.</summary>
@@ -48,7 +49,7 @@ internal sealed class EndpointDiscovery(
     {
         // The datacenters that a configured address already reaches, under any host name.
         var reached = new HashSet<string>(StringComparer.Ordinal);
-        KnownEndpoints? known = null;
+        EndpointsAnswer? known = null;
         foreach (var address in given.Concat(_learnt))
         {
             if ((known is null || given.Contains(address)) && await FetchAsync(address).ConfigureAwait(false) is { } answer)
@@ -83,7 +84,7 @@ internal sealed class EndpointDiscovery(
         && address.PathAndQuery == "/" && address.Fragment.Length == 0 && address.UserInfo.Length == 0
         && (!address.IsLoopback || given.Any(static each => each.IsLoopback));
 
-    private async ValueTask<KnownEndpoints?> FetchAsync(Uri address)
+    private async ValueTask<EndpointsAnswer?> FetchAsync(Uri address)
     {
         using var end = new CancellationTokenSource(RequestTimeout, time);
         return await fetch(address, end.Token).ConfigureAwait(false);

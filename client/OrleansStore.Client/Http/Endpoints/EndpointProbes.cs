@@ -1,4 +1,5 @@
 using OrleansStore.Client.Http.Answers;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Endpoints;
 
@@ -24,14 +25,15 @@ internal sealed class EndpointProbes(HttpMessageInvoker invoker)
 
     /// <summary>Requests the addresses of the other datacenters from one datacenter.</summary>
     /// <returns>Null if the address is unreachable, runs an older release, or is not a datacenter.</returns>
-    public async ValueTask<KnownEndpoints?> ListAsync(Uri address, CancellationToken cancellationToken)
+    public async ValueTask<EndpointsAnswer?> ListAsync(Uri address, CancellationToken cancellationToken)
     {
         try
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(address, "/v1/endpoints"));
             using var response = await invoker.SendAsync(request, cancellationToken).ConfigureAwait(false);
             return response.IsSuccessStatusCode
-                ? KnownEndpoints.TryRead(await AnswerBody.ReadOwnedAsync(response.Content, MaxListBytes, cancellationToken).ConfigureAwait(false))
+                ? ContractJson.TryRead<EndpointsAnswer>(
+                    await AnswerBody.ReadOwnedAsync(response.Content, MaxListBytes, cancellationToken).ConfigureAwait(false))
                 : null;
         }
         catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException or ObjectDisposedException or AnswerTooLongException)

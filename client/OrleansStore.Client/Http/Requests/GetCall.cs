@@ -45,7 +45,7 @@ internal sealed class GetCall(StoreKey key, ReadOptions? options) : ReadCall<Sto
         response.Headers.NonValidated.TryGetValues(HeaderNames.EntityTag, out var values) && values.ToString() is ['"', .. var digits, '"'] &&
         ulong.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? new Revision(number)
-            : throw new FormatException("The answer has no entity tag that is a revision.");
+            : throw new FormatException("The ETag of the response is missing or is not a revision.");
 
     private static DateTimeOffset? ExpiryOf(HttpResponseMessage response) =>
         response.Headers.NonValidated.TryGetValues(HeaderNames.Expires, out var values) ? JsonFields.ToTime(values.ToString()) : null;
@@ -53,7 +53,7 @@ internal sealed class GetCall(StoreKey key, ReadOptions? options) : ReadCall<Sto
     private static LeaseId? LeaseOf(HttpResponseMessage response) =>
         !response.Headers.NonValidated.TryGetValues(HeaderNames.Lease, out var values) ? null
         : LeaseId.TryParse(values.ToString(), out var lease) ? lease
-        : throw new FormatException("The answer names a lease that is none.");
+        : throw new FormatException("The response has an invalid lease id.");
 
     private static uint FlagsOf(HttpResponseMessage response) =>
         !response.Headers.NonValidated.TryGetValues(HeaderNames.Flags, out var values) ? 0

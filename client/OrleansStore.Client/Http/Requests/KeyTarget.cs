@@ -1,16 +1,14 @@
-using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Writes keys into request targets and JSON: percent-encoded, every byte but the unreserved characters of RFC 3986 and the slash.</summary>
+/// <summary>Builds the request targets for keys.</summary>
 internal static class KeyTarget
 {
     private const string Path = "/v1/kv/";
     private const string Base64Path = "/v1/kv?key64=";
-
-    private static readonly SearchValues<byte> Unreserved = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~/"u8);
 
     /// <summary>Returns the target of a key, followed by a query.</summary>
     /// <param name="key">The key.</param>
@@ -23,11 +21,11 @@ internal static class KeyTarget
             return parameter.Length == 0 ? Base64Path + base64 : $"{Base64Path}{base64}&{parameter}";
         }
 
-        var length = Path.Length + EncodedLength(key.Span) + (parameter.Length == 0 ? 0 : parameter.Length + 1);
+        var length = Path.Length + PercentEncoding.EncodedLength(key.Span) + (parameter.Length == 0 ? 0 : parameter.Length + 1);
         return string.Create(length, (key, parameter), static (text, state) =>
         {
             Path.CopyTo(text);
-            var at = Path.Length + Encode(state.key.Span, text[Path.Length..]);
+            var at = Path.Length + PercentEncoding.Escape(state.key.Span, text[Path.Length..]);
             if (state.parameter.Length > 0)
             {
                 text[at] = '?';
@@ -58,10 +56,6 @@ internal static class KeyTarget
         : moment.Time is { } time ? $"&at={time}{(moment.AllowsGaps ? "&deleted=known" : moment.ShowsDeleted ? "&deleted=true" : "")}"
         : $"&revision={moment.Revision}";
 
-    /// <summary>The percent-encoding of bytes.</summary>
-    public static string Encode(ReadOnlyMemory<byte> bytes) =>
-        string.Create(EncodedLength(bytes.Span), bytes, static (text, bytes) => Encode(bytes.Span, text));
-
     // Servers reject a zero byte in a path, and intermediaries collapse dot segments.
     private static bool FitsPath(ReadOnlySpan<byte> key)
     {
@@ -84,41 +78,5 @@ internal static class KeyTarget
         }
 
         return true;
-    }
-
-    private static int EncodedLength(ReadOnlySpan<byte> bytes)
-    {
-        if (!bytes.ContainsAnyExcept(Unreserved))
-        {
-            return bytes.Length;
-        }
-
-        var length = bytes.Length;
-        foreach (var b in bytes)
-        {
-            length += Unreserved.Contains(b) ? 0 : 2;
-        }
-
-        return length;
-    }
-
-    private static int Encode(ReadOnlySpan<byte> bytes, Span<char> text)
-    {
-        const string digits = "0123456789ABCDEF";
-        var at = 0;
-        foreach (var b in bytes)
-        {
-            if (Unreserved.Contains(b))
-            {
-                text[at++] = (char)b;
-                continue;
-            }
-
-            text[at++] = '%';
-            text[at++] = digits[b >> 4];
-            text[at++] = digits[b & 0xF];
-        }
-
-        return at;
     }
 }

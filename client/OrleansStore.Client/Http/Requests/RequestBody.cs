@@ -9,6 +9,8 @@ namespace OrleansStore.Client.Http.Requests;
 /// </remarks>
 internal sealed class RequestBody : HttpContent
 {
+    public const string Json = "application/json";
+
     private readonly ReadOnlyMemory<byte> _bytes;
     private volatile bool _hasLeft;
 

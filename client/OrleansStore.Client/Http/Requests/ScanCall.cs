@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Requests;
 
@@ -42,7 +43,7 @@ internal sealed class ScanCall(ScanOptions options, string? cursor) : ReadCall<S
     {
         if (!bytes.IsEmpty)
         {
-            target.Append('&').Append(name).Append('=').Append(KeyTarget.Encode(bytes));
+            target.Append('&').Append(name).Append('=').Append(PercentEncoding.Encode(bytes.Span));
         }
     }
 }

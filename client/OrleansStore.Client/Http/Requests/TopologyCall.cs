@@ -1,22 +1,22 @@
 using System.Globalization;
 using System.Net;
-using System.Text.Json;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
 using OrleansStore.Client.Retries;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Reads or changes the topology. These requests are idempotent.</summary>
-internal sealed class TopologyCall(HttpMethod method, string target) : ReadCall<StoreTopology>
+internal sealed class TopologyCall(HttpMethod method, string target)
+    : JsonCall<StoreTopology>(new("topology", method, target) { Statuses = [HttpStatusCode.OK, HttpStatusCode.Accepted] }, Read)
 {
     // After a datacenter has refused to remove itself, the other endpoints are preferred for this long.
     private static readonly TimeSpan SelfRemovalPause = TimeSpan.FromSeconds(5);
 
     private readonly HashSet<Uri> _leaving = [];
-    private Uri? _asked;
-
-    public override string Operation => "topology";
+    private readonly bool _isChange = method == HttpMethod.Post;
+    private Uri? _lastEndpoint;
 
     /// <summary>How many endpoints the call can use. It fails once all of them have turned out to be the datacenter that is to be removed.</summary>
     public int EndpointCount { get; set; } = 1;
@@ -40,16 +40,16 @@ internal sealed class TopologyCall(HttpMethod method, string target) : ReadCall<
 
     public override HttpRequestMessage CreateMessage(Endpoint endpoint)
     {
-        _asked = endpoint.Location;
-        return new(method, endpoint.Address(target));
+        _lastEndpoint = endpoint.Location;
+        return base.CreateMessage(endpoint);
     }
 
     public override StoreTopology GiveUp(bool mayBeUnderWay, StoreException fault) => throw (
         fault.Code == ErrorCode.NotFound
-            ? new StoreException(ErrorCode.BadRequest, "The store runs an older release, which cannot do this.", innerException: fault)
-        : mayBeUnderWay && method == HttpMethod.Post && fault.Code == ErrorCode.Unavailable
+            ? new StoreException(ErrorCode.BadRequest, "The store runs an older release, which cannot do this. Upgrade it first.", innerException: fault)
+        : mayBeUnderWay && _isChange && fault.Code == ErrorCode.Unavailable
             ? new StoreException(
-                ErrorCode.OutcomeUnknown, "No datacenter has answered in time. The change may take effect all the same: ask again.", isTransient: true, fault)
+                ErrorCode.OutcomeUnknown, "No datacenter answered in time. The change may still take effect. It is safe to retry.", isTransient: true, fault)
         : fault);
 
     protected override Attempt<StoreTopology>? JudgeSpecially(Problem problem)
@@ -60,18 +60,23 @@ internal sealed class TopologyCall(HttpMethod method, string target) : ReadCall<
             return null;
         }
 
-        _leaving.Add(_asked!);
+        _leaving.Add(_lastEndpoint!);
         var unanswered = new StoreException(ErrorCode.Unavailable, $"{problem.Detail} No other endpoint has answered.", isTransient: true);
         return LacksOtherEndpoint
             ? Attempt<StoreTopology>.Refused(new StoreException(ErrorCode.Unsafe, $"{problem.Detail} All known endpoints lead to it."))
             : Attempt<StoreTopology>.NotServed(Blame.None, unanswered, SelfRemovalPause);
     }
 
-    protected override bool IsAnswer(HttpStatusCode status) => status is HttpStatusCode.OK or HttpStatusCode.Accepted;
-
-    protected override async ValueTask<StoreTopology?> ReadAnswerAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    private static StoreTopology Read(HttpStatusCode status, ReadOnlySpan<byte> body)
     {
-        using var body = await AnswerBody.ReadPooledAsync(response.Content, MaxAnswerBytes, cancellationToken).ConfigureAwait(false);
-        return JsonSerializer.Deserialize(body.Span, TopologyJson.Default.StoreTopology) ?? throw new FormatException("The answer is no topology.");
+        var answer = ContractJson.Read<TopologyAnswer>(body);
+        var members = answer.Datacenters.Select(static each =>
+            new TopologyMember(each.Id, each.Name, each.Weight, each.State, each.Buckets, each.Epoch) { Region = each.Region, Address = each.Address });
+        return new(answer.Epoch, answer.Done, answer.SettledBuckets, answer.Buckets, [.. members])
+        {
+            Copies = answer.Copies,
+            Join = answer.Join,
+            RemainingSeconds = answer.RemainingSeconds,
+        };
     }
 }

@@ -1,35 +1,64 @@
+using System.Collections.Immutable;
 using System.Net;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
 using OrleansStore.Client.Retries;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>A transaction as JSON.</summary>
-internal sealed class TransactionCall(Transaction transaction, WriteTicket ticket)
-    : WriteCall(ticket, transaction.Guards.Length)
+internal sealed class TransactionCall(Transaction transaction, WriteTicket ticket) : WriteCall(ticket, transaction.Guards.Length)
 {
-    private const string Target = "/v1/txn";
-
-    private readonly PooledBuffer _body = TransactionJson.Write(transaction);
-    private readonly int _operations = transaction.Operations.Length;
-    private readonly int _otherwise = transaction.Otherwise.Length;
+    private readonly PooledBuffer _body = TransactionWriter.Write(transaction, static capacity => new PooledBuffer(capacity));
 
     public override string Operation => "transaction";
 
-    public override void End(bool mayBeInUse) => JsonContent.Release(_body, mayBeInUse);
+    public override void End(bool mayBeInUse)
+    {
+        // An abandoned attempt may still read from the buffer. It is then left to the garbage collector.
+        if (!mayBeInUse)
+        {
+            _body.Dispose();
+        }
+    }
 
     protected override HttpRequestMessage CreateMessageWithoutId(Endpoint endpoint) =>
-        new(HttpMethod.Post, endpoint.Address(Target)) { Content = JsonContent.Of(_body) };
+        new(HttpMethod.Post, endpoint.Address("/v1/txn")) { Content = new RequestBody(_body.Memory, RequestBody.Json) };
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;
 
     protected override async ValueTask<WriteOutcome?> ReadAnswerAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         using var body = await AnswerBody.ReadPooledAsync(response.Content, MaxAnswerBytes, cancellationToken).ConfigureAwait(false);
-        var answer = WriteAnswer.Read(body.Span);
-        return !answer.Operations.IsDefault && answer.Operations.Length == (answer.HasFailed ? _otherwise : _operations)
-            ? new WriteOutcome.Applied(Id, answer.Revision, answer.DurableCopies, answer.Operations) { Succeeded = !answer.HasFailed, Results = answer.Results }
-            : throw new FormatException("The answer has not one outcome per operation.");
+        var answer = ContractJson.Read<TransactionAnswer>(body.Span);
+        var succeeded = answer.Succeeded ?? true;
+        ImmutableArray<OperationOutcome>? outcomes = (answer.Results?.Select(OutcomeOf) ?? answer.Operations)?.ToImmutableArray();
+        return outcomes is { } all && all.Length == (succeeded ? transaction.Operations : transaction.Otherwise).Length
+            ? new WriteOutcome.Applied(Id, answer.Revision, answer.Durability ?? 0, all)
+            {
+                Succeeded = succeeded,
+                Results = answer.Results is { } steps && all.Any(StepResult.IsGivenWith) ? [.. steps.Select(ResultOf)] : [],
+            }
+            : throw new FormatException("The response does not have one outcome for each operation.");
     }
+
+    private static OperationOutcome OutcomeOf(StepEntry step) => step switch
+    {
+        { Outcome: { } outcome } => outcome,
+        { Value: not null } => OperationOutcome.Incremented,
+        { Items: not null } or { Count: not null } or { Compacted: true } => OperationOutcome.Read,
+        _ => throw new FormatException("The response has a step without a result."),
+    };
+
+    private static StepOutcome ResultOf(StepEntry step) => step.Outcome is not null
+        ? default
+        : new() { Items = [.. (step.Items ?? []).Select(ToItem)], Number = step.Value ?? step.Count, HasMore = step.More, IsCompacted = step.Compacted };
+
+    private static StoreItem ToItem(RecordEntry item) => item.Value.Length == item.Size
+        ? new(item.Key, item.Revision, item.Value, item.Size, item.ContentType)
+        {
+            ExpiresAt = item.Expires?.ToOffset(), Lease = item.Lease, Flags = item.Flags ?? 0,
+        }
+        : throw new FormatException($"The response has a value of {item.Value.Length} bytes, but states a size of {item.Size}.");
 }

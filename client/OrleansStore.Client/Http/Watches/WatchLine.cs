@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using OrleansStore.Client.Http.Answers;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Watches;
 
@@ -76,7 +77,7 @@ internal static class WatchLine
 
         if (name == "failed")
         {
-            throw new StoreException(ProblemCodes.Parse(code) ?? ErrorCode.BadRequest, detail ?? "The store has ended the watch.");
+            throw new StoreException(WireNames.ParseErrorCode(code) ?? ErrorCode.BadRequest, detail ?? "The store has ended the watch.");
         }
 
         return KindOf(name) is { } kind

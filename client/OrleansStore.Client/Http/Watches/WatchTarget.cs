@@ -1,5 +1,5 @@
 using System.Text;
-using OrleansStore.Client.Http.Requests;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Watches;
 
@@ -35,7 +35,7 @@ internal static class WatchTarget
     {
         if (!bytes.IsEmpty)
         {
-            target.Append('&').Append(name).Append('=').Append(KeyTarget.Encode(bytes));
+            target.Append('&').Append(name).Append('=').Append(PercentEncoding.Encode(bytes.Span));
         }
     }
 }

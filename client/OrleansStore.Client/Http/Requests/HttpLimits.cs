@@ -1,7 +1,7 @@
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Rejects requests that the HTTP API cannot express, instead of silently dropping parts of them.</summary>
-internal static class CarriedOverHttp
+internal static class HttpLimits
 {
     /// <exception cref="ArgumentException">The key is the default value, or is not in the default namespace.</exception>
     public static StoreKey Check(StoreKey key) => Arguments.Key(key).Namespace == NamespaceId.Default ? key : throw OtherNamespace(key.Namespace, nameof(key));
@@ -28,12 +28,12 @@ internal static class CarriedOverHttp
             Check(operation.Key);
             if (operation.Kind == OperationKind.DeleteRange)
             {
-                throw new ArgumentException("Over HTTP a range is removed with DeletePrefixAsync.", nameof(transaction));
+                throw new ArgumentException("Over HTTP, a transaction cannot delete a range. Use DeletePrefixAsync.", nameof(transaction));
             }
 
             if (operation.Owner is { Kind: not RecordOwnerKind.Lease })
             {
-                throw new ArgumentException("Over HTTP a put cannot have an owner that is no lease.", nameof(transaction));
+                throw new ArgumentException("Over HTTP, the owner of a record must be a lease.", nameof(transaction));
             }
         }
     }

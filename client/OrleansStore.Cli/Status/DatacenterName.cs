@@ -1,4 +1,0 @@
-namespace OrleansStore.Cli.Status;
-
-/// <summary>A datacenter of the store.</summary>
-internal sealed record DatacenterName(string Name);

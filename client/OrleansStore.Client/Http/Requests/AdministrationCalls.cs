@@ -1,0 +1,88 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Net;
+using System.Text.Json;
+using OrleansStore.Client.Http.Answers;
+using OrleansStore.Contract;
+
+namespace OrleansStore.Client.Http.Requests;
+
+/// <summary>Creates the calls for keyspaces and upgrades. All of them are idempotent.</summary>
+internal static class AdministrationCalls
+{
+    private const string Keyspaces = "/v1/keyspaces";
+
+    public static JsonCall<ImmutableArray<StoreKeyspace>> ListKeyspaces() => new(
+        new("list-keyspaces", HttpMethod.Get, Keyspaces),
+        static (_, body) => ContractJson.Read<KeyspacesAnswer>(body).Keyspaces is [_, ..] all
+            ? [.. all.Select(ToKeyspace)]
+            : throw new FormatException("The response has no keyspace, not even the default one."));
+
+    public static JsonCall<StoreKeyspace> PutKeyspace(string name, KeyspaceOptions? options) => new(
+        new("put-keyspace", HttpMethod.Put, $"{Keyspaces}/{name}", WriteSettings(options ?? new KeyspaceOptions()))
+        {
+            Statuses = [HttpStatusCode.OK, HttpStatusCode.Created],
+            Header = options?.MustExist == true ? (HeaderNames.IfMatch, "*") : null,
+        },
+        ReadKeyspace);
+
+    public static JsonCall<StoreKeyspace> MeasureKeyspace(string name) =>
+        new(new("measure-keyspace", HttpMethod.Get, $"{Keyspaces}/{name}?usage=true"), ReadKeyspace);
+
+    public static JsonCall<bool> DeleteKeyspace(string name, bool isForced) => new(
+        new("delete-keyspace", HttpMethod.Delete, $"{Keyspaces}/{name}{(isForced ? "?force=true" : "")}") { Statuses = [HttpStatusCode.NoContent] },
+        static (_, _) => true);
+
+    /// <summary>Advances the revisions of the page of buckets that starts at the cursor.</summary>
+    public static JsonCall<RevisionsAnswer> AdvanceRevisions(int cursor) => new(
+        new("advance-revisions", HttpMethod.Post, string.Create(CultureInfo.InvariantCulture, $"/v1/revisions/advance?cursor={cursor}")),
+        static (_, body) => ContractJson.Read<RevisionsAnswer>(body));
+
+    public static JsonCall<StoreVersion> GetVersion() => new(new("version", HttpMethod.Get, "/v1/version"), ReadVersion);
+
+    public static JsonCall<StoreVersion> FinalizeUpgrade() => new(new("finalize", HttpMethod.Post, "/v1/version/finalize"), ReadVersion);
+
+    /// <summary>Writes a <see cref="KeyspaceBody"/>. The policy writes itself, because it distinguishes a missing setting from a reset one.</summary>
+    private static byte[] WriteSettings(KeyspaceOptions options)
+    {
+        var body = new ArrayBufferWriter<byte>();
+        using var json = new Utf8JsonWriter(body);
+        json.WriteStartObject();
+        if (options.Buckets is { } buckets)
+        {
+            json.WriteNumber("buckets"u8, buckets);
+        }
+
+        if (options.Primary is { } primary)
+        {
+            json.WriteString("primary"u8, primary);
+        }
+
+        options.Policy.WriteTo(json);
+        json.WriteEndObject();
+        json.Flush();
+        return body.WrittenSpan.ToArray();
+    }
+
+    private static StoreKeyspace ReadKeyspace(HttpStatusCode status, ReadOnlySpan<byte> body) => ToKeyspace(ContractJson.Read<KeyspaceAnswer>(body));
+
+    private static StoreKeyspace ToKeyspace(KeyspaceAnswer answer) =>
+        new(answer.Name, answer.Id, answer.Buckets, answer.Primary == KeyspaceAnswer.Ring ? null : answer.Primary, answer.State == KeyspaceAnswer.Deleting)
+        {
+            FollowsCallers = answer.FollowsCallers,
+            Policy = answer.ToPolicy(),
+            Usage = answer is { Bytes: { } bytes, Records: { } records } ? new KeyspaceUsage(bytes, records) : null,
+        };
+
+    private static StoreVersion ReadVersion(HttpStatusCode status, ReadOnlySpan<byte> body)
+    {
+        var (datacenter, level, newest, canGoBack, risesAt, waitsFor, all) = ContractJson.Read<VersionAnswer>(body);
+        return new(datacenter, level, newest, [.. all.Select(static each => new DatacenterVersion(each.Name, each.Release, each.KnownLevel, each.DataLevel))])
+        {
+            CanGoBack = canGoBack,
+            RisesAt = risesAt?.ToOffset(),
+            WaitsFor = waitsFor,
+        };
+    }
+}

@@ -1,0 +1,159 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Text.Json;
+
+namespace OrleansStore.Contract;
+
+/// <summary>Writes a <see cref="TransactionBody"/>. Each guard is one element, so that an index identifies the guard that failed.</summary>
+internal static class TransactionWriter
+{
+    private const int BytesPerElement = 64;
+
+    /// <summary>Writes a transaction into a new buffer, and returns that buffer.</summary>
+    /// <param name="transaction">The transaction.</param>
+    /// <param name="createBuffer">Creates a buffer with an estimated capacity.</param>
+    /// <exception cref="ArgumentException">A guard cannot be expressed, for example because it lists several revisions.</exception>
+    public static TBuffer Write<TBuffer>(Transaction transaction, Func<int, TBuffer> createBuffer)
+        where TBuffer : IBufferWriter<byte>
+    {
+        var guards = transaction.Guards;
+        var buffer = createBuffer(BytesPerElement
+            + guards.Sum(static guard => BytesPerElement + guard.Key.Bytes.Length + (guard.Value.Length * 4 / 3))
+            + transaction.AllOperations.Sum(static step => BytesPerElement + step.Key.Bytes.Length + step.ContentType.Length + (step.Value.Length * 4 / 3)));
+        using var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { SkipValidation = true });
+        json.WriteStartObject();
+
+        // Use the older format if it is sufficient, because every release of the store accepts it.
+        var locks = guards.RemoveAll(static guard => guard.Kind != GuardKind.HoldsLock);
+        var conditions = guards.RemoveAll(static guard => guard.Kind == GuardKind.HoldsLock);
+        WriteArray(json, transaction.IsExtended ? "if"u8 : "guards"u8, conditions, (json, guard) => WriteGuard(json, guard, transaction.IsExtended));
+        if (!locks.IsEmpty)
+        {
+            WriteArray(json, "lock"u8, locks, WriteLock);
+        }
+
+        WriteArray(json, "then"u8, transaction.Operations, WriteOperation);
+        if (transaction.HasOtherwise)
+        {
+            WriteArray(json, "else"u8, transaction.Otherwise, WriteOperation);
+        }
+
+        json.WriteEndObject();
+        return buffer;
+    }
+
+    private static void WriteArray<T>(Utf8JsonWriter json, ReadOnlySpan<byte> name, ImmutableArray<T> elements, Action<Utf8JsonWriter, T> write)
+    {
+        json.WriteStartArray(name);
+        foreach (var element in elements)
+        {
+            write(json, element);
+        }
+
+        json.WriteEndArray();
+    }
+
+    private static void WriteLock(Utf8JsonWriter json, Guard guard) => json.WriteStringValue(guard.Keyspace is null
+        ? LockToken.OfKey(guard.Key).ToString()
+        : throw new ArgumentException("Over HTTP, a lock must be in the keyspace of the store that runs the transaction.", nameof(guard)));
+
+    private static void WriteGuard(Utf8JsonWriter json, Guard guard, bool isExtended)
+    {
+        json.WriteStartObject();
+        WriteKey(json, guard.Key, guard.Kind == GuardKind.CompareRange, guard.Keyspace);
+        var isCompare = guard.Kind is GuardKind.Compare or GuardKind.CompareRange;
+        switch (guard.Kind)
+        {
+            case GuardKind.Exists or GuardKind.NotExists:
+                json.WriteBoolean("exists"u8, guard.Kind == GuardKind.Exists);
+                break;
+            case GuardKind.RevisionIn or GuardKind.RevisionNotIn:
+                json.WriteNumber("revision"u8, guard.Revisions is [var only] && (isExtended || guard.Kind == GuardKind.RevisionIn)
+                    ? only.Value
+                    : throw new ArgumentException(
+                        "Over HTTP, a guard must require exactly one revision, unless the transaction is one put that is guarded by its own key.",
+                        nameof(guard)));
+                break;
+            case var _ when isCompare && guard.Field == CompareField.Lease:
+                json.WriteString("lease"u8, guard.Lease?.ToString());
+                break;
+            case var _ when isCompare && guard.Field != CompareField.Value:
+                json.WriteNumber(NameOf(guard.Field), guard.Number);
+                break;
+            default:
+                json.WriteBase64String("value"u8, guard.Value.Span);
+                break;
+        }
+
+        WriteIfAny(json, "op"u8, isCompare ? WireNames.Of(guard.Operator) : guard.Kind == GuardKind.RevisionNotIn ? "!=" : null);
+        json.WriteEndObject();
+    }
+
+    private static ReadOnlySpan<byte> NameOf(CompareField field) => field switch
+    {
+        CompareField.CreateRevision => "createRevision"u8,
+        CompareField.Revision => "revision"u8,
+        CompareField.Version => "version"u8,
+        _ => "count"u8,
+    };
+
+    private static void WriteOperation(Utf8JsonWriter json, Operation step)
+    {
+        json.WriteStartObject();
+        json.WriteStartObject(
+            step.Kind switch { OperationKind.Put => "put"u8, OperationKind.Delete => "delete"u8, OperationKind.Increment => "increment"u8, _ => "get"u8 });
+        WriteKey(json, step.Key, step.Kind == OperationKind.GetRange, step.Keyspace);
+        switch (step.Kind)
+        {
+            case OperationKind.Put:
+                WritePut(json, step);
+                break;
+            case OperationKind.Increment:
+                json.WriteNumber("by"u8, step.By);
+                json.WriteNumber("min"u8, step.Min);
+                json.WriteNumber("max"u8, step.Max);
+                break;
+            case OperationKind.GetRange when step.Limit > 0:
+                json.WriteNumber("limit"u8, step.Limit);
+                break;
+            case OperationKind.GetRange:
+                json.WriteBoolean("count"u8, true);
+                break;
+        }
+
+        json.WriteEndObject();
+        json.WriteEndObject();
+    }
+
+    private static void WritePut(Utf8JsonWriter json, Operation put)
+    {
+        json.WriteBase64String("value"u8, put.Value.Span);
+        WriteIfAny(json, "contentType"u8, put.ContentType.Length > 0 ? put.ContentType : null);
+        WriteExpiry(json, put.Expiry);
+        WriteIfAny(json, "lease"u8, put.Owner is { } lease ? new LeaseId(lease.Id).ToString() : null);
+        if (put.Flags != 0)
+        {
+            json.WriteNumber("flags"u8, put.Flags);
+        }
+    }
+
+    private static void WriteExpiry(Utf8JsonWriter json, Expiry expiry)
+    {
+        WriteIfAny(json, "ttl"u8, expiry.Kind == ExpiryKind.After ? FormattableString.Invariant($"{expiry.Milliseconds}ms") : null);
+        WriteIfAny(json, "expires"u8, expiry.Kind == ExpiryKind.At ? new WallTime(expiry.Milliseconds).ToString() : null);
+    }
+
+    private static void WriteKey(Utf8JsonWriter json, StoreKey key, bool isPrefix, string? keyspace)
+    {
+        json.WriteString(isPrefix ? "prefix"u8 : "key"u8, PercentEncoding.Encode(key.Bytes.Span));
+        WriteIfAny(json, "keyspace"u8, keyspace);
+    }
+
+    private static void WriteIfAny(Utf8JsonWriter json, ReadOnlySpan<byte> name, string? text)
+    {
+        if (text is not null)
+        {
+            json.WriteString(name, text);
+        }
+    }
+}
