@@ -104,37 +104,30 @@ public sealed record HttpFacadeOptions
     public IReadOnlyList<string> FindErrors()
     {
         List<string> errors = [];
-        CheckNumber(nameof(MaxValueBytes), MaxValueBytes, 1, StoreLimits.MaxValueBytes);
-        CheckNumber(nameof(MaxJsonBodyBytes), MaxJsonBodyBytes, 64 * 1024, 64 * Mebibyte);
-        CheckNumber(nameof(MaxConcurrentRequests), MaxConcurrentRequests, 1, 1_000_000);
-        CheckNumber(nameof(DrainLimitBytes), DrainLimitBytes, 0, 64 * Mebibyte);
-        CheckNumber(nameof(MaxSeriesPerMetric), MaxSeriesPerMetric, 1, 100_000);
-        CheckTime(nameof(MaxTimeout), MaxTimeout, TimeSpan.FromMilliseconds(1), LongestTimeout);
-        CheckTime(nameof(DefaultTimeout), DefaultTimeout, TimeSpan.FromMilliseconds(1), MaxTimeout);
-        CheckTime(nameof(DrainTimeout), DrainTimeout, TimeSpan.Zero, TimeSpan.FromMinutes(1));
-        CheckTime(nameof(StalledAnswerTimeout), StalledAnswerTimeout, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
-        CheckTime(nameof(RetryDelay), RetryDelay, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
+        Check(nameof(MaxValueBytes), MaxValueBytes, 1, StoreLimits.MaxValueBytes);
+        Check(nameof(MaxJsonBodyBytes), MaxJsonBodyBytes, 64 * 1024, 64 * Mebibyte);
+        Check(nameof(MaxConcurrentRequests), MaxConcurrentRequests, 1, 1_000_000);
+        Check(nameof(DrainLimitBytes), DrainLimitBytes, 0, 64 * Mebibyte);
+        Check(nameof(MaxSeriesPerMetric), MaxSeriesPerMetric, 1, 100_000);
+        Check(nameof(MaxTimeout), MaxTimeout, TimeSpan.FromMilliseconds(1), LongestTimeout);
+        Check(nameof(DefaultTimeout), DefaultTimeout, TimeSpan.FromMilliseconds(1), MaxTimeout);
+        Check(nameof(DrainTimeout), DrainTimeout, TimeSpan.Zero, TimeSpan.FromMinutes(1));
+        Check(nameof(StalledAnswerTimeout), StalledAnswerTimeout, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
+        Check(nameof(RetryDelay), RetryDelay, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
         errors.AddRange(CorsOrigins.Where(static origin => !CrossOriginPolicy.IsOrigin(origin)).Select(static origin =>
             $"{nameof(CorsOrigins)} has '{origin}'; an origin is * or an http or https address without a path, such as https://app.example.com."));
 
         // A limit that no request can reach because of another limit is a configuration error.
         var smallestJson = (4L * MaxValueBytes / 3) + (16 * 1024);
-        CheckNumber(nameof(MaxJsonBodyBytes), MaxJsonBodyBytes, smallestJson, long.MaxValue);
-        CheckNumber(nameof(MaxBufferedBodyBytes), MaxBufferedBodyBytes, Math.Max(MaxValueBytes, MaxJsonBodyBytes), long.MaxValue);
-        CheckNumber(nameof(MaxBufferedAnswerBytes), MaxBufferedAnswerBytes, Math.Max(MaxValueBytes, 192 * 1024), long.MaxValue);
+        Check(nameof(MaxJsonBodyBytes), MaxJsonBodyBytes, smallestJson, long.MaxValue);
+        Check(nameof(MaxBufferedBodyBytes), MaxBufferedBodyBytes, Math.Max(MaxValueBytes, MaxJsonBodyBytes), long.MaxValue);
+        Check(nameof(MaxBufferedAnswerBytes), MaxBufferedAnswerBytes, Math.Max(MaxValueBytes, 192 * 1024), long.MaxValue);
         return errors;
 
-        void CheckNumber(string name, long value, long min, long max)
+        void Check<T>(string name, T value, T min, T max)
+            where T : IComparable<T>
         {
-            if (value < min || value > max)
-            {
-                errors.Add($"{name} is {value}; it must be in [{min}, {max}].");
-            }
-        }
-
-        void CheckTime(string name, TimeSpan value, TimeSpan min, TimeSpan max)
-        {
-            if (value < min || value > max)
+            if (value.CompareTo(min) < 0 || value.CompareTo(max) > 0)
             {
                 errors.Add($"{name} is {value}; it must be in [{min}, {max}].");
             }

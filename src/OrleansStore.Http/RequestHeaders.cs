@@ -23,7 +23,7 @@ internal static class RequestHeaders
         if (header.Count > 1 || !int.TryParse(header[0], NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds) ||
             milliseconds < 1 || milliseconds > max)
         {
-            return Problem.BadRequest($"{HeaderNames.Timeout} must be one whole number of milliseconds in [1, {max}].");
+            return Problem.BadRequest($"{HeaderNames.Timeout} must be one whole number of milliseconds from 1 to {max}.");
         }
 
         exchange.Timeout = TimeSpan.FromMilliseconds(milliseconds);
@@ -43,7 +43,7 @@ internal static class RequestHeaders
 
         if (key.Count > 0 && session.Count > 0)
         {
-            return Problem.BadRequest($"{HeaderNames.IdempotencyKey} and {HeaderNames.Session} both name the request; give one of them.");
+            return Problem.BadRequest($"{HeaderNames.IdempotencyKey} and {HeaderNames.Session} cannot be combined. Give one of them.");
         }
 
         if (session.Count > 0)
@@ -68,7 +68,7 @@ internal static class RequestHeaders
             !ulong.TryParse(text.AsSpan(end + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var answered) || answered >= id.Sequence)
         {
             return Problem.BadRequest(
-                $"{HeaderNames.Session} must be given once: the session's 32 hexadecimal digits, ':', the request's sequence number, ':', and a lower one up to which all are answered.");
+                $"{HeaderNames.Session} must be given once, as <32 hexadecimal digits>:<sequence>:<answered>, with answered below sequence.");
         }
 
         exchange.Identity = new RequestIdentity(id, answered);
@@ -78,7 +78,7 @@ internal static class RequestHeaders
     /// <summary>Refuses a partial PUT, which must not replace the whole value (RFC 9110, section 14.5).</summary>
     /// <returns>The problem, or null if there is none.</returns>
     public static Problem? RefuseParts(Exchange exchange) =>
-        exchange.Headers.ContentRange.Count == 0 ? null : Problem.BadRequest("Content-Range is for a part of a value, but a PUT replaces the whole value.");
+        exchange.Headers.ContentRange.Count == 0 ? null : Problem.BadRequest("Content-Range is not supported, because a PUT replaces the whole value.");
 
     /// <summary>Refuses encoded bodies, because the store would not decode them for readers of the value.</summary>
     /// <returns>The problem, or null if there is none.</returns>
@@ -93,7 +93,7 @@ internal static class RequestHeaders
                 {
                     return new Problem(
                         ProblemTypes.UnsupportedEncoding,
-                        "The body has a Content-Encoding. Send it as it is; a Content-Type may say how the value is packed.");
+                        "Content-Encoding is not supported. Send the body unencoded, or name its compression in Content-Type.");
                 }
             }
         }
@@ -126,7 +126,7 @@ internal static class RequestHeaders
         string? site = exchange.Headers[HeaderNames.FetchSite];
         return site is null or "none" or "same-origin" || exchange.Facade.Cors?.Allows(exchange.Http) == true
             ? null
-            : new Problem(ProblemTypes.Forbidden, "A page of another site may not change anything here, unless --cors-origins names it.");
+            : new Problem(ProblemTypes.Forbidden, "Writes from pages of other sites are refused. To allow a site, add it to --cors-origins.");
     }
 
     /// <summary>

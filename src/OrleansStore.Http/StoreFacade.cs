@@ -8,6 +8,7 @@ using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Listening;
 using OrleansStore.Http.Metrics;
+using OrleansStore.Http.OpenApi;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
 using OrleansStore.Http.Routing;
@@ -44,7 +45,7 @@ internal sealed partial class StoreFacade : IDisposable
         {
             var all = endpoints.MapGroup("");
             conventions?.Invoke(all);
-            StoreRoutes.Map(new RouteGroup(all), _collector, stopping);
+            StoreRoutes.Map(new RouteGroup(all), new MetricsHandler(_collector), new OpenApiHandler(() => Endpoints.Endpoints), stopping);
         }
     }
 
@@ -201,7 +202,7 @@ internal sealed partial class StoreFacade : IDisposable
         {
             case BadHttpRequestException:
             case IOException when exchange is { IsProposed: false, Body: { IsStarted: true, IsCompleted: false } }:
-                return Problem.BadRequest("The body ended early, or its framing is wrong.") with { ClosesConnection = true };
+                return Problem.BadRequest("The request body is incomplete, or its chunked encoding is invalid.") with { ClosesConnection = true };
             case ProblemException refusal:
                 return refusal.Problem;
             case MalformedJsonException mistake:
@@ -209,10 +210,12 @@ internal sealed partial class StoreFacade : IDisposable
             case StoreException store:
                 return ProblemDetails.Of(store, exchange.IsProposed);
             case OperationCanceledException when !exchange.IsProposed:
-                return new Problem(ProblemTypes.Unavailable, "The request was given up before it was served.");
+                return new Problem(ProblemTypes.Unavailable, "The request was cancelled before it was served. Retry it.");
             default:
                 LogFault(_context.Log, exception, exchange.Route.Template, exchange.Http.TraceIdentifier);
-                return exchange.IsProposed ? ProblemDetails.FateUnknown() : new Problem(ProblemTypes.Internal, "The fault was logged under this requestId.");
+                return exchange.IsProposed
+                    ? ProblemDetails.FateUnknown()
+                    : new Problem(ProblemTypes.Internal, "The server failed. Search its log for this requestId.");
         }
     }
 

@@ -41,7 +41,7 @@ public sealed class ConnectionLimitTests
         }
 
         Assert.Equal((2, 5, 0), (limit!.Count, limit.Refused, limit.ClosedIdle));
-        Assert.Contains("(busy) were closed at once", Assert.Single(host.Complaints), StringComparison.Ordinal);
+        Assert.Contains("new connections (busy)", Assert.Single(host.Complaints), StringComparison.Ordinal);
         gate.SetResult();
         Assert.All(await Task.WhenAll(answers), reply => Assert.Equal(404, reply.Status));
         var metrics = (await first.ExchangeAsync("GET /metrics HTTP/1.1")).Text;
@@ -116,7 +116,8 @@ public sealed class ConnectionLimitTests
     public async Task ConnectionsWithHighDescriptors_NeedThatOthersGo_ButForAFew()
     {
         ConnectionLimit? limit = null;
-        await using var host = await TestHost.StartAsync(limit: loggers => limit = new ConnectionLimit("high", 100, new StandingTime(), loggers) { HighestDescriptor = 1 });
+        await using var host =
+            await TestHost.StartAsync(limit: loggers => limit = new ConnectionLimit("high", 100, new StandingTime(), loggers) { HighestDescriptor = 1 });
         var served = new List<IDisposable>();
         for (var i = 0; i < ConnectionLimit.AlwaysServed; i++)
         {

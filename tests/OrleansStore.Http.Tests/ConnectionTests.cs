@@ -3,7 +3,8 @@ using OrleansStore.Http.Tests.Support;
 
 namespace OrleansStore.Http.Tests;
 
-// REST interface v1, "Errors": "After an error the connection stays usable where the rest of the body is within the drain limit. It closes cleanly where it is not, and after every refusal of
+// REST interface v1, "Errors": "After an error the connection stays usable where the rest of the body is within the drain limit. It closes cleanly where it is
+// not, and after every refusal of
 // Expect: 100-continue; chunked bodies stop at the limit."
 [Trait("Category", "Integration")]
 public sealed class ConnectionTests : IAsyncLifetime
@@ -84,7 +85,9 @@ public sealed class ConnectionTests : IAsyncLifetime
         await ExpectSilenceAsync();
 
         // The body is under way, so nobody can tell it from a next request: it must not be taken for one.
-        await _raw.SendAsync("PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 2000\r\n\r\nPUT /v1/kv/smuggled HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n");
+        await _raw.SendAsync(
+            "PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 2000\r\n\r\n"
+            + "PUT /v1/kv/smuggled HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n");
         var reply = await _raw.ReadAsync();
         reply.AssertProblem(413, "value-too-large");
         Assert.Equal("close", reply.Header("Connection"));
@@ -168,7 +171,8 @@ public sealed class ConnectionTests : IAsyncLifetime
     public async Task Connection_IsSaidToClose_AlsoWhereTheStoreFailsAfterwards()
     {
         await using var host = await TestHost.StartAsync(
-            new ScriptedStore { Read = (_, _) => throw new StoreException(ErrorCode.Unavailable, "Away.") }, new HttpFacadeOptions { DrainLimitBytes = 10, DrainTimeout = TimeSpan.FromSeconds(30) });
+            new ScriptedStore { Read = (_, _) => throw new StoreException(ErrorCode.Unavailable, "Away.") },
+            new HttpFacadeOptions { DrainLimitBytes = 10, DrainTimeout = TimeSpan.FromSeconds(30) });
         using var raw = await host.ConnectAsync();
         var reply = await raw.ExchangeAsync("GET /v1/kv/a HTTP/1.1\nContent-Length: 1000000", new string('x', 1_000_000));
         reply.AssertProblem(503, "unavailable");

@@ -38,7 +38,8 @@ public sealed class DeletionTests : IAsyncLifetime
 
         Assert.Equal("{\"deleted\":80,\"next\":\"abc\"}\n", reply.Text);
         var request = Assert.Single(_store.Deletions);
-        Assert.Equal(("a", 137L, true, "xyz", "key"), (Encoding.UTF8.GetString(request.Prefix.Span), request.Expected, request.IsDryRun, request.From, request.Id));
+        Assert.Equal(
+            ("a", 137L, true, "xyz", "key"), (Encoding.UTF8.GetString(request.Prefix.Span), request.Expected, request.IsDryRun, request.From, request.Id));
     }
 
     [Theory]

@@ -23,7 +23,8 @@ public sealed class ErrorTests : IAsyncLifetime
     [InlineData(7, "\"7\"")]
     public async Task Put_HasNoTag_WhereItsRevisionIsNotKnown(ulong revision, string? expected)
     {
-        _store.Write = (_, _, _, _) => Task.FromResult(new WriteResult(WriteStatus.Applied, new Revision(revision)) { Operations = [OperationOutcome.Created] });
+        _store.Write = (_, _, _, _) =>
+            Task.FromResult(new WriteResult(WriteStatus.Applied, new Revision(revision)) { Operations = [OperationOutcome.Created] });
 
         var reply = await _host.PutAsync("a", "1");
 
@@ -60,7 +61,8 @@ public sealed class ErrorTests : IAsyncLifetime
         [
             await _host.PutAsync("a", "1"),
             await _host.SendAsync("DELETE", "/v1/kv/a"),
-            status == WriteStatus.NotFound ? await _host.SendAsync("DELETE", "/v1/kv/a") : await _host.SendAsync("POST", "/v1/txn", """{"then":[{"delete":{"key":"a"}}]}"""),
+            status == WriteStatus.NotFound ? await _host.SendAsync("DELETE", "/v1/kv/a")
+                : await _host.SendAsync("POST", "/v1/txn", """{"then":[{"delete":{"key":"a"}}]}"""),
         ])
         {
             // The id is the store's: with it the caller asks for the outcome.
@@ -247,7 +249,9 @@ public sealed class ErrorTests : IAsyncLifetime
     [InlineData("99999999999999999999")]
     public async Task Timeout_IsRefused_OutsideOf1To60000(string header)
     {
-        foreach (var (verb, path) in ((string, string)[])[("GET", "/v1/kv/a"), ("PUT", "/v1/kv/a"), ("DELETE", "/v1/kv/a"), ("GET", "/v1/kv"), ("POST", "/v1/txn"), ("POST", "/v1/outcomes")])
+        foreach (var (verb, path) in
+            ((string, string)[])[("GET", "/v1/kv/a"), ("PUT", "/v1/kv/a"), ("DELETE", "/v1/kv/a"), ("GET", "/v1/kv"), ("POST", "/v1/txn"),
+                ("POST", "/v1/outcomes")])
         {
             (await _host.SendAsync(verb, path, null, ("OrleansStore-Timeout", header))).AssertProblem(400, "bad-request");
         }

@@ -18,7 +18,8 @@ public sealed class ExtendedTransactionTests : IAsyncLifetime
         await _host.PutAsync("%7Bg%7Da", "x");
         const string body = """
             {"if":[{"key":"{g}b","version":0}],
-             "then":[{"put":{"key":"{g}b","text":"1"}},{"increment":{"key":"{g}n","by":41}},{"get":{"prefix":"{g}","limit":1}},{"get":{"prefix":"{g}","count":true}}],
+             "then":[{"put":{"key":"{g}b","text":"1"}},{"increment":{"key":"{g}n","by":41}},
+                     {"get":{"prefix":"{g}","limit":1}},{"get":{"prefix":"{g}","count":true}}],
              "else":[{"get":{"key":"{g}a"}},{"get":{"key":"{g}none"}},{"delete":{"key":"{g}none"}}]}
             """;
 
@@ -27,7 +28,9 @@ public sealed class ExtendedTransactionTests : IAsyncLifetime
         Assert.Null(first.Json["operations"]);
         Assert.Equal("""{"outcome":"created"}""", first.Json["results"]![0]!.ToJsonString());
         Assert.Equal("""{"value":41}""", first.Json["results"]![1]!.ToJsonString());
-        Assert.Equal("""{"items":[{"key":"%7Bg%7Da","revision":1,"size":1,"contentType":"application/octet-stream","createRevision":1,"version":1,"value":"eA=="}]}""", first.Json["results"]![2]!.ToJsonString());
+        Assert.Equal(
+            """{"items":[{"key":"%7Bg%7Da","revision":1,"size":1,"contentType":"application/octet-stream","createRevision":1,"version":1,"value":"eA=="}]}""",
+            first.Json["results"]![2]!.ToJsonString());
         Assert.Equal("""{"count":1}""", first.Json["results"]![3]!.ToJsonString());
 
         var second = await PostAsync(body);
@@ -40,7 +43,9 @@ public sealed class ExtendedTransactionTests : IAsyncLifetime
     [Fact]
     public async Task RetriedId_GetsTheSameAnswer_WhenTheOtherBranchWouldBeTaken()
     {
-        const string body = """{"if":[{"key":"{g}a","exists":false}],"then":[{"get":{"key":"{g}a"}},{"put":{"key":"{g}a","text":"1"}}],"else":[{"put":{"key":"{g}a","text":"2"}}]}""";
+        const string body =
+            """{"if":[{"key":"{g}a","exists":false}],"then":[{"get":{"key":"{g}a"}},{"put":{"key":"{g}a","text":"1"}}]"""
+            + ""","else":[{"put":{"key":"{g}a","text":"2"}}]}""";
         var first = await PostAsync(body, ("Idempotency-Key", "t"));
         var again = await PostAsync(body, ("Idempotency-Key", "t"));
         Assert.Equal((200, first.Text), (again.Status, again.Text));
@@ -119,7 +124,8 @@ public sealed class ExtendedTransactionTests : IAsyncLifetime
     public async Task Increment_AnswersWithTheNumber_AndKeepsItsBounds()
     {
         var first = await _host.SendAsync("PATCH", "/v1/kv/n?increment=41");
-        Assert.Equal((200, "n", "41", "1", "\"1\""), (first.Status, first.Member("key"), first.Member("value"), first.Member("revision"), first.Header("ETag")));
+        Assert.Equal(
+            (200, "n", "41", "1", "\"1\""), (first.Status, first.Member("key"), first.Member("value"), first.Member("revision"), first.Header("ETag")));
         Assert.Equal("40", (await _host.SendAsync("PATCH", "/v1/kv?key64=bg&increment=-1&min=0&max=100")).Member("value"));
         (await _host.SendAsync("PATCH", "/v1/kv/n?increment=-41&min=0")).AssertProblem(412, "out-of-range");
         Assert.Equal("40", (await _host.GetAsync("/v1/kv/n")).Text);

@@ -19,7 +19,8 @@ public sealed partial class FuzzTests
     [Fact, Trait("Category", "Property")]
     public async Task Facade_StandsTheCorpus()
     {
-        await using var host = await TestHost.StartAsync(options: new HttpFacadeOptions { DefaultTimeout = TimeSpan.FromMilliseconds(200), DrainTimeout = TimeSpan.FromMilliseconds(50) });
+        await using var host = await TestHost.StartAsync(
+            options: new HttpFacadeOptions { DefaultTimeout = TimeSpan.FromMilliseconds(200), DrainTimeout = TimeSpan.FromMilliseconds(50) });
         var lines = await File.ReadAllLinesAsync(Path.Combine(AppContext.BaseDirectory, "Corpus", "requests.txt"));
         var answered = 0;
         foreach (var line in lines)
@@ -67,7 +68,8 @@ public sealed partial class FuzzTests
             Assert.Equal(0, unobserved);
 
             // A request that ends its connection leaves those behind it without an answer; still most of them must be understood as requests.
-            Assert.True(statuses.Count >= 10 && statuses.Values.Sum() >= 2 * connections, $"Seen were {string.Join(' ', statuses)}: the requests are not what they should be.");
+            Assert.True(statuses.Count >= 10 && statuses.Values.Sum() >= 2 * connections,
+                $"Seen were {string.Join(' ', statuses)}: the requests are not what they should be.");
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -101,7 +103,8 @@ public sealed partial class FuzzTests
         return seen;
     }
 
-    // The last request asks for the end of the connection. Where nonsense swallowed it, the server may wait for the rest of a head: until we say that nothing follows.
+    // The last request asks for the end of the connection. Where nonsense swallowed it, the server may wait for the rest of a head: until we say that nothing
+    // follows.
     private static async Task<string> ExchangeAsync(int port, byte[] bytes)
     {
         using var tcp = new TcpClient();

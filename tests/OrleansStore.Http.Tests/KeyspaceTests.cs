@@ -22,7 +22,8 @@ public sealed class KeyspaceTests : IAsyncLifetime
     public async Task Put_CreatesOnce_AndTellsTheTag()
     {
         var made = await PutAsync("carts", """{"buckets":4,"primary":"dc2"}""");
-        Assert.Equal((201, """{"name":"carts","id":2,"buckets":4,"primary":"dc2","state":"active"}""" + "\n", "\"7\""), (made.Status, made.Text, made.Header("ETag")));
+        Assert.Equal(
+            (201, """{"name":"carts","id":2,"buckets":4,"primary":"dc2","state":"active"}""" + "\n", "\"7\""), (made.Status, made.Text, made.Header("ETag")));
         Assert.Equal(200, (await PutAsync("carts", null)).Status);
         Assert.Equal(409, (await PutAsync("carts", """{"buckets":8}""")).Status);
         Assert.Equal(200, (await PutAsync("carts", "{}", ("If-Match", "\"7\""))).Status);
@@ -80,7 +81,8 @@ public sealed class KeyspaceTests : IAsyncLifetime
     public async Task Delete_TakesItAway()
     {
         Assert.Equal(204, (await _host.SendAsync("DELETE", "/v1/keyspaces/orders")).Status);
-        Assert.Equal("""{"keyspaces":[{"name":"default","id":0,"buckets":4,"primary":"ring","state":"active"}]}""" + "\n", (await _host.GetAsync("/v1/keyspaces")).Text);
+        Assert.Equal("""{"keyspaces":[{"name":"default","id":0,"buckets":4,"primary":"ring","state":"active"}]}""" + "\n",
+            (await _host.GetAsync("/v1/keyspaces")).Text);
     }
 
     private Task<TestReply> PutAsync(string name, string? body, params (string, string)[] headers) =>

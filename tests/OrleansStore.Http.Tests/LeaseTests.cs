@@ -36,7 +36,10 @@ public sealed class LeaseTests : IAsyncLifetime
     {
         var id = await GrantAsync();
         Assert.Equal(201, (await _host.SendAsync("PUT", $"/v1/kv/{{{id}}}/a?lease={id}", "1")).Status);
-        Assert.Equal(200, (await _host.SendAsync("POST", "/v1/txn", """{"then":[{"put":{"key":"{ID}/b","text":"2","lease":"ID"}},{"put":{"key":"{ID}/c","text":"3"}}]}""".Replace("ID", id, StringComparison.Ordinal))).Status);
+        Assert.Equal(200,
+            (await _host.SendAsync("POST", "/v1/txn",
+                """{"then":[{"put":{"key":"{ID}/b","text":"2","lease":"ID"}},{"put":{"key":"{ID}/c","text":"3"}}]}"""
+                    .Replace("ID", id, StringComparison.Ordinal))).Status);
         Assert.Equal(201, (await _host.SendAsync("PUT", $"/v1/kv/{{{id}}}/d?lease={id}", "4")).Status);
         Assert.Equal(200, (await _host.SendAsync("PUT", $"/v1/kv/{{{id}}}/d", "5")).Status);
 
@@ -57,7 +60,9 @@ public sealed class LeaseTests : IAsyncLifetime
         (await _host.SendAsync("PUT", $"/v1/kv/{{{id}}}/a?lease={id}", "1")).AssertProblem(412, "lease-ended");
 
         Task<TestReply> CompareAsync(string name, string lease) =>
-            _host.SendAsync("POST", "/v1/txn", """{"if":[{"key":"{ID}/NAME","lease":LEASE}],"then":[{"get":{"key":"{ID}/a"}}]}""".Replace("ID", id, StringComparison.Ordinal).Replace("NAME", name, StringComparison.Ordinal).Replace("LEASE", lease, StringComparison.Ordinal));
+            _host.SendAsync("POST", "/v1/txn",
+                """{"if":[{"key":"{ID}/NAME","lease":LEASE}],"then":[{"get":{"key":"{ID}/a"}}]}""".Replace("ID", id, StringComparison.Ordinal)
+                    .Replace("NAME", name, StringComparison.Ordinal).Replace("LEASE", lease, StringComparison.Ordinal));
 
         async Task<int> StatusOf(string name) => (await _host.GetAsync($"/v1/kv/{{{id}}}/{name}")).Status;
     }
@@ -69,7 +74,8 @@ public sealed class LeaseTests : IAsyncLifetime
         await _host.SendAsync("DELETE", $"/v1/leases/{second}");
         var kept = await _host.SendAsync("POST", "/v1/leases/keep-alive", $$"""{"leases":["{{first}}","{{second}}"]}""");
         Assert.Equal(200, kept.Status);
-        Assert.Equal([$"{first} 30s 30", $"{second}  0"], kept.Json["leases"]!.AsArray().Select(lease => $"{lease!["lease"]} {lease["ttl"]} {lease["remaining"]}"));
+        Assert.Equal(
+            [$"{first} 30s 30", $"{second}  0"], kept.Json["leases"]!.AsArray().Select(lease => $"{lease!["lease"]} {lease["ttl"]} {lease["remaining"]}"));
     }
 
     [Fact]

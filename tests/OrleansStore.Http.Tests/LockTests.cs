@@ -22,7 +22,8 @@ public sealed class LockTests : IAsyncLifetime
         Assert.Equal(("%7Bjob%7D", "1", "90s"), (taken.Member("name"), taken.Member("fence"), taken.Member("ttl")));
 
         var state = await _host.GetAsync("/v1/locks/%7Bjob%7D");
-        Assert.Equal(("1", "bWU=", "1", "0", "90s"), (state.Member("holder"), state.Member("value"), state.Member("holders"), state.Member("waiters"), state.Member("ttl")));
+        Assert.Equal(("1", "bWU=", "1", "0", "90s"),
+            (state.Member("holder"), state.Member("value"), state.Member("holders"), state.Member("waiters"), state.Member("ttl")));
         Assert.True(DateTimeOffset.TryParse(state.Member("since"), out _));
 
         var token = taken.Member("lock");
@@ -198,7 +199,8 @@ public sealed class LockTests : IAsyncLifetime
     {
         var token = await TakeAsync("{job}");
         Assert.Equal(201, (await _host.SendAsync("PUT", $"/v1/kv/{{job}}/a?lock={token}", "1")).Status);
-        var transaction = new JsonObject { ["lock"] = new JsonArray(token), ["then"] = new JsonArray(new JsonObject { ["put"] = new JsonObject { ["key"] = "{job}/a", ["text"] = "2" } }) }.ToJsonString();
+        var put = new JsonObject { ["put"] = new JsonObject { ["key"] = "{job}/a", ["text"] = "2" } };
+        var transaction = new JsonObject { ["lock"] = new JsonArray(token), ["then"] = new JsonArray(put) }.ToJsonString();
         Assert.Equal(200, (await _host.SendAsync("POST", "/v1/txn", transaction)).Status);
 
         await _host.SendAsync("DELETE", $"/v1/locks/{{job}}?lock={token}");
@@ -252,7 +254,8 @@ public sealed class LockTests : IAsyncLifetime
     [InlineData("PUT", "/v1/kv/a?lock=x", "1")]
     [InlineData("GET", "/v1/kv/a?lock=x", null)]
     [InlineData("POST", "/v1/txn", """{"lock":["x"],"then":[{"delete":{"key":"a"}}]}""")]
-    public async Task Request_IsRefused_WhenItIsMalformed(string verb, string target, string? body) => (await _host.SendAsync(verb, target, body)).AssertProblem(400, "bad-request");
+    public async Task Request_IsRefused_WhenItIsMalformed(string verb, string target, string? body) =>
+        (await _host.SendAsync(verb, target, body)).AssertProblem(400, "bad-request");
 
     [Fact]
     public async Task Token_OfAnotherLock_IsRefused()

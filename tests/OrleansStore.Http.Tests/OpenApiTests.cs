@@ -1,3 +1,6 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.OpenApi;
 using OrleansStore.Http.Problems;
@@ -8,21 +11,77 @@ namespace OrleansStore.Http.Tests;
 [Trait("Category", "Integration")]
 public sealed class OpenApiTests : IAsyncLifetime
 {
-    private TestHost _host = null!;
-    private OpenApiDocument _document = null!;
-
-    public async Task InitializeAsync()
+    private static readonly Lazy<Task<OpenApiDocument>> Generated = new(async () =>
     {
-        _host = await TestHost.StartAsync();
-        var reply = await _host.GetAsync("/openapi/v1.json");
+        await using var host = await TestHost.StartAsync();
+        var reply = await host.GetAsync("/openapi/v1.json");
+        Assert.Empty(host.Complaints);
         Assert.Equal((200, "application/json"), (reply.Status, reply.Header("Content-Type")));
         var read = OpenApiDocument.Parse(reply.Text, "json");
         Assert.Empty(read.Diagnostic!.Errors);
         Assert.Equal(OpenApiSpecVersion.OpenApi3_1, read.Diagnostic.SpecificationVersion);
-        _document = read.Document!;
-    }
+        return read.Document!;
+    });
+
+    private readonly MemoryStore _store = new();
+    private TestHost _host = null!;
+    private OpenApiDocument _document = null!;
+
+    public async Task InitializeAsync() => (_host, _document) = (await TestHost.StartAsync(_store), await Generated.Value);
 
     public async Task DisposeAsync() => await _host.DisposeAsync();
+
+    [Fact]
+    public void Operations_HaveUniqueIds_TheirPathParameters_AndASuccessResponse()
+    {
+        var operations = _document.Paths.SelectMany(path => path.Value.Operations!.Values, (path, operation) => (path.Key, operation)).ToList();
+        Assert.Distinct(operations.Select(each => each.operation.OperationId));
+        Assert.All(operations, each =>
+        {
+            var declared = (each.operation.Parameters ?? []).Where(p => p.In == ParameterLocation.Path).Select(p => p.Name);
+            Assert.Equal(Regex.Matches(each.Key, "{(.*?)}").Select(match => match.Groups[1].Value), declared);
+            Assert.Contains(each.operation.Responses!.Keys, status => status.StartsWith('2'));
+        });
+    }
+
+    [Fact]
+    public void Schemas_HaveTheDocumentationOfTheirTypes()
+    {
+        var page = _document.Components!.Schemas!["ScanAnswer"];
+        Assert.Equal("One page of a scan.", page.Description);
+        Assert.StartsWith("With `deleted=known`: ", page.Properties!["incompleteBuckets"].Description, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task BodiesWithOptionalMembers_ConformToTheirSchemas()
+    {
+        var lease = await SendAsync("POST", "/v1/leases", "/v1/leases", 201, """{"ttl":"30s"}""");
+        await SendAsync("PUT", "/v1/kv/a?ttl=1h", "/v1/kv/{key}", 201);
+        await SendAsync("POST", "/v1/txn", "/v1/txn", 200, $$$"""{"then":[{"put":{"key":"b","text":"1","flags":7,"lease":"{{{lease!["lease"]}}}"}}]}""");
+        await SendAsync("POST", "/v1/txn", "/v1/txn", 200, """{"if":[{"key":"b","exists":true}],"then":[{"get":{"key":"b"}},{"increment":{"key":"b"}}]}""");
+        await SendAsync("POST", "/v1/txn", "/v1/txn", 412, """{"if":[{"key":"b","exists":false}],"then":[{"delete":{"key":"b"}}]}""");
+        Assert.Equal(2, (await SendAsync("GET", "/v1/kv?values=true", "/v1/kv", 200))!["items"]!.AsArray().Count);
+        await SendAsync("GET", $"/v1/leases/{lease["lease"]}", "/v1/leases/{id}", 200);
+        await SendAsync("POST", "/v1/locks/l", "/v1/locks/{name}", 201, """{"ttl":"30s"}""");
+        await SendAsync("POST", "/v1/locks/l", "/v1/locks/{name}", 409);
+        await SendAsync("GET", "/v1/locks/l", "/v1/locks/{name}", 200);
+        await SendAsync("POST", "/v1/outcomes", "/v1/outcomes", 200, """{"key":"a","requestId":"k:1"}""");
+
+        var record = new StoreRecord
+        {
+            Key = StoreKey.FromText("a"),
+            Value = "hi"u8.ToArray(),
+            ValueBytes = 2,
+            ContentType = "text/plain",
+            CreateRevision = new Revision(3),
+            ModifyRevision = new Revision(5),
+            Version = 2,
+        };
+        var put = new RecordChange(RecordChangeKind.Put, record.Key, record.ModifyRevision, record) { Previous = record with { Value = default } };
+        var change = new WatchEvent(WatchEventKind.Change) { Token = "t1", Changes = new RevisionChanges(record.ModifyRevision, new WallTime(1), [put]) };
+        _store.Watch = (_, _) => new[] { new WatchEvent(WatchEventKind.Open) { Token = "t0" }, change }.ToAsyncEnumerable();
+        Assert.Single((await SendAsync("GET", "/v1/watch?wait=10s", "/v1/watch", 200))!["events"]!.AsArray());
+    }
 
     [Fact]
     public void Document_HasEveryRouteWithItsMethods()
@@ -41,13 +100,14 @@ public sealed class OpenApiTests : IAsyncLifetime
     [Fact]
     public void Document_HasEveryCodeWithItsStatus()
     {
-        var described = _document.Components!.Responses!.Values.Select(r => r.Description!).ToList();
-        Assert.All(ProblemTypes.All, type => Assert.Contains(described, d => d.Contains($"`{type.Code}`", StringComparison.Ordinal)));
-        var codes = ((OpenApiSchema)_document.Components.Schemas!["Problem"].Properties!["code"]).Enum!.Select(n => n.ToString());
+        var responses = _document.Paths.Values.SelectMany(path => path.Operations!.Values).SelectMany(operation => operation.Responses!).ToList();
+        Assert.All(ProblemTypes.All, type => Assert.Contains(
+            responses, r => r.Key == $"{type.Status}" && r.Value.Description!.Contains($"`{type.Code}`", StringComparison.Ordinal)));
+        var codes = _document.Components!.Schemas!["ProblemAnswer"].Properties!["code"].Enum!.Select(n => n.ToString());
         Assert.Equal(ProblemTypes.All.Select(t => t.Code).Order(), codes.Order());
     }
 
-    // What the other tests see. A status that is not in the document would be an answer that nobody told callers about.
+    // Real responses have a documented status, and a body that conforms to the documented schema.
     [Theory]
     [InlineData("PUT", "/v1/kv/a", "/v1/kv/{key}", 201)]
     [InlineData("PUT", "/v1/kv/a", "/v1/kv/{key}", 200)]
@@ -104,8 +164,7 @@ public sealed class OpenApiTests : IAsyncLifetime
             await _host.PutAsync("a", "1");
         }
 
-        Assert.Equal(status, (await _host.SendAsync(verb, path)).Status);
-        Assert.Contains(status.ToString(System.Globalization.CultureInfo.InvariantCulture), _document.Paths[template].Operations![new HttpMethod(verb)].Responses!.Keys);
+        await SendAsync(verb, path, template, status);
     }
 
     [Theory]
@@ -115,4 +174,25 @@ public sealed class OpenApiTests : IAsyncLifetime
     [InlineData("DELETE", 204, 400, 403, 404, 405, 410, 412, 422, 503, 504)]
     public void Key_DocumentsEveryStatus(string verb, params int[] statuses) =>
         Assert.Equal(statuses.Select(s => $"{s}"), _document.Paths["/v1/kv/{key}"].Operations![new HttpMethod(verb)].Responses!.Keys.Order());
+
+    private async Task<JsonNode?> SendAsync(string verb, string path, string template, int status, string? body = null)
+    {
+        var reply = await _host.SendAsync(verb, path, body);
+        Assert.Equal(status, reply.Status);
+        var operation = _document.Paths[template].Operations![new HttpMethod(verb)];
+        if (body is not null)
+        {
+            JsonSchemaAssert.Conforms(operation.RequestBody!.Content!["application/json"].Schema!, JsonNode.Parse(body));
+        }
+
+        var response = Assert.Contains(status.ToString(CultureInfo.InvariantCulture), (IDictionary<string, IOpenApiResponse>)operation.Responses!);
+        if (reply.Header("Content-Type") is not ("application/json" or "application/problem+json") || template == "/openapi/v1.json")
+        {
+            return null;
+        }
+
+        var answer = JsonNode.Parse(reply.Text);
+        JsonSchemaAssert.Conforms(response.Content![reply.Header("Content-Type")!].Schema!, answer);
+        return answer;
+    }
 }

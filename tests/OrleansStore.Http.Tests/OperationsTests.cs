@@ -18,11 +18,13 @@ public sealed class OperationsTests
         Assert.Equal(("dc1", "00000000000000000000000000000007", 3), (status["datacenter"]!.ToString(), status["storeId"]!.ToString(), (int)status["epoch"]!));
         Assert.Equal("""{"id":2,"name":"dc2","weight":2}""", status["datacenters"]![1]!.ToJsonString());
         Assert.Equal(
-            """{"peer":"dc2","state":"refused","reason":"store id","roundTripMs":1.5,"skewMs":-2,"queuedBytes":0,"refused":0,"sentBytes":10,"receivedBytes":20}""",
+            """{"peer":"dc2","state":"refused","reason":"store id","roundTripMs":1.5,"skewMs":-2,"queuedBytes":0,"refused":0,"sentBytes":10"""
+            + ""","receivedBytes":20}""",
             status["links"]![0]!.ToJsonString());
         Assert.Equal(4, status["buckets"]!.AsArray().Count);
         Assert.Equal(
-            """{"id":1,"primary":"dc1","leader":"dc1","term":2,"commit":9,"applied":8,"state":"leader","replicas":["dc1","dc2"]}""", status["buckets"]![1]!.ToJsonString());
+            """{"id":1,"primary":"dc1","leader":"dc1","term":2,"commit":9,"applied":8,"state":"leader","replicas":["dc1","dc2"]}""",
+            status["buckets"]![1]!.ToJsonString());
         Assert.Null(status["buckets"]![0]!["leader"]);
     }
 
@@ -61,7 +63,8 @@ public sealed class OperationsTests
 
         store.Readiness = new Readiness([new ReadinessReason(ReadinessCodes.Joining, "It joins.", IsBlocking: true), warning]);
         var joining = (await host.GetAsync("/health/ready")).AssertProblem(503, "unavailable");
-        Assert.Equal(("It joins.", "joining", shown), (joining.Member("detail"), joining.Json["reasons"]![0]!["code"]!.ToString(), joining.Json["reasons"]![1]!.ToJsonString()));
+        Assert.Equal(("It joins.", "joining", shown),
+            (joining.Member("detail"), joining.Json["reasons"]![0]!["code"]!.ToString(), joining.Json["reasons"]![1]!.ToJsonString()));
         Assert.False((bool)(await host.GetAsync("/v1/status")).Json["ready"]!);
     }
 
@@ -71,7 +74,8 @@ public sealed class OperationsTests
         var store = new MemoryStore();
         await using var host = await TestHost.StartAsync(store);
         Assert.Equal(
-            """{"status":"ok-to-stop","detail":"dc1 may be stopped now. Stop it before you check another datacenter, because two checks at the same time may both succeed.","datacenter":"dc1","bucketCount":0,"buckets":[],"obstacles":[]}""",
+            """{"status":"ok-to-stop","detail":"dc1 may be stopped now. Stop it before you check another datacenter"""
+            + """, because two checks at the same time may both succeed.","datacenter":"dc1","bucketCount":0,"buckets":[],"obstacles":[]}""",
             (await host.GetAsync("/health/ok-to-stop")).Text.TrimEnd());
 
         store.StopAdvice = new StopAdvice(2, [new BucketId(1), new BucketId(3)], [new StopObstacle(StopObstacle.Joining, "dc2", 2, "dc2 joins.")]);
@@ -86,13 +90,17 @@ public sealed class OperationsTests
     {
         var store = new MemoryStore
         {
-            Version = new StoreVersion("dc1", 1, 2, [new DatacenterVersion("dc1", "1.0", 2, 1), new DatacenterVersion("dc2", null, 1, 1)]) { RisesAt = new DateTimeOffset(2026, 3, 2, 12, 0, 0, TimeSpan.Zero) },
+            Version = new StoreVersion("dc1", 1, 2, [new DatacenterVersion("dc1", "1.0", 2, 1), new DatacenterVersion("dc2", null, 1, 1)])
+            {
+                RisesAt = new DateTimeOffset(2026, 3, 2, 12, 0, 0, TimeSpan.Zero),
+            },
         };
         await using var host = await TestHost.StartAsync(store);
         Assert.Equal(
-            """
-            {"datacenter":"dc1","formatLevel":1,"newestLevel":2,"canGoBack":true,"risesAt":"2026-03-02T12:00:00.000Z","waitsFor":"dc2 runs an older release, which knows feature level 1.","datacenters":[{"name":"dc1","release":"1.0","knownLevel":2,"dataLevel":1},{"name":"dc2","release":null,"knownLevel":1,"dataLevel":1}]}
-            """,
+            """{"datacenter":"dc1","formatLevel":1,"newestLevel":2,"canGoBack":true"""
+            + ""","risesAt":"2026-03-02T12:00:00.000Z","waitsFor":"dc2 runs an older release"""
+            + """, which knows feature level 1.","datacenters":[{"name":"dc1","release":"1.0","knownLevel":2,"dataLevel":1}"""
+            + """,{"name":"dc2","release":null,"knownLevel":1,"dataLevel":1}]}""",
             (await host.GetAsync("/v1/version")).Text.TrimEnd());
         (await host.SendAsync("POST", "/v1/version/finalize")).AssertProblem(503, "not-upgraded");
 
@@ -109,12 +117,13 @@ public sealed class OperationsTests
         var added = await host.SendAsync("POST", "/v1/datacenters/dc4/add?address=%5B::1%5D:5201&weight=2");
         Assert.Equal((202, "/v1/operations/4"), (added.Status, added.Header("Location")));
         Assert.Equal(
-            """
-            {"epoch":4,"done":false,"settledBuckets":5,"buckets":8,"copies":16,"join":"T1NUUA","datacenters":[{"id":1,"name":"dc1","weight":1,"state":"draining","buckets":0,"epoch":4},{"id":4,"name":"dc4","weight":2,"state":"active","buckets":8,"epoch":null}]}
-            """,
+            """{"epoch":4,"done":false,"settledBuckets":5,"buckets":8,"copies":16,"join":"T1NUUA","datacenters":[{"id":1,"name":"dc1","weight":1"""
+            + ""","state":"draining","buckets":0,"epoch":4},{"id":4,"name":"dc4","weight":2,"state":"active","buckets":8,"epoch":null}]}""",
             added.Text.TrimEnd());
         Assert.Equal(200, (await host.SendAsync("POST", "/v1/datacenters/dc1/drain?dry-run=true")).Status);
-        Assert.Equal([new DatacenterChange(DatacenterChangeKind.Add, "dc4") { Address = "[::1]:5201", Weight = 2 }, new DatacenterChange(DatacenterChangeKind.Drain, "dc1") { IsDryRun = true }], store.Changes);
+        Assert.Equal(
+            [new DatacenterChange(DatacenterChangeKind.Add, "dc4") { Address = "[::1]:5201", Weight = 2 },
+                new DatacenterChange(DatacenterChangeKind.Drain, "dc1") { IsDryRun = true }], store.Changes);
 
         var refused = (await host.SendAsync("POST", "/v1/datacenters/dc1/remove")).AssertProblem(409, "unsafe");
         Assert.Equal("3 of 8 buckets have not moved yet.", refused.Member("detail"));
@@ -155,7 +164,8 @@ public sealed class OperationsTests
     {
         await using var host = await TestHost.StartAsync();
         await host.PutAsync("a", "1");
-        foreach (var path in (string[])["/v1/kv/none", "/v1/kv", "/v1/kv/%zz", "/v1/status", "/health/live", "/health/ready", "/metrics", "/openapi/v1.json", "/", "/none"])
+        foreach (var path in
+            (string[])["/v1/kv/none", "/v1/kv", "/v1/kv/%zz", "/v1/status", "/health/live", "/health/ready", "/metrics", "/openapi/v1.json", "/", "/none"])
         {
             Assert.Equal("no-store", (await host.GetAsync(path)).Header("Cache-Control"));
         }
@@ -248,7 +258,8 @@ public sealed class OperationsTests
         await entered.WaitAsync();
         (await host.PutAsync("c", value)).AssertProblem(503, "throttled");
         using var raw = await host.ConnectAsync();
-        (await raw.ExchangeAsync("PUT /v1/kv/d HTTP/1.1\nTransfer-Encoding: chunked", $"4e20\r\n{new string('x', 20_000)}\r\n0\r\n\r\n")).AssertProblem(503, "throttled");
+        (await raw.ExchangeAsync("PUT /v1/kv/d HTTP/1.1\nTransfer-Encoding: chunked", $"4e20\r\n{new string('x', 20_000)}\r\n0\r\n\r\n"))
+            .AssertProblem(503, "throttled");
         await host.AwaitMetricAsync("orleansstore_http_body_bytes{datacenter=\"dc1\"} 60000");
         gate.SetResult();
         Assert.All(await Task.WhenAll(blocked), r => Assert.Equal(201, r.Status));
@@ -314,6 +325,8 @@ public sealed class OperationsTests
         Assert.All(
             typeof(HttpFacadeOptions).GetProperties().Where(p => p.Name is not ("DefaultTimeout" or "EqualityContract" or "Engine")),
             p => Assert.Matches($"{p.Name} (is|has) ", message));
-        Assert.Contains("DefaultTimeout is", new HttpFacadeOptions { DefaultTimeout = TimeSpan.FromSeconds(3), MaxTimeout = TimeSpan.FromSeconds(2) }.FindErrors().Single(), StringComparison.Ordinal);
+        Assert.Contains("DefaultTimeout is",
+            new HttpFacadeOptions { DefaultTimeout = TimeSpan.FromSeconds(3), MaxTimeout = TimeSpan.FromSeconds(2) }.FindErrors().Single(),
+            StringComparison.Ordinal);
     }
 }

@@ -70,7 +70,8 @@ public sealed class OutcomeTests : IAsyncLifetime
     public async Task FirstSent_IsHandedOn(string text, long milliseconds)
     {
         WallTime? told = null;
-        await using var host = await TestHost.StartAsync(new ScriptedStore { Outcome = firstSent => { told = firstSent; return new OutcomeResult(OutcomeStatus.Expired); } });
+        await using var host =
+            await TestHost.StartAsync(new ScriptedStore { Outcome = firstSent => { told = firstSent; return new OutcomeResult(OutcomeStatus.Expired); } });
         var reply = await host.SendAsync("POST", "/v1/outcomes", $$"""{"key":"a","requestId":"id","firstSent":"{{text}}"}""");
         Assert.Equal((200, "expired"), (reply.Status, reply.Member("outcome")));
         Assert.Equal(new WallTime(milliseconds), told);
@@ -96,5 +97,6 @@ public sealed class OutcomeTests : IAsyncLifetime
         Assert.Equal(place, reply.AssertProblem(400, "bad-request").Member("pointer"));
     }
 
-    private Task<TestReply> AskAsync(string key, string requestId) => _host.SendAsync("POST", "/v1/outcomes", $$"""{"key":"{{key}}","requestId":"{{requestId}}"}""");
+    private Task<TestReply> AskAsync(string key, string requestId) =>
+        _host.SendAsync("POST", "/v1/outcomes", $$"""{"key":"{{key}}","requestId":"{{requestId}}"}""");
 }

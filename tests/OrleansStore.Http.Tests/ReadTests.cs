@@ -21,7 +21,8 @@ public sealed class ReadTests : IAsyncLifetime
     public async Task Get_AnswersRawBodyContentTypeAndTag()
     {
         var reply = await _host.GetAsync("/v1/kv/a");
-        Assert.Equal((200, "value", "text/plain", "\"1\"", "5"), (reply.Status, reply.Text, reply.Header("Content-Type"), reply.Header("ETag"), reply.Header("Content-Length")));
+        Assert.Equal((200, "value", "text/plain", "\"1\"", "5"),
+            (reply.Status, reply.Text, reply.Header("Content-Type"), reply.Header("ETag"), reply.Header("Content-Length")));
         Assert.NotNull(reply.Header("OrleansStore-Bucket"));
         Assert.False(string.IsNullOrEmpty(reply.Header("OrleansStore-Request-Id")));
         Assert.Null(reply.Header("OrleansStore-Applied-Index"));
@@ -161,7 +162,9 @@ public sealed class ReadTests : IAsyncLifetime
         Assert.Equal(seen.Find(a), both.Find(a));
         Assert.NotEqual(LogIndex.None, both.Find(b));
 
-        foreach (var query in (string[])[$"after={token}&consistency=linearizable", $"after={token},{other.Header("OrleansStore-Position")}", $"after={token}%2C{token}&consistency=eventual"])
+        foreach (var query in
+            (string[])[$"after={token}&consistency=linearizable", $"after={token},{other.Header("OrleansStore-Position")}",
+                $"after={token}%2C{token}&consistency=eventual"])
         {
             Assert.Equal("2", (await _host.GetAsync($"/v1/kv/a?{query}")).Text);
             Assert.Equal(200, (await _host.GetAsync($"/v1/kv?{query}")).Status);
@@ -174,5 +177,6 @@ public sealed class ReadTests : IAsyncLifetime
         Assert.Equal(400, (await _host.GetAsync($"/v1/kv/a?after={restored}")).Status);
     }
 
-    private static BucketId BucketOf(TestReply reply) => new(uint.Parse(reply.Header("OrleansStore-Bucket")!, System.Globalization.CultureInfo.InvariantCulture));
+    private static BucketId BucketOf(TestReply reply) =>
+        new(uint.Parse(reply.Header("OrleansStore-Bucket")!, System.Globalization.CultureInfo.InvariantCulture));
 }

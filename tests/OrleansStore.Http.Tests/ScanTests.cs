@@ -181,7 +181,8 @@ public sealed class ScanTests : IAsyncLifetime
     public async Task Scan_MayMiss_WhatItsQuerySays(string query, ReadConsistency expected)
     {
         ReadConsistency? asked = null;
-        await using var host = await TestHost.StartAsync(new ScriptedStore { Scan = request => { asked = request.Consistency; return new(ReadStatus.Found, [], null); } });
+        await using var host =
+            await TestHost.StartAsync(new ScriptedStore { Scan = request => { asked = request.Consistency; return new(ReadStatus.Found, [], null); } });
 
         Assert.Equal(200, (await host.GetAsync($"/v1/kv{query}")).Status);
 

@@ -16,7 +16,8 @@ public sealed class SlowCallerTests
     // Longer than callers are given before they count as slow.
     private static readonly TimeSpan LongerThanGrace = BodyBudget.Grace + TimeSpan.FromMilliseconds(300);
 
-    private static readonly HttpFacadeOptions LittleRoom = new() { MaxValueBytes = 30_000, MaxJsonBodyBytes = 65_536, MaxBufferedBodyBytes = 65_536, DrainTimeout = TimeSpan.FromMilliseconds(100) };
+    private static readonly HttpFacadeOptions LittleRoom =
+        new() { MaxValueBytes = 30_000, MaxJsonBodyBytes = 65_536, MaxBufferedBodyBytes = 65_536, DrainTimeout = TimeSpan.FromMilliseconds(100) };
 
     [Fact]
     public async Task AnnouncedBodies_TakeNoRoomBeforeTheyCome()
@@ -26,7 +27,8 @@ public sealed class SlowCallerTests
         for (var i = 0; i < 50; i++)
         {
             slow.Add(await host.ConnectAsync());
-            await slow[i].SendAsync($"PUT /v1/kv/slow{i} HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 60000\r\nContent-Length: 30000\r\n\r\n{new string('x', 100)}");
+            await slow[i].SendAsync(
+                $"PUT /v1/kv/slow{i} HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 60000\r\nContent-Length: 30000\r\n\r\n{new string('x', 100)}");
         }
 
         // Each holds four times what has come.
@@ -42,7 +44,8 @@ public sealed class SlowCallerTests
         using var slow = await host.ConnectAsync();
         using var slower = await host.ConnectAsync();
         await slow.SendAsync($"PUT /v1/kv/slow HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 60000\r\nContent-Length: 30000\r\n\r\n{new string('x', 29_000)}");
-        await slower.SendAsync($"PUT /v1/kv/slower HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 60000\r\nContent-Length: 30000\r\n\r\n{new string('x', 7_500)}");
+        await slower.SendAsync(
+            $"PUT /v1/kv/slower HTTP/1.1\r\nHost: x\r\nOrleansStore-Timeout: 60000\r\nContent-Length: 30000\r\n\r\n{new string('x', 7_500)}");
         await host.AwaitMetricAsync("orleansstore_http_body_bytes{datacenter=\"dc1\"} 60000");
         await Task.Delay(LongerThanGrace);
 

@@ -53,7 +53,7 @@ public sealed partial class TextPropertyTests
     [Fact]
     public void Cursor_ReadsWhatItWrites_AndNothingElse() => ForEachSeed(random =>
     {
-        var range = new ScanRange(Bytes(random, random.Next(3)), Bytes(random, random.Next(3)), []);
+        var range = new KeyBounds(Bytes(random, random.Next(3)), Bytes(random, random.Next(3)), []);
         byte[] position = [.. range.Prefix, 255, 255, .. Bytes(random, random.Next(1000))];
         if (!range.Contains(position))
         {
@@ -65,7 +65,7 @@ public sealed partial class TextPropertyTests
         Assert.Equal(position, read);
 
         // Moving a byte from one bound to the next is another query, though all bytes together are the same.
-        var other = new ScanRange([.. range.Prefix, .. range.Start], [], []);
+        var other = new KeyBounds([.. range.Prefix, .. range.Start], [], []);
         Assert.Equal(range.Start.Length == 0, ScanCursor.TryRead(text, other, default, out _));
         Assert.False(ScanCursor.TryRead(text, range with { End = [255, 255, 255, 255, 255] }, default, out _));
         Assert.False(ScanCursor.TryRead(text, range, ReadMoment.At(new Revision(7)), out _));

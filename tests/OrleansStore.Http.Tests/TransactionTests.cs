@@ -17,7 +17,8 @@ public sealed class TransactionTests : IAsyncLifetime
     {
         await _host.PutAsync("%7Bg%7Dold", "x");
         var reply = await PostAsync(
-            """{"guards":[{"key":"{g}old","exists":true}],"then":[{"put":{"key":"{g}%2fa","value":"AAH/","contentType":"a/b"}},{"delete":{"key":"{g}old"}},{"delete":{"key":"{g}none"}}]}""");
+            """{"guards":[{"key":"{g}old","exists":true}],"then":[{"put":{"key":"{g}%2fa","value":"AAH/","contentType":"a/b"}},{"delete":{"key":"{g}old"}}"""
+            + """,{"delete":{"key":"{g}none"}}]}""");
         Assert.Equal(200, reply.Status);
         Assert.Equal(2, (int)reply.Json["revision"]!);
         Assert.Equal(["created", "deleted", "missing"], reply.Json["operations"]!.AsArray().Select(o => o!.ToString()));
@@ -60,7 +61,8 @@ public sealed class TransactionTests : IAsyncLifetime
     {
         await _host.PutAsync("%7Bg%7Da", "x");
         var reply = await PostAsync(
-            """{"guards":[{"key":"{g}a","exists":true,"revision":1,"value":"eA=="},{"key":"{g}a","exists":true,"revision":9},{"key":"{g}b","exists":true}],"then":[]}""");
+            """{"guards":[{"key":"{g}a","exists":true,"revision":1,"value":"eA=="},{"key":"{g}a","exists":true,"revision":9},{"key":"{g}b","exists":true}]"""
+            + ""","then":[]}""");
         reply.AssertProblem(412, "precondition-failed");
         Assert.Equal(1, (int)reply.Json["failedGuard"]!["index"]!);
         Assert.Equal("%7Bg%7Da", reply.Json["failedGuard"]!["key"]!.ToString());
@@ -86,7 +88,9 @@ public sealed class TransactionTests : IAsyncLifetime
     [Fact]
     public async Task Keys_MustShareABucket()
     {
-        var reply = await PostAsync("""{"then":[{"put":{"key":"a","value":""}},{"put":{"key":"b","value":""}},{"put":{"key":"c","value":""}},{"put":{"key":"d","value":""}},{"put":{"key":"e","value":""}}]}""");
+        var reply = await PostAsync(
+            """{"then":[{"put":{"key":"a","value":""}},{"put":{"key":"b","value":""}},{"put":{"key":"c","value":""}},{"put":{"key":"d","value":""}}"""
+            + """,{"put":{"key":"e","value":""}}]}""");
         reply.AssertProblem(400, "cross-bucket");
     }
 

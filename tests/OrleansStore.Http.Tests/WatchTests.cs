@@ -25,11 +25,13 @@ public sealed class WatchTests
         Token = "t1",
         Bucket = new BucketId(7),
         Changes = new RevisionChanges(new Revision(5), new WallTime(1_000), [
-            new RecordChange(RecordChangeKind.Put, Record.Key, new Revision(5), Record), new RecordChange(RecordChangeKind.Expire, StoreKey.FromText("c"), new Revision(5), null)]),
+            new RecordChange(RecordChangeKind.Put, Record.Key, new Revision(5), Record),
+            new RecordChange(RecordChangeKind.Expire, StoreKey.FromText("c"), new Revision(5), null)]),
     };
 
     private const string ChangeJson =
-        """{"bucket":7,"revision":5,"time":"1970-01-01T00:00:01.000Z","changes":[{"type":"put","key":"a%20b","revision":5,"createRevision":3,"version":2,"value":"aGk=","contentType":"text/plain"},{"type":"expire","key":"c","revision":5,"createRevision":0,"version":0}]}""";
+        """{"bucket":7,"revision":5,"time":"1970-01-01T00:00:01.000Z","changes":[{"type":"put","key":"a%20b","revision":5,"createRevision":3,"version":2"""
+        + ""","value":"aGk=","contentType":"text/plain"},{"type":"expire","key":"c","revision":5,"createRevision":0,"version":0}]}""";
 
     private static readonly WatchEvent Compacted = new(WatchEventKind.Compacted) { Bucket = new BucketId(7), Oldest = new Revision(40), Detail = "gone" };
 
@@ -42,9 +44,11 @@ public sealed class WatchTests
         await using var host = await StartAsync(Change, Compacted);
         _events.Writer.Complete();
         var reply = await host.GetAsync("/v1/watch?prefix=a");
-        Assert.Equal((200, "text/event-stream", "no-store", "no"), (reply.Status, reply.Header("Content-Type"), reply.Header("Cache-Control"), reply.Header("X-Accel-Buffering")));
+        Assert.Equal((200, "text/event-stream", "no-store", "no"),
+            (reply.Status, reply.Header("Content-Type"), reply.Header("Cache-Control"), reply.Header("X-Accel-Buffering")));
         Assert.Equal(
-            "id: t0\nevent: open\ndata: {}\n\n" + $"id: t1\nevent: change\ndata: {ChangeJson}\n\n" + "event: compacted\ndata: {\"bucket\":7,\"oldest\":40,\"detail\":\"gone\"}\n\n",
+            "id: t0\nevent: open\ndata: {}\n\n" + $"id: t1\nevent: change\ndata: {ChangeJson}\n\n"
+                + "event: compacted\ndata: {\"bucket\":7,\"oldest\":40,\"detail\":\"gone\"}\n\n",
             reply.Text);
         Assert.Equal("a"u8.ToArray(), _requests[0].Prefix.ToArray());
     }
@@ -64,12 +68,14 @@ public sealed class WatchTests
     public async Task Change_HasTheRecordBefore_WhereThatIsAskedFor()
     {
         var before = Record with { ModifyRevision = new Revision(4), Version = 1, Value = "ho"u8.ToArray() };
-        await using var host = await StartAsync(Change with { Changes = new RevisionChanges(new Revision(5), new WallTime(1_000), [new RecordChange(RecordChangeKind.Delete, Record.Key, new Revision(5), null) { Previous = before }]) });
+        var deletion = new RecordChange(RecordChangeKind.Delete, Record.Key, new Revision(5), null) { Previous = before };
+        await using var host = await StartAsync(Change with { Changes = new RevisionChanges(new Revision(5), new WallTime(1_000), [deletion]) });
         _events.Writer.Complete();
 
         var reply = await host.GetAsync("/v1/watch?previous=true", ("Accept", "application/x-ndjson"));
 
-        Assert.Contains("\"version\":0,\"previous\":{\"revision\":4,\"createRevision\":3,\"version\":1,\"value\":\"aG8=\",\"contentType\":\"text/plain\"}}]}", reply.Text, StringComparison.Ordinal);
+        Assert.Contains("\"version\":0,\"previous\":{\"revision\":4,\"createRevision\":3,\"version\":1,\"value\":\"aG8=\",\"contentType\":\"text/plain\"}}]}",
+            reply.Text, StringComparison.Ordinal);
         Assert.True(Assert.Single(_requests).IncludePrevious);
     }
 
@@ -167,7 +173,8 @@ public sealed class WatchTests
         var page = JsonSerializer.Deserialize<JsonElement>((await asked).Text);
         Assert.Equal("t1", page.GetProperty("next").GetString());
         var told = Assert.Single(page.GetProperty("events").EnumerateArray().ToList());
-        Assert.Equal(("change", "t1", 5), (told.GetProperty("event").GetString(), told.GetProperty("token").GetString(), told.GetProperty("revision").GetInt32()));
+        Assert.Equal(
+            ("change", "t1", 5), (told.GetProperty("event").GetString(), told.GetProperty("token").GetString(), told.GetProperty("revision").GetInt32()));
     }
 
     [Fact]
@@ -204,7 +211,8 @@ public sealed class WatchTests
         await using var host = await StartAsync();
         using var response = await host.Client.GetAsync("/v1/watch", HttpCompletionOption.ResponseHeadersRead);
         var stopping = host.App.StopAsync();
-        Assert.EndsWith("event: unavailable\ndata: {\"detail\":\"This datacenter stops.\"}\n\n", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.EndsWith("event: unavailable\ndata: {\"detail\":\"This datacenter is shutting down. Resume the watch through another one.\"}\n\n",
+            await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         await stopping;
         Assert.Empty(host.Complaints);
     }

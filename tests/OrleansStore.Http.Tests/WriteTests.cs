@@ -45,7 +45,8 @@ public sealed class WriteTests : IAsyncLifetime
     [InlineData("1w")]
     [InlineData("99999999999s")]
     [InlineData("36501d")]
-    public async Task Put_RefusesATimeToLive_ThatIsNone(string text) => (await _host.SendAsync("PUT", $"/v1/kv/a?ttl={text}", "1")).AssertProblem(400, "bad-request");
+    public async Task Put_RefusesATimeToLive_ThatIsNone(string text) =>
+        (await _host.SendAsync("PUT", $"/v1/kv/a?ttl={text}", "1")).AssertProblem(400, "bad-request");
 
     [Fact]
     public async Task TimeToLive_BelongsToPutsAlone()
@@ -222,7 +223,8 @@ public sealed class WriteTests : IAsyncLifetime
 
     [Fact]
     public async Task Request_IsRefused_WhenItHasTwoIds() =>
-        (await _host.PutAsync("a", "1", ("OrleansStore-Session", "0198d3f2a7b41234567890abcdef1234:1:0"), ("Idempotency-Key", "k"))).AssertProblem(400, "bad-request");
+        (await _host.PutAsync("a", "1", ("OrleansStore-Session", "0198d3f2a7b41234567890abcdef1234:1:0"), ("Idempotency-Key", "k")))
+            .AssertProblem(400, "bad-request");
 
     [Fact]
     public async Task IdempotencyKey_Has1To64PrintableCharacters()

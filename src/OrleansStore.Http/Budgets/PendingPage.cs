@@ -20,9 +20,9 @@ internal sealed class PendingPage : IDisposable
     /// <summary>Takes ownership of a page.</summary>
     /// <param name="budget">The budget in which its memory was reserved.</param>
     /// <param name="page">The page; its sender keeps no reference to it.</param>
-    /// <param name="room">The reserved bytes. The unused part is released.</param>
+    /// <param name="reserved">The reserved bytes. The unused part is released.</param>
     /// <param name="now">The time by the budget's clock.</param>
-    public PendingPage(AnswerBudget budget, ScanReply page, long room, long now)
+    public PendingPage(AnswerBudget budget, ScanReply page, long reserved, long now)
     {
         _budget = budget;
         _records = [.. page.Records];
@@ -32,7 +32,7 @@ internal sealed class PendingPage : IDisposable
         Gap = page.Gap;
         Revision = page.Revision;
         Started = now;
-        budget.Return(room - _records.Sum(SizeOf));
+        budget.Return(reserved - _records.Sum(SizeOf));
         _place = budget.Add(this);
     }
 

@@ -1,11 +1,11 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
-using Microsoft.AspNetCore.Http;
+using OrleansStore.Contract;
 using OrleansStore.Http.Conditions;
 using OrleansStore.Http.Locks;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
 using OrleansStore.Http.Targets;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Deletions;
 
@@ -16,81 +16,51 @@ internal static class PrefixDeletionHandler
 
     public static async Task HandleAsync(Exchange exchange)
     {
-        if (!TryRead(exchange, out var request, out var problem))
-        {
-            await Reply.ProblemAsync(exchange, problem);
-            return;
-        }
-
-        var store = exchange.Store;
-        var result = await store.DeletePrefixAsync(request, exchange.Enter(isWrite: !request.IsDryRun), exchange.Http.RequestAborted);
-        if (result.Status != WriteStatus.Applied)
-        {
-            await Reply.ProblemAsync(exchange, ProblemOf(request, result, store.Shortage));
-            return;
-        }
-
-        await Reply.JsonAsync(exchange, StatusCodes.Status200OK, result, static (json, content) =>
-        {
-            json.Writer.WriteStartObject();
-            json.Writer.WriteNumber("deleted"u8, content.Count);
-            json.Writer.WriteString("next"u8, content.Next);
-            json.Writer.WriteEndObject();
-        });
+        var request = Read(exchange);
+        var result = await exchange.ExecuteAsync(new DeletePrefixRequest(request), isWrite: !request.IsDryRun);
+        await (result.Status == WriteStatus.Applied
+            ? Reply.JsonAsync(exchange, new PrefixDeletionAnswer(result.Count, result.Next))
+            : Reply.ProblemAsync(exchange, ProblemOf(request, result, exchange.Store.Shortage)));
     }
 
     private static Problem ProblemOf(PrefixDeletion request, PrefixDeletionResult result, string? shortage) => result.Status switch
     {
         WriteStatus.PreconditionFailed => new Problem(
-            ProblemTypes.CountDiffers,
-            string.Create(CultureInfo.InvariantCulture, $"There were not {request.Expected} records, as expected; now there are {result.Count}. Nothing was deleted."))
-            {
-                Count = result.Count
-            },
+            ProblemTypes.CountDiffers, $"The request expected {request.Expected} records, but there are now {result.Count}. Nothing was deleted.")
+        {
+            Count = result.Count,
+        },
         WriteStatus.OutcomeUnknown => new Problem(
-            ProblemTypes.OutcomeUnknown, "Some records may be gone. The same request with the same Idempotency-Key tells, and goes on."),
+            ProblemTypes.OutcomeUnknown, "Some records may have been deleted. Repeat the request with the same Idempotency-Key to continue."),
         _ => ProblemDetails.Of(new WriteResult(result.Status, Revision.None) { RetryAfter = result.RetryAfter }, shortage),
     };
 
-    private static bool TryRead(Exchange exchange, [NotNullWhen(true)] out PrefixDeletion? request, [NotNullWhen(false)] out Problem? problem)
+    private static PrefixDeletion Read(Exchange exchange)
     {
-        request = null;
-        if (!QueryParameters.TryRead(exchange.Target.Query, Names, out var parameters, out problem)
-            || !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem))
-        {
-            return false;
-        }
-
-        problem = KeyText.TryReadBytes(parameters[0], Names[0], StoreLimits.MaxKeyBytes, out var prefix) ?? RequestHeaders.ReadIdentity(exchange);
+        var parameters = exchange.ReadQuery(Names);
+        _ = RequestConditions.TryRead(exchange.Headers, out var conditions, out var problem);
+        ProblemException.ThrowIfAny(problem);
+        var prefix = KeyBounds.Read(parameters[0], start: null, end: null).Prefix;
+        ProblemException.ThrowIfAny(RequestHeaders.ReadIdentity(exchange));
         var expected = default(long?);
         var lockProblem = LockParameter.Read(parameters[3], out var held);
-        if (problem is not null)
-        {
-            return false;
-        }
-
         var id = exchange.Identity.Id;
-        problem = prefix.Length == 0 ? Problem.BadRequest("prefix is empty: every key begins so. A deletion names what the keys begin with.")
+        problem = prefix.Length == 0 ? Problem.BadRequest("prefix is empty, which would delete every record. Give a prefix of at least one byte.")
             : conditions.IfMatch.IsGiven || conditions.IfNoneMatch.IsGiven
-                ? Problem.BadRequest("If-Match and If-None-Match are conditions on one record. A deletion by prefix takes expect.")
-            : id.Form == RequestIdForm.Session ? Problem.BadRequest($"A deletion by prefix is many writes: name it with {HeaderNames.IdempotencyKey}.")
+                ? Problem.BadRequest("If-Match and If-None-Match apply to one record. To guard a deletion by prefix, use expect.")
+            : id.Form == RequestIdForm.Session ? Problem.BadRequest($"A deletion by prefix cannot use a session. Send {HeaderNames.IdempotencyKey} instead.")
             : parameters[1] is not (null or "true" or "false") ? Problem.BadRequest("dry-run must be true or false.")
             : !TryReadCount(parameters[2], out expected) ? Problem.BadRequest("expect must be a whole number of records.")
             : lockProblem;
-        if (problem is not null)
-        {
-            return false;
-        }
-
-        request = new PrefixDeletion(NamespaceId.Default, prefix)
+        ProblemException.ThrowIfAny(problem);
+        return new PrefixDeletion(NamespaceId.Default, prefix)
         {
             Id = id.Key,
             IsDryRun = parameters[1] == "true",
             Expected = expected,
             Locks = held,
-            From = parameters[4] is { Length: > 0 } cursor ? cursor : null,
+            From = parameters.NonEmpty(4),
         };
-        return true;
     }
 
     private static bool TryReadCount(string? text, out long? count)

@@ -7,6 +7,7 @@ using OrleansStore.Http.Locks;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
 using OrleansStore.Http.Targets;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.KeyValue;
 
@@ -18,14 +19,8 @@ internal static class IncrementHandler
     public static async Task HandleAsync(Exchange exchange)
     {
         if (!TryRead(exchange.Target, out var increment, out var held, out var problem)
-            || !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem))
-        {
-            await Reply.ProblemAsync(exchange, problem);
-            return;
-        }
-
-        problem = RequestHeaders.ReadIdentity(exchange);
-        if (problem is not null)
+            || !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem)
+            || (problem = RequestHeaders.ReadIdentity(exchange)) is not null)
         {
             await Reply.ProblemAsync(exchange, problem);
             return;
@@ -33,7 +28,7 @@ internal static class IncrementHandler
 
         var transaction = new Transaction(
             [.. held.Select(Guard.HoldsLock), .. conditions.ToGuards(increment.Key)], [increment], exchange.Facade.Options.MaxValueBytes);
-        var reply = await exchange.Store.WriteAsync(transaction, exchange.Identity, exchange.Enter(isWrite: true), exchange.Http.RequestAborted);
+        var reply = await exchange.ExecuteAsync(new WriteRequest(transaction, exchange.Identity), isWrite: true);
         exchange.Identify(reply.Bucket, reply.RequestId);
         if (reply.Result is not { Status: WriteStatus.Applied, Steps: [{ Number: { } sum }] })
         {
@@ -47,7 +42,7 @@ internal static class IncrementHandler
             json.Writer.WriteStartObject();
             JsonText.WriteKey(json.Writer, "key"u8, content.Key);
             json.Writer.WriteNumber("value"u8, content.sum);
-            JsonText.WriteFate(json.Writer, content.reply.Result, content.reply.Bucket, content.RequestId);
+            JsonText.WriteResultMembers(json.Writer, content.reply.Result, content.reply.Bucket, content.RequestId);
             json.Writer.WriteEndObject();
         });
     }
@@ -71,7 +66,7 @@ internal static class IncrementHandler
             || !TryReadNumber(parameters[2], long.MinValue, out var min)
             || !TryReadNumber(parameters[3], long.MaxValue, out var max))
         {
-            problem = Problem.BadRequest("increment, min and max are whole numbers of 64 bits.");
+            problem = Problem.BadRequest("increment, min and max must be 64-bit integers.");
         }
         else if (LockParameter.Read(parameters[4], out held) is { } lockProblem)
         {
@@ -79,7 +74,7 @@ internal static class IncrementHandler
         }
         else if (min > max)
         {
-            problem = Problem.BadRequest("min is above max.");
+            problem = Problem.BadRequest($"min ({min}) must not be greater than max ({max}).");
         }
         else
         {

@@ -66,7 +66,7 @@ internal readonly record struct KeyRequest(StoreKey Key, ReadConsistency Consist
         var expiry = Expiry.Never;
         if (kind == OperationKind.Put && parameters[2] is { } timeToLive && !DurationText.TryReadTimeToLive(timeToLive, out expiry))
         {
-            problem = Problem.BadRequest("ttl must be a time of at least 1ms, as 500ms, 30s, 10m, 24h or 7d; or never.");
+            problem = Problem.BadRequest("ttl must be never, or a duration of at least 1ms, such as 500ms, 30s, 10m, 24h or 7d.");
             return false;
         }
 

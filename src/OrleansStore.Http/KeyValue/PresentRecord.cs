@@ -1,10 +1,12 @@
+using OrleansStore.Service.Requests;
+
 namespace OrleansStore.Http.KeyValue;
 
 /// <summary>Reads the current record after a failed condition, so that the caller can retry without a separate read.</summary>
 internal static class PresentRecord
 {
     // The refusal is already known, so it should not wait for a bucket that has just lost its leader.
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
     /// Returns the revision of a key's record, or <see cref="Revision.None"/> if there is no record. Returns null if the read times out or is not authorized.
@@ -28,9 +30,9 @@ internal static class PresentRecord
         try
         {
             var context = exchange.Enter(isWrite: false);
-            var inTime = context with { Timeout = context.Timeout < Patience ? context.Timeout : Patience };
+            var inTime = context with { Timeout = context.Timeout < ReadTimeout ? context.Timeout : ReadTimeout };
             var store = keyspace is null ? exchange.Store : await exchange.Store.OpenKeyspaceAsync(keyspace, exchange.Http.RequestAborted);
-            var reply = await store.ReadAsync(key, ReadConsistency.Linearizable, inTime, exchange.Http.RequestAborted);
+            var reply = await store.ExecuteAsync(new GetRequest(key, ReadConsistency.Linearizable), inTime, exchange.Http.RequestAborted);
             return reply.Result;
         }
         catch (StoreException)

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Conditions;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.KeyValue;
 
@@ -25,7 +26,7 @@ internal static class ReadHandler
             return;
         }
 
-        var reply = await exchange.Store.ReadAsync(request.Key, request.Consistency, exchange.Enter(isWrite: false), exchange.Http.RequestAborted);
+        var reply = await exchange.ExecuteAsync(new GetRequest(request.Key, request.Consistency), isWrite: false);
         exchange.Identify(reply.Bucket, reply.RequestId);
         var wasServed = reply.Result.Status is ReadStatus.Found or ReadStatus.NotFound;
         if (wasServed && request.Consistency != ReadConsistency.Linearizable)
@@ -48,7 +49,7 @@ internal static class ReadHandler
     {
         var key = KeyRange.Of(request.Key);
         var scan = new ScanRequest(key.Namespace, default, key.Start, key.End, limit: 1, consistency: request.Consistency) { Moment = request.Moment };
-        var reply = await exchange.Store.ScanAsync(scan, exchange.Enter(isWrite: false), exchange.Http.RequestAborted);
+        var reply = await exchange.ExecuteAsync(new ScanPageRequest(scan), isWrite: false);
         await (reply is { Status: ReadStatus.Found, Records: [var record] } ? AnswerAsync(exchange, record, conditions)
             : reply.Status == ReadStatus.Found ? Reply.ProblemAsync(exchange, ProblemDetails.Of(ReadStatus.NotFound, retryAfter: null))
             : Reply.ProblemAsync(exchange, ProblemDetails.Of(reply, request.Moment)));
@@ -60,7 +61,8 @@ internal static class ReadHandler
         var status = conditions.StatusOfRead(record.ModifyRevision);
         if (status == StatusCodes.Status412PreconditionFailed)
         {
-            return Reply.ProblemAsync(exchange, new Problem(ProblemTypes.PreconditionFailed, "The record is none of those that If-Match lists."));
+            var detail = $"The record has revision {record.ModifyRevision.Value}, which If-Match does not list.";
+            return Reply.ProblemAsync(exchange, new Problem(ProblemTypes.PreconditionFailed, detail));
         }
 
         // A cache may store the value, but must revalidate it on each use.

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Conditions;
 using OrleansStore.Http.Replies;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.KeyValue;
 
@@ -44,15 +45,9 @@ internal static class WriteHandler
 
     public static async Task DeleteAsync(Exchange exchange)
     {
-        if (!KeyRequest.TryRead(exchange.Target, kind: OperationKind.Delete, out var request, out var problem) ||
-            !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem))
-        {
-            await Reply.ProblemAsync(exchange, problem);
-            return;
-        }
-
-        problem = RequestHeaders.ReadIdentity(exchange);
-        if (problem is not null)
+        if (!KeyRequest.TryRead(exchange.Target, kind: OperationKind.Delete, out var request, out var problem)
+            || !RequestConditions.TryRead(exchange.Headers, out var conditions, out problem)
+            || (problem = RequestHeaders.ReadIdentity(exchange)) is not null)
         {
             await Reply.ProblemAsync(exchange, problem);
             return;
@@ -66,7 +61,7 @@ internal static class WriteHandler
         var facade = exchange.Facade;
         ImmutableArray<Guard> guards = held.IsEmpty ? conditions.ToGuards(key) : [.. held.Select(Guard.HoldsLock), .. conditions.ToGuards(key)];
         var transaction = new Transaction(guards, [operation], facade.Options.MaxValueBytes);
-        var reply = await exchange.Store.WriteAsync(transaction, exchange.Identity, exchange.Enter(isWrite: true), exchange.Http.RequestAborted);
+        var reply = await exchange.ExecuteAsync(new WriteRequest(transaction, exchange.Identity), isWrite: true);
         exchange.Identify(reply.Bucket, reply.RequestId);
         if (reply.Result.Status != WriteStatus.Applied)
         {
@@ -83,8 +78,8 @@ internal static class WriteHandler
             {
                 json.Writer.WriteStartObject();
                 JsonText.WriteKey(json.Writer, "key"u8, content.key);
-                JsonText.WriteFate(json.Writer, content.reply.Result, content.reply.Bucket, content.RequestId);
-                JsonText.WriteEnd(json.Writer, content.reply.Result.ExpiresAt);
+                JsonText.WriteResultMembers(json.Writer, content.reply.Result, content.reply.Bucket, content.RequestId);
+                JsonText.WriteExpiry(json.Writer, content.reply.Result.ExpiresAt);
                 json.Writer.WriteEndObject();
             });
         }

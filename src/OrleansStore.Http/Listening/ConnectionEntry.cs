@@ -49,7 +49,7 @@ internal sealed class ConnectionEntry(ConnectionContext connection, TimeProvider
     public void CloseWhenIdle() => connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
 
     /// <summary>Ends the connection at once.</summary>
-    public void Abort() => connection.Abort(new ConnectionAbortedException("Others need the room of this connection."));
+    public void Abort() => connection.Abort(new ConnectionAbortedException("The idle connection was closed because the server reached its connection limit."));
 
     /// <summary>
     /// Closes the connection gracefully after all written data. Otherwise the server would wait several seconds for the rest of a body and then reset the

@@ -73,10 +73,10 @@ public sealed partial class ConnectionLimit : IDisposable
 
         _meter = new Meter("OrleansStore.Connections", version: null, tags: [new("listener", listener)]);
         _ = _meter.CreateObservableUpDownCounter(
-            "orleansstore.connections", () => Count, "{connection}", "Connections that came to the listeners of this process.");
-        _ = _meter.CreateObservableGauge("orleansstore.connections.limit", () => Capacity, "{connection}", "The most connections that are served.");
+            "orleansstore.connections", () => Count, "{connection}", "Open client connections of this process.");
+        _ = _meter.CreateObservableGauge("orleansstore.connections.limit", () => Capacity, "{connection}", "The maximum number of connections.");
         _ = _meter.CreateObservableCounter(
-            "orleansstore.connections.refused", () => Refused, "{connection}", "Connections closed at once because there were too many.");
+            "orleansstore.connections.refused", () => Refused, "{connection}", "Connections refused at the connection limit.");
         _ = _meter.CreateObservableCounter(
             "orleansstore.connections.closed_idle", () => ClosedIdle, "{connection}", "Idle connections closed to make room for others.");
     }
@@ -270,6 +270,7 @@ public sealed partial class ConnectionLimit : IDisposable
     [LoggerMessage(
         EventId = 5002,
         Level = LogLevel.Warning,
-        Message = "{Count} new connections ({Listener}) were closed at once: there are {Open}, and more would leave no file descriptors for the store. Look for clients that leak connections, or raise the limit of open files (ulimit -n).")]
+        Message = "Refused {Count} new connections ({Listener}): {Open} are open, and more would leave no file descriptors for the store. "
+            + "Look for clients that leak connections, or raise the limit of open files (ulimit -n).")]
     private static partial void LogRefused(ILogger logger, long count, string listener, int open);
 }

@@ -28,21 +28,21 @@ internal sealed class RequestMetrics : IDisposable
         var (bodies, answers, requests) = (facade.Bodies, facade.Answers, facade.Requests);
         _meter = new Meter(MeterName, version: null, tags: [new("datacenter", facade.Store.Datacenter)]);
         _requests = _meter.CreateCounter<long>("orleansstore.http.requests", "{request}", "Requests answered, by route, method and status.");
-        _durations = _meter.CreateHistogram<double>("orleansstore.http.request.duration", "s", "Time from the head of a request to its answer.");
-        _ = _meter.CreateObservableUpDownCounter("orleansstore.http.in_flight", inFlight, "{request}", "Requests under way.");
+        _durations = _meter.CreateHistogram<double>("orleansstore.http.request.duration", "s", "Time from the request headers to the response.");
+        _ = _meter.CreateObservableUpDownCounter("orleansstore.http.in_flight", inFlight, "{request}", "Requests in progress.");
         _ = _meter.CreateObservableCounter(
-            "orleansstore.http.throttled", () => requests.Refused, "{request}", "Requests refused because the store worked on too many.");
+            "orleansstore.http.throttled", () => requests.Refused, "{request}", "Requests refused at the limit of concurrent requests.");
         _ = _meter.CreateObservableUpDownCounter("orleansstore.http.body", () => bodies.Used, "By", "Bytes of request bodies held.");
         _ = _meter.CreateObservableCounter(
-            "orleansstore.http.body.given_up", () => bodies.Evicted, "{request}", "Bodies refused while they arrived, to make room for faster ones.");
+            "orleansstore.http.body.given_up", () => bodies.Evicted, "{request}", "Slow uploads evicted to free memory for faster ones.");
         _ = _meter.CreateObservableUpDownCounter(
-            "orleansstore.http.answer", () => answers.Used, "By", "Bytes of values and pages held that callers have not taken yet.");
+            "orleansstore.http.answer", () => answers.Used, "By", "Bytes of values and pages that clients have not read yet.");
         _ = _meter.CreateObservableCounter(
             "orleansstore.http.answer.refused", () => answers.Refused, "{request}", "Answers refused because there was no memory for them.");
         _ = _meter.CreateObservableCounter(
-            "orleansstore.http.answer.shortened", () => answers.Shortened, "{request}", "Pages that ended early because their callers took them slowly.");
+            "orleansstore.http.answer.shortened", () => answers.Shortened, "{request}", "Pages that ended early because their clients read slowly.");
         _ = _meter.CreateObservableCounter(
-            "orleansstore.http.answer.stalled", () => answers.Stalled, "{request}", "Callers cut off because they took nothing of their answer.");
+            "orleansstore.http.answer.stalled", () => answers.Stalled, "{request}", "Clients disconnected because they stopped reading.");
     }
 
     /// <summary>Counts an answer.</summary>

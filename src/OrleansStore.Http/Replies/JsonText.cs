@@ -20,13 +20,13 @@ internal static class JsonText
         writer.WriteNumber("revision"u8, record.ModifyRevision.Value);
         writer.WriteNumber("size"u8, record.ValueBytes);
         writer.WriteString("contentType"u8, Texts.OfContentType(record.ContentType));
-        WriteTies(writer, record);
+        WriteOptionalMembers(writer, record);
     }
 
     /// <summary>Writes the expiry time, the lease and the flags of a record, each only if it is set.</summary>
-    public static void WriteTies(Utf8JsonWriter writer, StoreRecord record)
+    public static void WriteOptionalMembers(Utf8JsonWriter writer, StoreRecord record)
     {
-        WriteEnd(writer, record.ExpiresAt);
+        WriteExpiry(writer, record.ExpiresAt);
         if (record.Owner is { Kind: RecordOwnerKind.Lease } owner)
         {
             writer.WriteString("lease"u8, new LeaseId(owner.Id).ToString());
@@ -39,7 +39,7 @@ internal static class JsonText
     }
 
     /// <summary>Writes the members that every response to a write contains.</summary>
-    public static void WriteFate(Utf8JsonWriter writer, WriteResult result, BucketId bucket, string requestId)
+    public static void WriteResultMembers(Utf8JsonWriter writer, WriteResult result, BucketId bucket, string requestId)
     {
         writer.WriteNumber("revision"u8, result.Revision.Value);
         writer.WriteNumber("bucket"u8, bucket.Packed);
@@ -48,7 +48,7 @@ internal static class JsonText
     }
 
     /// <summary>Writes the expiry time of a record, if it has one.</summary>
-    public static void WriteEnd(Utf8JsonWriter writer, WallTime? expiresAt)
+    public static void WriteExpiry(Utf8JsonWriter writer, WallTime? expiresAt)
     {
         if (expiresAt is { } end)
         {

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
+using OrleansStore.Http.Targets;
 
 namespace OrleansStore.Http.Scans;
 
@@ -23,7 +24,7 @@ internal static class ScanCursor
     /// <param name="range">The range of the query.</param>
     /// <param name="moment">The moment that the query shows.</param>
     /// <param name="position">The first key of the next page.</param>
-    public static string Write(ScanRange range, ReadMoment moment, ReadOnlySpan<byte> position)
+    public static string Write(KeyBounds range, ReadMoment moment, ReadOnlySpan<byte> position)
     {
         Span<byte> bytes = stackalloc byte[HeaderBytes + MaxPositionBytes];
         bytes[0] = Version;
@@ -38,7 +39,7 @@ internal static class ScanCursor
     /// <param name="moment">The moment that the query shows.</param>
     /// <param name="position">The first key of the next page, if the result is true.</param>
     /// <returns>False if the text is not a cursor or belongs to another query.</returns>
-    public static bool TryRead(ReadOnlySpan<char> text, ScanRange range, ReadMoment moment, out byte[] position)
+    public static bool TryRead(ReadOnlySpan<char> text, KeyBounds range, ReadMoment moment, out byte[] position)
     {
         position = [];
         if (!Base64Url.IsValid(text, out var length) || length <= HeaderBytes || length > HeaderBytes + MaxPositionBytes)
@@ -58,7 +59,7 @@ internal static class ScanCursor
         return range.Contains(position);
     }
 
-    private static void Hash(ScanRange range, ReadMoment moment, Span<byte> hash)
+    private static void Hash(KeyBounds range, ReadMoment moment, Span<byte> hash)
     {
         // All pages of a list show the same moment.
         var shown = moment.IsNow ? [] : Encoding.ASCII.GetBytes($"{moment.Revision} {moment.Time} {moment.ShowsDeleted}");

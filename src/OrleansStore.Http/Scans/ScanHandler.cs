@@ -1,8 +1,8 @@
-using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Scans;
 
@@ -15,12 +15,7 @@ internal static class ScanHandler
 
     public static async Task HandleAsync(Exchange exchange)
     {
-        if (!ScanQuery.TryRead(exchange.Target.Query, out var query, out var problem))
-        {
-            await Reply.ProblemAsync(exchange, problem);
-            return;
-        }
-
+        var query = ScanQuery.Read(exchange);
         exchange.Use(query.Level);
 
         // Without values a page is small, whatever the values are.
@@ -28,14 +23,15 @@ internal static class ScanHandler
         var mostBytes = query.IncludeValues && !exchange.IsHead
             ? ScanRequest.MaxPageBytes
             : query.Limit * (StoreLimits.MaxKeyBytes + StoreLimits.MaxContentTypeBytes);
-        var room = answers.Take(GatheringFactor * Math.Min(LeastPageBytes, mostBytes), GatheringFactor * Math.Min(ScanRequest.MaxPageBytes, mostBytes));
-        if (room == 0)
+        var reserved = answers.Take(
+            GatheringFactor * Math.Min(LeastPageBytes, mostBytes), GatheringFactor * Math.Min(ScanRequest.MaxPageBytes, mostBytes));
+        if (reserved == 0)
         {
             await Reply.ProblemAsync(exchange, Problem.Throttled(AnswerBudget.Refusal));
             return;
         }
 
-        var (page, refusal) = await ReadAsync(exchange, query, room);
+        var (page, refusal) = await ReadAsync(exchange, query, reserved);
         using (page)
         {
             await (page is null ? Reply.ProblemAsync(exchange, refusal!) : WriteAsync(exchange, page, query));
@@ -43,10 +39,10 @@ internal static class ScanHandler
     }
 
     // This is a separate method so that no reference to the store's reply stays alive while the client reads the page.
-    private static async Task<(PendingPage? Page, Problem? Problem)> ReadAsync(Exchange exchange, ScanQuery query, long room)
+    private static async Task<(PendingPage? Page, Problem? Problem)> ReadAsync(Exchange exchange, ScanQuery query, long reserved)
     {
         var answers = exchange.Facade.Answers;
-        var left = room;
+        var left = reserved;
         try
         {
             var request = new ScanRequest(
@@ -55,20 +51,20 @@ internal static class ScanHandler
                 query.Position.Length > 0 ? query.Position : query.Range.Start,
                 query.Range.End,
                 query.Limit,
-                (int)(room / GatheringFactor),
+                (int)(reserved / GatheringFactor),
                 includeValues: query.IncludeValues && !exchange.IsHead,
                 consistency: query.Level.Consistency)
             {
                 Moment = query.Moment,
             };
-            var reply = await exchange.Store.ScanAsync(request, exchange.Enter(isWrite: false), exchange.Http.RequestAborted);
+            var reply = await exchange.ExecuteAsync(new ScanPageRequest(request), isWrite: false);
             if (reply.Status != ReadStatus.Found)
             {
                 return (null, ProblemDetails.Of(reply, query.Moment, query.Level.Consistency));
             }
 
             left = 0;
-            return (new PendingPage(answers, reply, room, exchange.Facade.Time.GetTimestamp()), null);
+            return (new PendingPage(answers, reply, reserved, exchange.Facade.Time.GetTimestamp()), null);
         }
         finally
         {
@@ -105,7 +101,7 @@ internal static class ScanHandler
         }
 
         stream.Writer.WriteEndArray();
-        WriteNext(stream.Writer, page.Next, query);
+        stream.Writer.WriteString("next"u8, page.Next is { } next ? ScanCursor.Write(query.Range, query.Moment, next.Span) : null);
         if (page.Revision != Revision.None)
         {
             stream.Writer.WriteNumber("revision"u8, page.Revision.Value);
@@ -124,17 +120,5 @@ internal static class ScanHandler
 
         stream.Writer.WriteEndObject();
         await stream.CompleteAsync();
-    }
-
-    private static void WriteNext(Utf8JsonWriter writer, ReadOnlyMemory<byte>? next, ScanQuery query)
-    {
-        if (next is { } position)
-        {
-            writer.WriteString("next"u8, ScanCursor.Write(query.Range, query.Moment, position.Span));
-        }
-        else
-        {
-            writer.WriteNull("next"u8);
-        }
     }
 }

@@ -64,7 +64,7 @@ internal static class KeyText
 
         if (bytes.Length == 0)
         {
-            problem = Problem.BadRequest("The key is empty; it has at least one byte.");
+            problem = Problem.BadRequest("The key is empty. It must have at least one byte.");
             return false;
         }
 

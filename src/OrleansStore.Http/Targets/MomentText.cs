@@ -28,8 +28,8 @@ internal static class MomentText
         else if (time is not null)
         {
             var isTime = WallTime.TryParse(Uri.UnescapeDataString(time), out var parsed);
-            problem = revision is not null ? Problem.BadRequest("A read shows a revision or a time, not both.")
-                : !isTime ? Problem.BadRequest("at must be a time as RFC 3339 writes it, such as 2026-05-04T10:00:00Z.")
+            problem = revision is not null ? Problem.BadRequest("revision and at cannot be combined. Give one of them.")
+                : !isTime ? Problem.BadRequest("at must be a time in RFC 3339 format, such as 2026-05-04T10:00:00Z.")
                 : null;
             moment = problem is not null ? default : deleted switch
             {
@@ -40,7 +40,7 @@ internal static class MomentText
         }
         else if (deleted is "true" or "known")
         {
-            problem = Problem.BadRequest($"deleted={deleted} goes with at, which says since when.");
+            problem = Problem.BadRequest($"deleted={deleted} needs at, the time since which to list deletions.");
         }
         else if (revision is not null)
         {

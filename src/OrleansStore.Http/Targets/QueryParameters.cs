@@ -16,6 +16,19 @@ internal readonly struct QueryParameters
     /// <summary>The value of the name at a position, or null if it was not given.</summary>
     public string? this[int position] => _values?[position];
 
+    /// <summary>Returns the value at a position, or null if it is missing or empty.</summary>
+    public string? NonEmpty(int position) => this[position] is { Length: > 0 } text ? text : null;
+
+    /// <summary>Returns the Boolean value at a position, or null if it is missing or empty.</summary>
+    /// <exception cref="ProblemException">The value is invalid.</exception>
+    public bool? Flag(int position, string name) => NonEmpty(position) switch
+    {
+        null => null,
+        "false" or "0" => false,
+        "true" or "1" => true,
+        _ => throw ProblemException.BadRequest($"{name} must be true or false."),
+    };
+
     /// <summary>Reads a query.</summary>
     /// <param name="query">The query without its question mark.</param>
     /// <param name="names">The names that may be given, each once.</param>
@@ -96,7 +109,7 @@ internal readonly struct QueryParameters
         }
 
         return Problem.BadRequest(names.IsEmpty
-            ? "There is a query parameter; this request takes none."
-            : $"There is an unknown query parameter; this request takes {string.Join(", ", names!)}.");
+            ? "This request takes no query parameters."
+            : $"The query has an unknown parameter. This request takes {string.Join(", ", names!)}.");
     }
 }

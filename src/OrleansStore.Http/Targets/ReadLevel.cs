@@ -35,15 +35,15 @@ internal readonly record struct ReadLevel(ReadConsistency Consistency, StorePosi
         }
         else if (seen is not null && !StorePosition.TryParse(Uri.UnescapeDataString(seen), out position))
         {
-            problem = Problem.BadRequest($"{SeenParameter} must be what an answer had as {HeaderNames.Position}; several with commas between them.");
+            problem = Problem.BadRequest($"{SeenParameter} must be the {HeaderNames.Position} header of a response, or several separated by commas.");
         }
         else if (seen is not null && known == ReadConsistency.Uncommitted)
         {
-            problem = Problem.BadRequest($"{SeenParameter} does not go with uncommitted reads: what they show may never happen.");
+            problem = Problem.BadRequest($"{SeenParameter} cannot be combined with consistency=uncommitted.");
         }
         else if (staleness is not null && (known != ReadConsistency.Bounded || !DurationText.TryRead(staleness, StoreLimits.MaxStaleness, out maxStaleness)))
         {
-            problem = Problem.BadRequest($"{StalenessParameter} must be a time from 1ms to 24h, as 500ms, 5s or 10m, and goes with consistency=bounded only.");
+            problem = Problem.BadRequest($"{StalenessParameter} needs consistency=bounded, and must be a duration from 1ms to 24h, such as 500ms or 5s.");
         }
         else
         {

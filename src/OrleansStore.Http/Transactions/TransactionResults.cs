@@ -35,7 +35,7 @@ internal static class TransactionResults
         var result = reply.Result;
         stream.Writer.WriteStartObject();
         stream.Writer.WriteBoolean("succeeded"u8, result.Succeeded);
-        JsonText.WriteFate(stream.Writer, result, reply.Bucket, exchange.RequestId);
+        JsonText.WriteResultMembers(stream.Writer, result, reply.Bucket, exchange.RequestId);
         if (parsed.HasOperations)
         {
             JsonText.WriteOperations(stream.Writer, result);

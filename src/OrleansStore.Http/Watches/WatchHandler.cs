@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Watches;
 
@@ -13,18 +14,14 @@ internal sealed class WatchHandler(CancellationToken stopping)
     private const int MaxPageBytes = 256 * 1024;
 
     private static readonly TimeSpan KeepAliveInterval = TimeSpan.FromSeconds(15);
-    private static readonly WatchEvent Stopping = new(WatchEventKind.Unavailable) { Detail = "This datacenter stops." };
+    private static readonly WatchEvent Stopping =
+        new(WatchEventKind.Unavailable) { Detail = "This datacenter is shutting down. Resume the watch through another one." };
 
     private readonly WatchJson _json = new();
 
     public async Task HandleAsync(Exchange exchange)
     {
-        if (!WatchQuery.TryRead(exchange, out var query, out var problem))
-        {
-            await Reply.ProblemAsync(exchange, problem);
-            return;
-        }
-
+        var query = WatchQuery.Read(exchange);
         if (query.Wait is null && WatchFormat.IsNavigation(exchange.Headers))
         {
             await WatchPage.SendAsync(exchange);
@@ -32,13 +29,13 @@ internal sealed class WatchHandler(CancellationToken stopping)
         }
 
         using var end = CancellationTokenSource.CreateLinkedTokenSource(exchange.Http.RequestAborted, stopping);
-        var events = exchange.Store.WatchAsync(query.Request, exchange.Principal, end.Token).GetAsyncEnumerator(end.Token);
+        var events = exchange.Store.StreamAsync(query.Request, exchange.Principal, end.Token).GetAsyncEnumerator(end.Token);
         await using (events.ConfigureAwait(false))
         {
             // An invalid watch fails before its first event, while the error can still be sent as an HTTP status.
             if (!await events.MoveNextAsync())
             {
-                throw new StoreException(ErrorCode.Unavailable, "The watch ended before it began.", isTransient: true);
+                throw new StoreException(ErrorCode.Unavailable, "The watch ended before its first event. Retry it.", isTransient: true);
             }
 
             await (query.Wait is { } wait ? PollAsync(exchange, events, wait, end) : StreamAsync(exchange, events, query.Heartbeat, end));

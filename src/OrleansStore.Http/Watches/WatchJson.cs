@@ -26,11 +26,11 @@ internal sealed class WatchJson
     };
 
     /// <summary>Writes the content of an event as one object on one line.</summary>
-    public ReadOnlyMemory<byte> Write(WatchEvent told)
+    public ReadOnlyMemory<byte> Write(WatchEvent item)
     {
-        if (told.Changes is not { } changes)
+        if (item.Changes is not { } changes)
         {
-            return Write(writer => WriteEnd(writer, told), 256);
+            return Write(writer => WriteEnd(writer, item), 256);
         }
 
         if (_written.TryGetValue(changes, out var known))
@@ -39,7 +39,7 @@ internal sealed class WatchJson
         }
 
         var bytes = Write(
-            writer => WriteChanges(writer, told.Bucket, changes),
+            writer => WriteChanges(writer, item.Bucket, changes),
             (int)Math.Min(changes.CountBytes() * 3 / 2, 4 * 1024 * 1024) + (256 * changes.Changes.Length));
         if (bytes.Length <= MaxKeptBytes)
         {
@@ -50,13 +50,13 @@ internal sealed class WatchJson
     }
 
     /// <summary>Writes an event as one object with its name and token.</summary>
-    public void WriteLine(IBufferWriter<byte> output, WatchEvent told)
+    public void WriteLine(IBufferWriter<byte> output, WatchEvent item)
     {
         using (var writer = new Utf8JsonWriter(output, JsonReply.WriterOptions))
         {
             writer.WriteStartObject();
-            writer.WriteString("event"u8, NameOf(told.Kind));
-            if (told.Token is { } token)
+            writer.WriteString("event"u8, NameOf(item.Kind));
+            if (item.Token is { } token)
             {
                 writer.WriteString("token"u8, token);
             }
@@ -65,7 +65,7 @@ internal sealed class WatchJson
         }
 
         // Append the members of the content, which follow its opening brace.
-        var rest = Write(told).Span[1..];
+        var rest = Write(item).Span[1..];
         if (rest.Length > 1)
         {
             output.Write(","u8);
@@ -85,15 +85,15 @@ internal sealed class WatchJson
         return output.WrittenMemory;
     }
 
-    private static void WriteEnd(Utf8JsonWriter writer, WatchEvent told)
+    private static void WriteEnd(Utf8JsonWriter writer, WatchEvent item)
     {
-        if (told.Kind == WatchEventKind.Compacted)
+        if (item.Kind == WatchEventKind.Compacted)
         {
-            writer.WriteNumber("bucket"u8, told.Bucket.Packed);
-            writer.WriteNumber("oldest"u8, told.Oldest.Value);
+            writer.WriteNumber("bucket"u8, item.Bucket.Packed);
+            writer.WriteNumber("oldest"u8, item.Oldest.Value);
         }
 
-        if (told.Detail is { } detail)
+        if (item.Detail is { } detail)
         {
             writer.WriteString("detail"u8, detail);
         }
@@ -146,6 +146,6 @@ internal sealed class WatchJson
         }
 
         writer.WriteString("contentType"u8, Texts.OfContentType(record.ContentType));
-        JsonText.WriteTies(writer, record);
+        JsonText.WriteOptionalMembers(writer, record);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
 {
     private const int RetriesPerKeepAlive = 10;
 
-    private static readonly TimeSpan RoomRetryDelay = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MemoryRetryDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly PacedOutput _output = new(exchange.Http, exchange.Facade.Answers);
     private string? _token;
@@ -25,36 +25,36 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
     public bool RepeatsToken { get; init; }
 
     /// <summary>Sends an event.</summary>
-    public async ValueTask SendAsync(WatchEvent told, CancellationToken cancellationToken)
+    public async ValueTask SendAsync(WatchEvent item, CancellationToken cancellationToken)
     {
         _isQuiet = false;
-        var bytes = told.Changes?.CountBytes() ?? 0;
+        var bytes = item.Changes?.CountBytes() ?? 0;
         if (bytes <= PacedOutput.PieceBytes)
         {
-            await WriteAsync(told);
+            await WriteAsync(item);
             return;
         }
 
         // A large event waits for memory from the budget, and holds it until the client has read the event.
         var answers = exchange.Facade.Answers;
-        var room = Math.Min(3 * bytes, exchange.Facade.Options.MaxBufferedAnswerBytes / 2);
-        for (var tries = 1; answers.Take(room, room) == 0; tries++)
+        var reserved = Math.Min(3 * bytes, exchange.Facade.Options.MaxBufferedAnswerBytes / 2);
+        for (var tries = 1; answers.Take(reserved, reserved) == 0; tries++)
         {
             if (tries % RetriesPerKeepAlive == 0)
             {
                 await KeepAliveAsync();
             }
 
-            await Task.Delay(RoomRetryDelay, exchange.Facade.Time, cancellationToken);
+            await Task.Delay(MemoryRetryDelay, exchange.Facade.Time, cancellationToken);
         }
 
         try
         {
-            await WriteAsync(told);
+            await WriteAsync(item);
         }
         finally
         {
-            answers.Return(room);
+            answers.Return(reserved);
         }
     }
 
@@ -71,7 +71,7 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
     {
         if (_isQuiet)
         {
-            WriteSign(_output.Writer);
+            WriteKeepAlive(_output.Writer);
             await _output.FlushAsync();
         }
 
@@ -86,7 +86,7 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
     }
 
     // This allocates nothing, so that a process with thousands of idle watches counts as idle and returns its memory.
-    private void WriteSign(PipeWriter output)
+    private void WriteKeepAlive(PipeWriter output)
     {
         if (isLines && RepeatsToken && _token is not null)
         {
@@ -101,32 +101,32 @@ internal sealed class WatchStream(Exchange exchange, WatchJson json, bool isLine
         }
     }
 
-    private ReadOnlyMemory<byte> Write(WatchEvent told)
+    private ReadOnlyMemory<byte> Write(WatchEvent item)
     {
         var output = new ArrayBufferWriter<byte>(1024);
         if (isLines)
         {
-            json.WriteLine(output, told);
+            json.WriteLine(output, item);
             output.Write("\n"u8);
             return output.WrittenMemory;
         }
 
-        if (told.Token is { } token)
+        if (item.Token is { } token)
         {
             output.Write("id: "u8);
             Encoding.ASCII.GetBytes(token, output);
             output.Write("\n"u8);
         }
 
-        if (told.Kind == WatchEventKind.Unavailable)
+        if (item.Kind == WatchEventKind.Unavailable)
         {
             Encoding.ASCII.GetBytes(EventStreamRetry.RetryLine(exchange.Facade.Options.RetryDelay), output);
         }
 
         output.Write("event: "u8);
-        Encoding.ASCII.GetBytes(WatchJson.NameOf(told.Kind), output);
+        Encoding.ASCII.GetBytes(WatchJson.NameOf(item.Kind), output);
         output.Write("\ndata: "u8);
-        output.Write(json.Write(told).Span);
+        output.Write(json.Write(item).Span);
         output.Write("\n\n"u8);
         return output.WrittenMemory;
     }

@@ -30,7 +30,8 @@ public sealed class MetricTests : IDisposable
     [Fact]
     public async Task Counter_IsNamedByAreaNounAndUnit_AndEndsInTotal()
     {
-        _meter.CreateCounter<long>("orleansstore.log.appended", "By", "Bytes\nappended \\ here.").Add(5, new KeyValuePair<string, object?>("kind", "a\"b\\c\nd"));
+        _meter.CreateCounter<long>("orleansstore.log.appended", "By", "Bytes\nappended \\ here.")
+            .Add(5, new KeyValuePair<string, object?>("kind", "a\"b\\c\nd"));
         Assert.Equal(
             $"""
             # HELP orleansstore_log_appended_bytes_total Bytes\nappended \\ here.
@@ -76,7 +77,8 @@ public sealed class MetricTests : IDisposable
     [Fact]
     public async Task Histogram_UsesTheBoundsItAsksFor()
     {
-        _meter.CreateHistogram("orleansstore.batch.size", "{entry}", "Entries.", null, new InstrumentAdvice<int> { HistogramBucketBoundaries = [3, 7] }).Record(5);
+        _meter.CreateHistogram("orleansstore.batch.size", "{entry}", "Entries.", null, new InstrumentAdvice<int> { HistogramBucketBoundaries = [3, 7] })
+            .Record(5);
         Assert.Equal(3, (await ScrapeAsync()).Split('\n').Count(l => l.StartsWith("orleansstore_batch_size_bucket", StringComparison.Ordinal)));
     }
 
@@ -84,7 +86,8 @@ public sealed class MetricTests : IDisposable
     public async Task Observed_IsReadAtEachScrape_AndGoneWhenItIsNoLongerObserved()
     {
         var peers = new List<(string Name, long Bytes)> { ("dc2", 1), ("dc3", 2) };
-        _ = _meter.CreateObservableGauge("orleansstore.link.queued", () => peers.Select(p => new Measurement<long>(p.Bytes, new KeyValuePair<string, object?>("peer", p.Name))), "By");
+        _ = _meter.CreateObservableGauge(
+            "orleansstore.link.queued", () => peers.Select(p => new Measurement<long>(p.Bytes, new KeyValuePair<string, object?>("peer", p.Name))), "By");
         Assert.Contains("peer=\"dc3\"} 2\n", await ScrapeAsync(), StringComparison.Ordinal);
         peers.RemoveAt(1);
         peers[0] = ("dc2", 7);
@@ -232,11 +235,21 @@ public sealed class MetricTests : IDisposable
         var reply = await host.GetAsync("/metrics");
         Assert.Equal("text/plain; version=0.0.4; charset=utf-8", reply.Header("Content-Type"));
         var lines = reply.Text.Split('\n');
-        Assert.Contains($"orleansstore_http_requests_total{Open}datacenter=\"{_datacenter}\",method=\"PUT\",route=\"/v1/kv/{Open}key{Close}\",status=\"201\"{Close} 1", lines);
-        Assert.Contains($"orleansstore_http_requests_total{Open}datacenter=\"{_datacenter}\",method=\"GET\",route=\"/v1/kv/{Open}key{Close}\",status=\"404\"{Close} 1", lines);
-        Assert.Contains($"orleansstore_http_requests_total{Open}datacenter=\"{_datacenter}\",method=\"OTHER\",route=\"/v1/kv/{Open}key{Close}\",status=\"405\"{Close} 1", lines);
-        Assert.Contains($"orleansstore_http_request_duration_seconds_count{Open}datacenter=\"{_datacenter}\",method=\"PUT\",route=\"/v1/kv/{Open}key{Close}\"{Close} 1", lines);
-        foreach (var name in (string[])["process_cpu_seconds_total", "process_resident_memory_bytes", "process_start_time_seconds", "dotnet_gc_allocated_bytes_total", "dotnet_gc_collections_total", "dotnet_gc_heap_bytes", "orleansstore_metrics_failures_total"])
+        Assert.Contains(
+            $"orleansstore_http_requests_total{Open}datacenter=\"{_datacenter}\",method=\"PUT\",route=\"/v1/kv/{Open}key{Close}\",status=\"201\"{Close} 1",
+            lines);
+        Assert.Contains(
+            $"orleansstore_http_requests_total{Open}datacenter=\"{_datacenter}\",method=\"GET\",route=\"/v1/kv/{Open}key{Close}\",status=\"404\"{Close} 1",
+            lines);
+        Assert.Contains(
+            $"orleansstore_http_requests_total{Open}datacenter=\"{_datacenter}\",method=\"OTHER\",route=\"/v1/kv/{Open}key{Close}\",status=\"405\"{Close} 1",
+            lines);
+        Assert.Contains(
+            $"orleansstore_http_request_duration_seconds_count{Open}datacenter=\"{_datacenter}\",method=\"PUT\",route=\"/v1/kv/{Open}key{Close}\"{Close} 1",
+            lines);
+        foreach (var name in
+            (string[])["process_cpu_seconds_total", "process_resident_memory_bytes", "process_start_time_seconds", "dotnet_gc_allocated_bytes_total",
+                "dotnet_gc_collections_total", "dotnet_gc_heap_bytes", "orleansstore_metrics_failures_total"])
         {
             Assert.Contains(lines, l => l.StartsWith(name + " ", StringComparison.Ordinal));
             Assert.Contains(lines, l => l.StartsWith($"# TYPE {name} ", StringComparison.Ordinal));
@@ -244,8 +257,10 @@ public sealed class MetricTests : IDisposable
         }
 
         // Every name is declared once, and every line is a comment or a sample.
-        Assert.Equal(lines.Count(l => l.StartsWith("# TYPE", StringComparison.Ordinal)), lines.Where(l => l.StartsWith("# TYPE", StringComparison.Ordinal)).Distinct().Count());
-        Assert.All(lines.Where(l => l.Length > 0 && l[0] != '#'), l => Assert.Matches("^[a-z_]+(\\{[a-z_]+=\"[^\"]*\"(,[a-z_]+=\"[^\"]*\")*\\})? [-+0-9.eEINFNaf]+$", l));
+        Assert.Equal(lines.Count(l => l.StartsWith("# TYPE", StringComparison.Ordinal)),
+            lines.Where(l => l.StartsWith("# TYPE", StringComparison.Ordinal)).Distinct().Count());
+        Assert.All(lines.Where(l => l.Length > 0 && l[0] != '#'),
+            l => Assert.Matches("^[a-z_]+(\\{[a-z_]+=\"[^\"]*\"(,[a-z_]+=\"[^\"]*\")*\\})? [-+0-9.eEINFNaf]+$", l));
     }
 
     private const string Open = "{";

@@ -15,7 +15,8 @@ internal sealed partial class MemoryStore
     public ValueTask<IStoreService> OpenKeyspaceAsync(string name, CancellationToken cancellationToken) => new(name == "default" ? this : Require(name).Store);
 
     public ValueTask<ImmutableArray<KeyspaceStatus>> ListKeyspacesAsync(CancellationToken cancellationToken) =>
-        new([new KeyspaceStatus(default, "default", _buckets.Length, null, IsDeleting: false, new Epoch(1)), .. _keyspaces.Values.Select(static keyspace => keyspace.Status)]);
+        new([new KeyspaceStatus(default, "default", _buckets.Length, null, IsDeleting: false, new Epoch(1)),
+            .. _keyspaces.Values.Select(static keyspace => keyspace.Status)]);
 
     public ValueTask<KeyspaceStatus> PutKeyspaceAsync(KeyspaceWish wish, CancellationToken cancellationToken)
     {
@@ -27,7 +28,8 @@ internal sealed partial class MemoryStore
                 : new(found.Status with { IsNew = false });
         }
 
-        var status = new KeyspaceStatus(new KeyspaceId((uint)Wishes.Count), wish.Name, wish.Buckets ?? 64, wish.Primary, IsDeleting: false, new Epoch(7)) { IsNew = true };
+        var status = new KeyspaceStatus(
+            new KeyspaceId((uint)Wishes.Count), wish.Name, wish.Buckets ?? 64, wish.Primary, IsDeleting: false, new Epoch(7)) { IsNew = true };
         _keyspaces.Add(wish.Name, (status, new MemoryStore(status.Buckets)));
         return new(status);
     }

@@ -42,7 +42,9 @@ internal sealed partial class MemoryStore : IStoreService
     public List<DatacenterChange> Changes { get; } = [];
 
     public ValueTask<TopologyStatus> GetTopologyAsync() => new(new TopologyStatus(
-        new Epoch(4), [new TopologyDatacenter(new DatacenterId(1), "dc1", 1, IsDraining: true, 0, new Epoch(4)), new TopologyDatacenter(new DatacenterId(4), "dc4", 2, IsDraining: false, 8, null)], 5, 8));
+        new Epoch(4),
+        [new TopologyDatacenter(new DatacenterId(1), "dc1", 1, IsDraining: true, 0, new Epoch(4)),
+            new TopologyDatacenter(new DatacenterId(4), "dc4", 2, IsDraining: false, 8, null)], 5, 8));
 
     public async ValueTask<TopologyStatus> ChangeDatacenterAsync(DatacenterChange change, CancellationToken cancellationToken)
     {
@@ -57,7 +59,8 @@ internal sealed partial class MemoryStore : IStoreService
 
     public BucketId BucketOf(StoreKey key) => Find(key).Id;
 
-    public ValueTask<StoreReply<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken)
+    public ValueTask<StoreReply<WriteResult>> WriteAsync(
+        Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken)
     {
         Assert.True(context.Timeout > TimeSpan.Zero);
         Assert.NotNull(context.Principal);
@@ -78,7 +81,8 @@ internal sealed partial class MemoryStore : IStoreService
         return reply;
     }
 
-    public async ValueTask<StoreReply<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken)
+    public async ValueTask<StoreReply<ReadResult>> ReadAsync(
+        StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken)
     {
         var reply = Find(key).Read(key);
         if (reply.Result.RetryAfter is not null)
@@ -132,7 +136,11 @@ internal sealed partial class MemoryStore : IStoreService
     {
         Deletions.Add(request);
         return new(Deletion?.Invoke(request) ?? new PrefixDeletionResult(
-            WriteStatus.Applied, _buckets.Sum(bucket => bucket.Write(Transaction.Of(Operation.DeleteRange(new StoreKey(request.Namespace, request.Prefix))), default).Result.Steps[0].Number!.Value)));
+            WriteStatus.Applied,
+            _buckets.Sum(
+                bucket =>
+                    bucket.Write(Transaction.Of(Operation.DeleteRange(new StoreKey(request.Namespace, request.Prefix))), default)
+                        .Result.Steps[0].Number!.Value)));
     }
 
     public ValueTask<StoreReply<OutcomeResult>> GetOutcomeAsync(
@@ -150,8 +158,16 @@ internal sealed partial class MemoryStore : IStoreService
         new StoreId(7),
         new Epoch(3),
         [new DatacenterStatus(new DatacenterId(1), "dc1", 1), new DatacenterStatus(new DatacenterId(2), "dc2", 2)],
-        [new LinkStatus(new DatacenterId(2), LinkState.Refused, "store id") { RoundTrip = TimeSpan.FromMilliseconds(1.5), Skew = TimeSpan.FromMilliseconds(-2), Bytes = (10, 20) }],
-        [.. _buckets.Select(b => new BucketStatus(b.Id, "dc1", b.Id.Number == 0 ? null : "dc1", new Term(2), new LogIndex(9), new LogIndex(8), "leader", ["dc1", "dc2"]))])
+        [
+            new LinkStatus(new DatacenterId(2), LinkState.Refused, "store id")
+            {
+                RoundTrip = TimeSpan.FromMilliseconds(1.5),
+                Skew = TimeSpan.FromMilliseconds(-2),
+                Bytes = (10, 20),
+            },
+        ],
+        [.. _buckets.Select(
+            b => new BucketStatus(b.Id, "dc1", b.Id.Number == 0 ? null : "dc1", new Term(2), new LogIndex(9), new LogIndex(8), "leader", ["dc1", "dc2"]))])
     {
         Readiness = Readiness,
     });
@@ -194,12 +210,15 @@ internal sealed partial class MemoryStore : IStoreService
             {
                 if (LeaseId.TryRead(key, out var lease, out _))
                 {
-                    var state = LeaseId.IsState(key, out _) ? _state.DescribeLease(lease) : _state.Records.TryGet(lease.Key, out var kept) ? kept.ToRecord() : null;
-                    return new(Id, RequestId.None, new ReadResult(state is null ? ReadStatus.NotFound : ReadStatus.Found, state, _state.Revision, new LogIndex(_applied)));
+                    var state = LeaseId.IsState(key, out _) ? _state.DescribeLease(lease) : _state.Records.TryGet(lease.Key, out var kept) ? kept.ToRecord()
+                        : null;
+                    return new(Id, RequestId.None,
+                        new ReadResult(state is null ? ReadStatus.NotFound : ReadStatus.Found, state, _state.Revision, new LogIndex(_applied)));
                 }
 
                 var isLock = LockToken.IsPlace(key);
-                var record = isLock && LockToken.OfKey(key).Fence == Revision.None ? _state.DescribeLock(key) : _state.Records.TryGet(key, out var packed) ? packed.ToRecord() : null;
+                var record = isLock && LockToken.OfKey(key).Fence == Revision.None ? _state.DescribeLock(key) : _state.Records.TryGet(key, out var packed)
+                    ? packed.ToRecord() : null;
                 var result = new ReadResult(record is null ? ReadStatus.NotFound : ReadStatus.Found, record, _state.Revision, new LogIndex(_applied))
                 {
                     RetryAfter = isLock && record is not null && !_state.HoldsLock(record.Key) ? TimeSpan.Zero : null,

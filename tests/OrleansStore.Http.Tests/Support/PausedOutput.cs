@@ -2,7 +2,9 @@ using System.IO.Pipelines;
 
 namespace OrleansStore.Http.Tests.Support;
 
-/// <summary>Makes a caller look slow to the server: once a connection has sent <see cref="Allowance"/> bytes, its flushes wait for <see cref="Resume"/>.</summary>
+/// <summary>
+/// Makes a caller look slow to the server: once a connection has sent <see cref="Allowance"/> bytes, its flushes wait for <see cref="Resume"/>.
+/// </summary>
 /// <remarks>A client that merely stops reading is not enough, because the kernel may buffer a whole response.</remarks>
 internal sealed class PausedOutput
 {

@@ -54,7 +54,8 @@ internal sealed class RawClient : IDisposable
         }
 
         var hasBody = !isHead && status is not (100 or 204 or 304);
-        return new TestReply(status, headers, !hasBody ? [] : headers.ContainsKey("Transfer-Encoding") ? await TakeChunksAsync() : await TakeDeclaredAsync(headers));
+        return new TestReply(
+            status, headers, !hasBody ? [] : headers.ContainsKey("Transfer-Encoding") ? await TakeChunksAsync() : await TakeDeclaredAsync(headers));
     }
 
     /// <summary>Waits until an answer begins.</summary>
@@ -90,7 +91,8 @@ internal sealed class RawClient : IDisposable
         List<byte> body = [];
         while (true)
         {
-            var size = int.Parse(Encoding.ASCII.GetString(await TakeThroughAsync("\r\n"u8.ToArray())).Trim(), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+            var size =
+                int.Parse(Encoding.ASCII.GetString(await TakeThroughAsync("\r\n"u8.ToArray())).Trim(), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
             body.AddRange(await TakeAsync(size));
             await TakeAsync(2);
             if (size == 0)

@@ -11,29 +11,36 @@ internal sealed class RequestFuzzer(IRandomSource random)
 
     private static readonly string[] Usual =
     [
-        "PUT /v1/kv/{k}", "PUT /v1/kv/{k}", "PUT /v1/kv/{k}", "GET /v1/kv/{k}", "GET /v1/kv/{k}?consistency={c}", "HEAD /v1/kv/{k}", "DELETE /v1/kv/{k}", "PUT /v1/kv?key64={b}",
-        "GET /v1/kv?key64={b}", "GET /v1/kv?prefix={k}&limit={n}&values={v}", "GET /v1/kv?start={k}&end={k}&cursor={b}", "POST /v1/txn", "POST /v1/txn", "POST /v1/outcomes",
+        "PUT /v1/kv/{k}", "PUT /v1/kv/{k}", "PUT /v1/kv/{k}", "GET /v1/kv/{k}", "GET /v1/kv/{k}?consistency={c}", "HEAD /v1/kv/{k}", "DELETE /v1/kv/{k}",
+        "PUT /v1/kv?key64={b}",
+        "GET /v1/kv?key64={b}", "GET /v1/kv?prefix={k}&limit={n}&values={v}", "GET /v1/kv?start={k}&end={k}&cursor={b}", "POST /v1/txn", "POST /v1/txn",
+        "POST /v1/outcomes",
         "GET /v1/status", "GET /metrics", "PUT http://x/v1/kv/{k}",
     ];
 
     private static readonly string[] Paths =
     [
-        "/v1/kv/{k}", "/v1/kv/{k}/%2e%2e/{k}", "/v1/kv?key64={b}", "/v1/txn", "/v1/outcomes", "/v1/status", "/health/live", "/health/ready", "/openapi/v1.json", "/", "*", "/v1//kv/{k}", "x:80",
+        "/v1/kv/{k}", "/v1/kv/{k}/%2e%2e/{k}", "/v1/kv?key64={b}", "/v1/txn", "/v1/outcomes", "/v1/status", "/health/live", "/health/ready", "/openapi/v1.json",
+        "/", "*", "/v1//kv/{k}", "x:80",
     ];
 
     private static readonly string[] Headers =
     [
-        "If-Match: \"{n}\"", "If-Match: *", "If-Match: W/\"{n}\", \"{k}\"", "If-None-Match: *", "If-None-Match: \"{n}\",,\"1\"", "If-Match: {k}", "Idempotency-Key: {k}", "Idempotency-Key: {n}",
-        "OrleansStore-Timeout: {n}", "Content-Type: text/plain", "Content-Type: {k}", "Expect: 100-continue", "Sec-Fetch-Site: cross-site", "Connection: keep-alive", "X: {k}", "Accept-Encoding: {k}", "Range: bytes=0-{n}", "Upgrade: h2c",
+        "If-Match: \"{n}\"", "If-Match: *", "If-Match: W/\"{n}\", \"{k}\"", "If-None-Match: *", "If-None-Match: \"{n}\",,\"1\"", "If-Match: {k}",
+        "Idempotency-Key: {k}", "Idempotency-Key: {n}",
+        "OrleansStore-Timeout: {n}", "Content-Type: text/plain", "Content-Type: {k}", "Expect: 100-continue", "Sec-Fetch-Site: cross-site",
+        "Connection: keep-alive", "X: {k}", "Accept-Encoding: {k}", "Range: bytes=0-{n}", "Upgrade: h2c",
     ];
 
-    private static readonly string[] Poison = ["Transfer-Encoding: gzip", "Connection: close", "Content-Length: {n}", "Host: y", "Transfer-Encoding: chunked", "Connection: upgrade"];
+    private static readonly string[] Poison =
+        ["Transfer-Encoding: gzip", "Connection: close", "Content-Length: {n}", "Host: y", "Transfer-Encoding: chunked", "Connection: upgrade"];
 
     private static readonly string[] Jsons =
     [
         """{"guards":[{"key":"{k}","exists":true}],"then":[{"put":{"key":"{k}","value":"{s}"}}]}""",
         """{"then":[{"put":{"key":"{k}","value":"{s}","contentType":"a/b"}},{"delete":{"key":"{k}"}}]}""",
-        """{"guards":[{"key":"{k}","revision":{n},"value":"{s}"}]}""", """{"key":"{k}","requestId":"k:{n}"}""", """{"key":"{k}","requestId":"s:{n}"}""", "[[[[[[[[[[[[", "{}", "\"",
+        """{"guards":[{"key":"{k}","revision":{n},"value":"{s}"}]}""", """{"key":"{k}","requestId":"k:{n}"}""", """{"key":"{k}","requestId":"s:{n}"}""",
+        "[[[[[[[[[[[[", "{}", "\"",
     ];
 
     /// <summary>Makes a connection's bytes.</summary>

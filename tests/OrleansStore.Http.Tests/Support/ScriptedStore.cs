@@ -26,11 +26,13 @@ internal sealed class ScriptedStore : IStoreService
 
     public Func<StoreStatus>? Status { get; set; }
 
-    public async ValueTask<StoreReply<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken) =>
+    public async ValueTask<StoreReply<WriteResult>> WriteAsync(
+        Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken) =>
         Write is null ? await _rest.WriteAsync(transaction, callersId, context, cancellationToken)
         : new(new BucketId(2), Id, await Write(transaction, callersId, context, cancellationToken));
 
-    public async ValueTask<StoreReply<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken) =>
+    public async ValueTask<StoreReply<ReadResult>> ReadAsync(
+        StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken) =>
         Read is null ? await _rest.ReadAsync(key, consistency, context, cancellationToken) : new(new BucketId(2), Id, await Read(context, cancellationToken));
 
     public ValueTask<ScanReply> ScanAsync(ScanRequest request, RequestContext context, CancellationToken cancellationToken) =>
@@ -38,7 +40,8 @@ internal sealed class ScriptedStore : IStoreService
 
     public ValueTask<StoreReply<OutcomeResult>> GetOutcomeAsync(
         StoreKey key, RequestId requestId, WallTime? firstSent, RequestContext context, CancellationToken cancellationToken) =>
-        Outcome is null ? _rest.GetOutcomeAsync(key, requestId, firstSent, context, cancellationToken) : new(new StoreReply<OutcomeResult>(new BucketId(2), requestId, Outcome(firstSent)));
+        Outcome is null ? _rest.GetOutcomeAsync(key, requestId, firstSent, context, cancellationToken)
+            : new(new StoreReply<OutcomeResult>(new BucketId(2), requestId, Outcome(firstSent)));
 
     public ValueTask<StoreStatus> GetStatusAsync() => Status is null ? _rest.GetStatusAsync() : new(Status());
 }

@@ -43,7 +43,8 @@ internal sealed class TestHost : IAsyncDisposable
     public IReadOnlyCollection<string> Complaints => _logs.Lines;
 
     public static async Task<TestHost> StartAsync(
-        IStoreService? store = null, HttpFacadeOptions? options = null, Action<WebApplicationBuilder>? configure = null, Action<WebApplication>? use = null, Func<ILoggerFactory, ConnectionLimit>? limit = null, TimeProvider? time = null)
+        IStoreService? store = null, HttpFacadeOptions? options = null, Action<WebApplicationBuilder>? configure = null, Action<WebApplication>? use = null,
+        Func<ILoggerFactory, ConnectionLimit>? limit = null, TimeProvider? time = null)
     {
         var logs = new RecordingLogs();
         var connections = new int[1];
@@ -86,7 +87,8 @@ internal sealed class TestHost : IAsyncDisposable
         app.MapOrleansStore(store ?? new MemoryStore(), options ?? new HttpFacadeOptions(), time ?? TimeProvider.System);
         await app.StartAsync();
         var host = new TestHost(app, logs, connections, paused);
-        host.Client = new HttpClient(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false }) { BaseAddress = host.Address, Timeout = TimeSpan.FromMinutes(1) };
+        host.Client = new HttpClient(
+            new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false }) { BaseAddress = host.Address, Timeout = TimeSpan.FromMinutes(1) };
         return host;
     }
 
@@ -117,7 +119,8 @@ internal sealed class TestHost : IAsyncDisposable
         return new TestReply((int)response.StatusCode, all, await response.Content.ReadAsByteArrayAsync());
     }
 
-    public Task<TestReply> PutAsync(string key, string value, params (string Name, string Value)[] headers) => SendAsync("PUT", $"/v1/kv/{key}", value, headers);
+    public Task<TestReply> PutAsync(string key, string value, params (string Name, string Value)[] headers) =>
+        SendAsync("PUT", $"/v1/kv/{key}", value, headers);
 
     public Task<TestReply> GetAsync(string path, params (string Name, string Value)[] headers) => SendAsync("GET", path, null, headers);
 

@@ -1,0 +1,68 @@
+using System.Globalization;
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.OpenApi;
+using Microsoft.OpenApi;
+using Microsoft.OpenApi.Reader;
+
+namespace OrleansStore.Http.OpenApi;
+
+/// <summary>Adds the parameters, the headers and the bodies without a JSON type to an operation of the OpenAPI document.</summary>
+internal sealed class OperationDescriber : IOpenApiOperationTransformer
+{
+    public Task TransformAsync(OpenApiOperation operation, OpenApiOperationTransformerContext context, CancellationToken cancellationToken)
+    {
+        var metadata = context.Description.ActionDescriptor.EndpointMetadata;
+        var parameters = metadata.OfType<ApiParameter>().ToLookup(static parameter => parameter.In == ApiLocation.ResponseHeader);
+        operation.Parameters = [.. parameters[false].Select(parameter => new OpenApiParameter
+        {
+            Name = parameter.Name,
+            Description = parameter.Description,
+            In = Enum.Parse<ParameterLocation>(parameter.In.ToString()),
+            Required = parameter.IsRequired,
+            Schema = SchemaOf(parameter, context.Document!),
+        })];
+        if (metadata.OfType<Route>().Single() is { IsPerKeyspace: true, Template: var template })
+        {
+            operation.Description = $"{operation.Description} In another keyspace, the path is `{Route.KeyspacePrefix}{{keyspace}}{template[3..]}`.".Trim();
+        }
+
+        if (metadata.OfType<ApiBody>().Any(static body => body.Json is null))
+        {
+            operation.RequestBody = new OpenApiRequestBody { Content = new Dictionary<string, OpenApiMediaType> { ["*/*"] = new() } };
+        }
+
+        foreach (var (key, response) in operation.Responses!)
+        {
+            var status = int.Parse(key, CultureInfo.InvariantCulture);
+            ApiParameter[] headers = status switch
+            {
+                StatusCodes.Status405MethodNotAllowed => [ApiParameters.Allow],
+                StatusCodes.Status412PreconditionFailed => [.. parameters[true].Intersect([ApiParameters.ETag])],
+                StatusCodes.Status503ServiceUnavailable => [ApiParameters.RetryAfter],
+                _ => status < StatusCodes.Status400BadRequest ? [.. parameters[true]] : [],
+            };
+            ((OpenApiResponse)response).Headers = headers.Prepend(ApiParameters.RequestIdHeader).ToDictionary(header => header.Name, Share);
+            foreach (var contentType in metadata.OfType<ApiResponse>().Where(each => each.Status == status).SelectMany(static each => each.OtherContentTypes))
+            {
+                response.Content![contentType] = new();
+            }
+        }
+
+        return Task.CompletedTask;
+
+        IOpenApiHeader Share(ApiParameter header)
+        {
+            var shared = new OpenApiHeader { Description = header.Description, Schema = SchemaOf(header, context.Document!) };
+            context.Document!.AddComponent<IOpenApiHeader>(header.Name, shared);
+            return new OpenApiHeaderReference(header.Name, context.Document);
+        }
+    }
+
+    private static OpenApiSchema SchemaOf(ApiParameter parameter, OpenApiDocument document)
+    {
+        using var json = new MemoryStream(Encoding.UTF8.GetBytes($"{{{parameter.Schema.Replace('\'', '"')}}}"));
+        return OpenApiModelFactory.Load<OpenApiSchema>(json, OpenApiSpecVersion.OpenApi3_1, "json", document, out _)
+            ?? throw new InvalidOperationException($"The schema of the parameter {parameter.Name} is invalid.");
+    }
+}

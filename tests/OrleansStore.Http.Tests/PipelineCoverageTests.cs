@@ -1,0 +1,130 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Security.Claims;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansStore.Http.Tests.Support;
+using OrleansStore.Service;
+using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Requests;
+
+namespace OrleansStore.Http.Tests;
+
+/// <summary>Calls every endpoint with every method, and checks that it reaches the store only through the request pipeline.</summary>
+[Trait("Category", "Integration")]
+public sealed class PipelineCoverageTests
+{
+    private const string Lease = "00000000000000000000000000000001";
+
+    // These describe the process and not the data, so they make no request.
+    private static readonly string[] WithoutRequest = ["getRoot", "getOpenApi", "getLive", "getReady", "getMetrics"];
+
+    // Valid requests for the operations for which the template alone is not one. {token} is the token of a held lock.
+    private static readonly Dictionary<string, (string Path, string? Body)[]> Samples = new()
+    {
+        ["getKey"] = [("/v1/kv/a", null), ("/v1/kv/a?revision=1", null)],
+        ["putKey"] = [("/v1/kv/a", "1")],
+        ["incrementKey"] = [("/v1/kv/a?increment=1", null)],
+        ["deleteKey"] = [("/v1/kv/a", null)],
+        ["deleteKeys"] = [("/v1/kv?prefix=a", null)],
+        ["transact"] = [("/v1/txn", """{"then":[{"delete":{"key":"a"}}]}"""), ("/v1/txn", """{"guards":[{"key":"z","exists":true}]}""")],
+        ["getOutcome"] = [("/v1/outcomes", """{"key":"a","requestId":"k:1"}""")],
+        ["showLock"] = [("/v1/locks/l", null)],
+        ["takeLock"] = [("/v1/locks/l", null), ("/v1/locks/other", null)],
+        ["releaseLock"] = [("/v1/locks/l?lock={token}", null), ("/v1/locks/other?force=true", null)],
+        ["keepLockAlive"] = [("/v1/locks/l/keep-alive?lock={token}", null)],
+        ["grantLease"] = [("/v1/leases", """{"ttl":"30s"}""")],
+        ["showLease"] = [($"/v1/leases/{Lease}", null)],
+        ["revokeLease"] = [($"/v1/leases/{Lease}", null)],
+        ["keepLeaseAlive"] = [($"/v1/leases/{Lease}/keep-alive", null)],
+        ["keepLeasesAlive"] = [("/v1/leases/keep-alive", $$"""{"leases":["{{Lease}}"]}""")],
+        ["getKeyspace"] = [("/v1/keyspaces/default?usage=true", null)],
+        ["putKeyspace"] = [("/v1/keyspaces/k", null)],
+        ["deleteKeyspace"] = [("/v1/keyspaces/k", null), ("/v1/keyspaces/k?force=true", null)],
+        ["changeDatacenter"] = [("/v1/datacenters/dc4/add", null)],
+        ["getOperation"] = [("/v1/operations/4", null)],
+    };
+
+    [Fact]
+    public async Task EveryEndpoint_UsesThePipeline_AndNothingElse()
+    {
+        var proxy = DispatchProxy.Create<IStoreService, RecordingStore>();
+        var store = (RecordingStore)proxy;
+        await using var host = await TestHost.StartAsync(proxy);
+        var token = (await host.SendAsync("POST", "/v1/locks/l")).Member("lock")!;
+        var calls = ListCalls();
+        Assert.Empty(Samples.Keys.Concat(WithoutRequest).Except(calls.Select(call => call.Name)));
+        List<string> failures = [];
+        foreach (var (name, method, path, body) in calls)
+        {
+            store.Requests.Clear();
+            store.DirectCalls.Clear();
+            var reply = await host.SendAsync(method, path.Replace("{token}", token, StringComparison.Ordinal), body);
+            if (!store.DirectCalls.IsEmpty)
+            {
+                failures.Add($"{name}: {method} {path} bypasses the pipeline with {string.Join(", ", store.DirectCalls)}.");
+            }
+            else if (store.Requests.IsEmpty != WithoutRequest.Contains(name))
+            {
+                failures.Add($"{name}: {method} {path} made {store.Requests.Count} requests and got {reply.Status}. Does it need an entry in Samples?");
+            }
+        }
+
+        Assert.True(failures.Count == 0, string.Join('\n', failures));
+    }
+
+    private static List<(string Name, string Method, string Path, string? Body)> ListCalls()
+    {
+        using var facade = new StoreFacade(new FacadeContext(new MemoryStore(), new(), TimeProvider.System, NullLogger.Instance), CancellationToken.None);
+        return
+        [
+            .. from endpoint in facade.Endpoints.Endpoints
+               from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? []
+               let name = endpoint.Metadata.GetRequiredMetadata<IEndpointNameMetadata>().EndpointName
+               let route = endpoint.Metadata.GetRequiredMetadata<Route>()
+               from sample in Samples.GetValueOrDefault(name, [(route.Template, null)])
+               from path in route.IsPerKeyspace ? [sample.Path, $"/v1/keyspaces/default{sample.Path[3..]}"] : new[] { sample.Path }
+               select (name, method, path, sample.Body),
+        ];
+    }
+
+    /// <summary>Serves requests from a <see cref="MemoryStore"/>, and records every other call, including those of default interface methods.</summary>
+#pragma warning disable CA1852 // DispatchProxy derives a class from it.
+    internal class RecordingStore : DispatchProxy, IRequestExecutor
+#pragma warning restore CA1852
+    {
+        private readonly MemoryStore _inner = new();
+
+        public ConcurrentQueue<object> Requests { get; } = [];
+
+        public ConcurrentQueue<string> DirectCalls { get; } = [];
+
+        public ValueTask<TResult> ExecuteAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken)
+        {
+            Requests.Enqueue(request);
+            return _inner.ExecuteAsync(request, context, cancellationToken);
+        }
+
+        public IAsyncEnumerable<WatchEvent> StreamAsync(WatchRequest request, ClaimsPrincipal principal, CancellationToken cancellationToken)
+        {
+            Requests.Enqueue(request);
+            return _inner.StreamAsync(request, principal, cancellationToken);
+        }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
+        {
+            if (targetMethod!.Name == nameof(IStoreService.OpenKeyspaceAsync))
+            {
+                return new ValueTask<IStoreService>((IStoreService)this);
+            }
+
+            // Properties are allowed.
+            if (!targetMethod.IsSpecialName)
+            {
+                DirectCalls.Enqueue(targetMethod.Name);
+            }
+
+            return targetMethod.Invoke(_inner, BindingFlags.DoNotWrapExceptions, null, args, null);
+        }
+    }
+}
