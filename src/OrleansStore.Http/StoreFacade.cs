@@ -25,7 +25,6 @@ internal sealed partial class StoreFacade : IDisposable
     private readonly FacadeContext _context;
     private readonly RequestMetrics _metrics;
     private readonly MetricCollector _collector;
-    private readonly EndpointRouter _router;
     private int _inFlight;
 
     /// <summary>Creates the facade.</summary>
@@ -39,13 +38,13 @@ internal sealed partial class StoreFacade : IDisposable
         _context = context;
         _collector = new MetricCollector(context.Store.Datacenter, context.Options.MaxSeriesPerMetric);
         _metrics = new RequestMetrics(context, () => Volatile.Read(ref _inFlight));
-        _router = new EndpointRouter(Map, host);
+        Router = new EndpointRouter(Map, host);
 
         void Map(IEndpointRouteBuilder endpoints)
         {
             var all = endpoints.MapGroup("");
             conventions?.Invoke(all);
-            StoreRoutes.Map(new RouteGroup(all), new MetricsHandler(_collector), new OpenApiHandler(() => Endpoints.Endpoints), stopping);
+            StoreRoutes.Map(new RouteGroup(all), new MetricsHandler(_collector), new OpenApiHandler(() => Router!.Endpoints.Endpoints), stopping);
         }
     }
 
@@ -55,20 +54,20 @@ internal sealed partial class StoreFacade : IDisposable
     {
     }
 
-    /// <summary>All endpoints of the API.</summary>
-    public EndpointDataSource Endpoints => _router.Endpoints;
+    /// <summary>Holds the endpoints of the API, and matches requests to them.</summary>
+    public EndpointRouter Router { get; }
 
     /// <summary>Handles a request, or passes it on if an endpoint of the application has its path.</summary>
     public Task HandleAsync(HttpContext http, RequestDelegate next)
     {
         var target = RequestTarget.Parse(http.Features.Get<IHttpRequestFeature>()!.RawTarget);
-        var match = _router.MatchAsync(http, target);
+        var match = Router.MatchAsync(http, target);
         return match.IsCompletedSuccessfully ? HandleAsync(http, next, target, match.Result) : HandleAsync(http, next, target, match);
     }
 
     public void Dispose()
     {
-        _router.Dispose();
+        Router.Dispose();
         _metrics.Dispose();
         _collector.Dispose();
     }
@@ -194,7 +193,7 @@ internal sealed partial class StoreFacade : IDisposable
 
     private Task HandleAsync(Exchange exchange) => exchange.Route == Route.Unknown
         ? Reply.ProblemAsync(exchange, new Problem(ProblemTypes.NotFound, "The API has no such path. /openapi/v1.json lists all paths."))
-        : _router.Execute(exchange.Http);
+        : Router.Execute(exchange.Http);
 
     private Problem ProblemOf(Exchange exchange, Exception exception)
     {

@@ -23,7 +23,7 @@ public sealed class OpenApiTests : IAsyncLifetime
         return read.Document!;
     });
 
-    private readonly MemoryStore _store = new();
+    private readonly MemoryStore _store = new(buckets: 1);
     private TestHost _host = null!;
     private OpenApiDocument _document = null!;
 
@@ -87,7 +87,7 @@ public sealed class OpenApiTests : IAsyncLifetime
     public void Document_HasEveryRouteWithItsMethods()
     {
         using var facade = new StoreFacade(new FacadeContext(new MemoryStore(), new(), TimeProvider.System, NullLogger.Instance), CancellationToken.None);
-        var routes = facade.Endpoints.Endpoints.Select(e => e.Metadata.GetRequiredMetadata<Route>()).Distinct().ToList();
+        var routes = facade.Router.Endpoints.Endpoints.Select(e => e.Metadata.GetRequiredMetadata<Route>()).Distinct().ToList();
         Assert.Equal(routes.Select(r => r.Template).Order(), _document.Paths.Keys.Order());
         foreach (var route in routes)
         {

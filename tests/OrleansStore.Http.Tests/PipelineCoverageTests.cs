@@ -78,7 +78,7 @@ public sealed class PipelineCoverageTests
         using var facade = new StoreFacade(new FacadeContext(new MemoryStore(), new(), TimeProvider.System, NullLogger.Instance), CancellationToken.None);
         return
         [
-            .. from endpoint in facade.Endpoints.Endpoints
+            .. from endpoint in facade.Router.Endpoints.Endpoints
                from method in endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? []
                let name = endpoint.Metadata.GetRequiredMetadata<IEndpointNameMetadata>().EndpointName
                let route = endpoint.Metadata.GetRequiredMetadata<Route>()

@@ -34,6 +34,11 @@ internal sealed partial class SchemaDescriber : IOpenApiSchemaTransformer
             schema.Type = (type == typeof(Revision) ? JsonSchemaType.Integer : JsonSchemaType.String) | (type == declared ? 0 : JsonSchemaType.Null);
             schema.Format = type == typeof(Revision) ? "int64" : type == typeof(WallTime) ? "date-time" : null;
         }
+        else if (context.JsonTypeInfo.Kind == JsonTypeInfoKind.Enumerable)
+        {
+            // The generator omits the items if their type has a converter. Once they exist, it passes them to this transformer.
+            schema.Items ??= new OpenApiSchema();
+        }
         else if (member?.DeclaringType == typeof(ProblemAnswer) && member.Name == nameof(ProblemAnswer.Code))
         {
             schema.Enum = [.. ProblemTypes.All.Select(static problem => (JsonNode)problem.Code)];

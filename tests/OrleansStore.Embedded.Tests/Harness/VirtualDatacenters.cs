@@ -83,7 +83,7 @@ internal sealed class VirtualDatacenters : IDisposable
     public StoreDatacenter? this[int number] => _datacenters[number - 1];
 
     /// <summary>What answers the HTTP requests of a datacenter; null while it is down or starting.</summary>
-    public StoreFacade? FacadeOf(int number) => _facades[number - 1] ??= _newFacades[number - 1]?.Invoke();
+    public StoreFacade? FacadeOf(int number) => _facades[number - 1] ??= _newFacades[number - 1]?.Invoke().WarmUp();
 
     public MemoryDisk DiskOf(int number) => _disks[number - 1];
 
