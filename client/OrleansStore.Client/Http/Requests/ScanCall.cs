@@ -4,6 +4,7 @@ using System.Text;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
 using OrleansStore.Contract;
+using ScanAnswer = OrleansStore.Client.Http.Answers.ScanAnswer;
 
 namespace OrleansStore.Client.Http.Requests;
 
