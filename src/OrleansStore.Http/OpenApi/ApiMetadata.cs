@@ -5,7 +5,7 @@ namespace OrleansStore.Http.OpenApi;
 
 /// <summary>A successful response of an operation.</summary>
 /// <param name="Status">The HTTP status.</param>
-/// <param name="Description">What the status means.</param>
+/// <param name="Description">The meaning of the status.</param>
 /// <param name="Json">The type of the JSON body, or null if there is none.</param>
 /// <param name="OtherContentTypes">The content types of bodies that are not described by a schema.</param>
 internal sealed record ApiResponse(int Status, string Description, Type? Json, string[] OtherContentTypes);

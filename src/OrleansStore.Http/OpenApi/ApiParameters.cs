@@ -80,7 +80,7 @@ internal static class ApiParameters
 
     public static readonly ApiParameter RequestIdHeader = new(HeaderNames.RequestId, "The id of the request, for logs and outcome queries.", ResponseHeader);
     public static readonly ApiParameter BucketHeader = new(HeaderNames.Bucket, "The bucket of the request's keys.", ResponseHeader, Integer);
-    public static readonly ApiParameter PositionHeader = new(HeaderNames.Position, "What the caller has seen. Pass it to reads as `after`.", ResponseHeader);
+    public static readonly ApiParameter PositionHeader = new(HeaderNames.Position, "The position token. Pass it to reads as `after`.", ResponseHeader);
     public static readonly ApiParameter ETag = new("ETag", "The revision, in double quotes.", ResponseHeader);
     public static readonly ApiParameter Allow = new("Allow", "The methods of the path.", ResponseHeader);
     public static readonly ApiParameter RetryAfter = new("Retry-After", "The seconds to wait before a retry.", ResponseHeader, Integer);
