@@ -20,12 +20,13 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
     public string Describe() => State == EndpointState.Ready ? $"{Origin} is ready" : $"{Origin} {Reason}";
 
     /// <summary>Probes all endpoints concurrently.</summary>
-    public static async Task<IReadOnlyList<EndpointProbe>> AskAllAsync(IReadOnlyList<Uri> endpoints, TimeSpan timeout, TimeProvider time, ProxyAccess proxy)
+    public static async Task<IReadOnlyList<EndpointProbe>> ProbeAllAsync(
+        IReadOnlyList<Uri> endpoints, TimeSpan timeout, TimeProvider time, ProxyAccess proxy)
     {
         using var handler = CreateHandler(proxy);
         using var client = new HttpMessageInvoker(handler);
         using var deadline = new CancellationTokenSource(timeout, time);
-        return await Task.WhenAll(endpoints.Select(endpoint => AskAsync(client, endpoint, proxy, deadline.Token)));
+        return await Task.WhenAll(endpoints.Select(endpoint => ProbeAsync(client, endpoint, proxy, deadline.Token)));
     }
 
     /// <summary>Creates a handler that follows no redirects and ignores the system proxy.</summary>
@@ -53,7 +54,7 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
         _ => "closed the connection",
     };
 
-    private static async Task<EndpointProbe> AskAsync(HttpMessageInvoker client, Uri endpoint, ProxyAccess proxy, CancellationToken cancellationToken)
+    private static async Task<EndpointProbe> ProbeAsync(HttpMessageInvoker client, Uri endpoint, ProxyAccess proxy, CancellationToken cancellationToken)
     {
         try
         {

@@ -34,7 +34,7 @@ internal static class Failures
             return failure;
         }
 
-        var found = await EndpointProbe.AskAllAsync(session.Endpoints, session.Host.ProbeTimeout, session.Host.Time, session.Proxy);
+        var found = await EndpointProbe.ProbeAllAsync(session.Endpoints, session.Host.ProbeTimeout, session.Host.Time, session.Proxy);
         var states = string.Join("; ", found.Select(probe => probe.Describe()));
         return found.All(probe => probe.State == EndpointState.Unreachable)
             ? failure with { Message = $"No datacenter can be reached: {states}.", Hint = NotRunningHint }

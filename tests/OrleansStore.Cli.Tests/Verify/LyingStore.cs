@@ -11,10 +11,12 @@ using OrleansStore.Service.Status;
 namespace OrleansStore.Cli.Tests.Verify;
 
 /// <summary>A store behind the real HTTP facade that is right but for one lie out of many answers.</summary>
-/// <param name="lie">What it does wrong.</param>
+/// <param name="lie">The kind of wrong behaviour.</param>
 /// <param name="oneOutOf">It takes the last of so many chances.</param>
 /// <param name="most">How often it lies at most.</param>
-/// <param name="real">Who knows what is right; null for a store in memory. Nobody there ends locks and leases of the dead, so that it has none unless that is the lie.</param>
+/// <param name="real">
+/// The correct store, or null for one in memory. That one never expires locks and leases, so it supports them only if that is the lie.
+/// </param>
 internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue, IStoreService? real = null) : IStoreService
 {
     private readonly IStoreService _store = real ?? new MemoryStore();
@@ -48,7 +50,8 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
         return web;
     }
 
-    public async ValueTask<StoreReply<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken)
+    public async ValueTask<StoreReply<WriteResult>> WriteAsync(
+        Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken)
     {
         OnWrite();
         if (lie == Lie.LostWrite && transaction is { Guards.IsEmpty: true, Operations: [{ Kind: OperationKind.Put } put] } && IsTime())
@@ -75,11 +78,14 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
             transaction = Transaction.Of(first);
         }
 
-        var id = lie == Lie.SecondEffect ? new RequestIdentity(RequestId.ForKey(string.Create(CultureInfo.InvariantCulture, $"{Interlocked.Increment(ref _second)}"))) : callersId;
+        var id = lie == Lie.SecondEffect
+            ? new RequestIdentity(RequestId.ForKey(string.Create(CultureInfo.InvariantCulture, $"{Interlocked.Increment(ref _second)}")))
+            : callersId;
         return await _store.WriteAsync(transaction, id, context, cancellationToken);
     }
 
-    public async ValueTask<StoreReply<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken)
+    public async ValueTask<StoreReply<ReadResult>> ReadAsync(
+        StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken)
     {
         if (real is null && lie != Lie.EndlessLease && key.Namespace == NamespaceId.System)
         {
@@ -103,7 +109,8 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
         return reply;
     }
 
-    public ValueTask<ScanReply> ScanAsync(ScanRequest request, RequestContext context, CancellationToken cancellationToken) => _store.ScanAsync(request, context, cancellationToken);
+    public ValueTask<ScanReply> ScanAsync(ScanRequest request, RequestContext context, CancellationToken cancellationToken) =>
+        _store.ScanAsync(request, context, cancellationToken);
 
     public ValueTask<StoreReply<OutcomeResult>> GetOutcomeAsync(
         StoreKey key, RequestId requestId, WallTime? firstSent, RequestContext context, CancellationToken cancellationToken) =>
@@ -113,7 +120,8 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
     {
         var status = await _store.GetStatusAsync();
         return lie == Lie.StoppedReplica && Interlocked.Increment(ref _second) > 1
-            ? status with { Buckets = [new BucketStatus(new BucketId(5), "dc1", "dc2", new Term(1), new LogIndex(1), new LogIndex(1), "failed", ["dc1", "dc2"])] }
+            ? status with { Buckets = [new BucketStatus(
+                new BucketId(5), "dc1", "dc2", new Term(1), new LogIndex(1), new LogIndex(1), "failed", ["dc1", "dc2"])] }
             : status;
     }
 
