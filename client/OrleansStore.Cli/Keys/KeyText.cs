@@ -2,16 +2,13 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
+using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Keys;
 
 /// <summary>Converts keys to and from text. Keys are arbitrary bytes, so the text is percent-encoded.</summary>
 internal static class KeyText
 {
-    private const int EscapeLength = 3;
-
-    private static readonly SearchValues<byte> Unreserved = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~/"u8);
-
     /// <summary>Reads a key.</summary>
     /// <param name="text">Percent-encoded, or base64 or base64url.</param>
     /// <param name="isBase64">Whether the text is base64 or base64url.</param>
@@ -29,30 +26,8 @@ internal static class KeyText
 
     /// <summary>Decodes percent-encoded text. Each escape is one byte, and every other character stands for its UTF-8 bytes.</summary>
     /// <exception cref="UsageException">An escape is malformed.</exception>
-    public static byte[] Decode(string text)
-    {
-        var source = Encoding.UTF8.GetBytes(text).AsSpan();
-        var bytes = new byte[source.Length];
-        var length = 0;
-        while (!source.IsEmpty)
-        {
-            var isEscape = source[0] == '%';
-            if (!isEscape)
-            {
-                bytes[length] = source[0];
-            }
-            else if (source.Length < EscapeLength
-                || !byte.TryParse(source[1..EscapeLength], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out bytes[length]))
-            {
-                throw new UsageException($"'{text}' has a % that is not followed by two hexadecimal digits. Write a percent sign as %25.");
-            }
-
-            source = source[(isEscape ? EscapeLength : 1)..];
-            length++;
-        }
-
-        return bytes[..length];
-    }
+    public static byte[] Decode(string text) => PercentEncoding.Unescape<byte>(Encoding.UTF8.GetBytes(text))
+        ?? throw new UsageException($"'{text}' has a % that is not followed by two hexadecimal digits. Write a percent sign as %25.");
 
     /// <summary>Reads base64, of either alphabet, padded or not.</summary>
     /// <exception cref="UsageException">The text is not base64.</exception>
@@ -72,7 +47,7 @@ internal static class KeyText
     public static string Encode(StoreKey key) => Encode(key.Bytes.Span);
 
     /// <inheritdoc cref="Encode(StoreKey)"/>
-    public static string Encode(ReadOnlySpan<byte> bytes) => Encode(bytes, static b => Unreserved.Contains(b));
+    public static string Encode(ReadOnlySpan<byte> bytes) => PercentEncoding.Encode(bytes);
 
     /// <summary>Encodes a key for display, leaving visible characters unescaped. <see cref="Parse"/> reads the result.</summary>
     public static string Show(StoreKey key) => Show(key.Bytes.Span);
@@ -84,7 +59,7 @@ internal static class KeyText
         while (!bytes.IsEmpty)
         {
             var isCharacter = Rune.DecodeFromUtf8(bytes, out var character, out var length) == OperationStatus.Done;
-            text.Append(isCharacter && IsVisible(character) ? character.ToString() : Encode(bytes[..length], static _ => false));
+            text.Append(isCharacter && IsVisible(character) ? character.ToString() : Encode(bytes[..length]));
             bytes = bytes[length..];
         }
 
@@ -104,22 +79,4 @@ internal static class KeyText
     private static bool IsIgnorable(int character) =>
         character is 0x034F or 0x115F or 0x1160 or 0x17B4 or 0x17B5 or (>= 0x180B and <= 0x180F) or 0x2800 or 0x3164
             or (>= 0xFE00 and <= 0xFE0F) or 0xFFA0 or (>= 0xE0000 and <= 0xE0FFF);
-
-    private static string Encode(ReadOnlySpan<byte> bytes, Func<byte, bool> isPlain)
-    {
-        var text = new StringBuilder(bytes.Length);
-        foreach (var b in bytes)
-        {
-            if (isPlain(b))
-            {
-                text.Append((char)b);
-            }
-            else
-            {
-                text.Append(CultureInfo.InvariantCulture, $"%{b:X2}");
-            }
-        }
-
-        return text.ToString();
-    }
 }

@@ -242,7 +242,7 @@ public sealed class VerifyTests
     [InlineData("--clients is '0'", "--clients", "0")]
     [InlineData("power of two", "--buckets", "3")]
     [InlineData("--bandwidth is 0", "--bandwidth", "0")]
-    [InlineData("--delay is for a cluster that this tool starts", "--endpoints", "http://127.0.0.1:1", "--delay", "1ms")]
+    [InlineData("--delay has no effect with --endpoints", "--endpoints", "http://127.0.0.1:1", "--delay", "1ms")]
     public async Task Verify_EndsWith2AndSaysWhy_WhenArgumentsMakeNoSense(string part, params string[] arguments)
     {
         var refused = (await new Ostore().RunAsync(["verify", .. arguments])).Ends(ExitCode.Usage);
