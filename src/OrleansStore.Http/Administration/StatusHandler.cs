@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using OrleansStore.Contract;
+using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Keyspaces;
 using OrleansStore.Http.Replies;
 using OrleansStore.Service.Peers;
@@ -18,10 +19,10 @@ internal static class StatusHandler
         Reply.Start(exchange, StatusCodes.Status200OK).ContentType = Texts.Json;
         if (!exchange.IsHead)
         {
-            // The answer grows with the number of buckets, so a caller that stops reading must be disconnected.
-            var stream = new JsonStream(exchange);
-            ContractJson.Write(stream.Writer, ToAnswer(status, exchange.Facade.Options.Engine));
-            await stream.CompleteAsync();
+            // With many buckets the answer has megabytes. Send it in pieces, so that only a caller that stops reading is disconnected.
+            using var json = new JsonReply();
+            ContractJson.Write(json.Writer, ToAnswer(status, exchange.Facade.Options.Engine));
+            await new PacedOutput(exchange.Http, exchange.Facade.Answers).WriteAsync(json.Finish());
         }
     }
 
