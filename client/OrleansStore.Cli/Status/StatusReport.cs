@@ -21,7 +21,8 @@ internal static class StatusReport
         status.LedCount(), status.PrimaryCount(), status.States(),
         status.Links.Select(static link => new LinkView(link.Peer, link.State, link.Reason, link.RoundTripMs, link.SkewMs, link.QueuedBytes)),
         status.Keyspaces?.Select(static each => new KeyspaceView(
-            each.Name, each.Buckets, each.Primary, each.State, each.Policy, each.Led, each.WithoutMajority, each.Unreachable, each.FollowsCallers)),
+            each.Name, each.Buckets, each.Primary, each.State, each.Policy, each.Led, each.WithoutMajority, each.Unreachable, each.FollowsCallers,
+            each.Trouble())),
         withBuckets
             ? status.Buckets.Select(static each => new BucketView(each.Id, each.Primary, each.Leader, each.Term, each.Commit, each.Applied, each.State))
             : null);

@@ -1,0 +1,37 @@
+using System.Text;
+using System.Text.Json;
+using OrleansStore.Cli.Status;
+using OrleansStore.Contract;
+
+namespace OrleansStore.Cli.Tests;
+
+/// <summary>The JSON output of <c>ostore status</c> keeps its members and their order.</summary>
+[Trait("Category", "Unit")]
+public sealed class StatusReportTests
+{
+    [Fact]
+    public void Report_HasTheReleasedFormat()
+    {
+        var status = new StatusAnswer(
+            "dc1", null, 2, [], [new("dc2", "down", "reset", null, null, 3, 4, 5, 6)], [new(7, "dc1", null, 1, 2, 0, "hibernated", ["dc1"])], true, [],
+            [new("k", 1, 4, "ring", "active", "", 0, 0, ["dc2"])]);
+        using var output = new MemoryStream();
+        using (var json = new Utf8JsonWriter(output))
+        {
+            json.WriteStartObject();
+            StatusReport.Write(json, [new(new Uri("http://a"), status, null), new(new Uri("http://b"), null, "is down")], withBuckets: true);
+            json.WriteEndObject();
+        }
+
+        const string expected = """
+            {"datacenters":[{"endpoint":"http://a","datacenter":"dc1","storeId":null,"epoch":2,"ready":true,"reasons":[],"bucketCount":1,"leads":0,
+            "primaryOf":1,"replicas":{"hibernated":1},
+            "links":[{"peer":"dc2","state":"down","reason":"reset","roundTripMs":null,"skewMs":null,"queuedBytes":3}],
+            "keyspaces":[{"name":"k","buckets":4,"primary":"ring","state":"active","policy":"","led":0,"withoutMajority":0,"unreachable":["dc2"],
+            "followsCallers":false,"trouble":"continues without dc2"}],
+            "buckets":[{"id":7,"primary":"dc1","leader":null,"term":1,"commit":2,"applied":0,"state":"hibernated"}]},
+            {"endpoint":"http://b","problem":"is down"}]}
+            """;
+        Assert.Equal(expected.ReplaceLineEndings(""), Encoding.UTF8.GetString(output.ToArray()));
+    }
+}
