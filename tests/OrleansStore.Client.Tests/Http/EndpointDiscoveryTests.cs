@@ -84,7 +84,8 @@ public sealed class EndpointDiscoveryTests
     }
 
     private void Serve(string address, string datacenter, params (string, string)[] endpoints) =>
-        _answers[new Uri(address).ToString()] = new EndpointsAnswer(Store, datacenter, [.. endpoints.Select(each => new EndpointEntry(each.Item1, each.Item2))]);
+        _answers[new Uri(address).ToString()] = new EndpointsAnswer(
+            Store, datacenter, [.. endpoints.Select(each => new EndpointEntry(each.Item1, each.Item2))]);
 
     private static async Task SearchAsync(EndpointDiscovery discovery)
     {
