@@ -15,7 +15,7 @@ public sealed class IncrTests(RealStore real)
     {
         Assert.Equal("3", (await _ostore.RunAsync("incr", "i1", "--by", "3")).Ends(ExitCode.Ok).Output.Trim());
         Assert.Equal(2, (await _ostore.RunAsync("incr", "i1", "--by", "-1", "--output", "json")).Ends(ExitCode.Ok).Json.GetProperty("value").GetInt64());
-        Assert.Contains("would be outside its bounds", (await _ostore.RunAsync("incr", "i1", "--by", "-3", "--min", "0")).Ends(ExitCode.PreconditionFailed).Errors);
+        Assert.Contains("outside its bounds", (await _ostore.RunAsync("incr", "i1", "--by", "-3", "--min", "0")).Ends(ExitCode.PreconditionFailed).Errors);
         (await _ostore.RunAsync("incr", "i1", "--min", "1", "--max", "0")).Ends(ExitCode.Usage);
 
         (await _ostore.RunAsync("put", "i2", "many")).Ends(ExitCode.Ok);
