@@ -30,7 +30,7 @@ static ExitCode Print(string text)
 {
     try
     {
-        var output = StandardDescriptors.IsInherited(StandardDescriptors.Output) ? Console.Out : throw new IOException("It is closed.");
+        var output = StandardDescriptors.IsInherited(StandardDescriptors.Output) ? Console.Out : throw new IOException("Standard output is closed.");
         output.WriteLine(text);
         return ExitCode.Stopped;
     }

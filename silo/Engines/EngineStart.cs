@@ -18,6 +18,6 @@ internal static class EngineStart
     {
         EmbeddedSettings embedded => EmbeddedEngine.StartAsync(embedded, loggers, time),
         OrleansSettings orleans => OrleansEngine.StartAsync(orleans, callers, loggers, time),
-        _ => throw new ArgumentException($"{settings.Datacenter} asks for an engine that does not exist."),
+        _ => throw new ArgumentException($"The settings of {settings.Datacenter} select an unknown engine."),
     };
 }

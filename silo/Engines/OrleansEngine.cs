@@ -36,8 +36,8 @@ internal sealed class OrleansEngine(OrleansDatacenter datacenter) : IDatacenterE
             throw new StoreException(
                 ErrorCode.StorageFailed,
                 reason.SqlState == UndefinedTable
-                    ? "The database has no tables for Orleans clustering. Create them: ostore schema apply --postgres \"…\""
-                    : $"Orleans' clustering cannot use the database: {reason.Message}",
+                    ? "The database has no tables for Orleans clustering. Create them with: ostore schema apply --postgres \"…\""
+                    : $"Orleans clustering cannot use the database: {reason.Message}",
                 reason.IsTransient,
                 reason);
         }

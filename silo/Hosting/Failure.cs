@@ -13,12 +13,13 @@ internal readonly record struct Failure(ExitCode Code, string Message)
         AggregateException { InnerExceptions.Count: 1 } aggregate => Of(aggregate.InnerException!, isStarting),
         CorruptionException { File: not null } => new Failure(
             ExitCode.DamagedData,
-            $"Damaged data: {exception.Message}. Nothing of it was served. If the other datacenters are well, remove this datacenter's folder and it joins them anew; else create a new store and import the last export."),
+            $"Damaged data: {exception.Message}. None of the damaged data was served. If the other datacenters are healthy, remove this datacenter's folder " +
+            $"and restart it, and it will rejoin the store. Otherwise create a new store and import the last export."),
         CorruptionException => new Failure(ExitCode.DamagedData, $"Damaged data: {exception.Message}."),
         StoreException { Code: ErrorCode.DataFolderInUse } => new Failure(ExitCode.DataFolderInUse, exception.Message),
         StoreException { Code: ErrorCode.IdentityMismatch } => new Failure(ExitCode.BadSettings, exception.Message),
         ArgumentException when isStarting => new Failure(ExitCode.BadSettings, exception.Message),
         StoreException or IOException or UnauthorizedAccessException => new Failure(ExitCode.Failed, exception.Message),
-        _ => new Failure(ExitCode.Failed, $"A fault of the program: {exception}"),
+        _ => new Failure(ExitCode.Failed, $"Internal error: {exception}"),
     };
 }

@@ -12,7 +12,8 @@ namespace OrleansStore.Silo.Hosting;
 internal sealed class MemoryGuard : IDisposable
 {
     private static readonly byte[] Message =
-        "The process ends because it has run out of memory. Started again it serves what it held; then delete records, or give it more memory (--memory-limit, the container's limit, or a larger machine).\n"u8.ToArray();
+        ("The process is exiting because it has run out of memory. Its data is intact. Restart it, "u8 +
+        "then delete records or give it more memory (--memory-limit, the container's limit, or a larger machine).\n"u8).ToArray();
 
     private readonly Stream _errors = Console.OpenStandardError();
     private int _isEnding;

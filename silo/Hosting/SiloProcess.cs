@@ -89,7 +89,7 @@ internal static class SiloProcess
         }
 
         await ended;
-        return ended == stopRequested ? null : throw new InvalidOperationException("A datacenter ended although nobody asked it to.");
+        return ended == stopRequested ? null : throw new InvalidOperationException("A datacenter stopped unexpectedly.");
     }
 
     // 1. No datacenter takes new requests; those under way are finished while all engines still serve each other.

@@ -55,7 +55,8 @@ internal sealed class CallerLimits : IDisposable
         return descriptors >= least
             ? new CallerLimits(descriptors, settings, loggers, time)
             : throw new ArgumentException(
-                $"This process may have {descriptors} files and connections open, and needs {least}, better 1,024 or more. Raise the limit (ulimit -n).");
+                $"The limit of open files is {descriptors}, but this process needs at least {least}; 1,024 or more is recommended. " +
+                $"Raise the limit (ulimit -n).");
     }
 
     /// <summary>

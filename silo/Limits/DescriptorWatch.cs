@@ -57,7 +57,8 @@ internal sealed class DescriptorWatch : IDisposable
             if (_noneSince is { } since && _time.GetElapsedTime(since) >= MaxWait)
             {
                 _completion.TrySetException(new IOException(
-                    $"No file and no connection could be opened for {MaxWait.TotalSeconds:0} s: all {_limit} file descriptors are in use. Raise the limit of open files (ulimit -n), and look for clients that leak connections."));
+                    $"All {_limit} file descriptors have been in use for {MaxWait.TotalSeconds:0} s, so no file or connection could be opened. " +
+                    $"Raise the limit of open files (ulimit -n), and look for clients that leak connections."));
             }
         }
     }

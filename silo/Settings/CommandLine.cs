@@ -21,7 +21,7 @@ internal static class CommandLine
             var flag = equals < 0 ? argument : argument[..equals];
             if (SettingDefinitions.All.FirstOrDefault(candidate => candidate.Flag == flag) is not { } definition)
             {
-                settings.Errors.Add($"{argument} is not a flag of this program.");
+                settings.Errors.Add($"{argument} is not a known flag.");
                 continue;
             }
 

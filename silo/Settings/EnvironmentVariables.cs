@@ -26,11 +26,11 @@ internal static class EnvironmentVariables
             else if (SettingDefinitions.All.FirstOrDefault(candidate => Letters(candidate.Variable).Equals(Letters(name), StringComparison.OrdinalIgnoreCase))
                 is { } meant)
             {
-                settings.Errors.Add($"The environment variable {name} is not a setting of this program; {meant.Variable} is, with two underscores.");
+                settings.Errors.Add($"The environment variable {name} is not a known setting. Did you mean {meant.Variable}, with two underscores?");
             }
             else if (name.StartsWith(SettingDefinition.EnvironmentPrefix, StringComparison.OrdinalIgnoreCase))
             {
-                settings.Errors.Add($"The environment variable {name} is not a setting of this program.");
+                settings.Errors.Add($"The environment variable {name} is not a known setting.");
             }
         }
     }

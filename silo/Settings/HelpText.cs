@@ -11,17 +11,18 @@ internal static class HelpText
     public static string Create()
     {
         var text = new StringBuilder();
-        text.AppendLine("OrleansStore: a key-value store over several datacenters. Without flags, runs dc1, dc2 and dc3 in this process.").AppendLine();
+        text.AppendLine("OrleansStore: a key-value store that spans several datacenters. Without flags, it runs dc1, dc2 and dc3 in this process.")
+            .AppendLine();
         foreach (var definition in SettingDefinitions.All)
         {
             text.AppendLine($"  {$"{definition.Flag} {definition.Placeholder}".PadRight(DescriptionColumn)} {definition.Description}");
         }
 
-        text.AppendLine($"  {"--help, -h, -?".PadRight(DescriptionColumn)} This text.");
-        text.AppendLine($"  {"--version".PadRight(DescriptionColumn)} The version.").AppendLine();
+        text.AppendLine($"  {"--help, -h, -?".PadRight(DescriptionColumn)} Show this help.");
+        text.AppendLine($"  {"--version".PadRight(DescriptionColumn)} Show the version.").AppendLine();
         text.AppendLine(
-            "Every flag is also an environment variable (--http-port is ORLEANSSTORE__HTTPPORT) and a name in the section OrleansStore of appsettings.json");
-        text.AppendLine("beside the program (HttpPort). A flag counts more than a variable, a variable more than a file.").AppendLine();
+            "Every flag can also be set as an environment variable (--http-port is ORLEANSSTORE__HTTPPORT), or in the OrleansStore section of the");
+        text.AppendLine("appsettings.json next to the program (HttpPort). A flag overrides a variable, and a variable overrides a file.").AppendLine();
         text.AppendLine("Examples");
         text.AppendLine("  ostore-server");
         text.AppendLine("  ostore-server --data /var/lib/orleansstore --http-port 8001 --peer-port 9001");

@@ -52,7 +52,8 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
         if (clustering == ClusteringKind.Postgres && facts.Postgres is null)
         {
             raw.Errors.Add(
-                $"{raw.Find(SettingDefinitions.Clustering)} needs {SettingDefinitions.Storage.Flag} postgres: files belong to one silo, several share a database.");
+                $"{raw.Find(SettingDefinitions.Clustering)} needs {SettingDefinitions.Storage.Flag} postgres, because several silos can share a database but " +
+                $"not a data folder.");
         }
 
         return Create(
@@ -127,7 +128,8 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
                 {
                     raw.Errors.Add(count == 1
                         ? $"The {one.Name} port and the {other.Name} port are both {one.First}."
-                        : $"The {one.Name} ports {one.First} to {one.First + count - 1} and the {other.Name} ports {other.First} to {other.First + count - 1} overlap.");
+                        : $"The {one.Name} ports {one.First} to {one.First + count - 1} and the {other.Name} ports {other.First} to " +
+                            $"{other.First + count - 1} overlap.");
                 }
             }
         }

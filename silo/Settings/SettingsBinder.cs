@@ -66,7 +66,7 @@ internal sealed class SettingsBinder
         var format = _values.OneOf<LogFormat>(SettingDefinitions.LogFormat) ?? LogFormat.Text;
         Refuse(
             isOrleans ? OnlyForEmbedded : OnlyForOrleans,
-            $"belongs to the {(isOrleans ? "embedded" : "Orleans")} engine, but the engine is {(isOrleans ? "orleans" : "embedded")}");
+            $"applies only to the {(isOrleans ? "embedded" : "Orleans")} engine, but the engine is {(isOrleans ? "orleans" : "embedded")}");
         var datacenters = _raw.Find(SettingDefinitions.Datacenter) is { } name ? BindOne(name, isOrleans) : BindThree(isOrleans);
         if (datacenters[0] is EmbeddedSettings embedded)
         {
@@ -94,7 +94,7 @@ internal sealed class SettingsBinder
         else if (!isPostgres && text is not null)
         {
             // Do not print the value, because it may contain a password.
-            _raw.Errors.Add($"{_raw.Find(SettingDefinitions.Postgres)?.Source} belongs to {SettingDefinitions.Storage.Flag} postgres, which is not given.");
+            _raw.Errors.Add($"{_raw.Find(SettingDefinitions.Postgres)?.Source} applies only with {SettingDefinitions.Storage.Flag} postgres.");
         }
 
         return isPostgres ? text : null;
@@ -117,7 +117,7 @@ internal sealed class SettingsBinder
             return value.Text == "orleans";
         }
 
-        _raw.Errors.Add($"{value} is not right: it must be embedded or orleans.");
+        _raw.Errors.Add($"{value} is not valid: it must be embedded or orleans.");
         return false;
     }
 
@@ -126,10 +126,11 @@ internal sealed class SettingsBinder
         if (_facts.Postgres is { } postgres && !postgres.Contains(PostgresConnectionText.DatacenterPlaceholder, StringComparison.Ordinal))
         {
             _raw.Errors.Add(
-                $"Three datacenters in one process need a database each: {SettingDefinitions.Postgres.Flag} must hold {PostgresConnectionText.DatacenterPlaceholder}, which stands for dc1, dc2 and dc3.");
+                $"Each of the three datacenters in this process needs its own database: " +
+                $"{SettingDefinitions.Postgres.Flag} must contain {PostgresConnectionText.DatacenterPlaceholder}, which is replaced by dc1, dc2 and dc3.");
         }
 
-        Refuse(OnlyForOne, $"belongs to {SettingDefinitions.Datacenter.Flag}, which is not given");
+        Refuse(OnlyForOne, $"applies only with {SettingDefinitions.Datacenter.Flag}");
         var count = DefaultNames.Length;
         var http = _values.FirstPort(SettingDefinitions.HttpPort, count, min: 0) ?? DefaultHttpPort;
         if (isOrleans)
@@ -154,7 +155,7 @@ internal sealed class SettingsBinder
 
     private List<DatacenterSettings> BindOne(SettingValue name, bool isOrleans)
     {
-        Refuse(OnlyForThree, $"belongs to three datacenters in one process, but {name} asks for one");
+        Refuse(OnlyForThree, $"applies only to three datacenters in one process, but {name} selects a single datacenter");
         Require(SettingDefinitions.Http, name);
         var http = _values.Address(SettingDefinitions.Http) ?? new IPEndPoint(IPAddress.Loopback, 0);
         var clients = _values.Origin(SettingDefinitions.PublicHttp);

@@ -18,7 +18,7 @@ internal static class SettingsFile
     {
         if (!File.Exists(named.Text))
         {
-            settings.Errors.Add($"{named} is not right: there is no such file.");
+            settings.Errors.Add($"{named} is not valid: the file does not exist.");
         }
 
         Read(named.Text, settings);
@@ -37,7 +37,7 @@ internal static class SettingsFile
             using var document = JsonDocument.Parse(ToUtf8(File.ReadAllBytes(path)), Lenient);
             if (document.RootElement.ValueKind != JsonValueKind.Object)
             {
-                settings.Errors.Add($"{path} holds {document.RootElement.ValueKind}; it must hold an object.");
+                settings.Errors.Add($"{path} must contain a JSON object, but contains {document.RootElement.ValueKind}.");
             }
             else if (document.RootElement.TryGetProperty(Section, out var section))
             {
@@ -51,7 +51,7 @@ internal static class SettingsFile
         catch (InvalidOperationException exception)
         {
             // The parser accepts invalid Unicode and throws only when the text is read.
-            settings.Errors.Add($"{path} holds a text that cannot be read: {exception.Message}");
+            settings.Errors.Add($"{path} contains a string that cannot be read: {exception.Message}");
         }
     }
 
@@ -68,7 +68,7 @@ internal static class SettingsFile
             if (SettingDefinitions.All.FirstOrDefault(candidate => candidate.Name.Equals(property.Name, StringComparison.OrdinalIgnoreCase))
                 is not { } definition)
             {
-                settings.Errors.Add($"{path}: {Section}:{property.Name} is not a setting of this program.");
+                settings.Errors.Add($"{path}: {Section}:{property.Name} is not a known setting.");
             }
             else if (definition == SettingDefinitions.Config)
             {
@@ -80,7 +80,7 @@ internal static class SettingsFile
             }
             else
             {
-                settings.Errors.Add($"{path}: {Section}:{property.Name} is {property.Value.ValueKind}, which this setting cannot be.");
+                settings.Errors.Add($"{path}: {Section}:{property.Name} has the JSON type {property.Value.ValueKind}, which this setting does not accept.");
             }
         }
     }

@@ -37,7 +37,7 @@ internal static class SettingsReader
 
     private static string Complain(List<string> errors) => errors.Count == 1
         ? $"{errors[0]} See --help."
-        : $"{errors.Count} mistakes in the settings (see --help):{string.Concat(errors.Select(error => $"{Environment.NewLine}- {error}"))}";
+        : $"{errors.Count} errors in the settings (see --help):{string.Concat(errors.Select(error => $"{Environment.NewLine}- {error}"))}";
 
     // Without the hash of the commit, which builds append after a plus sign.
     private static string Version() =>

@@ -22,7 +22,7 @@ internal sealed class ValueReader(RawSettings raw)
     /// <summary>The free space to reserve on a volume, as a size or a percentage. The reserve never exceeds half of the volume.</summary>
     public StorageOptions? Reserve(SettingDefinition definition) => Read(
         definition,
-        "must be a size such as 500MB or 2GiB, or a part of the volume from 0% to 50%",
+        "must be a size such as 500MB or 2GiB, or a percentage of the volume from 0% to 50%",
         text => text.EndsWith('%') && TryNumber(text[..^1], out var percent) && percent <= MaxReservePercent
             ? new StorageOptions { ReservePercent = percent, MinReserveBytes = 0, MaxReserveBytes = long.MaxValue, MaxReservePercent = MaxReservePercent }
             : TryBytes(text, out var bytes)
@@ -58,7 +58,7 @@ internal sealed class ValueReader(RawSettings raw)
     /// <summary>The address of an HTTP server.</summary>
     public Uri? Origin(SettingDefinition definition) => Read(
         definition,
-        "must be an http or https address without path, such as https://dc1.example.com",
+        "must be an http or https address without a path, such as https://dc1.example.com",
         text => Uri.TryCreate(text, UriKind.Absolute, out var address) && (address.Scheme == Uri.UriSchemeHttp || address.Scheme == Uri.UriSchemeHttps)
             && address.Host.Length is > 0 and <= 255
             && address.PathAndQuery == "/" && address.Fragment.Length == 0 && address.UserInfo.Length == 0 ? address : null);
@@ -133,7 +133,7 @@ internal sealed class ValueReader(RawSettings raw)
             }
             else
             {
-                raw.Errors.Add($"{value.Source} has the part \"{part}\"; each must be NAME=HOST:PORT with a port in [1, 65535].");
+                raw.Errors.Add($"{value.Source} has the invalid entry \"{part}\". Each entry must be NAME=HOST:PORT with a port in [1, 65535].");
             }
         }
     }
@@ -178,7 +178,7 @@ internal sealed class ValueReader(RawSettings raw)
         var result = parse(value.Text);
         if (result is null)
         {
-            raw.Errors.Add($"{value} is not right: it {rule}.");
+            raw.Errors.Add($"{value} is not valid: it {rule}.");
         }
 
         return result;

@@ -28,7 +28,7 @@ public sealed partial class Guard
         return (field, op, number) switch
         {
             (not (CompareField.CreateRevision or CompareField.Revision or CompareField.Version), _, _) =>
-                throw new ArgumentOutOfRangeException(nameof(field), field, "This is no number of a record."),
+                throw new ArgumentOutOfRangeException(nameof(field), field, "The field is not a numeric field of a record."),
             (_, CompareOperator.Equal, 0) or (_, CompareOperator.Less, 1) => NotExists(key),
             (_, CompareOperator.NotEqual or CompareOperator.Greater, 0) => Exists(key),
             (CompareField.Revision, CompareOperator.Equal, _) => RevisionIn(key, new Revision(number)),
@@ -64,7 +64,7 @@ public sealed partial class Guard
         Check(op);
         if (field is < CompareField.CreateRevision or > CompareField.Count or CompareField.Value)
         {
-            throw new ArgumentOutOfRangeException(nameof(field), field, "This is no number of a range.");
+            throw new ArgumentOutOfRangeException(nameof(field), field, "The field is not a numeric field of a range.");
         }
 
         if (field == CompareField.Count)
@@ -109,7 +109,7 @@ public sealed partial class Guard
     {
         if (op is not (CompareOperator.Equal or CompareOperator.NotEqual))
         {
-            throw new ArgumentOutOfRangeException(nameof(op), op, "Leases are equal or not: they have no order.");
+            throw new ArgumentOutOfRangeException(nameof(op), op, "Leases can only be compared for equality, because they have no order.");
         }
 
         var bytes = new byte[lease is null ? 0 : 16];
@@ -125,7 +125,7 @@ public sealed partial class Guard
     {
         if (op is < CompareOperator.Equal or > CompareOperator.Greater)
         {
-            throw new ArgumentOutOfRangeException(nameof(op), op, "This is no way to compare.");
+            throw new ArgumentOutOfRangeException(nameof(op), op, "The comparison operator is not valid.");
         }
     }
 }

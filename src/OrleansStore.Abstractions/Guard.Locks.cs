@@ -14,5 +14,5 @@ public sealed partial class Guard
     /// <exception cref="ArgumentException"><paramref name="place"/> is not the key of a holder's queue entry.</exception>
     public static Guard HoldsLock(StoreKey place) => LockToken.IsPlace(place) && LockToken.OfKey(place).Fence != Revision.None
         ? new Guard(GuardKind.HoldsLock, place, [], default)
-        : throw new ArgumentException("A fenced write needs the token of a holder.", nameof(place));
+        : throw new ArgumentException("A fenced write needs the token of a lock holder.", nameof(place));
 }

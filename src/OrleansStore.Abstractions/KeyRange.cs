@@ -38,7 +38,7 @@ public readonly struct KeyRange : IEquatable<KeyRange>
     {
         if (key.IsDefault)
         {
-            throw new ArgumentException("This is no key.", nameof(key));
+            throw new ArgumentException("The key is empty. A range needs a valid key.", nameof(key));
         }
 
         // The successor of a key is that key followed by a zero byte.

@@ -74,7 +74,7 @@ public sealed record LeaseState(TimeSpan TimeToLive, int KeyCount, ImmutableArra
         ArgumentNullException.ThrowIfNull(record);
         if (record.Value.Length != count * sizeof(long))
         {
-            throw new CorruptionException("An answer that should tell the time of leases does not.");
+            throw new CorruptionException("The response does not contain the remaining time of the leases.");
         }
 
         var times = new TimeSpan[count];
@@ -135,7 +135,7 @@ public sealed record LeaseState(TimeSpan TimeToLive, int KeyCount, ImmutableArra
         {
             if (!condition)
             {
-                throw new CorruptionException("An answer that should describe a lease does not.");
+                throw new CorruptionException("The response is not a valid description of a lease.");
             }
         }
     }

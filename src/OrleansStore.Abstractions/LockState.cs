@@ -33,7 +33,7 @@ public sealed record LockState(LockToken First, WallTime Since, TimeSpan TimeToL
         var value = record.Value.Span;
         if (!LockToken.IsPlace(record.Key) || value.Length < ValueOffset)
         {
-            throw new CorruptionException("A record that should be that of a lock is none.");
+            throw new CorruptionException("The record is not a valid lock record.");
         }
 
         return new LockState(

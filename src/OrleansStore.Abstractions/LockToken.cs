@@ -33,7 +33,7 @@ public readonly struct LockToken : IEquatable<LockToken>
         if (name.IsDefault || name.Namespace != NamespaceId.Default || name.Bytes.Length > StoreLimits.MaxLockNameBytes)
         {
             throw new ArgumentException(
-                $"The name of a lock is a key of the default namespace with at most {StoreLimits.MaxLockNameBytes} bytes.", nameof(name));
+                $"The name of a lock must be a key in the default namespace with at most {StoreLimits.MaxLockNameBytes} bytes.", nameof(name));
         }
 
         Name = name;
@@ -100,7 +100,7 @@ public readonly struct LockToken : IEquatable<LockToken>
     {
         if (!IsPlace(key))
         {
-            throw new ArgumentException("The key belongs to no lock.", nameof(key));
+            throw new ArgumentException("The key is not the key of a lock.", nameof(key));
         }
 
         var place = key.Bytes.Span[^EntrySuffixBytes..];

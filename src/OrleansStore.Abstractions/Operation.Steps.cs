@@ -59,7 +59,7 @@ public sealed partial class Operation
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, StoreLimits.MaxRangeDeletions);
         return prefix.Namespace == NamespaceId.System
-            ? throw new ArgumentException("The store's own records, such as those of locks, are not removed by prefix.", nameof(prefix))
+            ? throw new ArgumentException("System records, such as those of locks, cannot be deleted by prefix.", nameof(prefix))
             : new Operation(OperationKind.DeleteRange, prefix) { Limit = limit };
     }
 

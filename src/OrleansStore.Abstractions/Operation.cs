@@ -62,12 +62,12 @@ public sealed partial class Operation
         if (contentType.Length > StoreLimits.MaxContentTypeBytes || contentType.AsSpan().ContainsAnyExceptInRange(' ', '~'))
         {
             throw new ArgumentException(
-                $"A content type has at most {StoreLimits.MaxContentTypeBytes} characters of printable ASCII.", nameof(contentType));
+                $"A content type must have at most {StoreLimits.MaxContentTypeBytes} characters, all printable ASCII.", nameof(contentType));
         }
 
         if (owner is { IsValid: false })
         {
-            throw new ArgumentException($"{owner.Value.Kind} is no kind of owner.", nameof(owner));
+            throw new ArgumentException($"{owner.Value.Kind} is not a valid kind of owner.", nameof(owner));
         }
 
         return new Operation(OperationKind.Put, key)

@@ -28,7 +28,7 @@ public readonly record struct ReadMoment
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="revision"/> is <see cref="Revision.None"/>.</exception>
     public static ReadMoment At(Revision revision) =>
         revision == Revision.None
-            ? throw new ArgumentOutOfRangeException(nameof(revision), revision, "Revisions count from 1.")
+            ? throw new ArgumentOutOfRangeException(nameof(revision), revision, "The revision must be at least 1.")
             : new(revision, null, showsDeleted: false);
 
     /// <summary>Reads at a time. The result is consistent across buckets to the extent that the clocks of their leaders agree.</summary>
@@ -44,5 +44,5 @@ public readonly record struct ReadMoment
     public static ReadMoment KnownDeletedSince(WallTime time) => DeletedSince(time) with { AllowsGaps = true };
 
     private static WallTime Checked(WallTime time) =>
-        time.IsStorable ? time : throw new ArgumentOutOfRangeException(nameof(time), time, "There is no such time.");
+        time.IsStorable ? time : throw new ArgumentOutOfRangeException(nameof(time), time, "The time is outside the range that the store supports.");
 }

@@ -56,7 +56,7 @@ public readonly record struct RequestId
     /// <exception cref="ArgumentException"><paramref name="key"/> is out of range.</exception>
     public static RequestId ForKey(string key) => IsValidKey(key)
         ? new RequestId(default, 0, key)
-        : throw new ArgumentException($"An idempotency key has 1 to {MaxKeyLength} characters of printable ASCII.", nameof(key));
+        : throw new ArgumentException($"An idempotency key must have 1 to {MaxKeyLength} characters of printable ASCII.", nameof(key));
 
     /// <summary>Reads the text form.</summary>
     /// <param name="text">A result of <see cref="ToString"/>.</param>

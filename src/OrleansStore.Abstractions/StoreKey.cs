@@ -14,7 +14,7 @@ public readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
     {
         if (bytes.IsEmpty)
         {
-            throw new ArgumentException("A key has at least one byte.", nameof(bytes));
+            throw new ArgumentException("A key must have at least one byte.", nameof(bytes));
         }
 
         if (bytes.Length > StoreLimits.MaxKeyBytes)

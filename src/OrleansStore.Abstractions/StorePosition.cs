@@ -105,7 +105,8 @@ public sealed class StorePosition
             else if (_store != store)
             {
                 throw new StoreException(
-                    ErrorCode.BadRequest, "The position comes from another store, or from before this one was restored. Read anew without it.");
+                    ErrorCode.BadRequest,
+                    "The position comes from another store, or from before this store was restored. Repeat the read without the position.");
             }
         }
     }

@@ -59,12 +59,13 @@ public sealed class Transaction
         NamesKeyspaces = guards.Any(static guard => guard.Keyspace is not null) || AllOperations.Any(static operation => operation.Keyspace is not null);
         if (IsExtended && AllOperations.Any(static operation => operation.Kind == OperationKind.Lock || (!operation.IsRead && LeaseId.IsLease(operation.Key))))
         {
-            throw new ArgumentException("A lock is taken, and a lease made and ended, without compares, reads and a second branch.", nameof(operations));
+            throw new ArgumentException("A transaction that acquires a lock, or creates or revokes a lease, cannot have compares, reads or a second branch.",
+                nameof(operations));
         }
 
         if (AllOperations.Length > 1 && AllOperations.Any(static operation => operation.Kind == OperationKind.DeleteRange))
         {
-            throw new ArgumentException("A range is removed in a transaction of its own.", nameof(operations));
+            throw new ArgumentException("A range deletion must be the only operation of its transaction.", nameof(operations));
         }
 
         Guards = guards;
@@ -117,12 +118,13 @@ public sealed class Transaction
             if (operation.Kind == OperationKind.Lock)
             {
                 // The revision of the transaction becomes the fence, so no other change may share it.
-                return operations.Length == 1 ? true : throw new ArgumentException("A lock is taken in a transaction of its own.", nameof(operations));
+                return operations.Length == 1
+                    ? true : throw new ArgumentException("Acquiring a lock must be the only operation of its transaction.", nameof(operations));
             }
 
             if (operation.Kind is OperationKind.Put or OperationKind.Increment && LockToken.IsPlace(operation.Key))
             {
-                throw new ArgumentException("The record of a lock cannot be put.", nameof(operations));
+                throw new ArgumentException("The record of a lock cannot be written with a put.", nameof(operations));
             }
         }
 
@@ -148,7 +150,7 @@ public sealed class Transaction
                 && (operation.Kind == OperationKind.Increment
                     || (operation.Kind == OperationKind.Put && (operation.Owner is not null || !LeaseState.IsValue(operation.Value.Span)))))
             {
-                throw new ArgumentException("The record of a lease holds its time to live, and belongs to nobody.", nameof(operations));
+                throw new ArgumentException("The record of a lease must contain its time to live, and cannot have an owner.", nameof(operations));
             }
 
             usesLeases |= isOwn;
@@ -158,7 +160,7 @@ public sealed class Transaction
 
         // A record attached to a revoked lease would never be deleted.
         return puts && ends
-            ? throw new ArgumentException("A lease ends in another transaction than those that put records with a lease.", nameof(operations))
+            ? throw new ArgumentException("A transaction cannot both revoke a lease and put records with a lease.", nameof(operations))
             : usesLeases || puts;
     }
 
@@ -192,7 +194,7 @@ public sealed class Transaction
 
         if (guards.IsEmpty)
         {
-            throw new ArgumentException("A second branch needs a guard that decides.", nameof(otherwise));
+            throw new ArgumentException("A transaction with a second branch needs a guard that selects the branch.", nameof(otherwise));
         }
 
         CheckKeysDiffer(otherwise);
@@ -213,7 +215,7 @@ public sealed class Transaction
 
         if (guards.Length + operations.Length == 0)
         {
-            throw new ArgumentException("A transaction has at least one guard or operation.", nameof(operations));
+            throw new ArgumentException("A transaction needs at least one guard or operation.", nameof(operations));
         }
     }
 
@@ -268,7 +270,7 @@ public sealed class Transaction
         {
             if (keys[i] == keys[i - 1])
             {
-                throw new ArgumentException("A key stands twice among the operations of a transaction.", nameof(operations));
+                throw new ArgumentException("The same key appears twice among the operations of the transaction.", nameof(operations));
             }
         }
     }

@@ -17,7 +17,7 @@ public sealed partial class RaftCore
     {
         if (data.IsEmpty)
         {
-            throw new ArgumentException("A command has at least one byte.", nameof(data));
+            throw new ArgumentException("A command must have at least one byte.", nameof(data));
         }
 
         return ProposeEntries(now, new[] { new Entry(Term.None, LogIndex.None, EntryType.Normal, data) });
@@ -32,7 +32,7 @@ public sealed partial class RaftCore
     {
         if (commands.IsEmpty)
         {
-            throw new ArgumentException("There must be a command.", nameof(commands));
+            throw new ArgumentException("At least one command is required.", nameof(commands));
         }
 
         var entries = new Entry[commands.Length];
@@ -40,7 +40,7 @@ public sealed partial class RaftCore
         {
             if (commands[i].IsEmpty)
             {
-                throw new ArgumentException("A command has at least one byte.", nameof(commands));
+                throw new ArgumentException("A command must have at least one byte.", nameof(commands));
             }
 
             entries[i] = new Entry(Term.None, LogIndex.None, EntryType.Normal, commands[i]);

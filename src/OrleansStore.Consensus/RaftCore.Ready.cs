@@ -72,7 +72,7 @@ public sealed partial class RaftCore
     {
         if (_options.AsyncStorageWrites || !ReferenceEquals(_taken, ready))
         {
-            throw new InvalidOperationException("Only the Ready that was taken last is advanced, and only where storage is synchronous.");
+            throw new InvalidOperationException("Only the most recently taken Ready can be advanced, and only if storage writes are synchronous.");
         }
 
         _taken = null;

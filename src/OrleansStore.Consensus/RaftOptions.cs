@@ -147,8 +147,9 @@ public sealed class RaftOptions
         errors.Require(Id != ReplicaId.None, $"Id must not be 0.");
         errors.Require(TickInterval > TimeSpan.Zero, $"TickInterval = {TickInterval} must be above 0.");
         errors.Require(HeartbeatTicks > 0, $"HeartbeatTicks = {HeartbeatTicks} must be above 0.");
-        errors.Require(ElectionTimeoutTicks > HeartbeatTicks, $"ElectionTimeoutTicks = {ElectionTimeoutTicks} must be above HeartbeatTicks = {HeartbeatTicks}.");
-        errors.Require(ElectionJitterTicks > 0, $"ElectionJitterTicks = {ElectionJitterTicks} must be above 0, or replicas campaign together for ever.");
+        errors.Require(
+            ElectionTimeoutTicks > HeartbeatTicks, $"ElectionTimeoutTicks = {ElectionTimeoutTicks} must be above HeartbeatTicks = {HeartbeatTicks}.");
+        errors.Require(ElectionJitterTicks > 0, $"ElectionJitterTicks = {ElectionJitterTicks} must be above 0, or replicas can split the vote forever.");
         errors.Require(Priority >= 0, $"Priority = {Priority} must not be negative.");
         errors.Require(PriorityDelayTicks >= 0, $"PriorityDelayTicks = {PriorityDelayTicks} must not be negative.");
         errors.Require(MaxClockDrift is > 0 and < 1, $"MaxClockDrift = {MaxClockDrift} must lie between 0 and 1.");
@@ -164,16 +165,19 @@ public sealed class RaftOptions
             var electionTimeout = TickInterval * ElectionTimeoutTicks;
             errors.Require(
                 LeaseDuration * (1 + MaxClockDrift) <= electionTimeout,
-                $"LeaseDuration = {LeaseDuration} plus the drift of {MaxClockDrift * 100} % must not exceed the election timeout of {electionTimeout}, or voters refuse a candidate after a real failure.");
+                $"LeaseDuration = {LeaseDuration} plus the drift of {MaxClockDrift * 100} % must not exceed the election timeout of {electionTimeout}, or " +
+                $"voters refuse a candidate after a real failure.");
             errors.Require(
                 TickInterval * HeartbeatTicks * 2 <= TrustedLeaseDuration,
-                $"HeartbeatTicks = {HeartbeatTicks} of {TickInterval} must fit twice into the trusted lease of {TrustedLeaseDuration}, or one lost heartbeat ends the lease.");
+                $"HeartbeatTicks = {HeartbeatTicks} of {TickInterval} must fit twice into the trusted lease of {TrustedLeaseDuration}, or one lost heartbeat " +
+                $"ends the lease.");
             errors.Require(
                 ElectionTimeoutTicks > 2 * IdleHeartbeatTicks,
-                $"IdleHeartbeatTicks = {IdleHeartbeatTicks} must fit twice into ElectionTimeoutTicks = {ElectionTimeoutTicks}, or one lost heartbeat starts an election.");
+                $"IdleHeartbeatTicks = {IdleHeartbeatTicks} must fit twice into ElectionTimeoutTicks = {ElectionTimeoutTicks}, or one lost heartbeat starts " +
+                $"an election.");
         }
 
-        errors.Require(Lease != LeasePolicy.QuorumCheck || CheckQuorum, $"A lease by quorum check needs the quorum check.");
+        errors.Require(Lease != LeasePolicy.QuorumCheck || CheckQuorum, $"LeasePolicy.QuorumCheck needs CheckQuorum to be on.");
         return errors;
     }
 }

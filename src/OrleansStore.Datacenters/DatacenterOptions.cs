@@ -66,16 +66,17 @@ public sealed class DatacenterOptions
     {
         List<string> errors = [];
         var names = string.Join(", ", Datacenters.Order(StringComparer.Ordinal));
-        errors.Require(Datacenters.Contains(Datacenter), $"The peers ({names}) must name this datacenter, {Datacenter}.");
+        errors.Require(Datacenters.Contains(Datacenter), $"The peers ({names}) must include this datacenter, {Datacenter}.");
         errors.Require(Primary is null || Datacenters.Contains(Primary), $"The primary datacenter {Primary} must be one of the peers ({names}).");
         errors.Require(
             BucketCount is not { } count || Placement.BucketCount.TryCreate(count, out _),
             $"The bucket count {BucketCount} must be a power of two in [{Placement.BucketCount.Min}, {Placement.BucketCount.Max}].");
-        errors.Require(Join is null || TopologyText.Read(Join) is not null, $"The text to join with is not one that a store gave, or not all of it.");
+        errors.Require(Join is null || TopologyText.Read(Join) is not null,
+            $"The join text is invalid or incomplete. Copy all of the text that `ostore datacenter add` printed.");
 
         if (Postgres is { } text && PostgresConnectionText.FindMistake(PostgresConnectionText.For(text, Datacenter)) is { } error)
         {
-            errors.Add($"The PostgreSQL connection string is not right: {error}.");
+            errors.Add($"The PostgreSQL connection string is not valid: {error}.");
         }
 
         errors.AddRange(Buckets.Validate());

@@ -42,10 +42,12 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
             });
             if (silo.Moves is { IsComplete: false } moves)
             {
-                var estimate = moves.Remaining is { } left ? $" At this pace that takes {Math.Ceiling(left.TotalSeconds)} s more." : string.Empty;
+                var estimate = moves.Remaining is { } left ? $" At the current rate, this will take another {Math.Ceiling(left.TotalSeconds)} s."
+                    : string.Empty;
                 readiness = Warn(
                     ReadinessCodes.BucketsMoving,
-                    $"{moves.Total - moves.Settled} of {moves.Total} buckets are on their way to where the topology of epoch {moves.Epoch} wants them.{estimate}");
+                    $"{moves.Total - moves.Settled} of {moves.Total} buckets are moving to the datacenters that the topology of epoch {moves.Epoch} " +
+                    $"assigns.{estimate}");
             }
 
             return uplink.PendingUpgrade is { } pending ? Warn(ReadinessCodes.UpgradePending, pending) : readiness;
@@ -103,7 +105,7 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
         var version = await uplink.GetVersionAsync();
         if (version.WaitsFor is { } reason)
         {
-            throw new StoreException(ErrorCode.NotUpgraded, $"The upgrade cannot be finished now: {reason}");
+            throw new StoreException(ErrorCode.NotUpgraded, $"The upgrade cannot be finalized now: {reason}");
         }
 
         for (var since = time.GetTimestamp(); version.IsPending; version = await uplink.GetVersionAsync())
@@ -111,7 +113,7 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
             if (time.GetElapsedTime(since) > UpgradeTimeout)
             {
                 throw new StoreException(
-                    ErrorCode.Unavailable, "Not all datacenters have recorded the new level of their data yet; ask again.", isTransient: true);
+                    ErrorCode.Unavailable, "Not all datacenters have recorded the new feature level yet. Try again.", isTransient: true);
             }
 
             uplink.FinalizeUpgrade();

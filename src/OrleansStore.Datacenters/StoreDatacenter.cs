@@ -164,12 +164,14 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(loggers);
         ArgumentNullException.ThrowIfNull(time);
         var environment = CreateEnvironment(options, loggers, time);
-        var connectionString = options.Postgres ?? throw new ArgumentException("Silos that share a datacenter need a database to share.", nameof(options));
+        var connectionString = options.Postgres
+            ?? throw new ArgumentException("Several silos in one datacenter need a shared database. Set a PostgreSQL connection string.", nameof(options));
         var home = await PostgresDataDirectory.OpenAsync(options, connectionString, isShared: true, environment);
         return await StartAsync(options, gate, cluster.Self.Tag, environment, home, async (topology, local) =>
         {
             // Report inconsistencies at startup, not only when this silo takes over the links.
-            DataDirectoryChecks.RequireConsistent(home.Formation, await home.Formation.ReadAsync(), topology, local.Id, environment.Program);
+            var stored = await home.Formation.ReadAsync();
+            DataDirectoryChecks.RequireConsistent(home.Formation, stored, home.Formation.Identity, topology, local.Id, environment.Program);
             return new SharedUplink(home, topology, local, listen, cluster, options.Links, environment);
         });
     }
@@ -288,12 +290,14 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         {
             throw new StoreException(
                 ErrorCode.IdentityMismatch,
-                $"The store has the datacenters {string.Join(", ", known.Datacenters.Select(static datacenter => datacenter.Name))}, and not {options.Datacenter}.");
+                $"The store has the datacenters {string.Join(", ", known.Datacenters.Select(static datacenter => datacenter.Name))}, which do not include " +
+                $"{options.Datacenter}.");
         }
 
         return options.BucketCount is { } count && count != known.BucketCount.Value
             ? throw new StoreException(
-                ErrorCode.IdentityMismatch, $"The bucket count was fixed when the store was created: it has {known.BucketCount}, the settings say {count}.")
+                ErrorCode.IdentityMismatch,
+                $"The bucket count was fixed when the store was created: it has {known.BucketCount}, but the settings specify {count}.")
             : known;
     }
 
@@ -454,18 +458,18 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     [LoggerMessage(1, LogLevel.Information, "{Datacenter} serves store {StoreId} as incarnation {Incarnation}")]
     private partial void LogServing(string datacenter, string storeId, ulong incarnation);
 
-    [LoggerMessage(3, LogLevel.Information, "{Datacenter} has joined: all its replicas caught up and vote")]
+    [LoggerMessage(3, LogLevel.Information, "{Datacenter} has joined: all its replicas have caught up and are voters")]
     private partial void LogJoined(string datacenter);
 
-    [LoggerMessage(6, LogLevel.Information, "{Datacenter} joins: {Settled} of {Total} buckets have come over")]
+    [LoggerMessage(6, LogLevel.Information, "{Datacenter} is joining: {Settled} of {Total} buckets have been copied")]
     private partial void LogJoins(string datacenter, int settled, int total);
 
-    [LoggerMessage(4, LogLevel.Warning, "{Datacenter} stops although requests are in flight after {Patience}; their outcome is unknown to their callers")]
+    [LoggerMessage(4, LogLevel.Warning, "{Datacenter} is stopping with requests still in flight after {Patience}; their callers will not learn the outcome")]
     private partial void LogCutOff(string datacenter, TimeSpan patience);
 
     [LoggerMessage(20, LogLevel.Warning, "{Notice}")]
     private partial void LogRemoved(string notice);
 
-    [LoggerMessage(5, LogLevel.Error, "{Datacenter} cannot go on")]
+    [LoggerMessage(5, LogLevel.Error, "{Datacenter} cannot continue")]
     private partial void LogFailed(string datacenter, Exception reason);
 }

@@ -81,7 +81,8 @@ public sealed class EmbeddedDatacenter : IAsyncDisposable
         PeerEndpoint FindEndpoint(Datacenter peer) =>
             options.Peers.TryGetValue(peer.Name, out var endpoint) || PeerEndpoint.TryParse(peer.Address, out endpoint)
                 ? endpoint
-                : throw new StoreException(ErrorCode.BadRequest, $"The store has a datacenter {peer.Name}: the peers must say where it is reached.");
+                : throw new StoreException(
+                    ErrorCode.BadRequest, $"The store has a datacenter {peer.Name}, but the peers do not include its address. Add it to the peers.");
     }
 
     /// <summary>

@@ -40,11 +40,11 @@ public sealed record KeyspaceLayout(ImmutableArray<DatacenterId> Synchronous, Im
 
     /// <summary>Describes the first rule that the layout breaks, or returns null if it is valid.</summary>
     internal string? FindError() =>
-        IsRing && !All.IsEmpty ? "asynchronous datacenters and a witness need named synchronous ones"
+        IsRing && !All.IsEmpty ? "a keyspace with asynchronous datacenters or a witness must also name its synchronous datacenters"
         : Witness != DatacenterId.None && Synchronous.Length < 2 ? "a witness needs at least two synchronous datacenters"
         : VoterCount > Topology.MaxReplicationFactor ? $"at most {Topology.MaxReplicationFactor} datacenters can vote, not {VoterCount}"
         : Asynchronous.Length > MaxAsynchronous ? $"at most {MaxAsynchronous} datacenters can be asynchronous, not {Asynchronous.Length}"
-        : All.Distinct().Count() != All.Length ? "a datacenter is synchronous, asynchronous or the witness, and only one of these"
+        : All.Distinct().Count() != All.Length ? "a datacenter can have only one role: synchronous, asynchronous or witness"
         : !Synchronous.SequenceEqual(Synchronous.Order()) || !Asynchronous.SequenceEqual(Asynchronous.Order()) ? "its datacenters are not in ascending order"
         : null;
 }

@@ -41,7 +41,7 @@ public sealed partial class Topology
         if (Datacenters.FirstOrDefault(datacenter => !datacenter.IsDraining && replicaOf(datacenter.Id) == ReplicaId.None) is { } absent)
         {
             throw new ArgumentException(
-                $"Datacenter {absent.Name} has not joined yet: start it, or remove it, before a keyspace is created.", nameof(replicaOf));
+                $"Datacenter {absent.Name} has not joined yet. Start it, or remove it, before you create a keyspace.", nameof(replicaOf));
         }
 
         var added = new Keyspace(new KeyspaceId(LastKeyspace.Value + 1), name, bucketCount)
@@ -112,7 +112,7 @@ public sealed partial class Topology
     {
         if (primary != DatacenterId.None && Find(primary) is not { IsDraining: false })
         {
-            throw new ArgumentException($"Datacenter {primary} holds no buckets, and so can lead none.", nameof(primary));
+            throw new ArgumentException($"Datacenter {primary} holds no buckets, so it cannot be the primary datacenter.", nameof(primary));
         }
     }
 

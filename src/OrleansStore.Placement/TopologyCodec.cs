@@ -106,7 +106,7 @@ internal static class TopologyCodec
             var topology = Read(bytes[..^ChecksumBytes]);
             return topology.Encode().AsSpan().SequenceEqual(bytes)
                 ? topology
-                : throw Damage("the bytes are not the one form of the value they hold");
+                : throw Damage("the bytes are not the canonical encoding of their value");
         }
         catch (Exception exception) when (exception is EndOfStreamException or ArgumentException)
         {
@@ -118,7 +118,7 @@ internal static class TopologyCodec
     {
         if (bytes.Length < HeaderBytes + ChecksumBytes || !bytes.StartsWith(Magic))
         {
-            throw Damage($"{bytes.Length} bytes that do not start as a topology does");
+            throw Damage($"{bytes.Length} bytes that do not start with a topology header");
         }
 
         // The version is read before the checksum: a later format may place that elsewhere.
@@ -131,14 +131,14 @@ internal static class TopologyCodec
         var length = BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]);
         if (length != bytes.Length)
         {
-            throw Damage($"{bytes.Length} bytes where {length} were written");
+            throw Damage($"{bytes.Length} bytes, but {length} were written");
         }
 
         var expected = BinaryPrimitives.ReadUInt32LittleEndian(bytes[^ChecksumBytes..]);
         var actual = Castagnoli.Append(0, bytes[..^ChecksumBytes]);
         if (expected != actual)
         {
-            throw Damage($"checksum {actual:x8} where {expected:x8} was written");
+            throw Damage($"checksum {actual:x8}, but {expected:x8} was written");
         }
     }
 
@@ -184,7 +184,7 @@ internal static class TopologyCodec
         errors.Require(bucketCountLog2 <= BitOperations.Log2(BucketCount.Max), $"The bucket count is 2 to the power of {bucketCountLog2}.");
         errors.Require(epoch != Epoch.None, $"The epoch is 0.");
         errors.Require(pastGoals.Count <= Topology.MaxPastGoals, $"There are {pastGoals.Count} past goals, but at most {Topology.MaxPastGoals} are kept.");
-        errors.Require(ids.Count == 0 || ids.Max() <= lastDatacenter, $"Datacenter {ids.Max()} stands above {lastDatacenter}, the highest number ever given.");
+        errors.Require(ids.Count == 0 || ids.Max() <= lastDatacenter, $"Datacenter {ids.Max()} is above {lastDatacenter}, the highest number ever assigned.");
 
         errors.AddRange(keyspaces.Check(pastGoals.Count + 1));
         errors.AddRange(keyspaces.CheckHolders(datacenters));
@@ -231,12 +231,12 @@ internal static class TopologyCodec
         for (var count = reader.ReadUInt16(); count > 0; count--)
         {
             var id = new DatacenterId(reader.ReadUInt16());
-            Expect(FullReplicas, reader.ReadByte(), $"part of datacenter {id}");
+            Expect(FullReplicas, reader.ReadByte(), $"role of datacenter {id}");
             var region = reader.ReadByte();
             datacenters.Add(new DatacenterWeight(id, reader.ReadInt32()) { Region = region });
             if (datacenters.Count > 1 && datacenters[^2].Id >= id)
             {
-                throw Damage($"datacenter {id} stands after {datacenters[^2].Id}");
+                throw Damage($"datacenter {id} comes after {datacenters[^2].Id}");
             }
         }
 
@@ -349,7 +349,7 @@ internal static class TopologyCodec
     private static ImmutableArray<Datacenter> WithText(ImmutableArray<Datacenter> datacenters, DatacenterId id, ushort section, string text) =>
         datacenters.FirstOrDefault(datacenter => datacenter.Id == id) is { } found
             ? datacenters.Replace(found, section == AddressSection ? found with { Address = text } : found with { Region = text })
-            : throw Damage($"an address or region of datacenter {id}, which there is not");
+            : throw Damage($"an address or region of datacenter {id}, which does not exist");
 
     internal static void WriteText(BinaryWriter writer, string text)
     {
@@ -361,7 +361,7 @@ internal static class TopologyCodec
     {
         var length = reader.ReadByte();
         var text = reader.ReadBytes(length);
-        return text.Length == length ? Encoding.ASCII.GetString(text) : throw new EndOfStreamException("a name is cut off");
+        return text.Length == length ? Encoding.ASCII.GetString(text) : throw new EndOfStreamException("a name is truncated");
     }
 
     private static void Expect(int expected, int actual, string what)

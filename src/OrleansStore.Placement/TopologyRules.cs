@@ -25,10 +25,11 @@ internal static class TopologyRules
         CheckDatacenters(datacenters, errors);
         errors.Require(
             datacenters.IsEmpty || datacenters.Any(datacenter => !datacenter.IsDraining),
-            $"All datacenters are being drained, but one at least must hold the buckets.");
+            $"All datacenters would be draining, but at least one must hold the buckets.");
         errors.Require(
             draft.PrimaryDatacenter == DatacenterId.None || datacenters.Any(datacenter => datacenter.Id == draft.PrimaryDatacenter && !datacenter.IsDraining),
-            $"PrimaryDatacenter={draft.PrimaryDatacenter} is none of the datacenters that hold buckets ({string.Join(", ", datacenters.Where(datacenter => !datacenter.IsDraining).Select(datacenter => datacenter.Id))}).");
+            $"PrimaryDatacenter={draft.PrimaryDatacenter} is not one of the datacenters that hold buckets " +
+            $"({string.Join(", ", datacenters.Where(datacenter => !datacenter.IsDraining).Select(datacenter => datacenter.Id))}).");
 
         return errors.ToImmutable();
     }
@@ -46,11 +47,14 @@ internal static class TopologyRules
             var known = current.Find(datacenter.Id);
             if (known is null && datacenter.Id <= current.LastDatacenter)
             {
-                errors.Add($"Datacenter {datacenter.Id} ({datacenter.Name}) needs a number above {current.LastDatacenter}: lower ones were given before.");
+                errors.Add(
+                    $"Datacenter {datacenter.Id} ({datacenter.Name}) needs a number above {current.LastDatacenter}, because lower numbers have been used.");
             }
             else if (known is not null && known.Name != datacenter.Name)
             {
-                errors.Add($"Datacenter {datacenter.Id} is named {known.Name} and cannot become {datacenter.Name}: certificates and folders carry the name.");
+                errors.Add(
+                    $"Datacenter {datacenter.Id} is named {known.Name} and cannot be renamed to {datacenter.Name}, because certificates and folders carry " +
+                    $"the name.");
             }
         }
 
@@ -66,21 +70,22 @@ internal static class TopologyRules
             var (id, name, weight) = datacenter;
             if (id == DatacenterId.None)
             {
-                errors.Add($"Datacenter {name} has the number 0, which means none.");
+                errors.Add($"Datacenter {name} has the number 0, which is reserved.");
             }
             else if (!ids.Add(id))
             {
-                errors.Add($"The number {id} is given to two datacenters.");
+                errors.Add($"Two datacenters have the number {id}.");
             }
 
             if (!IsName(name))
             {
                 errors.Add(
-                    $"Datacenter {id} is named '{name}'; a name is 1 to {Datacenter.MaxNameLength} ASCII letters, digits, - and _, first a letter or digit.");
+                    $"Datacenter {id} has the invalid name '{name}'. A name is 1 to {Datacenter.MaxNameLength} ASCII letters, digits, - and _, and starts " +
+                    $"with a letter or digit.");
             }
             else if (!names.Add(name))
             {
-                errors.Add($"The name {name} is given to two datacenters (names are compared regardless of case).");
+                errors.Add($"Two datacenters have the name {name} (names are not case-sensitive).");
             }
 
             errors.Require(
@@ -89,13 +94,17 @@ internal static class TopologyRules
 
             if (datacenter.Region is { } region && !IsName(region))
             {
-                errors.Add($"Datacenter {id} ({name}) is in region '{region}'; a region is 1 to {Datacenter.MaxNameLength} ASCII letters, digits, - and _, first a letter or digit.");
+                errors.Add(
+                    $"Datacenter {id} ({name}) has the invalid region '{region}'. A region is 1 to {Datacenter.MaxNameLength} ASCII letters, digits, - and " +
+                    $"_, and starts with a letter or digit.");
             }
 
             if (datacenter.Address is { } address
                 && (address.Length is < 1 or > Datacenter.MaxAddressLength || !address.All(static character => character is > ' ' and <= '~')))
             {
-                errors.Add($"Datacenter {id} ({name}) has an address of {address.Length} characters; it must be 1 to {Datacenter.MaxAddressLength} printable ASCII characters without spaces.");
+                errors.Add(
+                    $"Datacenter {id} ({name}) has an address of {address.Length} characters; " +
+                    $"it must be 1 to {Datacenter.MaxAddressLength} printable ASCII characters without spaces.");
             }
         }
     }

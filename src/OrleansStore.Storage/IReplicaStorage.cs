@@ -25,7 +25,7 @@ public interface IReplicaStorage : IAsyncDisposable
     DiskSpaceState Space { get; }
 
     /// <summary>A description of the space shortage, with figures if available. Null while <see cref="Space"/> is <see cref="DiskSpaceState.Ample"/>.</summary>
-    string? Shortage => Space == DiskSpaceState.Ample ? null : "the storage has no room left";
+    string? Shortage => Space == DiskSpaceState.Ample ? null : "the storage has no free space left";
 
     /// <summary>Counters and gauges, read without waiting for the log.</summary>
     StorageStatistics Statistics { get; }

@@ -23,7 +23,8 @@ public sealed record StoreIdentity
         ArgumentOutOfRangeException.ThrowIfGreaterThan(incarnation, ReplicaId.MaxIncarnation);
         if (!IsName(datacenter))
         {
-            throw new ArgumentException($"'{datacenter}' is no datacenter name: 1 to {MaxDatacenterBytes} of A-Z a-z 0-9 . - _", nameof(datacenter));
+            throw new ArgumentException($"'{datacenter}' is not a valid datacenter name. A name has 1 to {MaxDatacenterBytes} characters of A-Z a-z 0-9 . - _",
+                nameof(datacenter));
         }
 
         StoreId = storeId;

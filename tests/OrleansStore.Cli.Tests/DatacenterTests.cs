@@ -32,7 +32,7 @@ public sealed class DatacenterTests(RealStore real)
     public async Task List_ShowsWhereBucketsAre_AndDrain_IsRefusedWhereCopiesWouldGo()
     {
         Assert.Contains("all 16 buckets are where they should be", (await _ostore.RunAsync("datacenter", "list")).Ends(ExitCode.Ok).Lines);
-        Assert.Contains("add another datacenter first", (await _ostore.RunAsync("datacenter", "drain", "dc1")).Ends(ExitCode.Failed).Errors);
+        Assert.Contains("Add another datacenter first", (await _ostore.RunAsync("datacenter", "drain", "dc1")).Ends(ExitCode.Failed).Errors);
         (await _ostore.RunAsync("datacenter", "drain")).Ends(ExitCode.Usage);
         (await _ostore.RunAsync("datacenter", "drain", "dc1", "--weight", "2")).Ends(ExitCode.Usage);
     }

@@ -62,14 +62,14 @@ public sealed class KeyspaceTests(RealStore real) : IClassFixture<RealStore>
     }
 
     [Theory]
-    [InlineData("--witness dc3", "need named synchronous ones")]
+    [InlineData("--witness dc3", "must also name its synchronous datacenters")]
     [InlineData("--synchronous dc1 --witness dc3", "at least two synchronous")]
-    [InlineData("--synchronous dc1,dc2 --asynchronous dc2", "only one of these")]
+    [InlineData("--synchronous dc1,dc2 --asynchronous dc2", "only one role")]
     [InlineData("--synchronous dc1,dc2 --witness dc3 --primary dc3", "one of the synchronous ones")]
-    [InlineData("--synchronous dc1,dc9", "These can: dc1, dc2, dc3")]
+    [InlineData("--synchronous dc1,dc9", "Choose from: dc1, dc2, dc3")]
     [InlineData("--synchronous ,", "comma-separated list of names")]
     [InlineData("--history 5s", "from 1m to 30d")]
-    [InlineData("--history-bytes 1TiB", "The history of a bucket has")]
+    [InlineData("--history-bytes 1TiB", "The history of a bucket must have")]
     [InlineData("--quota-bytes 0", "a size")]
     [InlineData("--quota-bytes NaN", "a size")]
     public async Task Policy_IsRefusedWithItsReason(string options, string reason) =>

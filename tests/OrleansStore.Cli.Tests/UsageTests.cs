@@ -63,7 +63,7 @@ public sealed class UsageTests
     [InlineData("`ostore upgrade` needs a command. Commands: status finalize.", "upgrade")]
     [InlineData("Did you mean drain?", "datacenter", "drian", "dc1")]
     [InlineData("--weight can only be used with `ostore datacenter add`, `ostore datacenter set`.", "datacenter", "drain", "dc1", "--weight", "2")]
-    [InlineData("must name a database", "schema", "apply", "--postgres", "Host=a")]
+    [InlineData("must specify a database", "schema", "apply", "--postgres", "Host=a")]
     [InlineData("must be used together", "schema", "apply", "--postgres", "Host=a;Database=b_{datacenter}")]
     [InlineData("must be used together", "schema", "apply", "--postgres", "Host=a;Database=b", "--datacenters", "dc1")]
     public async Task Command_EndsWith2AndSaysWhy_WhenArgumentsMakeNoSense(string part, params string[] arguments)

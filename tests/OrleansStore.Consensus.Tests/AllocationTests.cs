@@ -73,7 +73,8 @@ public sealed class AllocationTests
         Assert.Equal(0, allocated);
     }
 
-    private void Answer(RaftMessageType type, Term term, LogIndex index) => Step(new RaftMessage { Type = type, From = Peer, To = Self, Term = term, Index = index, SentAt = _now });
+    private void Answer(RaftMessageType type, Term term, LogIndex index) =>
+        Step(new RaftMessage { Type = type, From = Peer, To = Self, Term = term, Index = index, SentAt = _now });
 
     private void Step(RaftMessage message)
     {

@@ -9,7 +9,8 @@ public sealed class BlankReplicaTests
 {
     private static readonly GroupConfig Founders = GroupConfig.Create([new ReplicaId(1), new ReplicaId(2), new ReplicaId(3)]);
 
-    // Whoever asks may still count a replica that was here before, with the entries that this one lacks: with its vote it would lead without writes that are committed.
+    // Whoever asks may still count a replica that was here before, with the entries that this one lacks: with its vote it would lead without writes that are
+    // committed.
     [Theory]
     [InlineData(RaftMessageType.PreVote)]
     [InlineData(RaftMessageType.Vote)]
@@ -29,9 +30,11 @@ public sealed class BlankReplicaTests
     {
         var now = new MonotonicTime(TimeSpan.FromSeconds(100).Ticks);
         var replica = new TestReplica(
-            new RaftOptions { Id = new ReplicaId(id), AsyncStorageWrites = false }, new RaftStartState { Config = Founders, Entries = log, HardState = log.Length == 0 ? HardState.Empty : new HardState(new Term(1), default, default) }, now).Init();
+            new RaftOptions { Id = new ReplicaId(id), AsyncStorageWrites = false }, new RaftStartState { Config = Founders, Entries = log,
+                HardState = log.Length == 0 ? HardState.Empty : new HardState(new Term(1), default, default) }, now).Init();
         now += TimeSpan.FromSeconds(5);
-        replica.Core.Step(now, new RaftMessage { Type = type, From = new ReplicaId(3), To = new ReplicaId(id), Term = new Term(7), Index = new LogIndex(5), LogTerm = new Term(6) });
+        replica.Core.Step(now, new RaftMessage { Type = type, From = new ReplicaId(3), To = new ReplicaId(id), Term = new Term(7), Index = new LogIndex(5),
+            LogTerm = new Term(6) });
         return Assert.Single(replica.Process(now), message => message.Type is RaftMessageType.VoteResponse or RaftMessageType.PreVoteResponse);
     }
 }

@@ -136,7 +136,8 @@ public sealed class ElectionTests
         Assert.Equal((RaftRole.Leader, new Term(2)), (group[3].Core.Role, group[3].Core.Term));
     }
 
-    // Two of three replicas campaign at once while the third is down: nobody gets a majority. The one that was asked to does not wait for a whole election timeout.
+    // Two of three replicas campaign at once while the third is down: nobody gets a majority. The one that was asked to does not wait for a whole election
+    // timeout.
     [Fact]
     public void SplitElection_IsHeldAgainSoon_ByTheReplicaThatWasAskedToCampaign()
     {
@@ -154,7 +155,8 @@ public sealed class ElectionTests
         Assert.Equal((RaftRole.Leader, new Term(2)), (group[1].Core.Role, group[1].Core.Term));
     }
 
-    // Found by simulation: a candidate on a stalled disk was elected by the two others, lost its memory, and was elected again in the same term, with other entries.
+    // Found by simulation: a candidate on a stalled disk was elected by the two others, lost its memory, and was elected again in the same term, with other
+    // entries.
     [Fact]
     public void Candidate_DoesNotLead_BeforeItsOwnVoteIsDurable_ThoughTheOthersAreAMajority()
     {

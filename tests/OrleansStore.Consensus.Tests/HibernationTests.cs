@@ -139,7 +139,8 @@ public sealed class HibernationTests
         var core = group[2].Core;
         group.Deliver(new RaftMessage
         {
-            Type = RaftMessageType.Hibernate, From = new ReplicaId(1), To = new ReplicaId(2), Term = core.Term, Index = core.LastEntry.Index.Next, LogTerm = core.Term, SentAt = group.Now,
+            Type = RaftMessageType.Hibernate, From = new ReplicaId(1), To = new ReplicaId(2), Term = core.Term, Index = core.LastEntry.Index.Next,
+            LogTerm = core.Term, SentAt = group.Now,
         });
         group.Collect();
 

@@ -132,7 +132,8 @@ public sealed class LeaseTests
         group.Elect(1);
         var request = new RaftMessage
         {
-            Type = type, From = new ReplicaId(3), To = new ReplicaId(2), Term = group[2].Core.Term.Next, Index = group[2].Core.LastEntry.Index, LogTerm = group[2].Core.LastEntry.Term,
+            Type = type, From = new ReplicaId(3), To = new ReplicaId(2), Term = group[2].Core.Term.Next, Index = group[2].Core.LastEntry.Index,
+            LogTerm = group[2].Core.LastEntry.Term,
         };
 
         group.Advance(TimeSpan.FromMilliseconds(749));
@@ -194,7 +195,8 @@ public sealed class LeaseTests
     [Fact]
     public void Options_AreRefused_WhenTheTimesContradictEachOther()
     {
-        var options = new RaftOptions { Id = default, LeaseDuration = TimeSpan.FromSeconds(1), HeartbeatTicks = 19, MaxInflightBytes = 1, ElectionJitterTicks = 0 };
+        var options = new RaftOptions { Id = default, LeaseDuration = TimeSpan.FromSeconds(1), HeartbeatTicks = 19, MaxInflightBytes = 1,
+            ElectionJitterTicks = 0 };
 
         // All mistakes at once, with the values.
         var mistakes = options.Validate();

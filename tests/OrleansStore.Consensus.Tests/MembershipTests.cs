@@ -88,7 +88,8 @@ public class MembershipTests
             group.DeliverSent();
         }
 
-        // The entry that leaves the joint configuration has reached both followers; one more reaches the first of them, sent before it is known that the other is committed.
+        // The entry that leaves the joint configuration has reached both followers; one more reaches the first of them, sent before it is known that the other
+        // is committed.
         Assert.Equal(ProposeStatus.Appended, leader.Propose(group.Now, "x"u8.ToArray()).Status);
         Assert.True(group.Collect());
         group.Deliver(group.Take(RaftMessageType.Append).Single(append => append.To == new ReplicaId(1) && !append.Entries.IsEmpty));
@@ -132,7 +133,8 @@ public class MembershipTests
         group.Advance(TimeSpan.FromSeconds(2));
         voter.Step(group.Now, new RaftMessage
         {
-            Type = RaftMessageType.PreVote, From = new ReplicaId(3), To = new ReplicaId(2), Term = new Term(2), Index = last.Index, LogTerm = last.Term, Commit = last.Index, Context = term,
+            Type = RaftMessageType.PreVote, From = new ReplicaId(3), To = new ReplicaId(2), Term = new Term(2), Index = last.Index, LogTerm = last.Term,
+            Commit = last.Index, Context = term,
         });
         Assert.Equal(isLearned ? last.Index : before, voter.CommitIndex);
     }

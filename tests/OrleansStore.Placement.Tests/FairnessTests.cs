@@ -11,7 +11,8 @@ public sealed class FairnessTests
     [InlineData(0x5EED_0042, 8, 60)]
     [InlineData(0x5EED_0043, 64, 40)]
     [InlineData(0x5EED_0044, 1024, 8)]
-    public void EveryDatacenter_IsWithinOneBucketOfItsShare_ThroughRandomChanges(ulong seed, int buckets, int runs) => Check(seed, buckets, runs, maxDatacenters: 17);
+    public void EveryDatacenter_IsWithinOneBucketOfItsShare_ThroughRandomChanges(ulong seed, int buckets, int runs) =>
+        Check(seed, buckets, runs, maxDatacenters: 17);
 
     [Theory, Trait("Category", "Slow")]
     [InlineData(0x5EED_0045, 1, 100)]
@@ -19,7 +20,8 @@ public sealed class FairnessTests
     [InlineData(0x5EED_0047, 64, 75)]
     [InlineData(0x5EED_0048, 1024, 20)]
     [InlineData(0x5EED_0049, 65536, 2)]
-    public void EveryDatacenter_IsWithinOneBucketOfItsShare_ThroughManyRandomChanges(ulong seed, int buckets, int runs) => Check(seed, buckets, runs, maxDatacenters: 40);
+    public void EveryDatacenter_IsWithinOneBucketOfItsShare_ThroughManyRandomChanges(ulong seed, int buckets, int runs) =>
+        Check(seed, buckets, runs, maxDatacenters: 40);
 
     private static void Check(ulong seed, int buckets, int runs, int maxDatacenters)
     {

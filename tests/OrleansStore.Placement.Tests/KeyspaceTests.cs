@@ -138,7 +138,8 @@ public sealed class KeyspaceTests
         }
 
         Assert.Throws<ArgumentException>(() => topology.Add("b", One, new DatacenterId(7)));
-        Assert.Contains("at most 16384", Assert.Throws<ArgumentException>(() => topology.Add("b", new BucketCount(Topology.MaxKeyspaceBuckets))).Message, StringComparison.Ordinal);
+        Assert.Contains("at most 16384", Assert.Throws<ArgumentException>(() => topology.Add("b", new BucketCount(Topology.MaxKeyspaceBuckets))).Message,
+            StringComparison.Ordinal);
         for (var i = 1; i < Topology.MaxKeyspaces; i++)
         {
             topology = topology.Add($"k{i}", One);

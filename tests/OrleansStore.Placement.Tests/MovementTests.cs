@@ -1,3 +1,4 @@
+using System.Globalization;
 using OrleansStore.Placement.Rings;
 using Xunit.Abstractions;
 
@@ -13,7 +14,8 @@ namespace OrleansStore.Placement.Tests;
 /// </remarks>
 public sealed class MovementTests(ITestOutputHelper output)
 {
-    // Where weights differ and a datacenter is entitled to more of all buckets than this, but not to all, the bound on replicas is not promised: see infra/docs/design/placement.md.
+    // Where weights differ and a datacenter is entitled to more of all buckets than this, but not to all, the bound on replicas is not promised: see
+    // infra/docs/design/placement.md.
     private const double LargestPromisedShare = 0.6;
 
     [Theory, Trait("Category", "Property")]
@@ -59,7 +61,8 @@ public sealed class MovementTests(ITestOutputHelper output)
         var map = PlacementMap.Create(topology);
         var larger = topology.WithAdded(newWeight);
         var largerMap = PlacementMap.Create(larger);
-        CheckOne(larger, larger.LastDatacenter, PlacementMovement.Between(map, largerMap), Promised(topology, larger), bound, worst, $"{text}: join {topology.Describe()}");
+        CheckOne(larger, larger.LastDatacenter, PlacementMovement.Between(map, largerMap), Promised(topology, larger), bound, worst,
+            $"{text}: join {topology.Describe()}");
 
         // A newcomer must be able to leave again as cheaply, too.
         var left = PlacementMovement.Between(largerMap, PlacementMap.Create(larger.Without(larger.LastDatacenter)));
@@ -83,7 +86,8 @@ public sealed class MovementTests(ITestOutputHelper output)
         Assert.True(movement.Primaries <= primaries.Ceiling, $"{text}: {movement.Primaries} primaries moved, share {primaries.Value:F2}");
         var roundedUp = replicas.Ceiling + (replicas.Value < 4 ? 1 : 0);
         var most = isPromised ? Math.Max(bound * replicas.Value, roundedUp) : 2 * replicas.Ceiling;
-        Assert.True(movement.Replicas <= most, $"{text}: {movement.Replicas} replicas moved, share {replicas.Value:F2}, ratio {movement.Replicas / replicas.Value:F3}");
+        Assert.True(
+            movement.Replicas <= most, $"{text}: {movement.Replicas} replicas moved, share {replicas.Value:F2}, ratio {movement.Replicas / replicas.Value:F3}");
     }
 
     private static bool Promised(Topology first, Topology second) => IsPromised(first) && IsPromised(second);
@@ -113,7 +117,9 @@ public sealed class MovementTests(ITestOutputHelper output)
             _unpromisedReplicas = isPromised ? _unpromisedReplicas : Math.Max(_unpromisedReplicas, ratio);
         }
 
-        public override string ToString() => FormattableString.Invariant(
-            $"worst ratio {_primaries:F3} of primaries, {_replicas:F3} of replicas; {_unpromisedReplicas:F3} of replicas where weights differ and one datacenter has more than {LargestPromisedShare:P0}");
+        public override string ToString() => string.Create(
+            CultureInfo.InvariantCulture,
+            $"worst ratio {_primaries:F3} of primaries, {_replicas:F3} of replicas; {_unpromisedReplicas:F3} of replicas where weights differ and one " +
+            $"datacenter has more than {LargestPromisedShare:P0}");
     }
 }

@@ -52,7 +52,8 @@ public sealed class PlacementMapTests(ITestOutputHelper output)
         var founding = Topologies.Create(64, 3, 1, 1, 1, 1);
         var first = PlacementMap.Create(founding);
         var topology = founding.WithAdded(1).WithAdded(2).Without(new DatacenterId(1)).Without(new DatacenterId(3));
-        foreach (var later in (PlacementMap[])[first, PlacementMap.Create(topology), PlacementMap.Create(topology.ForgetPastGoals()), PlacementMap.Create(Topology.Decode(topology.Renew().Encode()))])
+        foreach (var later in (PlacementMap[])[first, PlacementMap.Create(topology), PlacementMap.Create(topology.ForgetPastGoals()),
+            PlacementMap.Create(Topology.Decode(topology.Renew().Encode()))])
         {
             for (uint number = 0; number < 64; number++)
             {
@@ -71,7 +72,8 @@ public sealed class PlacementMapTests(ITestOutputHelper output)
         for (uint number = 0; number < 64; number++)
         {
             Assert.DoesNotContain(new DatacenterId(1), drained.DatacentersOf(new BucketId(number)).ToArray());
-            Assert.Equal([new DatacenterId(2), new DatacenterId(3), new DatacenterId(1)], drained.SearchOrderOf(new BucketId(number)).ToArray().OrderBy(id => id.Value == 1 ? 9 : id.Value));
+            Assert.Equal([new DatacenterId(2), new DatacenterId(3), new DatacenterId(1)],
+                drained.SearchOrderOf(new BucketId(number)).ToArray().OrderBy(id => id.Value == 1 ? 9 : id.Value));
         }
     }
 

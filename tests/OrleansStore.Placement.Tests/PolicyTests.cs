@@ -28,7 +28,8 @@ public sealed class PolicyTests
     {
         var (before, after) = (PlacementMap.Create(InRegions("- - - - - -")), PlacementMap.Create(InRegions("a a b b c c")));
 
-        Assert.All(after.AllBuckets.SelectMany(bucket => after.DatacentersOf(bucket).ToArray()).CountBy(static id => id), held => Assert.InRange(held.Value, 460, 564));
+        Assert.All(after.AllBuckets.SelectMany(bucket => after.DatacentersOf(bucket).ToArray()).CountBy(static id => id),
+            held => Assert.InRange(held.Value, 460, 564));
         Assert.All(after.AllBuckets, bucket => Assert.Equal(before.DatacentersOf(bucket), after.FoundersOf(bucket)));
         Assert.Equal(0, PlacementMovement.Between(before, after).Primaries);
         Assert.False(InRegions("a b c d").HasChanged);
@@ -52,11 +53,16 @@ public sealed class PolicyTests
     {
         var map = PlacementMap.Create(Changed());
 
-        Assert.Equal("f260963a863726dd 7ef7aea0f249cd4b", $"{map.Topology.Hash:x16} {map.AllBuckets.SelectMany(bucket => map.DatacentersOf(bucket).ToArray()).Aggregate(0UL, static (hash, id) => unchecked((hash * 31) + id.Value)):x16}");
+        Assert.Equal(
+            "f260963a863726dd 7ef7aea0f249cd4b",
+            $"{map.Topology.Hash:x16} " +
+            $"{map.AllBuckets.SelectMany(bucket => map.DatacentersOf(bucket).ToArray())
+                .Aggregate(0UL, static (hash, id) => unchecked((hash * 31) + id.Value)):x16}");
     }
 
     private static Topology Changed() => InRegions("a a b b c c")
-        .AddKeyspace("orders", new BucketCount(2), static id => ReplicaId.Create(id.Value, 1), layout: new KeyspaceLayout([.. Ids(1, 2)], [], new DatacenterId(3)))
+        .AddKeyspace(
+            "orders", new BucketCount(2), static id => ReplicaId.Create(id.Value, 1), layout: new KeyspaceLayout([.. Ids(1, 2)], [], new DatacenterId(3)))
         .ChangeKeyspace("orders", default, new KeyspaceLayout([.. Ids(4)], [.. Ids(1, 5)]), new KeyspaceRules
         {
             FollowsCallers = true,
@@ -73,6 +79,7 @@ public sealed class PolicyTests
     {
         var names = regions.Split(' ');
         var first = Topologies.Create(1024, 3, [.. names.Select(static _ => 1)]);
-        return first.Replace(first.ToDraft() with { Datacenters = [.. first.Datacenters.Zip(names, static (datacenter, name) => datacenter with { Region = name == "-" ? null : name })] });
+        return first.Replace(first.ToDraft()
+            with { Datacenters = [.. first.Datacenters.Zip(names, static (datacenter, name) => datacenter with { Region = name == "-" ? null : name })] });
     }
 }

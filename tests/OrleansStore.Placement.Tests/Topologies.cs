@@ -68,5 +68,6 @@ internal static class Topologies
     /// <summary>The topology in words, for messages.</summary>
     public static string Describe(this Topology topology) =>
         $"{topology.BucketCount} buckets, factor {topology.Goal.ReplicationFactor}, primaries in {topology.Goal.PrimaryDatacenter}, " +
-        $"datacenters {string.Join(' ', topology.Datacenters.Select(datacenter => $"{datacenter.Id}:{datacenter.Weight}"))}, {topology.PastGoals.Length} past goals";
+        $"datacenters {string.Join(' ', topology.Datacenters.Select(datacenter => $"{datacenter.Id}:{datacenter.Weight}"))}, {topology.PastGoals.Length} " +
+        $"past goals";
 }

@@ -5,7 +5,8 @@ namespace OrleansStore.Placement.Tests;
 
 public sealed class TopologyCodecTests
 {
-    /// <summary>Two datacenters of weights 1 and 300, factor 3, all primaries in dc2, 64 buckets; then a third datacenter of weight 2. Format version 1.</summary>
+    /// <summary>Two datacenters of weights 1 and 300, factor 3, all primaries in dc2, 64 buckets; then a third datacenter of weight 2. Format version
+    /// 1.</summary>
     private const string Golden =
         "4f535450010000006400000002000000000000000600030003000000020003000100010001000000020001002c010000030001000200000003646331" +
         "0364633203646333010003000000020002000100010001000000020001002c01000000001552a468";
@@ -27,11 +28,14 @@ public sealed class TopologyCodecTests
     [Fact, Trait("Category", "Durability")]
     public void Encode_GivesTheGoldenBytes_WithSections()
     {
-        var topology = GoldenTopology.With(GoldenTopology.Datacenters[0] with { IsDraining = true }).With(GoldenTopology.Datacenters[2] with { Address = "h:1" });
+        var topology = GoldenTopology.With(GoldenTopology.Datacenters[0] with { IsDraining = true }).With(
+            GoldenTopology.Datacenters[2] with { Address = "h:1" });
         var bytes = topology.Encode();
 
         // Number of sections; 1: number, weight and name of dc1; 2: number and address of dc3.
-        Assert.EndsWith("0200" + "01000a000000" + "0100" + "01000000" + "03646331" + "020006000000" + "0300" + "03683a31", Convert.ToHexStringLower(bytes)[..^8], StringComparison.Ordinal);
+        Assert.EndsWith(
+            "0200" + "01000a000000" + "0100" + "01000000" + "03646331" + "020006000000" + "0300" + "03683a31", Convert.ToHexStringLower(bytes)[..^8],
+            StringComparison.Ordinal);
         Assert.Equal(topology, Topology.Decode(bytes));
         Assert.Equal(topology.Datacenters.AsEnumerable(), Topology.Decode(bytes).Datacenters);
     }
@@ -82,15 +86,15 @@ public sealed class TopologyCodecTests
     [InlineData(6, 1, "flags is 1")]
     [InlineData(20, 17, "2 to the power of 17")]
     [InlineData(21, 1, "split generation is 1")]
-    [InlineData(22, 2, "stands above 2")]
+    [InlineData(22, 2, "is above 2")]
     [InlineData(24, 0, "ReplicationFactor=0")]
     [InlineData(24, 10, "ReplicationFactor=10")]
     [InlineData(25, 1, "learners of each bucket is 1")]
     [InlineData(26, 1, "witnesses of each bucket is 1")]
     [InlineData(27, 1, "reserved byte of a goal is 1")]
     [InlineData(28, 9, "PrimaryDatacenter=9")]
-    [InlineData(32, 2, "datacenter 2 stands after 2")]
-    [InlineData(34, 2, "part of datacenter 1 is 2")]
+    [InlineData(32, 2, "datacenter 2 comes after 2")]
+    [InlineData(34, 2, "role of datacenter 1 is 2")]
     [InlineData(35, 1, "shares its region with no other one")]
     [InlineData(39, 255, "weight -")]
     public void Decode_RefusesReservedAndInvalidValues_WhenTheChecksumFits(int offset, byte value, string expected)

@@ -40,8 +40,9 @@ public sealed class TopologyTests
 
         string[] expected =
         [
-            "BucketCount=100", "ReplicationFactor=10", "zero has the number 0", "number 3 is given to two", "name SAME is given to two", "weight 10001", "weight 0",
-            "'with space'", "'-dash'", "'nnnn", "named ''", "PrimaryDatacenter=8",
+            "BucketCount=100", "ReplicationFactor=10", "zero has the number 0", "Two datacenters have the number 3", "Two datacenters have the name SAME",
+            "weight 10001", "weight 0",
+            "'with space'", "'-dash'", "'nnnn", "invalid name ''", "PrimaryDatacenter=8",
         ];
         var errors = Topology.Validate(draft);
 
@@ -55,7 +56,8 @@ public sealed class TopologyTests
     [InlineData(0)]
     [InlineData(65)]
     public void Validate_RefusesNumberOfDatacenters_OutOfRange(int count) =>
-        Assert.Contains(Topology.Validate(Topologies.Draft(64, 3, [.. Enumerable.Repeat(1, count)])), error => error.Contains($"{count} datacenters", StringComparison.Ordinal));
+        Assert.Contains(Topology.Validate(Topologies.Draft(64, 3, [.. Enumerable.Repeat(1, count)])),
+            error => error.Contains($"{count} datacenters", StringComparison.Ordinal));
 
     [Fact, Trait("Category", "Unit")]
     public void Validate_ReportsMissingDatacenters_WhenTheListIsDefault() =>
@@ -98,7 +100,7 @@ public sealed class TopologyTests
 
         Assert.Equal(3, errors.Length);
         Assert.Contains("BucketCount=128 cannot replace 64", errors[0], StringComparison.Ordinal);
-        Assert.Contains("dc1 and cannot become renamed", errors[1], StringComparison.Ordinal);
+        Assert.Contains("dc1 and cannot be renamed to renamed", errors[1], StringComparison.Ordinal);
         Assert.Contains("4 (dc4) needs a number above 4", errors[2], StringComparison.Ordinal);
         Assert.Throws<ArgumentException>(() => topology.Replace(draft));
     }

@@ -5,7 +5,8 @@ using OrleansStore.Silo.Settings;
 
 namespace OrleansStore.Silo.Tests;
 
-/// <summary>Settings that are anything: read or refused with a sentence, never thrown, and never taken for something else. The corpus is what the mutations start from.</summary>
+/// <summary>Settings that are anything: read or refused with a sentence, never thrown, and never taken for something else. The corpus is what the mutations
+/// start from.</summary>
 [Trait("Category", "Property")]
 public sealed class ConfigurationFuzzTests : IDisposable
 {
@@ -16,7 +17,8 @@ public sealed class ConfigurationFuzzTests : IDisposable
     private static readonly string[] Files = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "Corpus", "files.txt"));
 
     // What stands in for a part of an argument: bounds of numbers, what other parsers trip over, what is no text.
-    private static readonly string[] Pieces = ["", "=", ",", ":", "--", "\0", "\n", "\u202e", "\ud800", "0", "-1", "65536", "4294967296", "1e9", "٣", "true", "dc1", "dc2=", "[::1]", "{datacenter}", "%"];
+    private static readonly string[] Pieces = ["", "=", ",", ":", "--", "\0", "\n", "\u202e", "\ud800", "0", "-1", "65536", "4294967296", "1e9", "٣", "true",
+        "dc1", "dc2=", "[::1]", "{datacenter}", "%"];
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("silo-fuzz");
 
@@ -64,7 +66,8 @@ public sealed class ConfigurationFuzzTests : IDisposable
             for (var count = random.Next(4); count > 0; count--)
             {
                 var definition = SettingDefinitions.All[random.Next(SettingDefinitions.All.Count)];
-                variables[$"ORLEANSSTORE__{(random.Next(8) == 0 ? Piece(random) : definition.Name.ToUpperInvariant())}"] = Piece(random) + (random.Next(2) == 0 ? string.Empty : Piece(random));
+                variables[$"ORLEANSSTORE__{(random.Next(8) == 0 ? Piece(random) : definition.Name.ToUpperInvariant())}"] = Piece(random)
+                    + (random.Next(2) == 0 ? string.Empty : Piece(random));
             }
 
             accepted += Check([], variables) ? 1 : 0;
@@ -166,7 +169,8 @@ public sealed class ConfigurationFuzzTests : IDisposable
         return true;
     }
 
-    private static int? BucketCountOf(DatacenterSettings settings) => settings is OrleansSettings orleans ? orleans.Engine.Store.BucketCount : ((EmbeddedSettings)settings).Engine.BucketCount;
+    private static int? BucketCountOf(DatacenterSettings settings) =>
+        settings is OrleansSettings orleans ? orleans.Engine.Store.BucketCount : ((EmbeddedSettings)settings).Engine.BucketCount;
 
     private static string? ValueOf(IReadOnlyList<string> arguments, string flag)
     {

@@ -45,7 +45,7 @@ public sealed class DescriptorWatchTests
         Assert.False(watch.Completion.IsCompleted);
         Pass(DescriptorWatch.Interval);
         var reason = await Assert.ThrowsAsync<IOException>(() => watch.Completion);
-        Assert.Contains("all 400 file descriptors are in use", reason.Message, StringComparison.Ordinal);
+        Assert.Contains("All 400 file descriptors have been in use", reason.Message, StringComparison.Ordinal);
     }
 
     [LinuxFact]

@@ -33,11 +33,13 @@ public sealed class FailureTests
 
     [Fact]
     public void Wrapping_ChangesNothing() =>
-        Assert.Equal(ExitCode.DataFolderInUse, Failure.Of(new AggregateException(new StoreException(ErrorCode.DataFolderInUse, "why")), isStarting: false).Code);
+        Assert.Equal(
+            ExitCode.DataFolderInUse, Failure.Of(new AggregateException(new StoreException(ErrorCode.DataFolderInUse, "why")), isStarting: false).Code);
 
     [Fact]
     public void Faults_OfTheProgram_AreToldInFull() =>
-        Assert.Contains(nameof(InvalidOperationException), Failure.Of(new InvalidOperationException("why"), isStarting: false).Message, StringComparison.Ordinal);
+        Assert.Contains(nameof(InvalidOperationException), Failure.Of(new InvalidOperationException("why"), isStarting: false).Message,
+            StringComparison.Ordinal);
 
     // Others script against these numbers.
     [Fact]

@@ -4,8 +4,8 @@ namespace OrleansStore.Silo.Tests;
 public sealed class MistakeTests
 {
     [Theory]
-    [InlineData("--nonsense", "--nonsense is not a flag")]
-    [InlineData("stray", "stray is not a flag")]
+    [InlineData("--nonsense", "--nonsense is not a known flag")]
+    [InlineData("stray", "stray is not a known flag")]
     [InlineData("--buckets", "--buckets needs a value")]
     [InlineData("--buckets --data x", "--buckets needs a value")]
     [InlineData("--data a --data b", "--data is given more than once")]
@@ -18,36 +18,39 @@ public sealed class MistakeTests
     [InlineData("--http-port 65534", "--http-port 65534")]
     [InlineData("--peer-port 0", "--peer-port 0")]
     [InlineData("--http-port 5200", "overlap")]
-    [InlineData("--disk-reserve 51%", "--disk-reserve 51% is not right")]
-    [InlineData("--disk-reserve 5", "--disk-reserve 5 is not right")]
-    [InlineData("--disk-reserve 9999999999TB", "--disk-reserve 9999999999TB is not right")]
+    [InlineData("--disk-reserve 51%", "--disk-reserve 51% is not valid")]
+    [InlineData("--disk-reserve 5", "--disk-reserve 5 is not valid")]
+    [InlineData("--disk-reserve 9999999999TB", "--disk-reserve 9999999999TB is not valid")]
     [InlineData("--log-level loud", "--log-level loud")]
     [InlineData("--log-level 3", "--log-level 3")]
     [InlineData("--insecure-peers=maybe", "--insecure-peers maybe")]
     [InlineData("--datacenter dc1 --engine orleans --http 127.0.0.1:1 --clustering postgres", "--clustering postgres needs --storage postgres")]
-    [InlineData("--datacenter dc1 --engine orleans --http 127.0.0.1:1 --clustering gossip", "--clustering gossip is not right: it must be one of localhost, postgres")]
-    [InlineData("--engine orleans --clustering localhost", "--clustering localhost belongs to --datacenter")]
-    [InlineData("--engine embedded --clustering postgres", "--clustering postgres belongs to the Orleans engine, but the engine is embedded")]
-    [InlineData("--peer-port 9101 --gateway-port 9001", "--gateway-port 9001 belongs to the Orleans engine, but the engine is embedded")]
-    [InlineData("--datacenter dc1 --engine orleans --http 127.0.0.1:1 --peers dc1=a:1", "--peers dc1=a:1 belongs to the embedded engine, but the engine is orleans")]
+    [InlineData(
+        "--datacenter dc1 --engine orleans --http 127.0.0.1:1 --clustering gossip", "--clustering gossip is not valid: it must be one of localhost, postgres")]
+    [InlineData("--engine orleans --clustering localhost", "--clustering localhost applies only with --datacenter")]
+    [InlineData("--engine embedded --clustering postgres", "--clustering postgres applies only to the Orleans engine, but the engine is embedded")]
+    [InlineData("--peer-port 9101 --gateway-port 9001", "--gateway-port 9001 applies only to the Orleans engine, but the engine is embedded")]
+    [InlineData(
+        "--datacenter dc1 --engine orleans --http 127.0.0.1:1 --peers dc1=a:1",
+        "--peers dc1=a:1 applies only to the embedded engine, but the engine is orleans")]
     [InlineData("--datacenter dc1 --engine orleans --http 127.0.0.1:1 --remotes dc1=127.0.0.1:1", "must not name this one, dc1")]
-    [InlineData("--datacenter dc1 --engine orleans --http 127.0.0.1:1 --remotes dc2", "each must be NAME=HOST:PORT")]
+    [InlineData("--datacenter dc1 --engine orleans --http 127.0.0.1:1 --remotes dc2", "Each entry must be NAME=HOST:PORT")]
     [InlineData("--datacenter dc1 --engine orleans --http 127.0.0.1:1 --remotes dc2=10.0.0.1:1", "need mutual TLS")]
     [InlineData("--datacenter dc1 --engine orleans --http 127.0.0.1:1 --advertise 0.0.0.0", "--advertise 0.0.0.0")]
     [InlineData("--engine orleans --silo-port 5203", "overlap")]
     [InlineData("--engine orleans --primary dc9", "dc9 must be one of the peers")]
     [InlineData("--engine akka", "--engine akka")]
     [InlineData("--storage postgres", "--storage postgres needs --postgres CONNECTION")]
-    [InlineData("--storage tape", "--storage tape is not right: it must be one of files, postgres")]
-    [InlineData("--postgres Host=a;Database=b", "--postgres belongs to --storage postgres")]
-    [InlineData("--storage postgres --postgres Host=a;Database=b", "must hold {datacenter}")]
-    [InlineData("--storage postgres --postgres Host=a_{datacenter}", "it must name a database")]
-    [InlineData("--storage postgres --postgres Hoast={datacenter}", "connection string is not right")]
-    [InlineData("--http 127.0.0.1:1", "--http 127.0.0.1:1 belongs to --datacenter")]
-    [InlineData("--peer 127.0.0.1:1", "--peer 127.0.0.1:1 belongs to --datacenter")]
+    [InlineData("--storage tape", "--storage tape is not valid: it must be one of files, postgres")]
+    [InlineData("--postgres Host=a;Database=b", "--postgres applies only with --storage postgres")]
+    [InlineData("--storage postgres --postgres Host=a;Database=b", "must contain {datacenter}")]
+    [InlineData("--storage postgres --postgres Host=a_{datacenter}", "it must specify a database")]
+    [InlineData("--storage postgres --postgres Hoast={datacenter}", "connection string is not valid")]
+    [InlineData("--http 127.0.0.1:1", "--http 127.0.0.1:1 applies only with --datacenter")]
+    [InlineData("--peer 127.0.0.1:1", "--peer 127.0.0.1:1 applies only with --datacenter")]
     [InlineData("--datacenter dc1 --peers dc1=127.0.0.1:1", "--datacenter dc1 needs --http")]
     [InlineData("--datacenter dc1 --http 127.0.0.1:1", "--datacenter dc1 needs --peers")]
-    [InlineData(Reading.One + " --http-port 1", "--http-port 1 belongs to three datacenters")]
+    [InlineData(Reading.One + " --http-port 1", "--http-port 1 applies only to three datacenters")]
     [InlineData(Reading.One + " --peer 127.0.0.1:0", "--peer 127.0.0.1:0")]
     [InlineData("--datacenter dc9 --http 127.0.0.1:1 --peers dc1=127.0.0.1:1,dc2=127.0.0.1:2", "dc9")]
     [InlineData("--datacenter dc1 --http example.org:1 --peers dc1=127.0.0.1:1", "--http example.org:1")]
@@ -56,7 +59,7 @@ public sealed class MistakeTests
     [InlineData("--datacenter ../x --http 127.0.0.1:1 --peers ../x=127.0.0.1:1", "../x")]
     [InlineData("--datacenter dc1 --http 127.0.0.1:1 --peers dc1=10.0.0.1:1", "need mutual TLS")]
     [InlineData(Reading.One + " --peer 0.0.0.0:1", "need mutual TLS")]
-    [InlineData(Reading.One + " --peer-certificate c", "belong together")]
+    [InlineData(Reading.One + " --peer-certificate c", "must be set together")]
     public void Mistake_IsNamedWithItsValue(string arguments, string expected) =>
         Assert.Contains(expected, Reading.Complaint(arguments), StringComparison.Ordinal);
 
@@ -64,11 +67,13 @@ public sealed class MistakeTests
     public void Mistakes_AreAllInOneMessage_WhateverTheirSource()
     {
         var complaint = Reading.Complaint(
-            "--nonsense --buckets 63", new() { ["ORLEANSSTORE__LOGLEVEL"] = "loud", ["ORLEANSSTORE__BUCKET"] = "1" }, """{ "OrleansStore": { "HttpPort": "x", "Shards": 3, "Data": [] } }""");
+            "--nonsense --buckets 63", new() { ["ORLEANSSTORE__LOGLEVEL"] = "loud", ["ORLEANSSTORE__BUCKET"] = "1" },
+            """{ "OrleansStore": { "HttpPort": "x", "Shards": 3, "Data": [] } }""");
 
-        string[] expected = ["--nonsense", "63", "ORLEANSSTORE__LOGLEVEL loud", "ORLEANSSTORE__BUCKET ", "OrleansStore:HttpPort x", "OrleansStore:Shards", "OrleansStore:Data is Array"];
+        string[] expected = ["--nonsense", "63", "ORLEANSSTORE__LOGLEVEL loud", "ORLEANSSTORE__BUCKET ", "OrleansStore:HttpPort x", "OrleansStore:Shards",
+            "OrleansStore:Data has the JSON type Array"];
         Assert.All(expected, part => Assert.Contains(part, complaint, StringComparison.Ordinal));
-        Assert.StartsWith($"{expected.Length} mistakes", complaint, StringComparison.Ordinal);
+        Assert.StartsWith($"{expected.Length} errors", complaint, StringComparison.Ordinal);
     }
 
     // One underscore is what other programs have.
@@ -85,9 +90,9 @@ public sealed class MistakeTests
     [Theory]
     [InlineData("{", "cannot be read")]
     [InlineData("""{ "OrleansStore": { "Config": "a.json" } }""", "OrleansStore:Config cannot be given in a file")]
-    [InlineData("[]", "must hold an object")]
+    [InlineData("[]", "must contain a JSON object")]
     [InlineData("""{ "OrleansStore": 1 }""", "must be an object")]
-    [InlineData("""{ "OrleansStore": { "Peers": { "dc1": 5 } } }""", "OrleansStore:Peers is Object")]
+    [InlineData("""{ "OrleansStore": { "Peers": { "dc1": 5 } } }""", "OrleansStore:Peers has the JSON type Object")]
     public void File_IsRefused_WhenItIsNotWhatItShouldBe(string json, string expected) =>
         Assert.Contains(expected, Reading.Complaint(string.Empty, json: json), StringComparison.Ordinal);
 }

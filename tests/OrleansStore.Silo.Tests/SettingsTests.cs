@@ -101,7 +101,8 @@ public sealed class SettingsTests
     public void Flag_CountsMoreThanVariable_AndVariableMoreThanFile()
     {
         const string Json = """{ "OrleansStore": { "Data": "file", "Buckets": 16, "Primary": "dc3" } }""";
-        var engine = Reading.Settings("--data flag", new() { ["ORLEANSSTORE__DATA"] = "variable", ["ORLEANSSTORE__BUCKETS"] = "32" }, Json).Datacenters[0].Orleans().Store;
+        var engine = Reading.Settings(
+            "--data flag", new() { ["ORLEANSSTORE__DATA"] = "variable", ["ORLEANSSTORE__BUCKETS"] = "32" }, Json).Datacenters[0].Orleans().Store;
 
         Assert.Equal(("flag", 32, "dc3"), (engine.DataDirectory, engine.BucketCount, engine.Primary));
     }
@@ -137,7 +138,8 @@ public sealed class SettingsTests
             {
               // Comment.
               "Other": { "Buckets": "nonsense" },
-              "OrleansStore": { "datacenter": "dc1", "Http": "localhost:1", "InsecurePeers": true, "Peers": { "dc1": "dc1.example:5", "dc2": "dc2.example:6" }, },
+              "OrleansStore": { "datacenter": "dc1", "Http": "localhost:1", "InsecurePeers": true,
+                "Peers": { "dc1": "dc1.example:5", "dc2": "dc2.example:6" }, },
             }
             """;
         var engine = Reading.Settings(string.Empty, json: Json).Datacenters.Single().Engine();
@@ -192,7 +194,8 @@ public sealed class SettingsTests
             File.WriteAllText(path, """{ "OrleansStore": { "HttpPort": 7001, "LogFormat": "json", "LogLevel": "warning" } }""");
             var settings = Reading.Settings($"--config {path} --log-level error", json: """{ "OrleansStore": { "HttpPort": 8001, "Data": "elsewhere" } }""");
 
-            Assert.Equal((7001, LogFormat.Json, Microsoft.Extensions.Logging.LogLevel.Error), (settings.Datacenters[0].Http.Port, settings.LogFormat, settings.LogLevel));
+            Assert.Equal((7001, LogFormat.Json, Microsoft.Extensions.Logging.LogLevel.Error),
+                (settings.Datacenters[0].Http.Port, settings.LogFormat, settings.LogLevel));
             Assert.Equal("elsewhere", settings.DataDirectory);
         }
         finally
@@ -200,7 +203,7 @@ public sealed class SettingsTests
             File.Delete(path);
         }
 
-        Assert.Contains("there is no such file", Reading.Complaint($"--config {path}"), StringComparison.Ordinal);
+        Assert.Contains("the file does not exist", Reading.Complaint($"--config {path}"), StringComparison.Ordinal);
     }
 
     // As editors and shells of Windows write files.
@@ -208,7 +211,8 @@ public sealed class SettingsTests
     public void File_IsRead_InTheEncodingsThatPeopleSaveItIn()
     {
         const string json = """{ "OrleansStore": { "Data": "größe" } }""";
-        foreach (var encoding in (System.Text.Encoding[])[new System.Text.UTF8Encoding(true), System.Text.Encoding.Unicode, System.Text.Encoding.BigEndianUnicode])
+        foreach (var encoding in (System.Text.Encoding[])[new System.Text.UTF8Encoding(true), System.Text.Encoding.Unicode,
+            System.Text.Encoding.BigEndianUnicode])
         {
             var path = Path.GetTempFileName();
             try

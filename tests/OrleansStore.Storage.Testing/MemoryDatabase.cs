@@ -3,7 +3,8 @@ using OrleansStore.Storage.Databases;
 
 namespace OrleansStore.Storage.Testing;
 
-/// <summary>A database in memory with the rules of the real one, so that claims and flushes can be tested in virtual time: what is shared, and one <see cref="MemoryDatabaseClient"/> per
+/// <summary>A database in memory with the rules of the real one, so that claims and flushes can be tested in virtual time: what is shared, and one <see
+/// cref="MemoryDatabaseClient"/> per
 /// silo. Used by one thread at a time.</summary>
 /// <param name="now">The clock of the database.</param>
 internal sealed class MemoryDatabase(Func<TimeSpan> now)

@@ -20,16 +20,19 @@ internal sealed class MemoryDatabaseClient(MemoryDatabase database, Func<ValueTa
 
     public ValueTask<DatabaseOrigin?> ReadOriginAsync(CancellationToken cancellationToken) => CallAsync(() => database.Origin);
 
-    public ValueTask<WipeOutcome> WipeAsync(ClaimId claim, byte[]? record, CancellationToken cancellationToken) => CallAsync(() => database.Wipe(claim, record));
+    public ValueTask<WipeOutcome> WipeAsync(ClaimId claim, byte[]? record, CancellationToken cancellationToken) =>
+        CallAsync(() => database.Wipe(claim, record));
 
     public ValueTask<IdentityRow> ReadIdentityRowAsync(CancellationToken cancellationToken) => CallAsync(database.ReadHome);
 
-    public ValueTask<bool> WriteIdentityRowAsync(ClaimId claim, IdentityRow row, CancellationToken cancellationToken) => CallAsync(() => database.WriteHome(claim, row));
+    public ValueTask<bool> WriteIdentityRowAsync(ClaimId claim, IdentityRow row, CancellationToken cancellationToken) =>
+        CallAsync(() => database.WriteHome(claim, row));
 
     public ValueTask<string?> TakeClaimAsync(ClaimId claim, string owner, bool isExclusive, TimeSpan duration, CancellationToken cancellationToken) =>
         CallAsync(() => database.TakeClaim(claim, owner, isExclusive, duration));
 
-    public ValueTask<bool> RenewClaimAsync(ClaimId claim, TimeSpan duration, CancellationToken cancellationToken) => CallAsync(() => database.RenewClaim(claim, duration));
+    public ValueTask<bool> RenewClaimAsync(ClaimId claim, TimeSpan duration, CancellationToken cancellationToken) =>
+        CallAsync(() => database.RenewClaim(claim, duration));
 
     public ValueTask<FlushTrace?> FindFlushAsync(BucketId bucket, bool isForClaim, CancellationToken cancellationToken) =>
         CallAsync(() => database.Inspect([bucket]) is [var trace] ? trace : (FlushTrace?)null);
@@ -45,27 +48,33 @@ internal sealed class MemoryDatabaseClient(MemoryDatabase database, Func<ValueTa
     public ValueTask<IReadOnlyList<BucketId>> FindFreeAsync(ClaimId claim, IReadOnlyCollection<BucketId> buckets, CancellationToken cancellationToken) =>
         CallAsync(() => database.FindFree(claim, buckets));
 
-    public ValueTask<IReadOnlyList<ReplicaWriter>> FindSupersededAsync(ClaimId claim, CancellationToken cancellationToken) => CallAsync(() => database.FindSuperseded(claim));
+    public ValueTask<IReadOnlyList<ReplicaWriter>> FindSupersededAsync(ClaimId claim, CancellationToken cancellationToken) =>
+        CallAsync(() => database.FindSuperseded(claim));
 
-    public async ValueTask ReleaseHoldsAsync(ClaimId claim, IReadOnlyCollection<ReplicaWriter> writers, CancellationToken cancellationToken) => await CallAsync(() =>
+    public async ValueTask ReleaseHoldsAsync(ClaimId claim, IReadOnlyCollection<ReplicaWriter> writers, CancellationToken cancellationToken) =>
+        await CallAsync(() =>
     {
         database.ReleaseHolds(claim, writers);
         return true;
     });
 
-    public ValueTask<IReadOnlyList<ReplicaWriter>> RetakeHoldsAsync(ClaimId claim, IReadOnlyCollection<ReplicaWriter> writers, CancellationToken cancellationToken) =>
+    public ValueTask<IReadOnlyList<ReplicaWriter>> RetakeHoldsAsync(
+        ClaimId claim, IReadOnlyCollection<ReplicaWriter> writers, CancellationToken cancellationToken) =>
         CallAsync(() => database.RetakeHolds(claim, writers));
 
     public ValueTask<IReadOnlyList<StoredReplica>> ListAsync(CancellationToken cancellationToken) => CallAsync(database.List);
 
-    public ValueTask<ReplicaOpening?> OpenReplicaAsync(BucketId bucket, ClaimId claim, CancellationToken cancellationToken) => CallAsync(() => database.Open(bucket, claim));
+    public ValueTask<ReplicaOpening?> OpenReplicaAsync(BucketId bucket, ClaimId claim, CancellationToken cancellationToken) =>
+        CallAsync(() => database.Open(bucket, claim));
 
     public ValueTask<IReadOnlyCollection<BucketId>> FlushAsync(long number, IReadOnlyCollection<BucketChange> changes, CancellationToken cancellationToken) =>
         CallAsync(() => database.Flush(number, changes));
 
-    public ValueTask<IReadOnlyList<FlushTrace>> InspectAsync(IReadOnlyCollection<BucketId> buckets, CancellationToken cancellationToken) => CallAsync(() => database.Inspect(buckets));
+    public ValueTask<IReadOnlyList<FlushTrace>> InspectAsync(IReadOnlyCollection<BucketId> buckets, CancellationToken cancellationToken) =>
+        CallAsync(() => database.Inspect(buckets));
 
-    public ValueTask<IReadOnlyList<Entry>> ReadEntriesAsync(BucketId bucket, LogIndex first, LogIndex end, long maxBytes, CancellationToken cancellationToken) =>
+    public ValueTask<IReadOnlyList<Entry>> ReadEntriesAsync(
+        BucketId bucket, LogIndex first, LogIndex end, long maxBytes, CancellationToken cancellationToken) =>
         CallAsync(() => database.ReadEntries(bucket, first, end));
 
     public ValueTask<long?> StageSnapshotAsync(StagedSnapshot snapshot, CancellationToken cancellationToken) => throw NoSnapshots();
@@ -81,7 +90,8 @@ internal sealed class MemoryDatabaseClient(MemoryDatabase database, Func<ValueTa
     public ValueTask<SwitchOutcome> SwitchSnapshotAsync(
         long snapshot, ReplicaWriter writer, LogIndex lastIndex, long sizeBytes, byte[] header, CancellationToken cancellationToken) => throw NoSnapshots();
 
-    public ValueTask DeleteSnapshotsAsync(ReplicaWriter writer, IReadOnlyCollection<long>? snapshots, CancellationToken cancellationToken) => ValueTask.CompletedTask;
+    public ValueTask DeleteSnapshotsAsync(ReplicaWriter writer, IReadOnlyCollection<long>? snapshots, CancellationToken cancellationToken) =>
+        ValueTask.CompletedTask;
 
     public ValueTask DeleteLeftoversAsync(ReplicaWriter writer, IReadOnlyCollection<long> kept, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 

@@ -30,7 +30,8 @@ public sealed class MemoryDisk : IFileSystem
     /// <summary>Asked before every operation; true makes it fail with an <see cref="IOException"/>. A failed write has written a part of its bytes.</summary>
     public Func<DiskOperation, bool>? Fails { get; set; }
 
-    /// <summary>Asked before every operation that changes something; true makes it find no room: an inode, or the bytes of a directory, can be missing while there is room for data.</summary>
+    /// <summary>Asked before every operation that changes something; true makes it find no room: an inode, or the bytes of a directory, can be missing while
+    /// there is room for data.</summary>
     public Func<DiskOperation, bool>? LacksRoom { get; set; }
 
     /// <summary>Awaited before every operation: virtual latency. Null: operations complete at once, on the calling thread.</summary>
@@ -293,7 +294,8 @@ public sealed class MemoryDisk : IFileSystem
         }
     }
 
-    private static IOException Failure(in DiskOperation operation) => new($"Injected failure of operation {operation.Number}, {operation.Kind} of {operation.Path}");
+    private static IOException Failure(in DiskOperation operation) =>
+        new($"Injected failure of operation {operation.Number}, {operation.Kind} of {operation.Path}");
 
     private static string Name(string path) => path[(path.LastIndexOf('/') + 1)..];
 

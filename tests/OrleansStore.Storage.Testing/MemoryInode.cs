@@ -24,7 +24,8 @@ internal sealed class MemoryInode : MemoryNode
 
     public void Sync() => Persist(CrashLoss.Nothing, random: null);
 
-    /// <summary>The sync fails: some of the changes reach the disk, and all are marked clean, so that later syncs succeed and do nothing (as on Linux).</summary>
+    /// <summary>The sync fails: some of the changes reach the disk, and all are marked clean, so that later syncs succeed and do nothing (as on
+    /// Linux).</summary>
     public void FailSync(Prng random) => Persist(CrashLoss.Random, random);
 
     public override void Crash(CrashLoss loss, Prng random)

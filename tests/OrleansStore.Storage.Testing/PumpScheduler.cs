@@ -51,7 +51,8 @@ public sealed class PumpScheduler : TaskScheduler
     {
         var task = Task.Factory.StartNew(() => function().AsTask(), CancellationToken.None, TaskCreationOptions.DenyChildAttach, this).Unwrap();
         RunAll();
-        return task.IsCompleted ? task.GetAwaiter().GetResult() : throw new InvalidOperationException("The function waits for something outside this scheduler.");
+        return task.IsCompleted
+            ? task.GetAwaiter().GetResult() : throw new InvalidOperationException("The function waits for something outside this scheduler.");
     }
 
     /// <summary>Runs an asynchronous function on this scheduler to its end.</summary>

@@ -42,7 +42,8 @@ internal static class Make
 
     public static Transaction PutAll(string value, params string[] keys) => new([], [.. keys.Select(key => Operation.Put(Key(key), Value(value)))]);
 
-    public static ClientOperation Applied(double begin, double end, Transaction transaction, ulong at = 0, int client = 0, params OperationOutcome[] outcomes) =>
+    public static ClientOperation Applied(
+        double begin, double end, Transaction transaction, ulong at = 0, int client = 0, params OperationOutcome[] outcomes) =>
         Write(begin, end, transaction, end == Never ? null : new WriteResult(WriteStatus.Applied, new Revision(at)) { Operations = [.. outcomes] }, client);
 
     public static ClientOperation Rejected(double begin, double end, Transaction transaction, ulong bucket = 0, int? guard = 0, int client = 0) =>

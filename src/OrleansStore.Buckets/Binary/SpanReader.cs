@@ -44,7 +44,7 @@ internal ref struct SpanReader(ReadOnlySpan<byte> bytes, string subject)
     {
         if (count > Remaining)
         {
-            throw new CorruptionException($"{_subject} is cut short at byte {Offset}: {field} needs {count} bytes, {Remaining} are left.");
+            throw new CorruptionException($"{_subject} is truncated at byte {Offset}: {field} needs {count} bytes, but {Remaining} are left.");
         }
 
         var taken = _bytes.Slice(Offset, count);
@@ -56,7 +56,7 @@ internal ref struct SpanReader(ReadOnlySpan<byte> bytes, string subject)
     {
         if (!condition)
         {
-            throw new CorruptionException($"{_subject} has an impossible {field} before byte {Offset}: {value}.");
+            throw new CorruptionException($"{_subject} has an invalid {field} before byte {Offset}: {value}.");
         }
     }
 
@@ -64,7 +64,7 @@ internal ref struct SpanReader(ReadOnlySpan<byte> bytes, string subject)
     {
         if (Remaining != 0)
         {
-            throw new CorruptionException($"{_subject} ends at byte {Offset}, and {Remaining} more follow.");
+            throw new CorruptionException($"{_subject} ends at byte {Offset}, but {Remaining} more bytes follow.");
         }
     }
 }

@@ -7,7 +7,7 @@ public abstract class BucketCommand
     {
         if (!stamp.IsStorable)
         {
-            throw new ArgumentOutOfRangeException(nameof(stamp), stamp, "The stamp cannot be stored.");
+            throw new ArgumentOutOfRangeException(nameof(stamp), stamp, "The timestamp is outside the range that can be stored.");
         }
 
         Kind = kind;

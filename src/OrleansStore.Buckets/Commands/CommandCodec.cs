@@ -95,14 +95,14 @@ public static class CommandCodec
         reader.Require(version != 0, "format version", 0);
         if (version != FormatVersion)
         {
-            throw new UnknownCommandException($"Commands of format version {version} are not known to this version, which knows {FormatVersion}.");
+            throw new UnknownCommandException($"This release does not support commands of format version {version}. It supports version {FormatVersion}.");
         }
 
         var kind = (CommandKind)reader.ReadByte("kind");
         reader.Require(kind != default, "kind", 0);
         if (kind > CommandKind.SetStateless)
         {
-            throw new UnknownCommandException($"Commands of kind {(byte)kind} are not known to this version.");
+            throw new UnknownCommandException($"This release does not support commands of kind {(byte)kind}.");
         }
 
         try
@@ -126,7 +126,7 @@ public static class CommandCodec
         catch (ArgumentException e)
         {
             // The request types validate their arguments. Here a failure means corrupt data, not a caller's mistake.
-            throw new CorruptionException($"{Subject} breaks a rule of requests: {e.Message}", e);
+            throw new CorruptionException($"{Subject} contains an invalid request: {e.Message}", e);
         }
     }
 

@@ -50,7 +50,7 @@ public static class RequestIdCodec
         catch (ArgumentException e)
         {
             // Request ids validate their arguments. Here a failure means corrupt data, not a caller's mistake.
-            throw new CorruptionException($"{Subject} breaks a rule of request ids: {e.Message}", e);
+            throw new CorruptionException($"{Subject} contains an invalid request id: {e.Message}", e);
         }
     }
 
@@ -85,7 +85,7 @@ public static class RequestIdCodec
                 return new RequestIdentity(RequestId.ForKey(Encoding.Latin1.GetString(reader.Take(reader.ReadByte("key length"), "idempotency key"))));
             default:
                 reader.Require(form != default, "request id form", 0);
-                throw new UnknownCommandException($"Request ids of form {(byte)form} are not known to this version.");
+                throw new UnknownCommandException($"This release does not support request ids of form {(byte)form}.");
         }
     }
 }

@@ -22,7 +22,7 @@ public sealed class ResolveCommand : BucketCommand
         ArgumentOutOfRangeException.ThrowIfGreaterThan(finished.Length, MaxFinished, nameof(finished));
         if (!id.Made.IsStorable || verdict is < PartVerdict.Commit or > PartVerdict.Ask || finished.Any(static part => !part.Made.IsStorable))
         {
-            throw new ArgumentException($"Nothing can be said of an attempt of {id.Made} with {verdict}.", nameof(id));
+            throw new ArgumentException($"An attempt made at {id.Made} cannot be resolved with the verdict {verdict}.", nameof(id));
         }
 
         (Id, Verdict, Finished) = (id, verdict, finished);

@@ -18,12 +18,12 @@ public sealed class SettleOutcomeCommand : BucketCommand
     {
         if (requestId.Form == RequestIdForm.None)
         {
-            throw new ArgumentException("A request without identity has no outcome to ask for.", nameof(requestId));
+            throw new ArgumentException("The outcome of a request without an id cannot be queried.", nameof(requestId));
         }
 
         if (firstSent is { IsStorable: false })
         {
-            throw new ArgumentOutOfRangeException(nameof(firstSent), firstSent, "The time cannot be stored.");
+            throw new ArgumentOutOfRangeException(nameof(firstSent), firstSent, "The time is outside the range that can be stored.");
         }
 
         RequestId = requestId;

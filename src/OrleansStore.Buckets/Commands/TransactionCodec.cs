@@ -129,7 +129,7 @@ public static class TransactionCodec
         catch (ArgumentException e)
         {
             // The request types validate their arguments. Here a failure means corrupt data, not a caller's mistake.
-            throw new CorruptionException($"{Subject} breaks a rule of requests: {e.Message}", e);
+            throw new CorruptionException($"{Subject} contains an invalid request: {e.Message}", e);
         }
     }
 
@@ -233,7 +233,7 @@ public static class TransactionCodec
         reader.Require(kind != default, "guard kind", 0);
         if (kind > GuardKind.CompareRange)
         {
-            throw new UnknownCommandException($"Guards of kind {(byte)kind} are not known to this version.");
+            throw new UnknownCommandException($"This release does not support guards of kind {(byte)kind}.");
         }
 
         var key = ReadKey(ref reader, bytes);
@@ -266,7 +266,7 @@ public static class TransactionCodec
         reader.Require(kind != default, "operation kind", 0);
         if (kind > OperationKind.DeleteRange)
         {
-            throw new UnknownCommandException($"Operations of kind {(byte)kind} are not known to this version.");
+            throw new UnknownCommandException($"This release does not support operations of kind {(byte)kind}.");
         }
 
         var key = ReadKey(ref reader, bytes);
@@ -300,7 +300,7 @@ public static class TransactionCodec
 
         if (kind > ExpiryKind.At)
         {
-            throw new UnknownCommandException($"Expiries of kind {(byte)kind} are not known to this version.");
+            throw new UnknownCommandException($"This release does not support expiries of kind {(byte)kind}.");
         }
 
         var milliseconds = reader.ReadWallTime("expiry");
@@ -316,6 +316,6 @@ public static class TransactionCodec
         }
 
         var owner = new RecordOwner(kind, reader.ReadUInt128("owner id"));
-        return owner.IsValid ? owner : throw new UnknownCommandException($"Owners of kind {(byte)kind} are not known to this version.");
+        return owner.IsValid ? owner : throw new UnknownCommandException($"This release does not support owners of kind {(byte)kind}.");
     }
 }

@@ -5,7 +5,7 @@ using OrleansStore.Buckets.Records;
 namespace OrleansStore.Buckets.Errands;
 
 /// <summary>
-/// An outbox message, called an errand in the code: changes that one bucket must make in another. It is stored as a record until the target confirms it.
+/// An outbox message: changes that one bucket must make in another. It is stored as a record until the target confirms it.
 /// </summary>
 /// <remarks>
 /// The value of the record:

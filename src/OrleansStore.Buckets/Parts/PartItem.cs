@@ -97,7 +97,7 @@ internal readonly struct PartItem(byte[] bytes)
         }
         catch (ArgumentException e)
         {
-            throw new CorruptionException($"A part of a transaction breaks a rule of requests: {e.Message}", e);
+            throw new CorruptionException($"A part of a transaction contains an invalid request: {e.Message}", e);
         }
     }
 

@@ -31,14 +31,14 @@ public sealed class TransactionPart
         ArgumentOutOfRangeException.ThrowIfGreaterThan(patience, MaxPatience);
         if (!id.Made.IsStorable || others.Length is 0 or >= MaxBuckets || identity.Id.Form == RequestIdForm.None || !CanBePart(transaction))
         {
-            throw new ArgumentException("This is no part of a transaction over several buckets.", nameof(transaction));
+            throw new ArgumentException("The steps are not a valid part of a transaction over several buckets.", nameof(transaction));
         }
 
         for (var i = 0; i < others.Length; i++)
         {
             if (!others[i].Made.IsStorable || (i > 0 && others[i].Bucket <= others[i - 1].Bucket))
             {
-                throw new ArgumentException("The other buckets are not in order.", nameof(others));
+                throw new ArgumentException("The other buckets must be in ascending order.", nameof(others));
             }
         }
 

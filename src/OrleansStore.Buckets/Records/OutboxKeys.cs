@@ -48,7 +48,7 @@ internal static class OutboxKeys
     public static BucketId TargetOf(ReadOnlySpan<byte> message) =>
         BucketId.TryUnpack(BinaryPrimitives.ReadUInt64BigEndian(message[1..]), out var target)
             ? target
-            : throw new CorruptionException("An errand is for no bucket.");
+            : throw new CorruptionException("An outbox message has an invalid target bucket.");
 
     private static StoreKey Create(byte tag, BucketId bucket)
     {

@@ -4,7 +4,7 @@ using OrleansStore.Consensus;
 namespace OrleansStore.Buckets.Replicas;
 
 /// <content>
-/// A log-only (hollow) replica: a witness, or a replica whose bucket has moved away. It drops its records but keeps its term, its vote and the tail of its log,
+/// A log-only replica: a witness, or a replica whose bucket has moved away. It drops its records but keeps its term, its vote and the tail of its log,
 /// so it votes as safely as any other replica.
 /// </content>
 public sealed partial class BucketReplica

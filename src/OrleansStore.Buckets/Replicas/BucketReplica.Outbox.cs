@@ -5,7 +5,7 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.Replicas;
 
-/// <content>Outbox messages (errands): the leader delivers them to other buckets until those confirm them.</content>
+/// <content>Outbox messages: the leader delivers them to other buckets until those confirm them.</content>
 public sealed partial class BucketReplica
 {
     // The delay before the next delivery to a bucket, after a delivery failed or its acknowledgement was proposed.

@@ -255,7 +255,7 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Gives up on requests whose time is up. What was proposed may still take effect.</summary>
+    /// <summary>Gives up on requests that have timed out. A proposed write may still take effect.</summary>
     private void ExpireRequests()
     {
         for (var i = _awaitingLeader.Count - 1; i >= 0; i--)

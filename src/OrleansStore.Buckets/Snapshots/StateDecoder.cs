@@ -63,7 +63,7 @@ public sealed class StateDecoder
         {
             if (IsCompleted)
             {
-                throw new CorruptionException($"{Subject} has ended, and {bytes.Length} more bytes follow.");
+                throw new CorruptionException($"{Subject} has ended, but {bytes.Length} more bytes follow.");
             }
 
             var taken = Math.Min(_buffer.Length - _received, bytes.Length);
@@ -79,7 +79,7 @@ public sealed class StateDecoder
 
     /// <summary>Returns the decoded state.</summary>
     /// <exception cref="CorruptionException">The encoding is cut short.</exception>
-    public BucketState Complete() => IsCompleted ? _state! : throw new CorruptionException($"{Subject} is cut short in its part {_section}.");
+    public BucketState Complete() => IsCompleted ? _state! : throw new CorruptionException($"{Subject} is truncated in section {_section}.");
 
     private void Take()
     {
@@ -225,7 +225,7 @@ public sealed class StateDecoder
         var expected = _previous.Length == 0 ? (CommandKind.SetPolicy, 2UL) : (CommandKind.SetStateless, 1UL);
         if (bytes is not [CommandCodec.FormatVersion, var kind, ..] || ((CommandKind)kind, _itemsLeft) != expected)
         {
-            throw new CorruptionException($"{Subject} has something else in the place of its settings.");
+            throw new CorruptionException($"{Subject} has an unexpected command in its settings section.");
         }
 
         _state!.ApplySetting(CommandCodec.Decode(bytes));
@@ -268,7 +268,8 @@ public sealed class StateDecoder
         if (version > StateFormat.LogOnlyVersion || level > FeatureLevels.Supported)
         {
             throw new UnknownStateFormatException(
-                $"The state has format version {version} and feature level {level}; this version knows {StateFormat.LogOnlyVersion} and {FeatureLevels.Supported}.");
+                $"The state has format version {version} and feature level {level}, but this release supports only up to {StateFormat.LogOnlyVersion} and " +
+                $"{FeatureLevels.Supported}.");
         }
 
         var limits = BucketLimits.Read(ref reader);
@@ -288,7 +289,7 @@ public sealed class StateDecoder
         var actual = BinaryPrimitives.ReadUInt64LittleEndian(bytes);
         if (actual != expected)
         {
-            throw new CorruptionException($"{Subject} has the hash {actual:x16} where its bytes give {expected:x16}.");
+            throw new CorruptionException($"{Subject} has the hash {actual:x16}, but its bytes give {expected:x16}.");
         }
     }
 
@@ -297,7 +298,7 @@ public sealed class StateDecoder
     {
         if (_previous.Length > 0 && TKey.Of(_previous).SequenceCompareTo(TKey.Of(item)) >= 0)
         {
-            throw new CorruptionException($"{Subject} has items out of order in its part {_section}.");
+            throw new CorruptionException($"{Subject} has items out of order in section {_section}.");
         }
     }
 
@@ -305,7 +306,7 @@ public sealed class StateDecoder
     {
         if (!time.IsStorable)
         {
-            throw new CorruptionException($"{Subject} has an impossible time: {time.UnixMilliseconds}.");
+            throw new CorruptionException($"{Subject} has an invalid time: {time.UnixMilliseconds}.");
         }
     }
 }

@@ -53,7 +53,7 @@ public sealed class StateEncoder
 
     /// <summary>The hash at the end of the encoding; equal for equal states.</summary>
     /// <exception cref="InvalidOperationException">Not all bytes were written.</exception>
-    public ulong Hash => IsCompleted ? _hash.GetCurrentHashAsUInt64() : throw new InvalidOperationException("The state is not encoded to its end yet.");
+    public ulong Hash => IsCompleted ? _hash.GetCurrentHashAsUInt64() : throw new InvalidOperationException("The state has not been encoded completely yet.");
 
     /// <summary>Writes the next bytes.</summary>
     /// <param name="destination">The buffer to write to. It is filled completely unless the encoding ends.</param>

@@ -120,7 +120,7 @@ public sealed record BucketLimits
             MaxKeyForgetsPerCommand = (int)reader.ReadUInt32(nameof(MaxKeyForgetsPerCommand)),
         };
         var errors = limits.FindErrors();
-        return errors.Count == 0 ? limits : throw new CorruptionException($"Limits of a state: {errors[0]}");
+        return errors.Count == 0 ? limits : throw new CorruptionException($"The state has invalid limits: {errors[0]}");
     }
 
     private static TimeSpan ReadTime(ref SpanReader reader, string field) =>

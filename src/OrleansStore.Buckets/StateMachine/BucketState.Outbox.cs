@@ -43,7 +43,8 @@ public sealed partial class BucketState
     }
 
     /// <summary>Returns the messages for a bucket, in order. Enumerate them before the next command.</summary>
-    internal IEnumerable<OutboxMessage> OutboxMessagesFor(BucketId target) => Records.Range(OutboxKeys.OutboxOf(target)).Select(static record => new OutboxMessage(record));
+    internal IEnumerable<OutboxMessage> OutboxMessagesFor(BucketId target) =>
+        Records.Range(OutboxKeys.OutboxOf(target)).Select(static record => new OutboxMessage(record));
 
     /// <summary>Returns the next batch of messages for a bucket. A key may appear only once in a batch.</summary>
     internal ErrandDelivery NextDelivery(BucketId target)

@@ -22,18 +22,18 @@ public sealed partial class BucketState
 
     internal void RestoreHorizons(Revision compacted, WallTime keysForgottenThrough)
     {
-        Require(Revision.Value <= long.MaxValue, "the revision leaves no room to rise");
+        Require(Revision.Value <= long.MaxValue, "the revision is too large to be incremented");
         Require(compacted <= Revision, "the compacted revision is above the revision");
-        Require(keysForgottenThrough <= AppliedTime, "keys were forgotten in the future");
+        Require(keysForgottenThrough <= AppliedTime, "the time up to which idempotency keys were forgotten is in the future");
         _history.RestoreCompacted(compacted);
         _keys.RestoreForgottenThrough(keysForgottenThrough);
     }
 
     internal void RestoreRecord(PackedRecord record)
     {
-        Require(!record.IsTombstone, "a tombstone stands among the records");
+        Require(!record.IsTombstone, "the records contain a tombstone");
         Require(record.ModifyRevision <= Revision, "a record is newer than the revision");
-        Require(record.Version <= record.ModifyRevision.Value, "a record was put more often than the revision rose");
+        Require(record.Version <= record.ModifyRevision.Value, "the version of a record is above its revision");
         _records.Put(record);
     }
 
@@ -49,7 +49,7 @@ public sealed partial class BucketState
     {
         Require(answered <= Revision, "an answer is newer than the revision");
         Require(_sessions.ResultCount < Limits.MaxSessionResults, "there are more answers than allowed");
-        Require(_sessions.TryRestore(result), "an answer has no place in a session");
+        Require(_sessions.TryRestore(result), "an answer does not belong to any session");
     }
 
     internal void RestoreKey(KeyItem key, Revision answered)
@@ -74,14 +74,14 @@ public sealed partial class BucketState
         Require(isAdvance || change.Revision == previous.Next || (change.Revision == previous && _history.Count > 0), "the history has a gap");
         Require(change.Revision <= Revision, "an event is newer than the revision");
         Require(change.Time <= AppliedTime, "an event lies in the future");
-        Require(change.Record.IsTombstone == (change.Kind != ChangeKind.Put), "an event does not fit its record");
+        Require(change.Record.IsTombstone == (change.Kind != ChangeKind.Put), "an event does not match its record");
 
         // A system record can change more than once in a revision. For example, the mark of the last outbox message does when two leases end together.
         Require(
             !change.Previous.IsValid || (!change.Previous.IsTombstone && change.Previous.ModifyRevision <= change.Revision
                 && ByKey.Of(change.Previous.Item).SequenceEqual(ByKey.Of(change.Record.Item))
                 && (change.Kind != ChangeKind.Put || change.Record.Version == change.Previous.Version + 1)),
-            "an event does not fit the record before it");
+            "an event does not match the previous record");
         if (_records.Find(ByKey.Of(change.Record.Item)) is { } live && live.ModifyRevision == change.Revision)
         {
             // Within a revision the same key may first have expired.
@@ -109,7 +109,7 @@ public sealed partial class BucketState
     {
         if (!condition)
         {
-            throw new CorruptionException($"The parts of a state contradict each other: {otherwise}.");
+            throw new CorruptionException($"The state is inconsistent: {otherwise}.");
         }
     }
 }

@@ -119,7 +119,7 @@ public sealed partial class BucketState
         var command = CommandCodec.Decode(data);
         if (command is RaiseFeatureLevelCommand { Level: > FeatureLevels.Supported } tooHigh)
         {
-            throw new UnknownCommandException($"Feature level {tooHigh.Level} is above {FeatureLevels.Supported}, the highest that this version knows.");
+            throw new UnknownCommandException($"Feature level {tooHigh.Level} is above {FeatureLevels.Supported}, the highest that this release supports.");
         }
 
         if (IsHollow)

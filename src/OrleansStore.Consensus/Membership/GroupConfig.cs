@@ -134,7 +134,7 @@ public sealed class GroupConfig : IEquatable<GroupConfig>
 
             if (i > 0 && sorted[i] == sorted[i - 1])
             {
-                throw new ArgumentException($"Replica {sorted[i]} stands twice in one list.", nameof(ids));
+                throw new ArgumentException($"Replica {sorted[i]} appears twice in one list.", nameof(ids));
             }
         }
 

@@ -28,7 +28,7 @@ internal sealed class ReadIndexQueue
             return false;
         }
 
-        Invariant.Check(round <= CurrentRound, $"round {round} was confirmed before it was asked, the newest is {CurrentRound}");
+        Invariant.Check(round <= CurrentRound, $"round {round} was confirmed before it was started, the newest is {CurrentRound}");
         (request, index) = _waiting.Dequeue();
         _confirmed++;
         return true;

@@ -59,7 +59,7 @@ public sealed record RegisterState(Epoch Epoch, RegisterValue Value, Ballot Prom
     {
         if (source.Length < HeaderBytes || source[0] != FormatVersion || source[1] > 1)
         {
-            throw new CorruptionException($"{source.Length} bytes are no state of a register of format {FormatVersion}.");
+            throw new CorruptionException($"{source.Length} bytes are not a register state of format {FormatVersion}.");
         }
 
         var rest = source[10..];
@@ -69,7 +69,7 @@ public sealed record RegisterState(Epoch Epoch, RegisterValue Value, Ballot Prom
         return rest.IsEmpty && epoch != Epoch.None && acceptedAt <= promised && (accepted is null || acceptedAt.Round > 0)
             ? new RegisterState(epoch, value, promised, acceptedAt, accepted)
             : throw new CorruptionException(
-                $"A state of a register has epoch {epoch}, promised {promised}, accepted {acceptedAt}, and {rest.Length} bytes too many.");
+                $"A register state is not valid: it has epoch {epoch}, promised {promised}, accepted {acceptedAt}, and {rest.Length} extra bytes.");
     }
 
     /// <summary>Returns the canonical encoding of this state. The caller owns the array.</summary>
@@ -136,7 +136,7 @@ public sealed record RegisterState(Epoch Epoch, RegisterValue Value, Ballot Prom
         }
         catch (ArgumentException exception)
         {
-            throw new CorruptionException($"A value of a register is not valid: {exception.Message}", exception);
+            throw new CorruptionException($"A register value is not valid: {exception.Message}", exception);
         }
     }
 
@@ -144,7 +144,7 @@ public sealed record RegisterState(Epoch Epoch, RegisterValue Value, Ballot Prom
     {
         if ((uint)count > (uint)source.Length)
         {
-            throw new CorruptionException($"A state of a register ends {count - source.Length} bytes too early.");
+            throw new CorruptionException($"A register state is truncated by {count - source.Length} bytes.");
         }
 
         var taken = source[..count];

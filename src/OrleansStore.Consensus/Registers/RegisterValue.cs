@@ -23,7 +23,7 @@ public sealed class RegisterValue : IEquatable<RegisterValue>
         if (Acceptors.Length is < 1 or > MaxAcceptors || Acceptors.Select(acceptor => acceptor.Datacenter).Distinct().Count() != Acceptors.Length)
         {
             throw new ArgumentException(
-                $"The acceptors {string.Join(", ", Acceptors)} must be 1 to {MaxAcceptors}, one of each datacenter.",
+                $"There must be 1 to {MaxAcceptors} acceptors, at most one per datacenter, but they are {string.Join(", ", Acceptors)}.",
                 nameof(acceptors));
         }
 

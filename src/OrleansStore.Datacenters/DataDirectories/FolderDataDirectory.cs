@@ -72,9 +72,10 @@ internal sealed partial class FolderDataDirectory : IDataDirectory
     [LoggerMessage(9, LogLevel.Information, "{Datacenter} keeps {Reserve} free on its disk of {Volume} (--disk-reserve); {Folder} has {Free} free")]
     private partial void LogReserve(string datacenter, string reserve, string volume, string folder, string free);
 
-    [LoggerMessage(7, LogLevel.Warning, "{Datacenter} deleted the outdated data that it had kept in {Folder}: the disk is nearly full")]
+    [LoggerMessage(7, LogLevel.Warning, "{Datacenter} deleted its outdated data in {Folder}, because the disk is nearly full")]
     private partial void LogOutdatedRemoved(string datacenter, string folder);
 
-    [LoggerMessage(2, LogLevel.Warning, "{Datacenter} cut off the end of its log, which a crash had left incomplete and nobody was promised: {Torn}")]
+    [LoggerMessage(2, LogLevel.Warning,
+        "{Datacenter} removed an incomplete write that a crash had left at the end of its log. The write had not been acknowledged: {Torn}")]
     private partial void LogTornTail(string datacenter, string torn);
 }

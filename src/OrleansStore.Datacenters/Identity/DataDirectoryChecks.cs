@@ -1,14 +1,16 @@
 using OrleansStore.Placement;
+using OrleansStore.Storage;
 
 namespace OrleansStore.Datacenters.Identity;
 
 /// <summary>Checks a folder or database before it is used: its parts must agree with each other, and its store with the settings.</summary>
 internal static class DataDirectoryChecks
 {
-    public static void RequireConsistent(IFormationStorage home, FormationRecord? record, Topology configured, DatacenterId datacenter, ProgramRelease release)
+    public static void RequireConsistent(
+        IFormationStorage home, FormationRecord? record, StoreIdentity? identity, Topology configured, DatacenterId datacenter, ProgramRelease release)
     {
         RequireKnown(home, record, release);
-        RequirePartsFit(home, record);
+        RequirePartsFit(home, record, identity);
         if (record is null)
         {
             return;
@@ -19,12 +21,13 @@ internal static class DataDirectoryChecks
         // Datacenter numbers are derived from the configured list, which may still be corrected until a store exists.
         if ((record.Datacenter != datacenter && record.Phase != FormationPhase.Empty) || stored.Name != wanted.Name)
         {
-            throw Mismatch($"{home.RecordPath} belongs to datacenter {stored.Name} ({record.Datacenter}), the settings say {wanted.Name} ({datacenter}).");
+            throw Mismatch(
+                $"{home.RecordPath} belongs to datacenter {stored.Name} ({record.Datacenter}), but the settings specify {wanted.Name} ({datacenter}).");
         }
 
         if (record.Phase != FormationPhase.Empty && TopologyComparison.Differences(record.Topology, configured) is { Count: > 0 } differences)
         {
-            throw Mismatch($"These facts were fixed when the store was created: {string.Join("; ", differences)}.");
+            throw Mismatch($"These settings were fixed when the store was created and cannot be changed: {string.Join("; ", differences)}.");
         }
     }
 
@@ -35,21 +38,22 @@ internal static class DataDirectoryChecks
         {
             throw new StoreException(
                 ErrorCode.UnsupportedFormat,
-                $"{home.RecordPath} says that these data need feature level {levels.Own}; this release, {release.Name}, knows {release.Supported}. Start release {levels.NeededRelease} or a later one.");
+                $"According to {home.RecordPath}, the data needs feature level {levels.Own}, but this release, {release.Name}, supports only " +
+                $"{release.Supported}. Start release {levels.NeededRelease} or a later one.");
         }
     }
 
-    private static void RequirePartsFit(IFormationStorage home, FormationRecord? record)
+    private static void RequirePartsFit(IFormationStorage home, FormationRecord? record, StoreIdentity? identity)
     {
         var path = home.RecordPath;
-        if (home.Identity is not { } identity)
+        if (identity is null)
         {
             if (record?.IsSetUp == true)
             {
                 // Without its identity and log, it has lost votes and entries that it acknowledged under this incarnation.
                 throw new CorruptionException(
-                    path, 0, $"the data of store {record.StoreId} beside it",
-                    $"none; if the data is lost, {home.HowToStartAnew}, and the datacenter joins anew");
+                    path, 0, $"the data of store {record.StoreId} next to it",
+                    $"none; if the data is lost, {home.HowToStartAnew}, and the datacenter will rejoin the store");
             }
 
             return;

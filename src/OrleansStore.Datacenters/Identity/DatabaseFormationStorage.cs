@@ -38,7 +38,7 @@ internal sealed class DatabaseFormationStorage(DatabaseHome home, bool isShared,
     public async ValueTask<string> StartAnewAsync(FormationRecord next)
     {
         await ExecuteAsync(() => home.WipeAsync(next.Encode()));
-        return $"they were deleted from {home.Name}; the other datacenters have all of it, and later";
+        return $"that data was deleted from {home.Name}, because the other datacenters have a complete and newer copy";
     }
 
     private ValueTask<T> QueryAsync<T>(Func<ValueTask<T>> query) => retry is null ? query() : retry.RunAsync(query);

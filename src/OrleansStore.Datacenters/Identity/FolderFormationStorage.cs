@@ -59,9 +59,10 @@ internal sealed class FolderFormationStorage(IFileSystem files, DataFolder folde
         if ((await files.GetSpaceAsync(folder.Path)).AvailableBytes < 2 * await folder.MeasureAsideAsync())
         {
             await folder.RemoveAsideAsync();
-            return $"they were deleted from {folder.Path}, because the disk has no room for them beside what the other datacenters send; these have all of it, and later";
+            return $"that data was deleted from {folder.Path}, because the disk has no space for a second copy and the other datacenters have a complete and " +
+                $"newer one";
         }
 
-        return $"they stay in {folder.Path} with .{_outdated} behind their names until the disk gets short of room, and may be removed once everything is well";
+        return $"that data stays in {folder.Path} with the suffix .{_outdated} until disk space runs low, and can be removed once the store is healthy";
     }
 }

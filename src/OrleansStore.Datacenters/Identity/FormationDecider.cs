@@ -45,7 +45,7 @@ internal static class FormationDecider
         var missing = peers.Where(peer => !heard.ContainsKey(peer.Key)).Select(peer => peer.Value).Order(StringComparer.Ordinal).ToList();
         if (missing.Count > 0)
         {
-            return FormationDecision.Wait($"no hello of {string.Join(", ", missing)} yet: a store is created only when all datacenters are there");
+            return FormationDecision.Wait($"no connection to {string.Join(", ", missing)} yet: a store is created only when all datacenters are connected");
         }
 
         var coordinator = CoordinatorOf(own, peers);
@@ -74,14 +74,15 @@ internal static class FormationDecider
         if (holders.Find(other => other.StoreId != holder.StoreId) is { } other)
         {
             return FormationDecision.Wait(
-                $"store id differs: {holder.Name} has {holder.StoreId}, {other.Name} has {other.StoreId}; one of the two data folders must go");
+                $"store id differs: {holder.Name} has {holder.StoreId}, {other.Name} has {other.StoreId}; remove one of the two data folders");
         }
 
         var isPromisedElsewhere = own.Phase == FormationPhase.Promised && own.StoreId != holder.StoreId;
         if (isPromisedElsewhere && !IsPromiseVoid(own, coordinator, heard))
         {
             return FormationDecision.Wait(
-                $"store {own.StoreId} was promised to datacenter {coordinator}, which must say first that it has given it up for {holder.StoreId}");
+                $"this datacenter accepted the proposal of store {own.StoreId} from datacenter {coordinator}, which must first confirm that it has abandoned " +
+                $"that store for {holder.StoreId}");
         }
 
         if (holder.FoundingIncarnationOf(own.Datacenter) != own.Incarnation)
@@ -93,8 +94,8 @@ internal static class FormationDecider
         return own.Phase == FormationPhase.Promised
             ? new FormationDecision(FormationStep.Form, holder.StoreId, holder.Founders, string.Empty)
             : FormationDecision.Wait(
-                $"{holder.Name} says that this folder (incarnation {own.Incarnation}) founded store {holder.StoreId}, " +
-                "but the folder does not know of it: wipe the folder, and it joins anew");
+                $"{holder.Name} reports that this folder (incarnation {own.Incarnation}) founded store {holder.StoreId}, but the folder has no record of it; " +
+                $"wipe the folder, and the datacenter will rejoin");
     }
 
     private static FormationDecision Coordinate(PeerIdentity own, IReadOnlyDictionary<DatacenterId, PeerIdentity> heard)
@@ -114,18 +115,18 @@ internal static class FormationDecider
         var waiting = heard.Values.Where(peer => peer.StoreId != own.StoreId).Select(peer => peer.Name).Order(StringComparer.Ordinal).ToList();
         return waiting.Count == 0
             ? new FormationDecision(FormationStep.Form, own.StoreId, own.Founders, string.Empty)
-            : FormationDecision.Wait($"{string.Join(", ", waiting)} has not promised store {own.StoreId} yet");
+            : FormationDecision.Wait($"{string.Join(", ", waiting)} has not accepted the proposal of store {own.StoreId} yet");
     }
 
     private static FormationDecision FollowCoordinator(PeerIdentity own, PeerIdentity coordinator)
     {
         if (coordinator.Phase != FormationPhase.Promised || coordinator.FoundingIncarnationOf(own.Datacenter) != own.Incarnation)
         {
-            return FormationDecision.Wait($"{coordinator.Name} has not proposed a store to this folder yet");
+            return FormationDecision.Wait($"{coordinator.Name} has not proposed a store to this datacenter yet");
         }
 
         return own.StoreId == coordinator.StoreId
-            ? FormationDecision.Wait($"{coordinator.Name} has not decided about store {own.StoreId} yet")
+            ? FormationDecision.Wait($"{coordinator.Name} has not confirmed the creation of store {own.StoreId} yet")
             : new FormationDecision(FormationStep.Promise, coordinator.StoreId, coordinator.Founders, string.Empty);
     }
 

@@ -174,7 +174,7 @@ internal sealed record FormationRecord
         }
         catch (Exception exception) when (exception is ArgumentException or CorruptionException)
         {
-            throw new CorruptionException($"{path} has a valid checksum but not the content of format {version}: {exception.Message}", exception);
+            throw new CorruptionException($"{path} has a valid checksum, but its content is not valid in format {version}: {exception.Message}", exception);
         }
     }
 
@@ -217,7 +217,7 @@ internal sealed record FormationRecord
             BinaryPrimitives.ReadUInt16LittleEndian(source[48..]), BinaryPrimitives.ReadUInt16LittleEndian(source[50..]), ReadNeededRelease(source));
         return levels.Store >= MinimumFeatureLevels.Initial.Store && levels.Own >= levels.Store && levels.Own > MinimumFeatureLevels.Initial.Own
             ? levels
-            : throw new ArgumentException($"floor {levels.Own} with {levels.Store} for the store");
+            : throw new ArgumentException($"the minimum feature level is {levels.Own} for this datacenter and {levels.Store} for the store");
     }
 
     private static string ReadNeededRelease(ReadOnlySpan<byte> source) => Encoding.ASCII.GetString(source[52..HeaderBytes].TrimEnd((byte)0));

@@ -31,7 +31,8 @@ internal static class HistoryComparison
     /// <param name="heard">The peers that hold the store.</param>
     /// <param name="reported">The latest report of each peer.</param>
     /// <returns>The updated history, or <paramref name="own"/> itself if nothing is new.</returns>
-    public static RestoreHistory Learn(RestoreHistory own, IReadOnlyDictionary<DatacenterId, PeerIdentity> heard, IReadOnlyDictionary<DatacenterId, PeerHistory> reported)
+    public static RestoreHistory Learn(
+        RestoreHistory own, IReadOnlyDictionary<DatacenterId, PeerIdentity> heard, IReadOnlyDictionary<DatacenterId, PeerHistory> reported)
     {
         foreach (var (datacenter, history) in reported.OrderBy(each => each.Key))
         {

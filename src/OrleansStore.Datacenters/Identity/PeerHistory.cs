@@ -48,6 +48,6 @@ public sealed record PeerHistory(HistoryMark Own, HistoryMark Remembered, Histor
             source[0] == 1);
         return source[0] <= 1 && history.Own.Start > 0
             ? history
-            : throw new CorruptionException($"a history has flags {source[0]} and begins with {history.Own}");
+            : throw new CorruptionException($"a history report has invalid flags {source[0]} or an invalid first marker {history.Own}");
     }
 }

@@ -122,8 +122,8 @@ public sealed record PeerIdentity
         // A member was a founder, or became a member by joining; a folder that joins was no founder.
         Require(
             Phase != FormationPhase.Promised || FoundingIncarnationOf(Datacenter) == Incarnation,
-            "a promise to a store that was not proposed to this incarnation");
-        Require(Phase != FormationPhase.Joining || FoundingIncarnationOf(Datacenter) != Incarnation, "a founder does not join");
+            "the datacenter accepted a store that was not proposed to this incarnation");
+        Require(Phase != FormationPhase.Joining || FoundingIncarnationOf(Datacenter) != Incarnation, "a founder cannot be in the joining phase");
         return this;
     }
 

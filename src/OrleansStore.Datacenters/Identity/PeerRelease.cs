@@ -59,6 +59,7 @@ public sealed record PeerRelease(ushort Supported, ushort Floor, ushort StoreFlo
             Encoding.ASCII.GetString(source[MinBytes..]));
         return release.StoreFloor > 0 && release.Floor >= release.StoreFloor && release.Name.All(static character => character is > ' ' and <= '~')
             ? release
-            : throw new CorruptionException($"a peer says that its data need feature level {release.Floor}, and the store {release.StoreFloor}");
+            : throw new CorruptionException(
+                $"a peer reports inconsistent minimum feature levels: {release.Floor} for its data and {release.StoreFloor} for the store");
     }
 }

@@ -165,7 +165,8 @@ internal sealed class RestoreHistory
             || source.Length != HeaderBytes + (StartBytes * starts) + (RememberedBytes * remembered) + FormationFrame.ChecksumBytes)
         {
             throw new CorruptionException(
-                $"{path} has a valid checksum but not the content of format {FormatVersion}: flags {source[6]}, {starts} starts, {remembered} marks in {source.Length} bytes");
+                $"{path} has a valid checksum, but its content is not valid in format {FormatVersion}: " +
+                $"flags {source[6]}, {starts} starts, {remembered} restore markers in {source.Length} bytes");
         }
 
         var first = BinaryPrimitives.ReadUInt64LittleEndian(source[20..]);

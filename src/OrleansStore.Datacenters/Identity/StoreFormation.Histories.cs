@@ -82,10 +82,10 @@ public sealed partial class StoreFormation
             return null;
         }
 
-        return !_peerHistories.TryGetValue(peer.Datacenter, out var reported) ? $"{peer.Name} has not told its history yet"
-            : reported.IsSilent ? $"{peer.Name} was put back to an earlier time, or may have been; it waits to know, or to join anew"
-            : !reported.Remembered.IsOfSameStart(history.Last) ? $"{peer.Name} does not remember this start yet"
-            : !history.MarkerOf(peer.Datacenter, peer.Incarnation).IsOfSameStart(reported.Own) ? $"this start of {peer.Name} is not recorded yet"
+        return !_peerHistories.TryGetValue(peer.Datacenter, out var reported) ? $"{peer.Name} has not reported its restore markers yet"
+            : reported.IsSilent ? $"{peer.Name} was or may have been restored from an older copy; it is waiting to find out, or to rejoin"
+            : !reported.Remembered.IsOfSameStart(history.Last) ? $"{peer.Name} has not recorded this datacenter's start yet"
+            : !history.MarkerOf(peer.Datacenter, peer.Incarnation).IsOfSameStart(reported.Own) ? $"the latest start of {peer.Name} is not recorded yet"
             : null;
     }
 
@@ -139,7 +139,8 @@ public sealed partial class StoreFormation
             if (!HistoryComparison.IsHarmless(Topology))
             {
                 LogSuspectDatabase(_logger, _own.Name, _home.RecordPath, suspicion);
-                (_history, _suspicion, _waitsFor) = (stored, suspicion, $"all other datacenters must say first whether they know of a later time, because {suspicion}");
+                (_history, _suspicion, _waitsFor) = (stored, suspicion,
+                    $"all other datacenters must first report whether they have seen a later state of this database, because {suspicion}");
                 return;
             }
 
@@ -153,14 +154,15 @@ public sealed partial class StoreFormation
     }
 
     private static string OutdatedText =>
-        "its data were put back to an earlier time, so it has forgotten votes and writes that it acknowledged; it joins anew when every bucket has a majority of members that have not";
+        "its data was restored from an older copy, so it has lost votes and writes that it acknowledged; " +
+        "it will rejoin when every bucket has a majority of members that were not restored";
 
     /// <summary>Compares the markers that the peers remember with the local history, and records the peers' own markers.</summary>
     /// <returns>Whether a step was taken, in which case more steps may follow.</returns>
     private async ValueTask<bool> CompareAsync()
     {
         var history = _history;
-        Invariant.Check(history is not null, "a home that holds a store has a history");
+        Invariant.Check(history is not null, "a data directory that holds a store has a restore history");
         if (history.IsOutdated)
         {
             if (_isOutdatedUnwritten)
@@ -181,7 +183,7 @@ public sealed partial class StoreFormation
         if (HistoryComparison.FindWitness(history, _peerHistories) is { } witness)
         {
             var (name, mark) = (_peerIdentities[witness].Name, _peerHistories[witness].Remembered);
-            var reason = $"{name} remembers {mark} of it, which is not in {_home.RecordPath} any more";
+            var reason = $"{name} remembers {mark} of it, which is no longer in {_home.RecordPath}";
             if (!isHarmless)
             {
                 // Another silo that shares the database may have taken over the links and added its own start. This silo will then find out shortly.
@@ -195,7 +197,8 @@ public sealed partial class StoreFormation
         }
 
         // Decide everything before the first await, because peers can connect and disconnect during it.
-        var verdict = _suspicion is null ? SuspectDatabaseVerdict.Wait : SuspectDatabaseDecider.Decide(history.IsClosed, _own.Datacenter, Topology, _peerIdentities, _peerHistories, _silentPeers.Count);
+        var verdict = _suspicion is null ? SuspectDatabaseVerdict.Wait
+            : SuspectDatabaseDecider.Decide(history.IsClosed, _own.Datacenter, Topology, _peerIdentities, _peerHistories, _silentPeers.Count);
         if (verdict == SuspectDatabaseVerdict.JoinAnew)
         {
             return await TurnOutdatedAsync($"its database has no record of a clean stop and may lack the last writes, because {_suspicion}");
@@ -302,7 +305,7 @@ public sealed partial class StoreFormation
         {
             // The remaining datacenters have no majority to readmit this one, and that is unnecessary: a restart simply opens the existing data.
             LogAccepted(_logger, _own.Name, reason);
-            throw new StoreException(ErrorCode.DataOutdated, $"{_own.Name} was put back to an earlier time and has to start again: {reason}.");
+            throw new StoreException(ErrorCode.DataOutdated, $"{_own.Name} was restored from an older copy and must restart: {reason}.");
         }
 
         LogOutdated(_logger, _own.Name, reason);
@@ -322,7 +325,7 @@ public sealed partial class StoreFormation
         }
 
         return _formed.Task.IsCompleted
-            ? throw new StoreException(ErrorCode.DataOutdated, $"{_own.Name} was put back to an earlier time and has to start anew: {reason}.")
+            ? throw new StoreException(ErrorCode.DataOutdated, $"{_own.Name} was restored from an older copy and must rejoin the store: {reason}.")
             : true;
     }
 
@@ -354,12 +357,12 @@ public sealed partial class StoreFormation
         catch (StoreException reason) when (reason.Code == ErrorCode.DataFolderInUse)
         {
             // The other silos will see that the database is outdated, and stop.
-            (_waitsFor, _triesAgain) = ($"its old data can be removed: {reason.Message}", true);
+            (_waitsFor, _triesAgain) = ($"its outdated data must be removed first: {reason.Message}", true);
             return false;
         }
 
         LogJoinsAnew(_logger, _own.Name, _own.Incarnation, end);
         throw new StoreException(
-            ErrorCode.DataOutdated, $"{_own.Name} has to start anew: its outdated data are out of the way, and it joins the store under a new incarnation.");
+            ErrorCode.DataOutdated, $"{_own.Name} must restart: its outdated data has been cleared, and it will join the store as a new incarnation.");
     }
 }

@@ -10,16 +10,18 @@ public sealed partial class StoreFormation
     [LoggerMessage(EventId = 6102, Message = "{Own}: {Step} store {StoreId}")]
     private static partial void LogStep(ILogger logger, LogLevel level, string own, FormationStep step, StoreId storeId);
 
-    [LoggerMessage(6104, LogLevel.Error, "{Own} was put back to an earlier time: {Reason}. It takes no part in the store, and joins it anew as soon as "
-        + "the other datacenters can take it in. They cannot if most of them were restored too. In that case import an export, or stop all datacenters "
-        + "and either run `ostore database accept` on every database or remove history.bin from every data folder (see infra/docs/postgres.md)")]
+    [LoggerMessage(6104, LogLevel.Error,
+        "{Own} was restored from an older copy: {Reason}. It does not serve the store now, and will rejoin as soon as the other datacenters can accept it. " +
+        "They cannot if most of them were restored too. In that case import an export, or stop all datacenters and either run `ostore database accept` on " +
+        "every database or remove history.bin from every data folder (see infra/docs/postgres.md)")]
     private static partial void LogOutdated(ILogger logger, string own, string reason);
 
-    [LoggerMessage(6105, LogLevel.Warning, "{Own} joins the store anew; what incarnation {Incarnation} held is older than what the others have: {End}")]
+    [LoggerMessage(6105, LogLevel.Warning, "{Own} rejoins the store. The data of incarnation {Incarnation} is older than that of the other datacenters: {End}")]
     private static partial void LogJoinsAnew(ILogger logger, string own, ulong incarnation, string end);
 
-    [LoggerMessage(6106, LogLevel.Warning, "{Own}: {Home} may have forgotten writes that it had confirmed: {Doubt}. The datacenter waits for all others. "
-        + "If one of them is lost for good, see `ostore database accept` in infra/docs/postgres.md")]
+    [LoggerMessage(6106, LogLevel.Warning,
+        "{Own}: {Home} may have lost writes that it had confirmed: {Doubt}. The datacenter is waiting for all other datacenters. " +
+        "If one of them is permanently lost, see `ostore database accept` in infra/docs/postgres.md")]
     private static partial void LogSuspectDatabase(ILogger logger, string own, string home, string doubt);
 
     [LoggerMessage(6107, LogLevel.Information, "{Own} has its latest data: no other datacenter has seen a later state")]
@@ -36,18 +38,20 @@ public sealed partial class StoreFormation
 
     [LoggerMessage(
         6108, LogLevel.Warning,
-        "{Own} goes on with data that were put back to an earlier time: {Reason}. No bucket has more than two replicas, so the other one, if there is one, has everything")]
+        "{Own} continues with data that was restored from an older copy: {Reason}. No bucket has more than two replicas, so the other replica, if there is " +
+        "one, has all writes")]
     private static partial void LogAccepted(ILogger logger, string own, string reason);
 
-    [LoggerMessage(6109, LogLevel.Warning, "{Own} has no room to record what it has heard of the other datacenters; it tries again: {Reason}")]
+    [LoggerMessage(6109, LogLevel.Warning, "{Own} has no disk space to record the state of the other datacenters, and will retry: {Reason}")]
     private static partial void LogDiskFull(ILogger logger, string own, string reason);
 
     [LoggerMessage(
         6110, LogLevel.Information,
-        "{Own}: all datacenters run releases that know feature level {Level}. The data rise to it after {Due}, or with `ostore upgrade finalize`; until then the release before may come back")]
+        "{Own}: all datacenters run releases that support feature level {Level}. The data will be upgraded to it after {Due}, or by `ostore upgrade " +
+        "finalize`. Until then you can roll back to the previous release")]
     private static partial void LogUpgradeScheduled(ILogger logger, string own, ushort level, DateTimeOffset due);
 
-    [LoggerMessage(EventId = 6111, Message = "{Own}: the data are at feature level {Level} from now on; releases before {Release} cannot open them")]
+    [LoggerMessage(EventId = 6111, Message = "{Own}: the data is now at feature level {Level}. Releases before {Release} cannot open it")]
     private static partial void LogUpgraded(ILogger logger, LogLevel severity, string own, ushort level, string release);
 
     [LoggerMessage(6115, LogLevel.Warning, "{Own} cannot write its formation record. Its links are down until the database is available again: {Reason}")]

@@ -49,7 +49,7 @@ public sealed partial class StoreFormation
 
         if (_own.Phase != FormationPhase.Joining)
         {
-            throw new InvalidOperationException($"The folder is not joining but {_own.Phase}.");
+            throw new InvalidOperationException($"The datacenter is in phase {_own.Phase}, but should be joining.");
         }
 
         _joinCompleted ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -144,7 +144,7 @@ public sealed partial class StoreFormation
         if (!IsFirstTopology && decision.Kind is FormationStep.Propose or FormationStep.Promise)
         {
             // A changed topology belongs to an existing store, so an empty folder with that topology must join instead of founding a store.
-            decision = FormationDecision.Wait("a datacenter that holds the store must be reached");
+            decision = FormationDecision.Wait("no datacenter that holds the store has been reached yet");
         }
 
         if (decision.Kind == FormationStep.Wait)

@@ -64,7 +64,8 @@ public sealed partial class StoreFormation : IRosterExchange
     {
         if (_change is not null)
         {
-            change.Refuse(new StoreException(ErrorCode.Throttled, "Another change of the topology is under way here.", isTransient: true));
+            change.Refuse(new StoreException(
+                ErrorCode.Throttled, "This datacenter is already making another change to the topology. Try again when it has finished.", isTransient: true));
             return;
         }
 
@@ -102,7 +103,8 @@ public sealed partial class StoreFormation : IRosterExchange
             {
                 _change = null;
                 early.Refuse(new StoreException(
-                    ErrorCode.NotUpgraded, "The data of the store are not at the feature level of this release yet: finish the upgrade first."));
+                    ErrorCode.NotUpgraded,
+                    "The data of the store is not at the feature level of this release yet. Finish the upgrade first, with `ostore upgrade finalize`."));
             }
 
             return false;
@@ -204,7 +206,8 @@ public sealed partial class StoreFormation : IRosterExchange
                     if (!register.TryPropose(_now, new RegisterValue(FindAcceptors(next), EncodeForRegister(next))))
                     {
                         throw new StoreException(
-                            ErrorCode.Unavailable, $"{_own.Name} has no part in the choice of topologies yet; ask another datacenter.", isTransient: true);
+                            ErrorCode.Unavailable, $"{_own.Name} does not vote on topology changes yet. Send the request to another datacenter.",
+                            isTransient: true);
                     }
                 }
                 else if (register.IsSettled || IsFirstTopology)
@@ -264,7 +267,8 @@ public sealed partial class StoreFormation : IRosterExchange
     {
         var topology = _record.Topology;
         ReplicaId[] members =
-            [.. _incarnations.Members.Where(member => topology.Find(member.Datacenter) is not null && HoldsTopology(member)).Select(static member => member.Replica)];
+            [.. _incarnations.Members.Where(member => topology.Find(member.Datacenter) is not null && HoldsTopology(member)).Select(
+                static member => member.Replica)];
         return members.Length == topology.Datacenters.Length ? members : [];
     }
 

@@ -21,7 +21,8 @@ public sealed partial class StoreFormation
 
     /// <inheritdoc/>
     public PeerRelease? Release =>
-        _program.LinkLevel < PeerIdentity.ReleaseLevel ? null : new PeerRelease(_supported, _record.MinimumLevels.Own, _record.MinimumLevels.Store, _due, _program.Name);
+        _program.LinkLevel < PeerIdentity.ReleaseLevel
+            ? null : new PeerRelease(_supported, _record.MinimumLevels.Own, _record.MinimumLevels.Store, _due, _program.Name);
 
     /// <inheritdoc/>
     public void OnRelease(PeerIdentity peer, PeerRelease release)
@@ -120,7 +121,8 @@ public sealed partial class StoreFormation
         var levels = _record.MinimumLevels;
         var needed = peer.Phase == FormationPhase.Member ? levels.Store : levels.Own;
         return peer.FeatureLevel < PeerIdentity.ReleaseLevel && needed > FeatureLevels.Initial
-            ? $"the release of {peer.Name} is too old: the data of the store need feature level {needed}; start {peer.Name} with release {levels.NeededRelease} or a later one"
+            ? $"the release of {peer.Name} is too old: the data of the store needs feature level {needed}; " +
+                $"start {peer.Name} with release {levels.NeededRelease} or a later one"
             : null;
     }
 
@@ -133,9 +135,10 @@ public sealed partial class StoreFormation
         }
 
         var levels = _record.MinimumLevels;
-        return !_releases.TryGetValue(peer.Datacenter, out var reported) ? $"{peer.Name} has not told its release yet"
+        return !_releases.TryGetValue(peer.Datacenter, out var reported) ? $"{peer.Name} has not reported its release yet"
             : reported.StoreFloor > _program.Supported
-                ? $"this release, {_program.Name}, is too old: the data of the store need feature level {reported.StoreFloor}; start {_own.Name} with release {reported.Name} or a later one"
+                ? $"this release, {_program.Name}, is too old: the data of the store needs feature level {reported.StoreFloor}; " +
+                    $"start {_own.Name} with release {reported.Name} or a later one"
             : reported.StoreFloor > levels.Own ? $"the feature level of the store, {reported.StoreFloor}, is not recorded yet"
             : reported.Floor < levels.Store ? $"{peer.Name} has not recorded the feature level of the store, {levels.Store}, yet"
             : null;

@@ -116,7 +116,7 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
         }
 
         var stored = await home.ReadAsync();
-        DataDirectoryChecks.RequireConsistent(home, stored, configured, datacenter, program);
+        DataDirectoryChecks.RequireConsistent(home, stored, home.Identity, configured, datacenter, program);
         var isFixed = stored is not null && stored.Phase != FormationPhase.Empty;
         var record = isFixed ? stored! : new FormationRecord
         {
@@ -145,13 +145,14 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
         ArgumentNullException.ThrowIfNull(peer);
         if (_incarnations.FindRetired(peer) is { } current)
         {
-            return $"incarnation differs: {peer.Name} comes with {peer.Incarnation}, which {current} has replaced; empty its folder or database, and it joins anew";
+            return $"incarnation differs: {peer.Name} connected as incarnation {peer.Incarnation}, which was replaced by {current}; " +
+                $"empty its folder or database, and it will rejoin";
         }
 
         if (peer.FeatureLevel < PeerIdentity.HistoryLevel && _history?.MarkerOf(peer.Datacenter, peer.Incarnation) == HistoryMark.Unreachable)
         {
             // Later releases receive this in the history report and handle it themselves.
-            return $"incarnation {peer.Incarnation} of {peer.Name} lacks entries that it had acknowledged; empty its folder or database, and it joins anew";
+            return $"incarnation {peer.Incarnation} of {peer.Name} lacks entries that it had acknowledged; empty its folder or database, and it will rejoin";
         }
 
         if (JudgeRelease(peer) is { } tooOld)
@@ -161,7 +162,7 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
 
         // A second process that was started by mistake with another folder must not retire a live member. A dead member's link soon times out.
         return _peerIdentities.TryGetValue(peer.Datacenter, out var present) && present.HoldsStore && present.Incarnation != peer.Incarnation
-            ? $"incarnation differs: {peer.Name} comes with {peer.Incarnation}, while {present.Incarnation} is connected"
+            ? $"incarnation differs: {peer.Name} connected as incarnation {peer.Incarnation}, but {present.Incarnation} is already connected"
             : IdentityComparison.FirstDifference(_own, peer) is { } difference ? difference + FindSettings(peer) : null;
     }
 
@@ -182,7 +183,8 @@ public sealed partial class StoreFormation : IHelloExchange, IMemberDirectory
             if (created.Hash == peer.TopologyHash)
             {
                 var name = Topology.Find(primary)?.Name;
-                return $"; the store was created with --buckets {peer.BucketCount}{(name is null ? ", and without --primary" : $" --primary {name}")}: start {_own.Name} just so";
+                return $"; the store was created with --buckets {peer.BucketCount}{(name is null ? ", and without --primary" : $" --primary {name}")}: " +
+                    $"start {_own.Name} with the same settings";
             }
         }
 

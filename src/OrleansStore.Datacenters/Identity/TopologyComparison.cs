@@ -19,12 +19,12 @@ internal static class TopologyComparison
         {
             if (created != setting)
             {
-                differences.Add($"{fact} differs: the store has {created}, the settings say {setting}");
+                differences.Add($"{fact} differs: the store has {created}, but the settings specify {setting}");
             }
         }
     }
 
-    private static string Primary(Topology topology) => topology.Find(topology.Goal.PrimaryDatacenter)?.Name ?? "none (by the ring)";
+    private static string Primary(Topology topology) => topology.Find(topology.Goal.PrimaryDatacenter)?.Name ?? "none (assigned by the ring)";
 
     private static string Datacenters(Topology topology) =>
         string.Join(' ', topology.Datacenters.Select(datacenter =>

@@ -33,9 +33,10 @@ internal static class VersionReport
         }
 
         var upgrade = record.Upgrade.Level != 0
-            ? $"They rise to {record.Upgrade.Level} after {record.Upgrade.DueAt(now).ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture)}, or with `ostore upgrade finalize`"
-            : "They rise when all datacenters run releases that know more";
-        return $"The data are still at feature level {record.MinimumLevels.Own}, so that the release before can come back. {upgrade}.";
+            ? $"It will be upgraded to level {record.Upgrade.Level} after " +
+                $"{record.Upgrade.DueAt(now).ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture)}, or by `ostore upgrade finalize`"
+            : "It will be upgraded when all datacenters run a release that supports a higher level";
+        return $"The data is still at feature level {record.MinimumLevels.Own}, so you can roll back to the previous release. {upgrade}.";
     }
 
     // New data are upgraded immediately, because no older release has used them.

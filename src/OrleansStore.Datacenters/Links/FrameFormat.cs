@@ -79,7 +79,7 @@ internal static class FrameFormat
         var (min, max) = LengthsOf(type);
         if (length < min || length > max)
         {
-            throw new CorruptionException($"a frame of type {(byte)type} claims {length} bytes; such frames have {min} to {max}");
+            throw new CorruptionException($"a frame of type {(byte)type} declares {length} bytes, but must have {min} to {max}");
         }
 
         header = new FrameHeader(type, length, Checksum(bytes, []), BinaryPrimitives.ReadUInt32LittleEndian(bytes[CheckedHeaderBytes..]));

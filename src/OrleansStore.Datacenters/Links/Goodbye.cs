@@ -9,7 +9,7 @@ namespace OrleansStore.Datacenters.Links;
 internal readonly record struct Goodbye(bool IsRefusal, string Reason)
 {
     /// <summary>The reason given when this process closes its links during shutdown.</summary>
-    public const string OwnStop = "this process stops";
+    public const string OwnStop = "this process is stopping";
 
     private const byte Refusal = 1;
     private const byte Other = 2;

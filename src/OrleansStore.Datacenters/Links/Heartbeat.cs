@@ -61,7 +61,7 @@ internal readonly record struct Heartbeat(
     {
         if (source.Length is not (MinBytes or MaxBytes))
         {
-            throw new CorruptionException($"a heartbeat has {source.Length} bytes; it has {MinBytes} or {MaxBytes}");
+            throw new CorruptionException($"a heartbeat has {source.Length} bytes, but must have {MinBytes} or {MaxBytes}");
         }
 
         var sentAt = BinaryPrimitives.ReadInt64LittleEndian(source);

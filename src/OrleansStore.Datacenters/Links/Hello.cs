@@ -85,7 +85,7 @@ internal sealed record Hello(LinkClass LinkClass, DatacenterId To, LinkSessionId
     {
         if (source.Length < 6 || !source[..4].SequenceEqual(Magic))
         {
-            throw new CorruptionException("the first bytes are no hello");
+            throw new CorruptionException("the connection does not start with a hello");
         }
 
         var version = BinaryPrimitives.ReadUInt16LittleEndian(source[4..]);
@@ -96,13 +96,13 @@ internal sealed record Hello(LinkClass LinkClass, DatacenterId To, LinkSessionId
 
         if (source.Length < FixedBytes || source.Length != FixedBytes + source[76] + (FounderBytes * source[77]))
         {
-            throw new CorruptionException($"a hello has {source.Length} bytes, which does not fit what it says of itself");
+            throw new CorruptionException($"a hello has {source.Length} bytes, which does not match the lengths in its header");
         }
 
         var linkClass = (LinkClass)source[6];
         if (linkClass is not (LinkClass.Control or LinkClass.Bulk))
         {
-            throw new CorruptionException($"a hello has link class {(byte)linkClass}");
+            throw new CorruptionException($"a hello has the unknown link class {(byte)linkClass}");
         }
 
         var session = new LinkSessionId(BinaryPrimitives.ReadUInt64LittleEndian(source[44..]), BinaryPrimitives.ReadUInt64LittleEndian(source[52..]));
@@ -129,7 +129,7 @@ internal sealed record Hello(LinkClass LinkClass, DatacenterId To, LinkSessionId
         }
         catch (ArgumentException exception)
         {
-            throw new CorruptionException($"a hello has an impossible identity: {exception.Message}", exception);
+            throw new CorruptionException($"a hello has an invalid identity: {exception.Message}", exception);
         }
     }
 

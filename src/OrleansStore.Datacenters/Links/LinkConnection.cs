@@ -121,7 +121,7 @@ internal sealed class LinkConnection
             input.AdvanceTo(buffer.Start, buffer.End);
             if (read.IsCompleted)
             {
-                return leftover == 0 ? "the peer closed the connection" : $"the connection ended {leftover} bytes into a frame";
+                return leftover == 0 ? "the peer closed the connection" : $"the connection ended in the middle of a frame, after {leftover} bytes";
             }
 
             // A peer that sends faster than we read would otherwise hold the scheduler for ever.

@@ -67,7 +67,7 @@ internal sealed class LinkLiveness
 
         if (sentAt < _startedAt || sentAt > _lastSentAt)
         {
-            throw new CorruptionException($"a heartbeat echoes {sentAt}, but this session sent from {_startedAt} to {_lastSentAt}");
+            throw new CorruptionException($"a heartbeat echoes the time {sentAt}, but this session sent heartbeats only from {_startedAt} to {_lastSentAt}");
         }
 
         IsProven = true;
@@ -97,7 +97,7 @@ internal sealed class LinkLiveness
         }
 
         return now - _bulkProgressAt > _options.BulkStallTimeout
-            ? $"{bulkSent - _bulkAcknowledged} bytes of bulk made no progress for {(now - _bulkProgressAt).TotalMilliseconds:0} ms"
+            ? $"{bulkSent - _bulkAcknowledged} bytes of bulk data made no progress for {(now - _bulkProgressAt).TotalMilliseconds:0} ms"
             : null;
     }
 

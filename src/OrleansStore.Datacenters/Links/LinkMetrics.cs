@@ -16,19 +16,20 @@ internal sealed class LinkMetrics : IDisposable
         _own = own;
         _links = links;
         _meter.CreateObservableGauge(
-            "orleansstore.links.state", () => Observe(link => (int?)link.State), description: "1 down, 2 up, 3 refused.");
+            "orleansstore.links.state", () => Observe(link => (int?)link.State), description: "The state of the link: 1 down, 2 up, 3 refused.");
         _meter.CreateObservableGauge(
             "orleansstore.links.round_trip", () => Observe(link => link.Status.RoundTrip?.TotalSeconds), "s", "The last measured round trip of a heartbeat.");
         _meter.CreateObservableGauge(
-            "orleansstore.links.skew", () => Observe(link => link.Status.Skew?.TotalSeconds), "s", "The peer's wall clock minus ours.");
+            "orleansstore.links.skew", () => Observe(link => link.Status.Skew?.TotalSeconds), "s", "The peer's wall clock minus the local one.");
         _meter.CreateObservableGauge(
-            "orleansstore.links.queued", () => Observe(link => (long?)link.Status.QueuedBytes), "By", "Bytes that wait to be sent.");
+            "orleansstore.links.queued", () => Observe(link => (long?)link.Status.QueuedBytes), "By", "Bytes waiting to be sent.");
         _meter.CreateObservableCounter(
-            "orleansstore.links.refused", () => Observe(link => (long?)link.Traffic.Refused), "{payload}", "Payloads declined because the queue was full.");
+            "orleansstore.links.refused", () => Observe(link => (long?)link.Traffic.Refused), "{payload}", "Payloads rejected because the queue was full.");
         _meter.CreateObservableCounter("orleansstore.links.sent", () => Observe(link => (long?)link.Traffic.Sent), "By", "Bytes sent.");
         _meter.CreateObservableCounter("orleansstore.links.received", () => Observe(link => (long?)link.Traffic.Received), "By", "Bytes received.");
         _meter.CreateObservableCounter(
-            "orleansstore.links.connects", () => Observe(link => (long?)link.Traffic.Connects), "{connect}", "How often both connections came to stand.");
+            "orleansstore.links.connects", () => Observe(link => (long?)link.Traffic.Connects), "{connect}",
+            "The number of times that both connections of the link were established.");
     }
 
     public void Dispose() => _meter.Dispose();

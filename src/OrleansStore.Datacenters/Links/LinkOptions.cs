@@ -86,7 +86,8 @@ public sealed class LinkOptions
             SilenceTimeout >= 4 * HeartbeatInterval,
             $"SilenceTimeout is {SilenceTimeout}; it must be at least four times HeartbeatInterval = {HeartbeatInterval}");
         errors.Require(BulkStallTimeout >= SilenceTimeout, $"BulkStallTimeout is {BulkStallTimeout}; it must be at least SilenceTimeout = {SilenceTimeout}");
-        errors.Require(HandshakeTimeout >= HeartbeatInterval, $"HandshakeTimeout is {HandshakeTimeout}; it must be at least HeartbeatInterval = {HeartbeatInterval}");
+        errors.Require(
+            HandshakeTimeout >= HeartbeatInterval, $"HandshakeTimeout is {HandshakeTimeout}; it must be at least HeartbeatInterval = {HeartbeatInterval}");
         errors.Require(MinReconnectDelay > TimeSpan.Zero, $"MinReconnectDelay is {MinReconnectDelay}; it must be positive");
         errors.Require(
             MaxReconnectDelay >= MinReconnectDelay,

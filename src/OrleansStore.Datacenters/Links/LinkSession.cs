@@ -104,7 +104,7 @@ internal sealed class LinkSession : IFrameSink
         _announced = own;
         if (!_control.Queue.TryWrite(FrameType.Identity, new Hello(LinkClass.Control, Peer.Datacenter, Id, own).Encode()))
         {
-            Close(new Goodbye(IsRefusal: false, "the control queue has no room for a change of identity"));
+            Close(new Goodbye(IsRefusal: false, "the control queue is too full for a change of identity"));
         }
     }
 
@@ -119,7 +119,7 @@ internal sealed class LinkSession : IFrameSink
         _sentHistory = history;
         if (!_control.Queue.TryWrite(FrameType.History, history.Encode()))
         {
-            Close(new Goodbye(IsRefusal: false, "the control queue has no room for a history"));
+            Close(new Goodbye(IsRefusal: false, "the control queue is too full for a history report"));
         }
     }
 
@@ -134,7 +134,7 @@ internal sealed class LinkSession : IFrameSink
         _sentRelease = release;
         if (!_control.Queue.TryWrite(FrameType.Release, release.Encode()))
         {
-            Close(new Goodbye(IsRefusal: false, "the control queue has no room for a release"));
+            Close(new Goodbye(IsRefusal: false, "the control queue is too full for a release report"));
         }
     }
 
@@ -149,7 +149,7 @@ internal sealed class LinkSession : IFrameSink
         _sentTopology = topology;
         if (!_control.Queue.TryWrite(FrameType.Topology, topology.Encode()))
         {
-            Close(new Goodbye(IsRefusal: false, "the control queue has no room for a topology"));
+            Close(new Goodbye(IsRefusal: false, "the control queue is too full for a topology"));
         }
     }
 
@@ -167,7 +167,7 @@ internal sealed class LinkSession : IFrameSink
         {
             if (now - _openedAt > _options.HandshakeTimeout + pause)
             {
-                Close(new Goodbye(IsRefusal: false, "the bulk connection did not follow the control connection"));
+                Close(new Goodbye(IsRefusal: false, "the bulk connection was not established in time after the control connection"));
             }
 
             return;
@@ -260,7 +260,7 @@ internal sealed class LinkSession : IFrameSink
                 Close(goodbye with { Reason = $"the peer closed the link: {goodbye.Reason}" });
                 break;
             default:
-                throw new CorruptionException($"a frame of type {(byte)type} has no place on a {connection.LinkClass} connection at this time");
+                throw new CorruptionException($"a frame of type {(byte)type} is not expected on a {connection.LinkClass} connection at this time");
         }
     }
 
@@ -294,7 +294,8 @@ internal sealed class LinkSession : IFrameSink
         var (before, now) = (Peer, hello.Identity);
         if (hello.Session != Id || now.Datacenter != before.Datacenter || now.Name != before.Name || now.Incarnation != before.Incarnation)
         {
-            throw new CorruptionException($"{before.Name}, incarnation {before.Incarnation}, now calls itself {now.Name}, incarnation {now.Incarnation}");
+            throw new CorruptionException(
+                $"{before.Name}, incarnation {before.Incarnation}, now identifies itself as {now.Name}, incarnation {now.Incarnation}");
         }
 
         Peer = now;

@@ -22,7 +22,7 @@ internal sealed partial class PeerAcceptor(
         {
             if (_pending.Count >= options.MaxPendingHandshakes)
             {
-                Log(connection.Remote, $"{_pending.Count} connections already wait for their hellos");
+                Log(connection.Remote, $"{_pending.Count} connections are already waiting for their handshake");
                 connection.Abort();
                 await connection.DisposeAsync();
                 continue;
@@ -100,7 +100,7 @@ internal sealed partial class PeerAcceptor(
         }
         catch (Exception exception) when (exception is CorruptionException or PeerGoodbyeException || ConnectionFailure.Is(exception))
         {
-            Log(connection.Remote, timeout.IsCancellationRequested ? "no hello came in time" : exception.Message);
+            Log(connection.Remote, timeout.IsCancellationRequested ? "no hello arrived in time" : exception.Message);
         }
 
         if (!isTaken)
@@ -128,7 +128,7 @@ internal sealed partial class PeerAcceptor(
         var link = Array.Find(links(), link => link.Peer.Datacenter == hello.Identity.Datacenter);
         if (link is null)
         {
-            return await RefuseAsync(connection, $"{name} knows no datacenter {hello.Identity.Datacenter} ({hello.Identity.Name})", cancellationToken);
+            return await RefuseAsync(connection, $"{name} does not know datacenter {hello.Identity.Datacenter} ({hello.Identity.Name})", cancellationToken);
         }
 
         var own = exchange.Own;
@@ -158,17 +158,17 @@ internal sealed partial class PeerAcceptor(
         var session = link.Session;
         if (self < link.Peer.Datacenter)
         {
-            return $"{name} dials {link.Peer.Name}, not the other way round";
+            return $"the connection must be opened by {name}, not by {link.Peer.Name}";
         }
 
         if (hello.LinkClass == LinkClass.Control)
         {
-            return session is null || hello.Session.Replaces(session.Id) ? null : $"session {hello.Session} comes late: {session.Id} took its place";
+            return session is null || hello.Session.Replaces(session.Id) ? null : $"session {hello.Session} is outdated: it was replaced by {session.Id}";
         }
 
         return session is not null && session.Id == hello.Session && !session.IsStarted && session.Peer.Incarnation == hello.Identity.Incarnation
             ? null
-            : $"no control connection waits for the bulk connection of session {hello.Session}";
+            : $"the bulk connection of session {hello.Session} has no control connection";
     }
 
     private static bool Begin(PeerLink link, IPeerConnection connection, Hello hello, Hello answer)
@@ -216,6 +216,6 @@ internal sealed partial class PeerAcceptor(
         (_loggedAt, _unlogged) = (now, 0);
     }
 
-    [LoggerMessage(6010, LogLevel.Warning, "{Own} declined a connection from {Remote}: {Reason} ({Unlogged} more since the last line)")]
+    [LoggerMessage(6010, LogLevel.Warning, "{Own} rejected a connection from {Remote}: {Reason} ({Unlogged} more since the last message)")]
     private static partial void LogDeclined(ILogger logger, string own, string remote, string reason, long unlogged);
 }

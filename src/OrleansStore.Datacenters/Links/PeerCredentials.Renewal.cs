@@ -42,7 +42,7 @@ public sealed partial class PeerCredentials
             "orleansstore.links.certificate_left",
             () => new Measurement<double>(LeftAt(time.GetUtcNow()).TotalSeconds, new KeyValuePair<string, object?>("datacenter", _datacenter)),
             "s",
-            "For how long this datacenter's certificate is still valid.");
+            "The time until this datacenter's certificate expires.");
         _watch = time.CreateTimer(_ => CheckFiles(time.GetUtcNow()), null, TimeSpan.Zero, WatchInterval);
     }
 
@@ -106,12 +106,13 @@ public sealed partial class PeerCredentials
     [LoggerMessage(
         6030,
         LogLevel.Warning,
-        "The certificate of {Datacenter} ends at {End:u}; replace its files, they are read again. After that no link to another datacenter comes up")]
+        "The certificate of {Datacenter} expires at {End:u}, and no link to another datacenter can be established after that. Replace its files; " +
+        "they are reloaded automatically")]
     private static partial void LogEnding(ILogger logger, string datacenter, DateTime end);
 
     [LoggerMessage(6031, LogLevel.Information, "The certificate of {Datacenter} was replaced by one that is valid until {End:u}")]
     private static partial void LogRenewed(ILogger logger, string datacenter, DateTime end);
 
-    [LoggerMessage(6032, LogLevel.Warning, "The changed certificate files of {Datacenter} cannot be used, and those read before still are: {Reason}")]
+    [LoggerMessage(6032, LogLevel.Warning, "The changed certificate files of {Datacenter} cannot be used, so the previous certificate stays in use: {Reason}")]
     private static partial void LogUnusable(ILogger logger, string datacenter, string reason);
 }

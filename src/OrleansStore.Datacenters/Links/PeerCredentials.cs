@@ -48,7 +48,8 @@ public sealed partial class PeerCredentials : IDisposable
         var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(extension => extension.EnumerateDnsNames()).ToList();
         return names.Any(name => Names(name, datacenter))
             ? null
-            : $"certificate name differs: the certificate names {(names.Count == 0 ? "no datacenter" : string.Join(", ", names))}, its holder calls itself {datacenter}";
+            : $"certificate name differs: the certificate names {(names.Count == 0 ? "no datacenter" : string.Join(", ", names))}, but its holder identifies " +
+                $"itself as {datacenter}";
     }
 
     /// <summary>Returns the TLS options for the accepting side of a connection.</summary>
@@ -122,7 +123,7 @@ public sealed partial class PeerCredentials : IDisposable
             if (!certificate.HasPrivateKey || authorities.Count == 0)
             {
                 throw new ArgumentException(
-                    $"The certificate {certificate.Subject} needs its private key, and at least one authority ({authorities.Count}) to believe.");
+                    $"The certificate {certificate.Subject} needs its private key and at least one trusted authority ({authorities.Count} given).");
             }
 
             if (FindNameMismatch(certificate, datacenter) is { } mismatch)
@@ -134,8 +135,8 @@ public sealed partial class PeerCredentials : IDisposable
             {
                 // A chain is trusted only if it ends at a self-signed certificate.
                 throw new ArgumentException(
-                    $"The authority {authorities[0].Subject} is an intermediate one, signed by {authorities[0].Issuer}, and no peer could be accepted by it. Give the root, and put intermediate certificates " +
-                    "behind the datacenter's own in its file.");
+                    $"The authority {authorities[0].Subject} is an intermediate one, signed by {authorities[0].Issuer}, so it cannot validate any peer. " +
+                    $"Specify the root authority, and append intermediate certificates to the datacenter's certificate file.");
             }
 
             return new Material(certificate, authorities, SslStreamCertificateContext.Create(certificate, intermediates, offline: true));

@@ -134,8 +134,9 @@ internal sealed partial class PeerLink
         var reason =
             peer.Datacenter != Peer.Datacenter
                 ? $"datacenter number differs: {Peer.Datacenter} ({Peer.Name}) was expected, {peer.Datacenter} ({peer.Name}) answered"
-            : peer.Name != Peer.Name ? $"name of datacenter {Peer.Datacenter} differs: {_ownName} knows it as {Peer.Name}, it calls itself {peer.Name}"
-            : hello.To != self ? $"addressee differs: {peer.Name} means datacenter {hello.To}, but reached {self} ({_ownName})"
+            : peer.Name != Peer.Name
+            ? $"name of datacenter {Peer.Datacenter} differs: {_ownName} knows it as {Peer.Name}, but it identifies itself as {peer.Name}"
+            : hello.To != self ? $"addressee differs: {peer.Name} tried to connect to datacenter {hello.To}, but reached {self} ({_ownName})"
             : connection.FindNameMismatch(peer.Name) ?? _exchange.Judge(peer);
         return reason is null ? null : new Goodbye(IsRefusal: true, reason);
     }
@@ -153,7 +154,7 @@ internal sealed partial class PeerLink
     /// <summary>Makes a session the current one, and closes the previous one.</summary>
     public void Begin(LinkSession session)
     {
-        _session?.Close(new Goodbye(IsRefusal: false, "a newer connection took its place"));
+        _session?.Close(new Goodbye(IsRefusal: false, "a newer connection replaced it"));
         (_session, _explanation) = (session, null);
     }
 
@@ -234,7 +235,7 @@ internal sealed partial class PeerLink
     {
         if (!_exchange.Own.HoldsStore)
         {
-            throw new CorruptionException($"{Peer.Name} sends payloads to a datacenter that holds no store");
+            throw new CorruptionException($"{Peer.Name} sent a payload to a datacenter that holds no store");
         }
 
         _handler!.OnPayload(Peer.Datacenter, linkClass, payload);
@@ -294,7 +295,7 @@ internal sealed partial class PeerLink
         }
 
         var missing =
-            !session.IsStarted ? "the connections are being made"
+            !session.IsStarted ? "the connections are being established"
             : session.ProvenSince is null ? "no heartbeat was answered yet"
             : !session.Peer.HoldsStore ? $"{Peer.Name} holds no store yet"
             : !_exchange.Own.HoldsStore ? $"{_ownName} holds no store yet"

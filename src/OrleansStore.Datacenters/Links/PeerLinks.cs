@@ -113,7 +113,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(handler);
         if (_running != Task.CompletedTask || _isDisposed != 0)
         {
-            throw new InvalidOperationException("The links were started or disposed of before.");
+            throw new InvalidOperationException("The links have already been started or disposed.");
         }
 
         _handler = handler;

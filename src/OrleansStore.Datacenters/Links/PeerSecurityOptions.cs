@@ -34,13 +34,13 @@ public sealed class PeerSecurityOptions
         if (CertificatePath is null != KeyPath is null || CertificatePath is null != AuthorityPath is null)
         {
             errors.Add(
-                "Certificate, key and authority belong together: " +
+                $"The certificate, key and authority must be set together: " +
                 $"CertificatePath is {CertificatePath ?? "not set"}, KeyPath is {KeyPath ?? "not set"}, AuthorityPath is {AuthorityPath ?? "not set"}.");
         }
 
         if (!IsTls && !InsecurePeers && endpoints.Where(endpoint => !endpoint.IsLoopback).ToList() is { Count: > 0 } beyond)
         {
-            errors.Add($"Peers beyond loopback ({string.Join(", ", beyond)}) need mutual TLS: set a certificate, or --insecure-peers.");
+            errors.Add($"Peers that are not on a loopback address ({string.Join(", ", beyond)}) need mutual TLS. Set a certificate, or use --insecure-peers.");
         }
 
         return errors;

@@ -49,6 +49,6 @@ internal sealed class DatacenterAddresses(DatacenterOptions options, Topology at
 
         // A datacenter that is leaving may be lost, and its successor may have taken over its address.
         var owner = topology.Datacenters.FirstOrDefault(each => !each.IsDraining && each.Name != change.InsteadOf && Find(each).Contains(address));
-        return owner is null ? null : $"The address {address} belongs to datacenter {owner.Name}. Give {change.Name} an address of its own.";
+        return owner is null ? null : $"The address {address} belongs to datacenter {owner.Name}. Give {change.Name} a different address.";
     }
 }

@@ -29,7 +29,7 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
         var (before, epochs) = (MapOf(uplink.Topology), await uplink.ListEpochsAsync());
         if (change.Kind == DatacenterChangeKind.Add && !uplink.CanGrow)
         {
-            throw new StoreException(ErrorCode.BadRequest, "This engine cannot take in another datacenter in this release.");
+            throw new StoreException(ErrorCode.BadRequest, "This engine does not support adding a datacenter in this release.");
         }
 
         addresses.Check(before.Topology, change);
@@ -55,7 +55,7 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
         {
             throw new StoreException(
                 ErrorCode.OutcomeUnknown,
-                "Too few datacenters have agreed in time. The change may take effect all the same: look at the topology, and ask again.",
+                "Too few datacenters agreed in time. The change may still take effect. Check the topology, and try again if it has not.",
                 isTransient: true);
         }
 
@@ -90,7 +90,7 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
         if (name == uplink.Local.Name)
         {
             // Clients recognize this refusal by the words "cannot remove itself", and repeat the request at another address.
-            throw new StoreException(ErrorCode.Unsafe, $"{name} cannot remove itself: ask another datacenter.");
+            throw new StoreException(ErrorCode.Unsafe, $"{name} cannot remove itself. Send the request to another datacenter.");
         }
 
         var topology = map.Topology;
@@ -104,14 +104,15 @@ internal sealed class DatacenterChanges(BucketSilo silo, IDatacenterUplink uplin
         if (behind.Length > 0)
         {
             throw new StoreException(
-                ErrorCode.Unsafe, $"{string.Join(", ", behind)} must be there, and know that {name} is being drained, before that is removed.");
+                ErrorCode.Unsafe, $"Before {name} can be removed, {string.Join(", ", behind)} must be reachable and know that it is being drained.");
         }
 
         if (silo.Moves is not { IsComplete: true } moves || moves.Epoch != topology.Epoch)
         {
             throw new StoreException(
                 ErrorCode.Unsafe,
-                $"{(silo.Moves is { } under ? under.Total - under.Settled : map.AllBuckets.Length)} of {map.AllBuckets.Length} buckets have not moved yet: {name} can be removed when all have.");
+                $"{(silo.Moves is { } under ? under.Total - under.Settled : map.AllBuckets.Length)} of {map.AllBuckets.Length} buckets have not moved yet. " +
+                $"{name} can be removed when all have moved.");
         }
     }
 

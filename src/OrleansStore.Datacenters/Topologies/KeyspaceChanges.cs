@@ -59,7 +59,8 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         var epochs = await silo.AskEpochsAsync();
         return IsMajority(uplink.Topology, epochs.Count)
             ? epochs.Values.Max()
-            : throw new StoreException(ErrorCode.Unavailable, "Too few datacenters have answered to know all keyspaces.", isTransient: true);
+            : throw new StoreException(ErrorCode.Unavailable, "Too few datacenters answered, so the list of keyspaces may be incomplete. Try again.",
+                isTransient: true);
     }
 
     /// <summary>Makes the datacenters agree on a new topology. Waits for any change that is already in progress here.</summary>
@@ -124,7 +125,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new StoreException(
-                ErrorCode.OutcomeUnknown, "Too few datacenters have answered in time. The change may take effect all the same: ask again.", isTransient: true);
+                ErrorCode.OutcomeUnknown, "Too few datacenters answered in time. The change may still take effect. Try again.", isTransient: true);
         }
     }
 }

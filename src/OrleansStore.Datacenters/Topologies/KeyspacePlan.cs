@@ -20,20 +20,22 @@ internal static class KeyspacePlan
         RequireExpected(spec, isThere, found?.Changed ?? Epoch.None.Next);
         if (spec.Buckets is { } requested && (!BucketCount.TryCreate(requested, out _) || requested > Topology.MaxKeyspaceBuckets))
         {
-            throw Refuse($"A keyspace has a power of two of buckets, at most {Topology.MaxKeyspaceBuckets}, and not {requested}.");
+            throw Refuse($"The bucket count of a keyspace must be a power of two up to {Topology.MaxKeyspaceBuckets}, but {requested} was requested.");
         }
 
         var present = found?.BucketCount ?? topology.BucketCount;
         if (isThere && spec.Buckets is { } count && count != present.Value)
         {
-            throw new StoreException(ErrorCode.KeyspaceDiffers, $"The keyspace {spec.Name} has {present} buckets, and that never changes.");
+            throw new StoreException(ErrorCode.KeyspaceDiffers, $"The keyspace {spec.Name} has {present} buckets, and the bucket count cannot be changed.");
         }
 
         if (spec.Name == Keyspace.DefaultName)
         {
             return spec.Primary is null && spec.Policy == new KeyspacePolicy()
                 ? topology
-                : throw Refuse($"The keyspace {Keyspace.DefaultName} has no policy, and its primary datacenter is fixed when the store is created: create another keyspace.");
+                : throw Refuse(
+                    $"The keyspace {Keyspace.DefaultName} cannot have a policy, and its primary datacenter was fixed when the store was created. " +
+                    $"Create another keyspace instead.");
         }
 
         try
@@ -61,11 +63,12 @@ internal static class KeyspacePlan
     /// <summary>Finds a keyspace that can be deleted.</summary>
     /// <exception cref="StoreException">There is none of that name, or it is the default one.</exception>
     public static Keyspace Find(Topology topology, string name) => name == Keyspace.DefaultName
-        ? throw Refuse($"The keyspace {name} is that of every store, and stays.")
+        ? throw Refuse($"The keyspace {name} is built in and cannot be deleted.")
         : topology.FindKeyspace(name) ?? throw new StoreException(ErrorCode.KeyspaceNotFound, $"The store has no keyspace '{name}'.");
 
     private static Keyspace? FindServing(Topology topology, string name) => topology.FindKeyspace(name) is { State: KeyspaceState.Deleting }
-        ? throw new StoreException(ErrorCode.KeyspaceDeleting, $"The keyspace {name} is being deleted. Its name is free when that has ended.")
+        ? throw new StoreException(
+            ErrorCode.KeyspaceDeleting, $"The keyspace {name} is being deleted. Its name can be used again when the deletion has finished.")
         : topology.FindKeyspace(name);
 
     private static void RequireExpected(KeyspaceWish spec, bool isThere, Epoch changed)
@@ -74,7 +77,7 @@ internal static class KeyspacePlan
         {
             throw new StoreException(
                 ErrorCode.PreconditionFailed,
-                isThere ? $"The keyspace {spec.Name} was changed by the topology of epoch {changed}." : $"There is no keyspace {spec.Name} yet.");
+                isThere ? $"The keyspace {spec.Name} was changed by the topology of epoch {changed}." : $"The keyspace {spec.Name} does not exist yet.");
         }
     }
 
@@ -83,7 +86,10 @@ internal static class KeyspacePlan
         null or KeyspaceWish.FollowCallers => null,
         KeyspaceWish.Ring => DatacenterId.None,
         _ => topology.Datacenters.FirstOrDefault(datacenter => datacenter.Name == name && !datacenter.IsDraining)?.Id
-            ?? throw Refuse($"No datacenter {name} could lead the buckets, but {string.Join(", ", topology.Datacenters.Where(static each => !each.IsDraining).Select(static each => each.Name))} could, or {KeyspaceWish.Ring} for all of them."),
+            ?? throw Refuse(
+                $"The primary datacenter {name} does not exist or is being drained. " +
+                $"Choose one of {string.Join(", ", topology.Datacenters.Where(static each => !each.IsDraining).Select(static each => each.Name))}, or " +
+                $"{KeyspaceWish.Ring} to spread the leaders over all of them."),
     };
 
     private static Topology Grant(Topology topology, Keyspace? found, KeyspaceWish spec, Func<DatacenterId, ReplicaId> replicaOf)

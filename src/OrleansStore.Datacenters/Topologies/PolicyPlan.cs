@@ -14,7 +14,7 @@ internal static class PolicyPlan
         {
             null => present.Witness,
             "" => DatacenterId.None,
-            var name => Find(topology, [name]) is [var only] ? only : throw Refuse($"The witness is one datacenter, and region {name} has several."),
+            var name => Find(topology, [name]) is [var only] ? only : throw Refuse($"The witness must be a single datacenter, but region {name} has several."),
         });
 
     /// <exception cref="StoreException">A value is out of its range.</exception>
@@ -22,19 +22,21 @@ internal static class PolicyPlan
     {
         if (change.DefaultTimeToLive > StoreLimits.MaxTimeToLive)
         {
-            throw Refuse($"The default time to live is at most {Durations.Format(StoreLimits.MaxTimeToLive)}.");
+            throw Refuse($"The default time to live must be at most {Durations.Format(StoreLimits.MaxTimeToLive)}.");
         }
 
         if (change.History is { Ticks: not 0 } history && (history < KeyspacePolicy.MinHistory || history > KeyspacePolicy.MaxHistory))
         {
             throw Refuse(
-                $"The history is from {Durations.Format(KeyspacePolicy.MinHistory)} to {Durations.Format(KeyspacePolicy.MaxHistory)} long, not {Durations.Format(history)}.");
+                $"The history must be from {Durations.Format(KeyspacePolicy.MinHistory)} to {Durations.Format(KeyspacePolicy.MaxHistory)} long, but " +
+                $"{Durations.Format(history)} was requested.");
         }
 
         if (change.HistoryBytes is not (null or 0 or (>= KeyspacePolicy.MinHistoryBytes and <= KeyspacePolicy.MaxHistoryBytes)))
         {
             throw Refuse(
-                $"The history of a bucket has from {KeyspacePolicy.MinHistoryBytes} to {KeyspacePolicy.MaxHistoryBytes} bytes, not {change.HistoryBytes}.");
+                $"The history of a bucket must have from {KeyspacePolicy.MinHistoryBytes} to {KeyspacePolicy.MaxHistoryBytes} bytes, but " +
+                $"{change.HistoryBytes} was requested.");
         }
 
         return present with
@@ -56,7 +58,9 @@ internal static class PolicyPlan
         Datacenter[] Expand(string name) =>
             holders.FirstOrDefault(each => each.Name == name) is { } named ? [named]
             : holders.Where(each => each.Region == name).ToArray() is { Length: > 0 } region ? region
-            : throw Refuse($"No datacenter or region '{name}' can hold buckets. These can: {string.Join(", ", holders.Select(static each => each.Name).Union(holders.Select(static each => each.Region).OfType<string>()))}.");
+            : throw Refuse(
+                $"No datacenter or region '{name}' can hold buckets. Choose from: " +
+                $"{string.Join(", ", holders.Select(static each => each.Name).Union(holders.Select(static each => each.Region).OfType<string>()))}.");
     }
 
     private static StoreException Refuse(string reason) => new(ErrorCode.BadRequest, reason);

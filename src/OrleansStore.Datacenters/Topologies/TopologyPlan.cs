@@ -39,8 +39,8 @@ internal sealed class TopologyPlan(Topology topology, Func<Topology, PlacementMa
             DatacenterChangeKind.Resume => With(found, found with { IsDraining = false }),
             DatacenterChangeKind.Remove when found.IsDraining => With(found, null),
             DatacenterChangeKind.Remove =>
-                throw new StoreException(ErrorCode.Unsafe, $"{found.Name} holds buckets: drain it first, and remove it when they are gone."),
-            _ => throw Refuse($"{change.Kind} is not a kind of change."),
+                throw new StoreException(ErrorCode.Unsafe, $"{found.Name} still holds buckets: drain it first, and remove it when they have moved."),
+            _ => throw Refuse($"{change.Kind} is not a valid kind of change."),
         };
     }
 
@@ -58,7 +58,7 @@ internal sealed class TopologyPlan(Topology topology, Func<Topology, PlacementMa
 
         if (change.InsteadOf == change.Name)
         {
-            throw Refuse($"{change.Name} cannot take its own place. To replace its machine, add it without instead-of, which returns the text for --join.");
+            throw Refuse($"{change.Name} cannot replace itself. To replace its machine, add it without instead-of, which returns the text for --join.");
         }
     }
 
@@ -73,7 +73,7 @@ internal sealed class TopologyPlan(Topology topology, Func<Topology, PlacementMa
     private Topology Add(DatacenterChange change)
     {
         var old = change.InsteadOf is { } name
-            ? Find(name) ?? throw Refuse($"The store has no datacenter {name} whose place {change.Name} could take. Its datacenters are {Names}.")
+            ? Find(name) ?? throw Refuse($"The store has no datacenter {name} that {change.Name} could replace. Its datacenters are {Names}.")
             : null;
         var added = new Datacenter(NextNumber(), change.Name, WeightOf(change, null)) { Address = change.Address, Region = RegionOf(change, old) };
         var draft = topology.ToDraft();
@@ -124,7 +124,7 @@ internal sealed class TopologyPlan(Topology topology, Func<Topology, PlacementMa
         var next = With(found, found with { IsDraining = true });
         var (before, after) = (topology.Goal.ReplicasPerBucket, next.Goal.ReplicasPerBucket);
         return after >= before ? next : throw new StoreException(
-            ErrorCode.Unsafe, $"Without {found.Name} buckets would have {after} replicas instead of {before}: add another datacenter first.");
+            ErrorCode.Unsafe, $"Without {found.Name}, buckets would have {after} replicas instead of {before}. Add another datacenter first.");
     }
 
     private Topology With(Datacenter before, Datacenter? after)

@@ -85,7 +85,8 @@ internal sealed partial class SharedUplink : IDatacenterUplink
     public Task<PeerIdentity> Formed => _formed.Task;
 
     public string WaitsFor =>
-        _formed.Task.IsCompletedSuccessfully ? string.Empty : _sole?.WaitsFor is { Length: > 0 } reason ? reason : "another silo of this datacenter forms it";
+        _formed.Task.IsCompletedSuccessfully ? string.Empty : _sole?.WaitsFor is { Length: > 0 } reason
+            ? reason : "another silo of this datacenter is forming it";
 
     public IPeerLinks Links => _switch;
 
@@ -123,7 +124,8 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
         if (_switch.Holder is not { } holder || holder == _cluster.Self)
         {
-            throw new StoreException(ErrorCode.Unavailable, "No silo of this datacenter holds its links at the moment.", isTransient: true);
+            throw new StoreException(ErrorCode.Unavailable, "No silo of this datacenter currently holds the links to the other datacenters. Try again.",
+                isTransient: true);
         }
 
         if (change is null)
@@ -341,13 +343,16 @@ internal sealed partial class SharedUplink : IDatacenterUplink
     /// <summary>Loads the state that the holder of the links has written.</summary>
     private async Task<bool> ReadAsync()
     {
+        // If this silo holds the links, it may finish the bootstrap during the read. An unfinished record must not be compared with that newer identity.
+        var identity = _home.Formation.Identity;
         var record = await _home.Formation.ReadAsync();
+        identity ??= record is { IsSetUp: true } ? _home.Formation.Identity : null;
         _isAway = false;
         if (_record is { } last && last.Incarnation != record?.Incarnation)
         {
             throw new StoreException(
                 ErrorCode.DataOutdated,
-                $"The database of {Local.Name} was emptied, because it had been put back to an earlier time: this silo has to start anew.");
+                $"The database of {Local.Name} was emptied because it had been restored from an older copy. This silo must restart.");
         }
 
         if (record is not null)
@@ -355,7 +360,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
             Follow(record.Topology);
         }
 
-        DataDirectoryChecks.RequireConsistent(_home.Formation, record, Topology, Local.Id, _environment.Program);
+        DataDirectoryChecks.RequireConsistent(_home.Formation, record, identity, Topology, Local.Id, _environment.Program);
         if (record is not { IsSetUp: true })
         {
             return false;
@@ -366,7 +371,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
             // No silo may open these data until they are deleted, and silos that have them open end.
             return _formed.Task.IsCompleted
                 ? throw new StoreException(
-                    ErrorCode.DataOutdated, $"The database of {Local.Name} was put back to an earlier time: this silo has to start anew.")
+                    ErrorCode.DataOutdated, $"The database of {Local.Name} was restored from an older copy. This silo must restart.")
                 : false;
         }
 
@@ -389,7 +394,8 @@ internal sealed partial class SharedUplink : IDatacenterUplink
     }
 
     /// <summary>Whether the silo that holds the links has yet to decide if the database may be used. No silo opens it until then.</summary>
-    private async Task<bool> IsSuspectAsync() => _sole is { } sole ? !sole.Formed.IsCompletedSuccessfully : await _home.Formation.FindSuspicionAsync() is not null;
+    private async Task<bool> IsSuspectAsync() =>
+        _sole is { } sole ? !sole.Formed.IsCompletedSuccessfully : await _home.Formation.FindSuspicionAsync() is not null;
 
     /// <summary>Adopts a topology that the holder of the links has written, unless it is already known here.</summary>
     private void Follow(Topology next)
@@ -417,6 +423,6 @@ internal sealed partial class SharedUplink : IDatacenterUplink
     [LoggerMessage(6301, LogLevel.Warning, "{Datacenter} cannot read its database and continues with what it read last: {Reason}")]
     private partial void LogAway(string datacenter, string reason);
 
-    [LoggerMessage(6302, LogLevel.Information, "Silo {Silo} does not hold the links of its datacenter any more")]
+    [LoggerMessage(6302, LogLevel.Information, "Silo {Silo} no longer holds the links of its datacenter")]
     private partial void LogReleased(SiloName silo);
 }

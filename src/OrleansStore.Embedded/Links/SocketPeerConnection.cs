@@ -42,7 +42,7 @@ internal sealed class SocketPeerConnection(
 
     public string? FindNameMismatch(string datacenter) =>
         credentials is null ? null
-        : _peerCertificate is null ? $"certificate is missing: {datacenter} showed none"
+        : _peerCertificate is null ? $"certificate is missing: {datacenter} presented none"
         : PeerCredentials.FindNameMismatch(_peerCertificate, datacenter);
 
     public async ValueTask EndAsync()

@@ -66,7 +66,7 @@ public sealed class SocketPeerTransport : IPeerTransport
         ObjectDisposedException.ThrowIf(_isDisposed != 0, this);
         if (!_peers.TryGetValue(peer, out var known) && !_learnt.TryGetValue(peer, out known))
         {
-            throw new IOException($"nobody has said where datacenter {peer} is reached");
+            throw new IOException($"the address of datacenter {peer} is not known");
         }
 
         var (name, endpoint) = known;

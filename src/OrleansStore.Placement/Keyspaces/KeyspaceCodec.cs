@@ -46,7 +46,7 @@ internal static class KeyspaceCodec
         var last = new KeyspaceId(reader.ReadUInt32());
         if (last == KeyspaceId.Default)
         {
-            throw TopologyCodec.Damage("keyspaces, but none was ever created");
+            throw TopologyCodec.Damage("a section of keyspaces, although no keyspace was ever created");
         }
 
         var all = ImmutableArray.CreateBuilder<Keyspace>();

@@ -26,8 +26,8 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
             $"The keyspaces have {buckets} buckets, but at most {Topology.MaxKeyspaceBuckets} are allowed, besides those of {Keyspace.DefaultName}.");
 
         var founders = All.Sum(static keyspace => (long)keyspace.Founders.Length);
-        errors.Require(founders <= MaxFounders, $"The keyspaces name {founders} founders together, but at most {MaxFounders} are kept.");
-        errors.Require(Last.Value <= KeyspaceId.MaxValue, $"The number {Last} is above {KeyspaceId.MaxValue}, the last one that a keyspace can have.");
+        errors.Require(founders <= MaxFounders, $"The keyspaces have {founders} founders in total, but at most {MaxFounders} are allowed.");
+        errors.Require(Last.Value <= KeyspaceId.MaxValue, $"The keyspace number {Last} is above the maximum, {KeyspaceId.MaxValue}.");
 
         var (names, previous) = (new HashSet<string>(StringComparer.Ordinal) { Keyspace.DefaultName }, KeyspaceId.Default);
         foreach (var keyspace in All)
@@ -35,11 +35,12 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
             if (!Keyspace.IsName(keyspace.Name))
             {
                 errors.Add(
-                    $"A keyspace is named '{keyspace.Name}'; a name is 1 to {Keyspace.MaxNameLength} ASCII letters, digits, - and _, first a letter or digit.");
+                    $"The keyspace name '{keyspace.Name}' is not valid. A name is 1 to {Keyspace.MaxNameLength} ASCII letters, digits, - and _, and starts " +
+                    $"with a letter or digit.");
             }
             else if (!names.Add(keyspace.Name))
             {
-                errors.Add($"The name {keyspace.Name} is given to two keyspaces.");
+                errors.Add($"Two keyspaces have the name {keyspace.Name}.");
             }
 
             errors.Require(
@@ -58,7 +59,7 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
             {
                 errors.Require(
                     keyspace.Founders[i].Incarnation != 0 && (i == 0 || keyspace.Founders[i].Datacenter > keyspace.Founders[i - 1].Datacenter),
-                    $"Founder {keyspace.Founders[i]} of keyspace {keyspace.Name} is none, or stands in the wrong place.");
+                    $"Founder {keyspace.Founders[i]} of keyspace {keyspace.Name} is invalid or out of order.");
             }
 
             previous = keyspace.Id;
@@ -74,7 +75,8 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
         from named in keyspace.Layout.All
         let found = datacenters.FirstOrDefault(datacenter => datacenter.Id == named)
         where found is not { IsDraining: false }
-        select $"Keyspace {keyspace.Name} names datacenter {found?.Name ?? named.ToString()}, which would hold no buckets: change the keyspace first, or add a datacenter instead of that one.";
+        select $"Keyspace {keyspace.Name} names datacenter {found?.Name ?? named.ToString()}, which would hold no buckets. " +
+            $"Change the keyspace first, or add a datacenter to replace that one.";
 
     private static string? FindPolicyError(Keyspace keyspace) => keyspace.Layout.FindError() ?? keyspace.FoundingLayout.FindError() ?? (
         !keyspace.Rules.IsValid ? "a limit is negative, or a time is not whole milliseconds"

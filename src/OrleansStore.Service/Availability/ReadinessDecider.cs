@@ -26,7 +26,7 @@ public static class ReadinessDecider
 
     private static void AddBlocking(ImmutableArray<ReadinessReason>.Builder reasons, ReadinessFacts facts)
     {
-        Block(facts.IsStopping, ReadinessCodes.Stopping, "This datacenter is being stopped.");
+        Block(facts.IsStopping, ReadinessCodes.Stopping, "This datacenter is stopping.");
         if (facts.WaitsFor is { } waitsFor)
         {
             Block(true, ReadinessCodes.NotFormed, $"The store is not formed: {waitsFor}.");
@@ -47,8 +47,8 @@ public static class ReadinessDecider
                 true,
                 ReadinessCodes.Joining,
                 progress.Total == 0
-                    ? "This datacenter joins the store."
-                    : $"This datacenter joins the store: {progress.Settled} of {progress.Total} buckets have come over.");
+                    ? "This datacenter is joining the store."
+                    : $"This datacenter is joining the store: {progress.Settled} of {progress.Total} buckets have been copied.");
         }
 
         if (!IsCutOff(facts.Buckets))
@@ -60,7 +60,8 @@ public static class ReadinessDecider
             Block(
                 true,
                 ReadinessCodes.NoMajority,
-                $"Of {facts.Buckets!.WithoutMajority} of {facts.Buckets.Total} buckets no majority of the replicas can be reached{Describe(facts.Unreachable)}.");
+                $"For {facts.Buckets!.WithoutMajority} of {facts.Buckets.Total} buckets, no majority of the replicas can be " +
+                $"reached{Describe(facts.Unreachable)}.");
         }
 
         void Block(bool isSo, string code, string text)
@@ -78,11 +79,12 @@ public static class ReadinessDecider
         {
             Warn(
                 buckets.WithoutMajority > 0 && !IsCutOff(buckets), ReadinessCodes.BucketsWithoutMajority,
-                $"Of {buckets.WithoutMajority} of {buckets.Total} buckets no majority of the replicas can be reached.");
+                $"For {buckets.WithoutMajority} of {buckets.Total} buckets, no majority of the replicas can be reached.");
             Warn(
                 buckets.Lost > 0,
                 ReadinessCodes.BucketsLost,
-                $"{buckets.Lost} of {buckets.Total} buckets have lost the majority of their replicas for good: datacenters were replaced before others had joined. Only an export brings their records back.");
+                $"{buckets.Lost} of {buckets.Total} buckets have permanently lost the majority of their replicas, because datacenters were replaced before " +
+                $"others had joined. Their records can only be recovered from an export.");
         }
 
         if (facts.LockedKeys is { } locked)
@@ -90,14 +92,15 @@ public static class ReadinessDecider
             Warn(
                 true,
                 ReadinessCodes.KeysLocked,
-                $"Transactions have kept keys of {Describe(locked.Buckets)} locked for {locked.Longest.TotalSeconds:0} s. They need the vote of {Describe(locked.Awaited)}, and end by themselves once a majority of the replicas there answers.");
+                $"Transactions have kept keys of {Describe(locked.Buckets)} locked for {locked.Longest.TotalSeconds:0} s. " +
+                $"They need the vote of {Describe(locked.Awaited)}, and will finish automatically once a majority of the replicas there answers.");
         }
 
         Warn(facts.CatchUp is { IsDone: true, Missing: > 0 }, ReadinessCodes.CatchingUp, Describe(facts.CatchUp));
         Warn(
             facts.OlderReleases.Length > 0,
             ReadinessCodes.OlderRelease,
-            $"{string.Join(", ", facts.OlderReleases.Take(MaxNamed))} runs an older release, which does not tell what its replicas hold.");
+            $"{string.Join(", ", facts.OlderReleases.Take(MaxNamed))} runs an older release, which does not report the state of its replicas.");
         foreach (var (name, reason) in IsCutOff(facts.Buckets) || facts.WaitsFor is not null ? [] : facts.Unreachable.Take(MaxNamed))
         {
             Warn(
@@ -109,10 +112,10 @@ public static class ReadinessDecider
         Warn(
             facts.FailedReplicas > 0,
             ReadinessCodes.ReplicasFailed,
-            $"{facts.FailedReplicas} replicas of this datacenter have stopped until it is restarted; the log says why.");
-        Warn(facts.IsDiskFull, ReadinessCodes.DiskFull, "The disk reserve of this datacenter is used up; it takes no writes but deletes.");
-        Warn(facts.IsMemoryShort, ReadinessCodes.MemoryShort, "The memory of this machine is short.");
-        Warn(facts.ClockComplaint is not null, ReadinessCodes.ClockOff, $"This datacenter does not lead: {facts.ClockComplaint?.TrimEnd('.')}.");
+            $"{facts.FailedReplicas} replicas have stopped and stay down until this datacenter is restarted. See its log for the cause.");
+        Warn(facts.IsDiskFull, ReadinessCodes.DiskFull, "The disk reserve of this datacenter is used up, so it refuses all writes except deletes.");
+        Warn(facts.IsMemoryShort, ReadinessCodes.MemoryShort, "This machine is low on memory.");
+        Warn(facts.ClockComplaint is not null, ReadinessCodes.ClockOff, $"This datacenter does not lead any bucket: {facts.ClockComplaint?.TrimEnd('.')}.");
 
         void Warn(bool isSo, string code, string text)
         {
@@ -129,11 +132,12 @@ public static class ReadinessDecider
         buckets is not null && 2 * (buckets.WithoutMajority - buckets.Pinned.WithoutMajority) > buckets.Total - buckets.Pinned.Total;
 
     private static string Describe(CatchUpState state) => state.Missing == 0
-        ? "This datacenter finds out what was written while it was away."
-        : $"This datacenter catches up: {state.Missing} buckets lack what was written while it was away.";
+        ? "This datacenter is checking which writes it missed while it was unavailable."
+        : $"This datacenter is catching up: {state.Missing} buckets lack writes that were made while it was unavailable.";
 
     private static string Describe(ImmutableArray<string> buckets) =>
-        $"{(buckets.Length == 1 ? "bucket" : "buckets")} {string.Join(", ", buckets.Take(MaxNamed))}{(buckets.Length > MaxNamed ? $" and {buckets.Length - MaxNamed} more" : string.Empty)}";
+        $"{(buckets.Length == 1 ? "bucket" : "buckets")} " +
+        $"{string.Join(", ", buckets.Take(MaxNamed))}{(buckets.Length > MaxNamed ? $" and {buckets.Length - MaxNamed} more" : string.Empty)}";
 
     private static string Describe(ImmutableArray<UnreachableDatacenter> datacenters) =>
         string.Concat(datacenters.Take(MaxNamed).Select(static datacenter => $"; {datacenter.Name}: {datacenter.Reason?.TrimEnd('.') ?? "no connection"}"));

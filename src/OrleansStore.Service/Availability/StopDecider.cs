@@ -49,7 +49,8 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
                 return new StopAdvice(
                     0,
                     [],
-                    [new StopObstacle(StopObstacle.OtherTopology, name, 0, $"Datacenter {name} goes by a later topology, which is not known here yet.")]);
+                    [new StopObstacle(
+                        StopObstacle.OtherTopology, name, 0, $"Datacenter {name} uses a newer topology, which this datacenter has not received yet.")]);
             }
         }
 
@@ -148,12 +149,12 @@ internal sealed class StopDecider(PlacementMap placement, DatacenterId local)
         var text = code switch
         {
             StopObstacle.Down => $"Datacenter {name} cannot be reached.",
-            StopObstacle.Joining => $"Datacenter {name} has no vote yet in {buckets} buckets: it joins, or has stopped replicas.",
+            StopObstacle.Joining => $"Datacenter {name} is not a voter in {buckets} buckets yet: it is joining, or has stopped replicas.",
             StopObstacle.Behind => $"Datacenter {name} is behind in {buckets} buckets, by up to {entries} entries.",
-            StopObstacle.OtherTopology => $"Datacenter {name} has not heard yet of the topology that {buckets} buckets go by.",
-            StopObstacle.TooFewReplicas => $"{buckets} buckets have {entries} replicas, and a majority is all of them.",
-            _ when entries > 0 => $"Datacenter {name} runs an older release, which does not tell what its replicas hold.",
-            _ => $"Datacenter {name} does not tell what its replicas hold: it starts, or is about to stop.",
+            StopObstacle.OtherTopology => $"Datacenter {name} has not yet received the topology that {buckets} buckets use.",
+            StopObstacle.TooFewReplicas => $"{buckets} buckets have only {entries} replicas, so a majority needs all of them.",
+            _ when entries > 0 => $"Datacenter {name} runs an older release, which does not report the state of its replicas.",
+            _ => $"Datacenter {name} does not report the state of its replicas: it is starting, or is about to stop.",
         };
         return new StopObstacle(code, name, buckets, text);
     }

@@ -27,8 +27,9 @@ public sealed record StoreVersion(string Datacenter, ushort Level, ushort Newest
         {
             var reasons = Datacenters.Where(datacenter => !(datacenter.KnownLevel >= NewestLevel)).Select(datacenter =>
                 datacenter.KnownLevel is { } known
-                    ? $"{datacenter.Name} runs {(datacenter.Release is { } release ? $"release {release}" : "an older release")}, which knows feature level {known}"
-                : $"{datacenter.Name} has not said what it runs").ToArray();
+                    ? $"{datacenter.Name} runs {(datacenter.Release is { } release ? $"release {release}" : "an older release")}, which supports feature " +
+                        $"level {known}"
+                : $"{datacenter.Name} has not reported its release").ToArray();
             return IsPending && reasons.Length > 0 ? $"{string.Join("; ", reasons)}." : null;
         }
     }

@@ -13,10 +13,10 @@ namespace OrleansStore.Service.Watches;
 internal sealed class ResumeCheck(IWatchedBuckets buckets, ImmutableArray<BucketFeed> feeds)
 {
     private const int ParallelReads = 32;
-    private const string Advice = "Read the records again, as with initial=true, and watch from there.";
+    private const string Advice = "Read the records again, for example with initial=true, and watch from there.";
 
     /// <summary>The end of a watch whose token belongs to a deleted keyspace.</summary>
-    public static WatchEvent DeletedKeyspace(BucketId bucket) => End(bucket, "The token comes from a keyspace that has been deleted since.");
+    public static WatchEvent DeletedKeyspace(BucketId bucket) => End(bucket, "The token comes from a keyspace that has since been deleted.");
 
     /// <summary>Whether the feeds must first read everything that was acknowledged, because a lagging replica would look like a restored one.</summary>
     public static bool NeedsCurrentFeeds(ResumePoint point, ImmutableArray<BucketFeed> feeds) =>

@@ -39,12 +39,13 @@ internal sealed record ResumePoint(BucketId First, Revision[] Positions, WallTim
     {
         if (buckets[0] < First || buckets[^1].Packed >= First.Packed + (uint)Positions.Length)
         {
-            throw new StoreException(ErrorCode.BadRequest, "The token comes from a watch of other keys.");
+            throw new StoreException(
+                ErrorCode.BadRequest, "The token comes from a watch of other keys. Use it with the same keys, or start a new watch without it.");
         }
 
         if (Width > 0 && buckets.Length < Positions.Length)
         {
-            throw new StoreException(ErrorCode.BadRequest, $"This token covers {Positions.Length} buckets and resumes only a watch of all of them.");
+            throw new StoreException(ErrorCode.BadRequest, $"This token covers {Positions.Length} buckets and can only resume a watch of all of them.");
         }
 
         return this with { First = buckets[0], Positions = Positions.AsSpan((int)(buckets[0].Packed - First.Packed), buckets.Length).ToArray() };

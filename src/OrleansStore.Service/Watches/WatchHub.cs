@@ -60,7 +60,8 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
         {
             throw new StoreException(
                 ErrorCode.BadRequest,
-                $"The keys are in {bucketIds.Length} buckets; at most {WatchToken.MaxBuckets} can be watched together. Watch one key, or a prefix with a whole {{partition key}}.");
+                $"The keys are in {bucketIds.Length} buckets, but a watch can cover at most {WatchToken.MaxBuckets}. " +
+                $"Watch one key, or a prefix that contains a complete {{partition key}}.");
         }
 
         var point = request.From is { } token ? ReadToken(token) : null;
@@ -110,7 +111,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
     /// <summary>Releases resources. Call it after all background work has ended.</summary>
     public void Dispose() => _stop.Dispose();
 
-    private static WatchEvent Stopping() => new(WatchEventKind.Unavailable) { Detail = "This datacenter stops." };
+    private static WatchEvent Stopping() => new(WatchEventKind.Unavailable) { Detail = "This datacenter is stopping." };
 
     private static StoreException KeyspaceDeleted() => new(ErrorCode.KeyspaceNotFound, "The keyspace of this watch was deleted, with all its records.");
 
@@ -175,7 +176,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
 
             if (buckets.Now >= deadline || _stop.IsCancellationRequested)
             {
-                var reason = $"This datacenter cannot prove that the watch misses nothing: too few datacenters have answered for bucket {missing}.";
+                var reason = $"This datacenter cannot verify that the watch would receive every change: too few datacenters answered for bucket {missing}.";
                 throw new StoreException(ErrorCode.Unavailable, reason, isTransient: true);
             }
 
@@ -194,7 +195,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
             if (_count >= buckets.MaxWatches)
             {
                 throw new StoreException(
-                    ErrorCode.Throttled, $"This process serves {buckets.MaxWatches} watches already, which is its limit.", isTransient: true);
+                    ErrorCode.Throttled, $"This process already serves {buckets.MaxWatches} watches, which is its limit.", isTransient: true);
             }
 
             _count++;
@@ -264,7 +265,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
                     new WatchEvent(WatchEventKind.Unavailable)
                     {
                         Bucket = feed.Bucket,
-                        Detail = "Something is wrong here; the log of this datacenter says what. The watch can go on from its last token."
+                        Detail = "The watch failed with an internal error; see the log of this datacenter. Resume the watch from its last token."
                     });
             }
         }
@@ -404,7 +405,7 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
                 watch.Finish(new WatchEvent(WatchEventKind.Unavailable)
                 {
                     Bucket = missing,
-                    Detail = "It cannot be proved here any more that nothing is missed. Another datacenter goes on from the last token.",
+                    Detail = "This datacenter can no longer verify that the watch receives every change. Resume from the last token at another datacenter.",
                 });
             }
         }

@@ -151,7 +151,9 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
         {
             Bucket = feed.Bucket,
             Oldest = answer.Oldest,
-            Detail = "Changes were missed: the history does not reach back to them; it has ten minutes, and less where much is written. Read the records, as with initial=true, and go on from there.",
+            Detail =
+                "Changes were missed, because they are no longer in the history. It keeps ten minutes by default, and less under heavy writes. " +
+                "Read the records again, for example with initial=true, and watch from there.",
         };
         watch.Finish(end);
         return end;

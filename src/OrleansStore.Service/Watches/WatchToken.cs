@@ -62,16 +62,17 @@ internal static class WatchToken
         try
         {
             var bytes = Base64Url.IsValid(text) ? Base64Url.DecodeFromChars(text) : [];
-            if (bytes.Length <= CheckBytes || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan()[^CheckBytes..]) != PositionToken.Check(bytes.AsSpan()[..^CheckBytes]))
+            if (bytes.Length <= CheckBytes
+                || BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan()[^CheckBytes..]) != PositionToken.Check(bytes.AsSpan()[..^CheckBytes]))
             {
-                throw Refuse("This is not a watch token, or a part of it is missing.");
+                throw Refuse("The watch token is invalid or incomplete.");
             }
 
             return Read(bytes.AsSpan()[..^CheckBytes], store);
         }
         catch (Exception reason) when (reason is CorruptionException or UnknownPayloadException)
         {
-            throw Refuse("The token comes from a release that this one does not know.");
+            throw Refuse("The token has a format that this release does not support.");
         }
     }
 
@@ -81,7 +82,7 @@ internal static class WatchToken
         var version = reader.Enum("version", Version);
         if (new StoreId(reader.Fixed128("store")) != store)
         {
-            throw Refuse("The token comes from another store, for example from the one whose export was imported here. Start a new watch without it.");
+            throw Refuse("The token comes from another store, for example the one whose export was imported here. Start a new watch without it.");
         }
 
         var packed = reader.Varint("first bucket");

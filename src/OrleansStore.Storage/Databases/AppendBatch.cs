@@ -40,7 +40,7 @@ internal sealed class AppendBatch
             _changes.Add(writer.Bucket, change);
         }
 
-        Diagnostics.Invariant.Check(change.Writer == writer, $"{writer} and {change.Writer} meet in one flush");
+        Diagnostics.Invariant.Check(change.Writer == writer, $"{writer} and {change.Writer} are in the same flush");
         _copied.Clear();
         foreach (ref readonly var entry in append.Entries.Span)
         {

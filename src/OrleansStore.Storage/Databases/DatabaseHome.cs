@@ -92,15 +92,21 @@ public sealed partial class DatabaseHome : IAsyncDisposable
     /// <exception cref="StoreException">The database cannot be reached, or another silo has wiped it (<see cref="ErrorCode.DataOutdated"/>).</exception>
     public async ValueTask<byte[]?> ReadRecordAsync()
     {
+        // This silo may initialize the database during the read. A row without an identity proves a wipe only if the identity was known before.
+        var wasInitialized = _identity is not null;
         var row = await Environment.RetryAsync(Environment.Database.ReadIdentityRowAsync, CancellationToken.None);
-        if (_identity is not null && row.Identity is null)
+        if (wasInitialized && row.Identity is null)
         {
             throw new StoreException(
                 ErrorCode.DataOutdated,
-                $"{Name} was emptied by another silo, because it had been put back to an earlier time: this one has to start anew.");
+                $"{Name} was emptied by another silo because it had been restored from an older copy. This silo must restart.");
         }
 
-        _identity ??= Decode(Environment, row);
+        if (_identity is null && Decode(Environment, row) is { } identity)
+        {
+            _identity = identity;
+        }
+
         return row.Record;
     }
 

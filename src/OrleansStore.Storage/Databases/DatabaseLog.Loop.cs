@@ -167,7 +167,8 @@ internal sealed partial class DatabaseLog
         {
             throw new StoreException(
                 ErrorCode.StorageFailed,
-                $"{_environment.Database.Name} has {traces.Count} of {_pending.Count} buckets that this silo had opened: somebody has removed data from it.");
+                $"{_environment.Database.Name} has only {traces.Count} of the {_pending.Count} buckets that this silo had opened. " +
+                $"Data was removed from it outside the store.");
         }
 
         foreach (var trace in traces)
@@ -255,7 +256,8 @@ internal sealed partial class DatabaseLog
             }
 
             var reason = failure ?? (_fenced.Contains(completion.Bucket)
-                ? new StoreException(ErrorCode.WriterFenced, $"A newer writer of bucket {completion.Bucket} was opened; {completion.Writer} has ended.")
+                ? new StoreException(
+                    ErrorCode.WriterFenced, $"A newer writer of bucket {completion.Bucket} was opened, so writer {completion.Writer} can no longer write.")
                 : null);
             appends += reason is null ? 1 : 0;
             _completions.OnCompleted(new AppendCompletion(completion.Bucket, completion.Writer, completion.Token, reason));
@@ -282,12 +284,12 @@ internal sealed partial class DatabaseLog
         }
     }
 
-    [LoggerMessage(30, LogLevel.Warning, "{Database} takes no writes; appends wait until it does")]
+    [LoggerMessage(30, LogLevel.Warning, "{Database} does not accept writes; appends wait until it does")]
     private partial void LogImpeded(string database, Exception reason);
 
-    [LoggerMessage(31, LogLevel.Information, "{Database} takes writes again; nothing that was acknowledged is lost")]
+    [LoggerMessage(31, LogLevel.Information, "{Database} accepts writes again; no acknowledged write was lost")]
     private partial void LogHealed(string database);
 
-    [LoggerMessage(32, LogLevel.Debug, "Holds in {Database} were not given back at once: {Reason}")]
+    [LoggerMessage(32, LogLevel.Debug, "The buckets held in {Database} could not be released immediately: {Reason}")]
     private partial void LogNotReleased(string database, string reason);
 }

@@ -81,7 +81,8 @@ internal sealed partial class DatabaseLog : IAsyncDisposable
 
     /// <summary>Returns the error message for a lost flush.</summary>
     public string DescribeForgotten(in FlushTrace confirmed) =>
-        $"{_environment.Database.Name} went back to an earlier time: it lacks flush {confirmed.LastFlush} of bucket {confirmed.Writer.Bucket}, which it had confirmed.";
+        $"{_environment.Database.Name} was rolled back to an earlier time: it lacks flush {confirmed.LastFlush} of bucket {confirmed.Writer.Bucket}, which " +
+        $"it had confirmed.";
 
     /// <summary>The reason why flushes are currently failing, or null if they succeed.</summary>
     public string? Impediment => _impediment;

@@ -36,7 +36,7 @@ internal readonly record struct DatabaseOrigin(long System, long Database, int T
 
         if (old.Database != present.Database || HasChanged(old.System, present.System))
         {
-            return $"it is a copy: database {present.Database} of server {present.System}, made of database {old.Database} of server {old.System}";
+            return $"it is a copy: database {present.Database} of server {present.System} was copied from database {old.Database} of server {old.System}";
         }
 
         // This applies even with a synchronous standby, because a point-in-time restore or the promotion of another, lagging standby looks the same.

@@ -65,7 +65,7 @@ public sealed partial class DatabaseReplicaStorage
         // A process that has written nothing has no flush to look for. But a copy that lacks its exclusive claim is older than its start.
         if (_environment.Options.IsExclusive && _log.LastConfirmed is null && await _home.FindDoubtAsync() is { } suspicion)
         {
-            _log.Poison(new StoreException(ErrorCode.DataOutdated, $"{_home.Name} went back to a time before this process started, and {suspicion}."));
+            _log.Poison(new StoreException(ErrorCode.DataOutdated, $"{_home.Name} was rolled back to a time before this process started, and {suspicion}."));
         }
     }
 
@@ -152,5 +152,5 @@ public sealed partial class DatabaseReplicaStorage
     private DatabaseReplicaLog? Find(ReplicaWriter key) => _writers.TryGetValue(key.Bucket, out var writer) && writer.Key == key ? writer : null;
 
     private static StoreException Superseded(ReplicaWriter key) =>
-        new(ErrorCode.WriterFenced, $"A newer writer of bucket {key.Bucket} was opened; {key.Epoch} has ended.");
+        new(ErrorCode.WriterFenced, $"A newer writer of bucket {key.Bucket} was opened, so writer {key.Epoch} can no longer write.");
 }

@@ -50,7 +50,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
     public DiskSpaceState Space => _log.Space;
 
     /// <inheritdoc/>
-    public string? Shortage => Space == DiskSpaceState.Ample ? null : $"{_environment.Database.Name} has, or had a moment ago, no room left on its disk";
+    public string? Shortage => Space == DiskSpaceState.Ample ? null : $"the disk of {_environment.Database.Name} is full, or was full a moment ago";
 
     /// <inheritdoc/>
     public StorageStatistics Statistics
@@ -141,7 +141,7 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
                 {
                     if (!writer.IsOpen)
                     {
-                        throw new StoreException(ErrorCode.WriterFenced, $"A newer writer of bucket {bucket} was opened meanwhile.");
+                        throw new StoreException(ErrorCode.WriterFenced, $"A newer writer of bucket {bucket} was opened in the meantime.");
                     }
 
                     await DeleteLeftoversAsync(writer, cancellationToken);

@@ -184,7 +184,7 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
                 await DiscardAsync(file);
                 return await ReadNewestAsync(snapshot.Bucket);
             default:
-                throw new StoreException(ErrorCode.WriterFenced, $"A newer writer of bucket {snapshot.Bucket} was opened; its snapshot was not switched to.");
+                throw new StoreException(ErrorCode.WriterFenced, $"A newer writer of bucket {snapshot.Bucket} was opened, so the snapshot was not installed.");
         }
     }
 
@@ -310,5 +310,5 @@ internal sealed class DatabaseSnapshotStore(DatabaseEnvironment environment, Sto
         CancellationToken.None);
 
     private ReplicaWriter RequireWriter(BucketId bucket) =>
-        writerOf(bucket) ?? throw new StoreException(ErrorCode.WriterFenced, $"Bucket {bucket} was not opened here, so nothing of it may be written.");
+        writerOf(bucket) ?? throw new StoreException(ErrorCode.WriterFenced, $"Bucket {bucket} cannot be written, because this process has not opened it.");
 }

@@ -67,7 +67,8 @@ internal sealed partial class SiloClaim : IAsyncDisposable
 
             if (environment.Now >= end)
             {
-                throw new StoreException(ErrorCode.DataFolderInUse, $"{environment.Database.Name} is in use by {rival}, and no two silos may share it here.");
+                throw new StoreException(
+                    ErrorCode.DataFolderInUse, $"{environment.Database.Name} is in use by {rival}, and the settings do not allow two silos to share it.");
             }
 
             await environment.DelayAsync(options.PollInterval, cancellationToken);
@@ -203,7 +204,7 @@ internal sealed partial class SiloClaim : IAsyncDisposable
         var sentAt = _environment.Now;
         if (await _environment.Database.TakeClaimAsync(id, options.Owner, options.IsExclusive, options.ClaimDuration, _stop.Token) is { } rival)
         {
-            throw new StoreException(ErrorCode.DataFolderInUse, $"The claim ran out, and {rival} has taken the database.", isTransient: true);
+            throw new StoreException(ErrorCode.DataFolderInUse, $"The claim expired, and {rival} has taken over the database.", isTransient: true);
         }
 
         // 1. Take the claim. 2. Register each writer under it if it is still the newest. 3. Only then send anything under it.
@@ -237,9 +238,10 @@ internal sealed partial class SiloClaim : IAsyncDisposable
 
     [LoggerMessage(
         22, LogLevel.Warning,
-        "The claim on {Database} had expired and another silo removed it; this silo took a new one, and buckets that others have opened meanwhile stay with them")]
+        "The claim on {Database} had expired and another silo removed it. This silo took a new claim. " +
+        "Buckets that other silos have opened in the meantime stay with them")]
     private partial void LogTakenAgain(string database);
 
-    [LoggerMessage(23, LogLevel.Information, "The claim on {Database} was not released and ends when it expires: {Reason}")]
+    [LoggerMessage(23, LogLevel.Information, "The claim on {Database} could not be released and will expire: {Reason}")]
     private partial void LogNotReleased(string database, string reason);
 }

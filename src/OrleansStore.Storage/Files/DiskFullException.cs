@@ -24,7 +24,7 @@ public sealed class DiskFullException : IOException
     /// <summary>Creates an exception that names the affected path.</summary>
     /// <param name="path">The file or directory that was being written, renamed, truncated or deleted.</param>
     /// <param name="reason">The operating system's error.</param>
-    internal static DiskFullException For(string path, IOException reason) => new($"There is no room left for {path}.", reason);
+    internal static DiskFullException For(string path, IOException reason) => new($"There is no disk space left for {path}.", reason);
 
     /// <summary>Whether an operating system error means that the volume or quota is full.</summary>
     internal static bool IsReasonOf(IOException failure) => OperatingSystem.IsWindows()

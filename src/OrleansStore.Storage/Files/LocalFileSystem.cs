@@ -85,7 +85,7 @@ public sealed class LocalFileSystem : IFileSystem
                 FileOpenMode.Read => File.OpenHandle(path, FileMode.Open, FileAccess.Read, Share),
                 FileOpenMode.ReadWrite => File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, Share),
                 FileOpenMode.Create => File.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite, Share),
-                _ => throw new ArgumentOutOfRangeException(nameof(mode), mode, "Not a way to open a file."),
+                _ => throw new ArgumentOutOfRangeException(nameof(mode), mode, "The mode is not a valid way to open a file."),
             };
             FileAccessRights.RestrictFile(handle);
             return new LocalFile(path, handle);

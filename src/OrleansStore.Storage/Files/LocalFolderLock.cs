@@ -41,7 +41,8 @@ internal sealed class LocalFolderLock : IAsyncDisposable
             file?.Dispose();
             throw new StoreException(
                 ErrorCode.StorageFailed,
-                $"The data folder {FilePath.Parent(path)} cannot be locked, and without a lock two processes could use it at the same time: {exception.Message}",
+                $"The data folder {FilePath.Parent(path)} cannot be locked, and without a lock two processes could use it at the same time: " +
+                $"{exception.Message}",
                 isTransient: false,
                 exception);
         }

@@ -50,7 +50,7 @@ public sealed class FileReplicaStorage : IReplicaStorage
         {
             var space = _log.SpaceReport;
             return space.State == DiskSpaceState.Ample ? null
-                : $"the disk of {_folder} has {ByteText.Of(space.AvailableBytes)} free, and {ByteText.Of(space.ReserveBytes)} must be (--disk-reserve)";
+                : $"the disk of {_folder} has {ByteText.Of(space.AvailableBytes)} free, but {ByteText.Of(space.ReserveBytes)} must stay free (--disk-reserve)";
         }
     }
 

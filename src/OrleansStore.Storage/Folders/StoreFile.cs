@@ -38,7 +38,8 @@ internal static class StoreFile
     {
         var text = new StringBuilder(string.Create(
             CultureInfo.InvariantCulture,
-            $"{{\n  \"formatVersion\": {FormatVersion},\n  \"storeId\": \"{identity.StoreId}\",\n  \"incarnation\": {identity.Incarnation},\n  \"datacenter\": \"{identity.Datacenter}\",\n"));
+            $"{{\n  \"formatVersion\": {FormatVersion},\n  \"storeId\": \"{identity.StoreId}\",\n  \"incarnation\": {identity.Incarnation},\n" +
+            $"  \"datacenter\": \"{identity.Datacenter}\",\n"));
         foreach (var (name, value) in others)
         {
             text.Append(CultureInfo.InvariantCulture, $"  \"{name}\": \"{value}\",\n");
@@ -63,7 +64,8 @@ internal static class StoreFile
         var expected = ChecksumLine(Crc32C.Compute(source[..checkedBytes]));
         if (!source[checkedBytes..].SequenceEqual(Encoding.UTF8.GetBytes(expected)))
         {
-            throw new CorruptionException(path, 0, $"a last line that tells the checksum of the others, {expected.Trim().Split('"')[3]}", "another last line");
+            throw new CorruptionException(
+                path, 0, $"a last line with the checksum of the other lines, {expected.Trim().Split('"')[3]}", "a different last line");
         }
 
         try
@@ -74,7 +76,8 @@ internal static class StoreFile
         catch (Exception exception)
             when (exception is JsonException or KeyNotFoundException or InvalidOperationException or FormatException or ArgumentException)
         {
-            throw new CorruptionException($"{path} has a valid checksum but not the content of format {FormatVersion}: {exception.Message}", exception);
+            throw new CorruptionException($"{path} has a valid checksum, but its content is not valid in format {FormatVersion}: {exception.Message}",
+                exception);
         }
     }
 
@@ -89,7 +92,7 @@ internal static class StoreFile
         var text = root.GetProperty("storeId").GetString();
         return StoreId.TryParse(text, out var storeId)
             ? new StoreIdentity(storeId, root.GetProperty("incarnation").GetUInt64(), root.GetProperty("datacenter").GetString() ?? string.Empty)
-            : throw new FormatException($"'{text}' is no store id");
+            : throw new FormatException($"'{text}' is not a valid store id");
     }
 
     private static string ChecksumLine(uint checksum) => ChecksumStart + checksum.ToString("x8", CultureInfo.InvariantCulture) + ChecksumEnd;

@@ -28,7 +28,7 @@ internal sealed class AppendRules(BucketId bucket, ISnapshotStore snapshots, int
         var size = BatchBuffer.SizeOf(append);
         if (size == 0 || size > maxBytes)
         {
-            throw new ArgumentException($"An append of {size} bytes; it must have 1 to {maxBytes}.", nameof(append));
+            throw new ArgumentException($"The append has {size} bytes, but must have 1 to {maxBytes}.", nameof(append));
         }
 
         if (append.RemovesBucket && size > RecordFormat.HeaderBytes)
@@ -80,10 +80,10 @@ internal sealed class AppendRules(BucketId bucket, ISnapshotStore snapshots, int
         {
             Invariant.Check(
                 entries[i].Type is EntryType.Normal or EntryType.ConfigChange,
-                $"bucket {bucket}: entry {entries[i].Id} has type {entries[i].Type}, which no reader takes");
+                $"bucket {bucket}: entry {entries[i].Id} has the unknown type {entries[i].Type}");
             Invariant.Check(
                 i == 0 || entries[i].Index == entries[i - 1].Index.Next,
-                $"bucket {bucket}: entry {entries[i].Id} stands at place {i} after {first}");
+                $"bucket {bucket}: entry {entries[i].Id} is at position {i} after {first}");
         }
 
         return entries[^1].Index;

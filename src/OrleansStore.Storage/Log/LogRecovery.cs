@@ -90,7 +90,8 @@ internal sealed class LogRecovery(IFileSystem files, string directory, SegmentFa
         {
             if (!numbers.Contains(number))
             {
-                throw new CorruptionException(factory.PathOf(number), 0, $"a segment, as the log needs all from {firstSegment} to {newest}", "no such file");
+                throw new CorruptionException(factory.PathOf(number), 0, $"a segment, because the log needs all segments from {firstSegment} to {newest}",
+                    "no such file");
             }
 
             _segments.Insert(_segments.Count - 1, await factory.OpenAsync(number));
@@ -137,8 +138,8 @@ internal sealed class LogRecovery(IFileSystem files, string directory, SegmentFa
             throw new CorruptionException(
                 reader.File.Path,
                 end.Position,
-                $"sound batches up to offset {next.PreviousEnd} and before batch {next.FirstSequence}",
-                $"the first batch that is not sound, batch {end.NextSequence}");
+                $"valid batches up to offset {next.PreviousEnd} and before batch {next.FirstSequence}",
+                $"an invalid batch, batch {end.NextSequence}");
         }
 
         if (await TailInspector.CountSetBitsAsync(reader, end.Position) > 0)
@@ -153,7 +154,7 @@ internal sealed class LogRecovery(IFileSystem files, string directory, SegmentFa
         {
             if (bucket.FirstGap() is var gap && gap != LogIndex.None)
             {
-                throw new CorruptionException(directory, 0, $"entry {gap} of bucket {bucket.Bucket}, whose log goes on after it", "no such entry");
+                throw new CorruptionException(directory, 0, $"entry {gap} of bucket {bucket.Bucket}, whose log continues after it", "no such entry");
             }
 
             if (bucket.IsEmpty)

@@ -15,7 +15,7 @@ internal static class RunReader
         var isSound = RecordView.TryRead(bytes.AsSpan(0, read), verify: true, out var record) && record.TotalBytes == run.RecordBytes;
         if (!isSound || !RecordFormat.TryReadEntries(bytes.AsMemory(RecordFormat.HeaderBytes), run.First, run.Last, target))
         {
-            throw Damage(run, "one whose checksum or shape does not fit");
+            throw Damage(run, "one with a wrong checksum or structure");
         }
 
         if ((ulong)(target.Count - before) != run.Last.Value - run.First.Value + 1)

@@ -69,7 +69,7 @@ internal static class SegmentScan
 
         if (!HasSoundRecords(payload, out var records, out var offset))
         {
-            throw new CorruptionException(file, header.Position + BatchHeader.SizeBytes + offset, "a sound record", "one whose checksum or shape does not fit");
+            throw new CorruptionException(file, header.Position + BatchHeader.SizeBytes + offset, "a sound record", "one with a wrong checksum or structure");
         }
 
         if (records != header.RecordCount)

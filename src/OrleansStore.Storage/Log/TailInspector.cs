@@ -36,7 +36,7 @@ internal static class TailInspector
         if (await FindLaterBatchAsync(reader, segment, end.Position) is { } later)
         {
             throw new CorruptionException(
-                file, end.Position, $"batch {end.NextSequence}, durable before batch {later.Sequence} at {later.Position} was written", "no sound batch");
+                file, end.Position, $"batch {end.NextSequence}, durable before batch {later.Sequence} at {later.Position} was written", "no valid batch");
         }
 
         if (await FindFlippedBitAsync(reader, segment, end) is { } offset)

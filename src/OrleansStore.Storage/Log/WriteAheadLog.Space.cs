@@ -97,15 +97,15 @@ internal sealed partial class WriteAheadLog
     {
         _contradictions = reason is DiskFullException && SpaceReport.AvailableBytes > bytes ? _contradictions + 1 : 0;
         _impediment = reason is DiskFullException
-            ? $"The disk of {_environment.Directory} is full. Nothing can be made durable until there is room."
-            : $"No file can be opened in {_environment.Directory}: there are no file handles left. Nothing can be made durable until some are free.";
+            ? $"The disk of {_environment.Directory} is full. Nothing can be written until space is freed."
+            : $"No file can be opened in {_environment.Directory}, because there are no file handles left. Nothing can be written until some are free.";
         await Task.Delay(FullDiskRetryInterval, _environment.Time);
         await CheckSpaceAsync(_contradictions < MaxContradictions ? null : isForFile ? HideFromFiles : _monitor.NoteRefusal);
         lock (_gate)
         {
             if (_isStopping || _failure is not null)
             {
-                throw new IOException("The log ended while it waited to be able to write.", reason);
+                throw new IOException("The log was closed while it waited for disk space or file handles.", reason);
             }
         }
     }

@@ -26,8 +26,8 @@ public static class PostgresConnectionText
         {
             var builder = new NpgsqlConnectionStringBuilder(text);
             return string.IsNullOrEmpty(builder.Host)
-                ? "it must name a host: Host=…"
-                : string.IsNullOrEmpty(builder.Database) ? "it must name a database: Database=…" : null;
+                ? "it must specify a host: Host=…"
+                : string.IsNullOrEmpty(builder.Database) ? "it must specify a database: Database=…" : null;
         }
         catch (Exception exception) when (exception is ArgumentException or FormatException or KeyNotFoundException)
         {

@@ -41,7 +41,7 @@ internal sealed partial class PostgresDatabase
 
         var owners = await ClaimAsync(
             "SELECT owner FROM orleansstore.claim WHERE claim_id <> $1", [Uuid(claim)], static reader => reader.GetString(0), cancellationToken);
-        return owners.Count > 0 ? string.Join(", ", owners) : "somebody who left just now";
+        return owners.Count > 0 ? string.Join(", ", owners) : "a silo that has just released it";
     }
 
     public async ValueTask<bool> RenewClaimAsync(ClaimId claim, TimeSpan duration, CancellationToken cancellationToken)

@@ -8,7 +8,8 @@ namespace OrleansStore.Storage.Postgres;
 internal sealed partial class PostgresDatabase
 {
     private const string ReplicaColumns = """
-        r.bucket, r.writer_epoch, r.term, r.vote, r.commit_index, r.compacted_term, r.compacted_index, r.last_index, r.due_ticks, s.snapshot_id, s.size_bytes, s.header
+        r.bucket, r.writer_epoch, r.term, r.vote, r.commit_index, r.compacted_term, r.compacted_index, r.last_index, r.due_ticks, s.snapshot_id, s.size_bytes,
+        s.header
         """;
 
     public async ValueTask<IReadOnlyList<StoredReplica>> ListAsync(CancellationToken cancellationToken)
@@ -71,7 +72,8 @@ internal sealed partial class PostgresDatabase
     private static async Task<bool> TryHoldAsync(NpgsqlConnection connection, BucketId bucket, ClaimId claim, long epoch, CancellationToken cancellationToken)
     {
         const string hold = """
-            INSERT INTO orleansstore.holder (bucket, claim_id, writer_epoch) SELECT $1, c.claim_id, $3 FROM orleansstore.claim c WHERE c.claim_id = $2 FOR KEY SHARE
+            INSERT INTO orleansstore.holder (bucket, claim_id, writer_epoch) SELECT $1, c.claim_id, $3
+            FROM orleansstore.claim c WHERE c.claim_id = $2 FOR KEY SHARE
             ON CONFLICT (bucket, claim_id) DO UPDATE SET writer_epoch = excluded.writer_epoch
             RETURNING 1
             """;

@@ -32,7 +32,8 @@ internal sealed partial class PostgresDatabase
                 DELETE FROM orleansstore.snapshot s USING held
                 WHERE s.bucket = held.bucket AND s.state = $3 AND (s.revision, s.last_index, s.size_bytes) <> ($4, $5, $6)),
             found AS (
-                SELECT s.snapshot_id, coalesce((SELECT sum(octet_length(data)) FROM orleansstore.snapshot_chunk c WHERE c.snapshot_id = s.snapshot_id), 0)::bigint AS bytes
+                SELECT s.snapshot_id, coalesce((SELECT sum(octet_length(data)) FROM orleansstore.snapshot_chunk c WHERE c.snapshot_id = s.snapshot_id),
+                0)::bigint AS bytes
                 FROM orleansstore.snapshot s JOIN held USING (bucket)
                 WHERE s.state = $3 AND (s.revision, s.last_index, s.size_bytes) = ($4, $5, $6)
                 ORDER BY bytes DESC LIMIT 1)

@@ -64,25 +64,27 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
         {
             throw new StoreException(
                 ErrorCode.UnsupportedFormat,
-                version == 0 ? $"{Name} has no schema of a store. Apply it: ostore schema apply --postgres \"…\""
+                version == 0 ? $"{Name} has no OrleansStore schema. Create it with: ostore schema apply --postgres \"…\""
                 : version < PostgresSchema.Version
-                    ? $"{Name} has version {version} of the schema; this release needs {PostgresSchema.Version}. Apply it: ostore schema apply --postgres \"…\""
-                : $"{Name} has version {version} of the schema; this release knows versions up to {PostgresSchema.Version}.");
+                    ? $"{Name} has version {version} of the schema, but this release needs {PostgresSchema.Version}. Upgrade it with: " +
+                        $"ostore schema apply --postgres \"…\""
+                : $"{Name} has version {version} of the schema, but this release supports versions up to {PostgresSchema.Version}. Start a later release.");
         }
 
         if (await QueryAsync("SELECT current_setting('fsync') = 'on'", [], reader => reader.GetBoolean(0), cancellationToken) is not [true])
         {
             throw new StoreException(
                 ErrorCode.StorageFailed,
-                $"{Name} runs with fsync off: a crash of its machine would lose what was acknowledged. The store does not use it.");
+                $"{Name} runs with fsync off, so a crash of its machine would lose acknowledged writes. Turn fsync on to use it for the store.");
         }
 
         if (await PoolAsync(connection => SharesSessionAsync(connection, cancellationToken), cancellationToken))
         {
             throw new StoreException(
                 ErrorCode.StorageFailed,
-                $"{Name} is reached through a pooler that gives one session to several connections: their settings would be lost, and with them what makes a commit durable. " +
-                "Connect to the server itself, or have the pooler keep a session for each connection (PgBouncer: pool_mode = session).");
+                $"{Name} is reached through a pooler that shares one session between several connections. " +
+                $"That would lose the session settings that make a commit durable. Connect to the server directly, or configure the pooler to keep one " +
+                $"session per connection (PgBouncer: pool_mode = session).");
         }
     }
 
@@ -141,7 +143,8 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
         // locks before they can delete the expired claim.
         var settings = string.Create(CultureInfo.InvariantCulture, $"""
             SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') IN ('off', 'local', 'remote_write');
-            SELECT set_config(name, '{(long)claimDuration.TotalMilliseconds}', false) FROM unnest(ARRAY['idle_in_transaction_session_timeout', 'tcp_user_timeout']) AS name
+            SELECT set_config(name, '{(long)claimDuration.TotalMilliseconds}', false) FROM unnest(ARRAY['idle_in_transaction_session_timeout',
+            'tcp_user_timeout']) AS name
             """);
         source.UsePhysicalConnectionInitializer(
             connection =>

@@ -35,17 +35,19 @@ internal static class PostgresErrors
         return state switch
         {
             PostgresErrorCodes.DiskFull =>
-                new StoreException(ErrorCode.DiskFull, $"{database} has no room left on its disk: {error.MessageText}", isTransient: true, exception),
+                new StoreException(ErrorCode.DiskFull, $"{database} has no disk space left: {error.MessageText}", isTransient: true, exception),
             PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName or PostgresErrorCodes.UndefinedColumn => new StoreException(
-                ErrorCode.UnsupportedFormat, $"{database} has not the schema of this release ({error.MessageText}). Apply it: ostore schema apply --postgres \"…\"",
+                ErrorCode.UnsupportedFormat,
+                $"{database} does not have the schema of this release ({error.MessageText}). Apply it with: ostore schema apply --postgres \"…\"",
                 false, exception),
             PostgresErrorCodes.InsufficientPrivilege => new StoreException(
-                ErrorCode.StorageFailed, $"{database} refuses what a store must do ({error.MessageText}). Its login must be a member of orleansstore_runtime.",
+                ErrorCode.StorageFailed,
+                $"{database} denied a permission that the store needs ({error.MessageText}). The login must be a member of orleansstore_runtime.",
                 false, exception),
             PostgresErrorCodes.InvalidCatalogName or PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification =>
                 new StoreException(ErrorCode.StorageFailed, $"{database} refuses the login: {error.MessageText}", false, exception),
             _ when MayHeal(state) =>
-                new StoreException(ErrorCode.Unavailable, $"{database} does not serve at present: {error.MessageText} ({state})", isTransient: true, exception),
+                new StoreException(ErrorCode.Unavailable, $"{database} is currently unavailable: {error.MessageText} ({state})", isTransient: true, exception),
             _ => new StoreException(ErrorCode.StorageFailed, $"{database} refused a statement: {error.MessageText} ({state})", false, exception),
         };
     }

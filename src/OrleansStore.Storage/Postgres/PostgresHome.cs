@@ -30,7 +30,7 @@ public static class PostgresHome
         ArgumentNullException.ThrowIfNull(logger);
         if (PostgresConnectionText.FindMistake(options.ConnectionString) is { } error)
         {
-            throw new ArgumentException($"The connection string is not right: {error}.", nameof(options));
+            throw new ArgumentException($"The connection string is not valid: {error}.", nameof(options));
         }
 
         options.Database.Validate();

@@ -53,7 +53,8 @@ public static class PostgresSchema
         var present = await ReadVersionAsync(connection, cancellationToken);
         if (present > Version)
         {
-            throw new StoreException(ErrorCode.UnsupportedFormat, $"The schema has version {present}; this release knows versions up to {Version}.");
+            throw new StoreException(
+                ErrorCode.UnsupportedFormat, $"The schema has version {present}, but this release supports versions up to {Version}. Use a later release.");
         }
 
         List<int> applied = [];

@@ -40,7 +40,7 @@ internal sealed partial class FileSnapshotStore
             {
                 throw new StoreException(
                     ErrorCode.DiskFull,
-                    $"The disk has no room for a snapshot of {ByteText.Of(bytes)}: {ByteText.Of(Math.Max(0, space))} are left for snapshots.",
+                    $"The disk has no space for a snapshot of {ByteText.Of(bytes)}: only {ByteText.Of(Math.Max(0, space))} are left for snapshots.",
                     isTransient: true);
             }
 

@@ -109,7 +109,7 @@ internal sealed record SnapshotHeader(StoreId StoreId, BucketId Bucket, Revision
         StoreIdentity.RequireEqual(file, "store id", storeId.ToString(), actualStore.ToString());
         if (!BucketId.TryUnpack(BinaryPrimitives.ReadUInt64LittleEndian(source[40..]), out var bucket) || !TryReadConfig(source, out var config))
         {
-            throw new CorruptionException(file, 40, "a bucket and a configuration", "values that are none");
+            throw new CorruptionException(file, 40, "a bucket and a configuration", "invalid values");
         }
 
         return new SnapshotHeader(

@@ -48,7 +48,7 @@ internal sealed class SnapshotReceiver(ISnapshotStaging store, IFile file, Snaps
     {
         if (_isFinished || NextOffset != announced.SizeBytes)
         {
-            throw new InvalidOperationException($"{NextOffset} of {announced.SizeBytes} bytes have arrived, or the reception has ended.");
+            throw new InvalidOperationException($"Only {NextOffset} of {announced.SizeBytes} bytes have arrived, or the transfer has already ended.");
         }
 
         _isFinished = true;

@@ -66,7 +66,7 @@ public sealed class History
         {
             if (_operations[index] is not T { End: null } operation)
             {
-                throw new InvalidOperationException($"Operation {index} is no {typeof(T).Name}, or has been answered.");
+                throw new InvalidOperationException($"Operation {index} is not a {typeof(T).Name}, or has already been answered.");
             }
 
             _operations[index] = answer(operation);

@@ -12,7 +12,8 @@ internal static class OperationText
     private const int MaxShownKeyBytes = 48;
 
     public static string Describe(ClientOperation operation) =>
-        $"[{Seconds(operation.Begin)}, {(operation.End is { } end ? Seconds(end) : "never")}] client {operation.Client}: {Request(operation)} → {Answer(operation)}";
+        $"[{Seconds(operation.Begin)}, {(operation.End is { } end ? Seconds(end) : "never")}] client {operation.Client}: " +
+        $"{Request(operation)} → {Answer(operation)}";
 
     public static string Request(ClientOperation operation) => operation switch
     {

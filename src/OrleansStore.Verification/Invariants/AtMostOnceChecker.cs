@@ -38,7 +38,7 @@ public sealed class AtMostOnceChecker(Action<Violation> report)
         if (_answers.TryGetValue(request, out var earlier)
             && (earlier.Fate != answer.Fate || (earlier.Revision != answer.Revision && earlier.Revision != Revision.None && answer.Revision != Revision.None)))
         {
-            Report(request, $"was called {earlier.Fate} at revision {earlier.Revision}, and later {answer.Fate} at {answer.Revision}");
+            Report(request, $"was reported as {earlier.Fate} at revision {earlier.Revision}, and later as {answer.Fate} at {answer.Revision}");
         }
 
         _answers[request] = answer;
@@ -61,7 +61,7 @@ public sealed class AtMostOnceChecker(Action<Violation> report)
             if (request.Item1 == bucket && answer.Fate == RequestFate.Applied && answer.Revision >= from && answer.Revision <= last && isMarked(request.Item2)
                 && !_effects.ContainsKey(request))
             {
-                Report(request, $"was called applied at revision {answer.Revision}, and the history up to {last} does not have it");
+                Report(request, $"was reported as applied at revision {answer.Revision}, but the history up to {last} does not have it");
             }
         }
     }
@@ -70,11 +70,11 @@ public sealed class AtMostOnceChecker(Action<Violation> report)
     {
         if (answer.Fate == RequestFate.ChangedNothing)
         {
-            Report(request, $"was told to have changed nothing, and took effect at revision {effect}");
+            Report(request, $"was reported to have changed nothing, but took effect at revision {effect}");
         }
         else if (answer.Revision != Revision.None && answer.Revision != effect)
         {
-            Report(request, $"was told to be applied at revision {answer.Revision}, and took effect at {effect}");
+            Report(request, $"was reported as applied at revision {answer.Revision}, but took effect at {effect}");
         }
     }
 

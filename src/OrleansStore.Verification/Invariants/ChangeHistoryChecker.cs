@@ -28,7 +28,7 @@ public sealed class ChangeHistoryChecker(Action<Violation> report)
 
             if (!_contents.TryAdd((seen.Bucket, revision), content) && _contents[(seen.Bucket, revision)] != content)
             {
-                Report(seen, $"the changes of revision {revision} are not those that were seen before");
+                Report(seen, $"the changes of revision {revision} differ from those seen before");
             }
 
             previous = revision;

@@ -14,7 +14,8 @@ public sealed class LeaderPerTermChecker(Action<Violation> report)
         {
             report(new Violation(
                 VerifiedProperty.LeaderPerTerm,
-                $"bucket {seen.Bucket} has two leaders in term {seen.Term}: replica {other.Leader} in its activation {other.Activation}, and replica {seen.Leader} in its activation {seen.Activation}"));
+                $"bucket {seen.Bucket} has two leaders in term {seen.Term}: replica {other.Leader} in its activation {other.Activation}, and replica " +
+                $"{seen.Leader} in its activation {seen.Activation}"));
         }
     }
 }

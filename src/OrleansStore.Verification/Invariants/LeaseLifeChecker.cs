@@ -24,7 +24,7 @@ public sealed class LeaseLifeChecker(Action<Violation> report)
     {
         if (_believers.TryGetValue(lease, out var until) && until > now)
         {
-            report(new Violation(VerifiedProperty.Leases, $"the lease {lease} ended before {now}, though its owner may believe in it until {until}"));
+            report(new Violation(VerifiedProperty.Leases, $"the lease {lease} ended before {now}, although it was promised to its owner until {until}"));
         }
     }
 
@@ -35,6 +35,6 @@ public sealed class LeaseLifeChecker(Action<Violation> report)
     public void ObserveRemains(BucketId bucket, LeaseId lease, bool isRecord) => report(new Violation(
         VerifiedProperty.Leases,
         isRecord
-            ? $"bucket {bucket} has a record of the lease {lease}, which is over"
-            : $"the lease {lease} in bucket {bucket} does not end, though its owner is dead"));
+            ? $"bucket {bucket} has a record of the lease {lease}, which has ended"
+            : $"the lease {lease} in bucket {bucket} does not expire, although its owner is dead"));
 }

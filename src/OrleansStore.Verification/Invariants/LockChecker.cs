@@ -32,7 +32,7 @@ public sealed class LockChecker(Action<Violation> report)
         {
             report(new Violation(
                 VerifiedProperty.Locks,
-                $"the lock {token.Name} with the fence {token.Fence} ended before {now}, though its holder may believe in it until {until}"));
+                $"the lock {token.Name} with fencing token {token.Fence} ended before {now}, although it was promised to its holder until {until}"));
         }
     }
 
@@ -45,14 +45,14 @@ public sealed class LockChecker(Action<Violation> report)
         {
             report(new Violation(
                 VerifiedProperty.Locks,
-                $"a write at revision {revision} was protected by the lock {token.Name} with the fence {token.Fence}, which had ended at {end}"));
+                $"a write at revision {revision} was protected by the lock {token.Name} with fencing token {token.Fence}, which had ended at {end}"));
         }
 
         if (_lastWriters.TryGetValue(token.Name, out var last) && token.Fence < last)
         {
             report(new Violation(
                 VerifiedProperty.Locks,
-                $"the holder of {token.Name} with the fence {token.Fence} has written at revision {revision}, after that with the fence {last}"));
+                $"the holder of {token.Name} with fencing token {token.Fence} wrote at revision {revision}, after the holder with fencing token {last}"));
         }
 
         _lastWriters[token.Name] = token.Fence;

@@ -53,7 +53,7 @@ public sealed class LogMatchingChecker(Action<Violation> report)
         if (known.Content != entry.Content)
         {
             report(new Violation(
-                VerifiedProperty.LogMatching, $"bucket {bucket}: replica {replica} has another entry at {entry.Position} than another log had"));
+                VerifiedProperty.LogMatching, $"bucket {bucket}: the entry of replica {replica} at {entry.Position} differs from that of another log"));
         }
         else if (previous is { } term && known.Previous is { } knownTerm && term != knownTerm)
         {

@@ -36,7 +36,7 @@ public sealed class NearbyReadChecker(Action<Violation> report)
     {
         if (number < seen)
         {
-            report(new Violation(VerifiedProperty.Sessions, $"a client that has seen {seen} in {key} was shown {number}"));
+            report(new Violation(VerifiedProperty.Sessions, $"a client that has seen {seen} in {key} later read {number}"));
         }
     }
 
@@ -52,7 +52,7 @@ public sealed class NearbyReadChecker(Action<Violation> report)
         {
             report(new Violation(
                 VerifiedProperty.Staleness,
-                $"a read of {key} that may be {maxStaleness} old was shown {number} at {begun}, although somebody was told of {reported} at {at}"));
+                $"a read of {key} with a maximum staleness of {maxStaleness} returned {number} at {begun}, although {reported} had been returned at {at}"));
         }
     }
 }

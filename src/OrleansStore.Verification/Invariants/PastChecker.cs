@@ -42,7 +42,7 @@ public sealed class PastChecker(Action<Violation> report)
 
             if (change.Before is { } before && past.Find(change.Key, change.Revision) is { } known && known != before)
             {
-                Report($"bucket {bucket}: the change of {change.Key} at revision {change.Revision} has another record before it than there was");
+                Report($"bucket {bucket}: the change of {change.Key} at revision {change.Revision} has the wrong previous record");
             }
 
             past.Add(change);
@@ -63,7 +63,7 @@ public sealed class PastChecker(Action<Violation> report)
     {
         if (!_moments.TryAdd((key, time), content) && _moments[(key, time)] != content)
         {
-            Report($"{key} is shown in two ways as it was at {time}");
+            Report($"two reads of {key} at the time {time} returned different records");
         }
     }
 
@@ -79,7 +79,7 @@ public sealed class PastChecker(Action<Violation> report)
                 compared++;
                 if (known != content)
                 {
-                    Report($"bucket {bucket}: {key} is shown as it never was after revision {revision}");
+                    Report($"bucket {bucket}: a read of {key} at revision {revision} returned a record that it did not have then");
                 }
             }
         }

@@ -75,7 +75,8 @@ public sealed class QuorumDurabilityChecker(Action<Violation> report)
         {
             report(new Violation(
                 VerifiedProperty.QuorumDurability,
-                $"bucket {bucket}: replica {seen.Leader} counts {position} as committed, of an earlier term than its own, {seen.Term}: it may still be overwritten"));
+                $"bucket {bucket}: replica {seen.Leader} counts {position} as committed, of an earlier term than its own, {seen.Term}: " +
+                $"it may still be overwritten"));
         }
     }
 
@@ -91,7 +92,9 @@ public sealed class QuorumDurabilityChecker(Action<Violation> report)
         {
             report(new Violation(
                 VerifiedProperty.QuorumDurability,
-                $"bucket {bucket}: request {mark:x} was acknowledged, and of its entries {string.Join(", ", places.Select(position => $"{position} is durable on {HoldersOf(bucket, voters, position)}"))}"));
+                $"bucket {bucket}: " +
+                $"request {mark:x} was acknowledged, and of its entries " +
+                $"{string.Join(", ", places.Select(position => $"{position} is durable on {HoldersOf(bucket, voters, position)}"))}"));
         }
     }
 
@@ -117,7 +120,8 @@ public sealed class QuorumDurabilityChecker(Action<Violation> report)
         _replicas.TryGetValue((bucket, replica), out var found) && found.Durable.Holds(position);
 
     private string HoldersOf(BucketId bucket, VoterSet voters, LogPosition position) =>
-        $"[{string.Join(", ", voters.Voters.Concat(voters.Outgoing).Distinct().Where(voter => Holds(bucket, voter, position)))}] of [{string.Join(", ", voters.Voters)}]";
+        $"[{string.Join(", ", voters.Voters.Concat(voters.Outgoing).Distinct().Where(voter => Holds(bucket, voter, position)))}] of " +
+        $"[{string.Join(", ", voters.Voters)}]";
 
     private Replica ReplicaOf(BucketId bucket, ReplicaId replica)
     {

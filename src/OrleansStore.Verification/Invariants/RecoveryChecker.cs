@@ -40,8 +40,8 @@ public sealed class RecoveryChecker(Action<Violation> report)
         {
             report(new Violation(
                 VerifiedProperty.Recovery,
-                $"bucket {recovered.Bucket} of replica {recovered.Replica}: storage acknowledged {acknowledged}, was asked for {replica.Log} in the end, and gave back term {recovered.Vote.Term}, "
-                    + $"vote {recovered.Vote.Vote}, {recovered.Entries.Count} entries after {recovered.CompactedTo}"));
+                $"bucket {recovered.Bucket} of replica {recovered.Replica}: storage acknowledged {acknowledged}, was last asked to store {replica.Log}, and " +
+                $"recovered term {recovered.Vote.Term}, vote {recovered.Vote.Vote}, {recovered.Entries.Count} entries after {recovered.CompactedTo}"));
         }
 
         replica.Log.Reset(recovered);

@@ -33,7 +33,7 @@ public static class RevisionOrderChecker
             {
                 report(new Violation(
                     VerifiedProperty.RevisionOrder,
-                    $"bucket {bucket}: two changes were told revision {change.Revision}: at {changes[change.Revision].End} and at {change.End}"));
+                    $"bucket {bucket}: two changes were both given revision {change.Revision}: at {changes[change.Revision].End} and at {change.End}"));
             }
         }
 
@@ -51,7 +51,8 @@ public static class RevisionOrderChecker
             {
                 report(new Violation(
                     VerifiedProperty.RevisionOrder,
-                    $"bucket {bucket}: revision {earlier.Revision} was told at {earlier.End}, and what began at {observation.Begin} {(observation.IsChange ? "made" : "saw")} revision {observation.Revision}"));
+                    $"bucket {bucket}: revision {earlier.Revision} was returned at {earlier.End}, but an operation that began at {observation.Begin} " +
+                    $"{(observation.IsChange ? "made" : "saw")} revision {observation.Revision}"));
             }
         }
     }
@@ -65,7 +66,7 @@ public static class RevisionOrderChecker
                 write.Transaction.Operations.Length > 0 ? write.Transaction.Operations[0].Key : write.Transaction.Guards[0].Key,
                 write.Result!.Revision,
                 write.Result.Status == WriteStatus.Applied && write.Transaction.Operations.Length > 0),
-            _ => throw new ArgumentException($"{operation.GetType().Name} is no operation that can be checked.", nameof(operation)),
+            _ => throw new ArgumentException($"An operation of type {operation.GetType().Name} cannot be checked.", nameof(operation)),
         };
         return new Observation(bucketOf(key), operation.Begin, operation.End!.Value, revision, isChange);
     }

@@ -17,7 +17,8 @@ public sealed class StateEqualityChecker(Action<Violation> report)
         {
             report(new Violation(
                 VerifiedProperty.StateEquality,
-                $"bucket {seen.Bucket} at applied index {seen.Applied}: replica {seen.Replica} has state {seen.Hash:x16}, replica {first.Replica} had {first.Hash:x16}"));
+                $"bucket {seen.Bucket} at applied index {seen.Applied}: replica {seen.Replica} has state {seen.Hash:x16}, replica {first.Replica} had " +
+                $"{first.Hash:x16}"));
         }
     }
 }

@@ -30,7 +30,8 @@ public sealed class TruncationChecker(Action<Violation> report)
         {
             report(new Violation(
                 VerifiedProperty.Truncation,
-                $"bucket {bucket} of replica {replica}: the log up to {dropped} is dropped, and the newest durable snapshot {(snapshot is { } newest ? $"is at {newest}" : "does not exist")}"));
+                $"bucket {bucket} of replica {replica}: the log up to {dropped} is dropped, and the newest durable snapshot " +
+                $"{(snapshot is { } newest ? $"is at {newest}" : "does not exist")}"));
         }
     }
 }

@@ -21,7 +21,7 @@ public static class WatchChecker
         {
             if (told[i].Revision <= told[i - 1].Revision)
             {
-                report(new Violation(VerifiedProperty.Watches, $"bucket {bucket}: revision {told[i].Revision} was told after {told[i - 1].Revision}"));
+                report(new Violation(VerifiedProperty.Watches, $"bucket {bucket}: revision {told[i].Revision} was delivered after {told[i - 1].Revision}"));
             }
         }
 
@@ -30,18 +30,18 @@ public static class WatchChecker
         {
             if (!byRevision.Remove(revision.Revision, out var heard))
             {
-                report(new Violation(VerifiedProperty.Watches, $"bucket {bucket}: revision {revision.Revision} was never told"));
+                report(new Violation(VerifiedProperty.Watches, $"bucket {bucket}: revision {revision.Revision} was never delivered"));
             }
             else if (Describe(heard) is var reported && reported != Describe(revision))
             {
                 report(new Violation(
-                    VerifiedProperty.Watches, $"bucket {bucket}: revision {revision.Revision} was told as {reported}, and was {Describe(revision)}"));
+                    VerifiedProperty.Watches, $"bucket {bucket}: revision {revision.Revision} was delivered as {reported}, but was {Describe(revision)}"));
             }
         }
 
         foreach (var invented in byRevision.Keys)
         {
-            report(new Violation(VerifiedProperty.Watches, $"bucket {bucket}: revision {invented} was told and changed nothing that is watched"));
+            report(new Violation(VerifiedProperty.Watches, $"bucket {bucket}: revision {invented} was delivered, but changed no watched key"));
         }
     }
 

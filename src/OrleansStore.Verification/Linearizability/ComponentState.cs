@@ -31,7 +31,8 @@ internal readonly struct ComponentState
     public int WriterOf(int key) => (int)_words[OffsetOf(key) + 3] - 1;
 
     public void Put(int key, int content, ulong low, ulong high, int writer) =>
-        (_words[OffsetOf(key)], _words[OffsetOf(key) + 1], _words[OffsetOf(key) + 2], _words[OffsetOf(key) + 3]) = ((ulong)content, low, high, (ulong)(writer + 1));
+        (_words[OffsetOf(key)], _words[OffsetOf(key) + 1], _words[OffsetOf(key) + 2], _words[OffsetOf(key) + 3]) = ((ulong)content, low, high,
+            (ulong)(writer + 1));
 
     public void Delete(int key) => Put(key, 0, 0, 0, -1);
 

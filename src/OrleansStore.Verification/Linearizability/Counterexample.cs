@@ -34,7 +34,7 @@ public sealed record Counterexample(
             text.Append("  ").Append(OperationText.Describe(operation)).Append('\n');
         }
 
-        text.Append("one of these would come next, and none can:\n");
+        text.Append("one of these must come next, but none can:\n");
         foreach (var operation in Stuck)
         {
             text.Append("  ").Append(OperationText.Describe(operation)).Append('\n');

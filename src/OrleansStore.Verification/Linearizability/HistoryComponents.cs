@@ -30,7 +30,7 @@ internal static class HistoryComponents
     {
         ReadOperation read => [read.Key],
         WriteOperation write => write.Transaction.Guards.Select(guard => guard.Key).Concat(write.Transaction.Operations.Select(change => change.Key)),
-        _ => throw new ArgumentException($"{operation.GetType().Name} is no operation that can be checked.", nameof(operation)),
+        _ => throw new ArgumentException($"An operation of type {operation.GetType().Name} cannot be checked.", nameof(operation)),
     };
 
     private static StoreKey Root(Dictionary<StoreKey, StoreKey> parents, StoreKey key)

@@ -15,7 +15,7 @@ public sealed class AttachedCluster(IReadOnlyList<Uri> endpoints) : IFaultTarget
 
     /// <inheritdoc/>
     public IReadOnlyDictionary<FaultKind, string> Omitted { get; } = Enum.GetValues<FaultKind>()
-        .ToDictionary(kind => kind, _ => "the cluster is not this tool's: its processes and links are not touched");
+        .ToDictionary(kind => kind, _ => "this tool did not start the cluster, so it does not touch its processes and links");
 
     /// <inheritdoc/>
     public IReadOnlyList<string> FindComplaints() => [];
@@ -23,7 +23,7 @@ public sealed class AttachedCluster(IReadOnlyList<Uri> endpoints) : IFaultTarget
     /// <inheritdoc/>
     /// <exception cref="NotSupportedException">Always.</exception>
     public Task InjectAsync(FaultEvent fault, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("Nothing is done to a cluster of somebody else.");
+        throw new NotSupportedException("Faults cannot be injected into a cluster that this tool did not start.");
 
     /// <inheritdoc/>
     public Task HealAsync(FaultEvent fault) => Task.CompletedTask;

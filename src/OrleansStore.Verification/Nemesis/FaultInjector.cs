@@ -135,7 +135,8 @@ internal sealed class FaultInjector(
             [.. Enumerable.Range(0, target.Endpoints.Count)], recoveryBound / ReadyDivisor, cancellationToken).ConfigureAwait(false) is { } unserved)
         {
             _notRecovered.Add(
-                $"After \"{FaultText.Describe(fault)}\" all said that they were ready; for {(recoveryBound / ReadyDivisor).TotalSeconds:0} s from then on {unserved}.");
+                $"After \"{FaultText.Describe(fault)}\" all datacenters reported that they were ready, but for the next " +
+                $"{(recoveryBound / ReadyDivisor).TotalSeconds:0} s {unserved}.");
             return false;
         }
 

@@ -88,13 +88,13 @@ internal sealed class HolderGroup : IAsyncDisposable
             return [];
         }
 
-        await _queries.QueryAsync("nothing is missing on the accounts", _movers, async mover =>
+        await _queries.QueryAsync("the accounts add up", _movers, async mover =>
         {
             await mover.CheckAsync(CancellationToken.None).ConfigureAwait(false);
             return null;
         }).ConfigureAwait(false);
         var timeout = HolderTerms.TimeToLive + _options.RecoveryBound;
-        await _queries.QueryAsync("locks can be taken", _names, name => TakeAsync(name, timeout)).ConfigureAwait(false);
+        await _queries.QueryAsync("locks can be acquired", _names, name => TakeAsync(name, timeout)).ConfigureAwait(false);
         var deadline = _clock.Now + timeout;
         await _queries.QueryAsync("leased records are gone", [_leased], async prefix =>
             await AwaitAsync(NoneIsLeftAsync, deadline).ConfigureAwait(false)
@@ -103,7 +103,7 @@ internal sealed class HolderGroup : IAsyncDisposable
         await _queries.QueryAsync("leases have ended", _owners.SelectMany(owner => owner.Leases), async lease =>
             await AwaitAsync(async () => await _stores[0].FindLeaseAsync(lease).ConfigureAwait(false) is null, deadline).ConfigureAwait(false)
                 ? null
-                : $"the lease {lease} does not end, though its owner is dead.").ConfigureAwait(false);
+                : $"the lease {lease} does not expire, although its owner is dead.").ConfigureAwait(false);
         return _queries.Unanswered;
     }
 
@@ -167,7 +167,7 @@ internal sealed class HolderGroup : IAsyncDisposable
         var store = _stores[_names.IndexOf(name) % _stores.Count];
         await using var taken = await store.TryAcquireLockAsync(
             name, new LockOptions { TimeToLive = HolderTerms.TimeToLive, Wait = timeout }).ConfigureAwait(false);
-        return taken is null ? $"the lock {name.GetText()} does not end, though its holder is dead." : null;
+        return taken is null ? $"the lock {name.GetText()} does not expire, although its holder is dead." : null;
     }
 
     private async Task<bool> NoneIsLeftAsync()

@@ -75,7 +75,8 @@ public sealed record NemesisOptions
         errors.Require(Rate is null or > 0, $"Rate is {Rate}; it must be above 0.");
         errors.Require(
             Rate is not > 0 || Clients / Rate <= Duration.TotalSeconds,
-            $"Rate is {Rate}; {Clients} clients would each have a turn only every {Math.Round(Clients / Rate ?? 0)} s, and Duration is {Duration}: take fewer clients, or more time.");
+            $"Rate is {Rate}, so each of {Clients} clients would send a request only every {Math.Round(Clients / Rate ?? 0)} s, but Duration is {Duration}. " +
+            $"Use fewer clients, or a longer duration.");
         errors.Require(LoadShare is > 0 and <= 1, $"LoadShare is {LoadShare}; it must be in (0, 1].");
         errors.Require(
             CallTimeout >= TimeSpan.FromMilliseconds(1) && CallTimeout <= TimeSpan.FromSeconds(60),

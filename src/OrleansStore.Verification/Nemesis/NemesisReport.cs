@@ -80,13 +80,13 @@ public sealed record NemesisReport
     {
         LinearizabilityVerdict.NotLinearizable => "Violated: the history is not linearizable.",
         _ when History.LostWrites.Count > 0 => "Violated: acknowledged writes were lost.",
-        _ when Watches.Violations.Count > 0 => "Violated: a watch was not told what has happened.",
-        _ when Holders.Violations.Count > 0 => "Violated: a lock, a lease or a transaction did not keep its promises.",
+        _ when Watches.Violations.Count > 0 => "Violated: a watch received wrong or incomplete changes.",
+        _ when Holders.Violations.Count > 0 => "Violated: a lock, a lease or a transaction broke its guarantees.",
         _ when Contradictions.Count > 0 => "Violated: a request id got two different answers.",
-        _ when Refusals.Count > 0 => "Violated: requests were refused though nothing was wrong with them.",
-        LinearizabilityVerdict.Undecided => "Undecided: a part of the history was too hard to check.",
+        _ when Refusals.Count > 0 => "Violated: valid requests were refused.",
+        LinearizabilityVerdict.Undecided => "Undecided: a part of the history was too complex to check.",
         _ when WasStopped => "Stopped early: linearizable and nothing lost up to then.",
-        _ when NotRecovered.Count > 0 => "Violated: a process ended by itself, or not everything came back after the faults.",
+        _ when NotRecovered.Count > 0 => "Violated: a process exited unexpectedly, or the cluster did not fully recover from the faults.",
         _ => "Linearizable, and no acknowledged write lost.",
     };
 }

@@ -64,7 +64,7 @@ public sealed class NemesisRun
         LeftOut = options.Faults.Distinct().Except(_planned).ToDictionary(
             kind => kind,
             kind => target.Omitted.GetValueOrDefault(kind)
-                ?? $"all that was asked for takes at least {Math.Ceiling(FaultSchedule.TimeFor(possible).TotalSeconds):0} s");
+                ?? $"the requested faults take at least {Math.Ceiling(FaultSchedule.TimeFor(possible).TotalSeconds):0} s");
         if (LeftOut.Count > 0 && (options.RequiresAllFaults || (possible.Count > 0 && _planned.Count == 0)))
         {
             throw new ArgumentException(
@@ -228,7 +228,7 @@ public sealed class NemesisRun
     private Dictionary<FaultKind, string> FindOmitted()
     {
         var missing = _options.Faults.Except(_injector!.Windows.Select(window => window.Event.Kind));
-        return missing.ToDictionary(kind => kind, kind => LeftOut.GetValueOrDefault(kind, "the run ended before its turn came"));
+        return missing.ToDictionary(kind => kind, kind => LeftOut.GetValueOrDefault(kind, "the run ended before this fault was due"));
     }
 
     private Task<HistoryVerdict> CheckAsync(IReadOnlyList<OperationLog> logs, TimeSpan finalFrom)

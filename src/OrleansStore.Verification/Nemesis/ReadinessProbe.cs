@@ -117,7 +117,7 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
         using var status = await JsonDocument.ParseAsync(content, cancellationToken: cancellationToken).ConfigureAwait(false);
         var stopped = status.RootElement.GetProperty("buckets"u8).EnumerateArray().Where(static bucket => bucket.GetProperty("state"u8).ValueEquals("failed"u8))
             .Select(static bucket => bucket.GetProperty("id"u8).ToString()).ToList();
-        return stopped.Count == 0 ? null : Shorten($"its replicas of these buckets have stopped by themselves: {string.Join(", ", stopped)}");
+        return stopped.Count == 0 ? null : Shorten($"its replicas of these buckets have stopped unexpectedly: {string.Join(", ", stopped)}");
     }
 
     private static string Shorten(string text) => text.Length <= MaxReasonLength ? text : text[..MaxReasonLength];

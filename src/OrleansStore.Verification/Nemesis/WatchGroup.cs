@@ -58,7 +58,7 @@ internal sealed class WatchGroup : IAsyncDisposable
             {
                 if (_clock.Now >= deadline)
                 {
-                    _late.Add($"{NameOf(number)} had not been told of all changes {_options.RecoveryBound.TotalSeconds:0} s after the last one.");
+                    _late.Add($"{NameOf(number)} had not received all changes {_options.RecoveryBound.TotalSeconds:0} s after the last one.");
                     break;
                 }
 
@@ -90,7 +90,8 @@ internal sealed class WatchGroup : IAsyncDisposable
             {
                 violations.AddRange(WatchCheck.Check(name, watch.Received, logs, _families).Take(HistoryVerdict.MaxSentences));
                 violations.AddRange(
-                    WatchCheck.Compare(name, watch.Received, _watches[(number + 1) % _watches.Count].Received, _ends, _families).Take(HistoryVerdict.MaxSentences));
+                    WatchCheck.Compare(name, watch.Received, _watches[(number + 1) % _watches.Count].Received, _ends, _families).Take(
+                        HistoryVerdict.MaxSentences));
             }
         }
 

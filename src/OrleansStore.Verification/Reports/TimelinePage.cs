@@ -21,7 +21,8 @@ public static class TimelinePage
 
     private const string Style = """
         :root { color-scheme: light dark; --ink: #1b1f24; --soft: #6a737d; --line: #d8dee4; --paper: #ffffff; }
-        @media (prefers-color-scheme: dark) { :root { --ink: #e6edf3; --soft: #8b949e; --line: #30363d; --paper: #0d1117; --plain: #1f3a5f; --bad: #5c1a1b; --badline: #ff7b72; --maybe: #4b3b00; --maybeline: #d29922; } }
+        @media (prefers-color-scheme: dark) { :root { --ink: #e6edf3; --soft: #8b949e; --line: #30363d; --paper: #0d1117;
+          --plain: #1f3a5f; --bad: #5c1a1b; --badline: #ff7b72; --maybe: #4b3b00; --maybeline: #d29922; } }
         body { font: 14px/1.5 system-ui, sans-serif; margin: 2rem; color: var(--ink); background: var(--paper); }
         h1 { font-size: 1.4rem; } h2 { font-size: 1.05rem; margin-top: 2rem; } p { max-width: 60rem; }
         table { border-collapse: collapse; } td, th { border-bottom: 1px solid var(--line); padding: .25rem .8rem; text-align: left; vertical-align: top; }
@@ -34,7 +35,8 @@ public static class TimelinePage
         .timeline svg text { fill: var(--ink, #1b1f24); font: 12px system-ui, sans-serif; } .timeline svg .time { fill: var(--soft, #6a737d); font-size: 10px; }
         .timeline svg line { stroke: var(--line, #d8dee4); } .timeline svg rect { fill: var(--plain, #d6e4f5); stroke: var(--soft, #6a737d); rx: 4; }
         .timeline svg .unknown rect { fill: var(--maybe, #fff3cd); stroke: var(--maybeline, #b08800); stroke-dasharray: 5 3; }
-        .timeline svg .part rect { fill: var(--bad, #ffd7d5); stroke: var(--badline, #cf222e); stroke-width: 1.5; } .timeline svg .part.unknown rect { fill: var(--maybe, #fff3cd); }
+        .timeline svg .part rect { fill: var(--bad, #ffd7d5); stroke: var(--badline, #cf222e); stroke-width: 1.5; }
+        .timeline svg .part.unknown rect { fill: var(--maybe, #fff3cd); }
         .timeline svg .stuck rect { stroke-width: 3.5; }
         """;
 
@@ -48,7 +50,9 @@ public static class TimelinePage
         ArgumentNullException.ThrowIfNull(counterexample);
         ArgumentNullException.ThrowIfNull(title);
         ArgumentNullException.ThrowIfNull(writer);
-        writer.Write($"<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n<title>{Encode(title)}</title>\n<style>\n{Style}\n</style>\n</head>\n<body>\n");
+        writer.Write(
+            $"<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n<title>{Encode(title)}</title>\n<style>\n{Style}\n</style>\n</head>\n" +
+            $"<body>\n");
         writer.Write($"<h1>{Encode(title)}: not linearizable</h1>\n");
         WriteBody(counterexample, writer);
         writer.Write("</body>\n</html>\n");
@@ -61,9 +65,12 @@ public static class TimelinePage
     {
         var shown = Select(counterexample);
         writer.Write($"<style>\n{ChartStyle}\n</style>\n");
-        writer.Write($"<p>No order of the operations in red, each at one moment within its bar, explains their answers. They are {counterexample.Operations.Count} of "
-            + $"{counterexample.Context.Count} operations on these keys; what is known of them was cut down to what is needed. Broken lines: the outcome is unknown, the write may take "
-            + "effect at any later time or never. Thick lines: one of these would have to come next where the search got stuck, and none can. Blue: others, for context.</p>\n");
+        writer.Write(
+            $"<p>The operations in red cannot be ordered, each at one moment within its bar, in a way that explains their answers. " +
+            $"They are {counterexample.Operations.Count} of {counterexample.Context.Count} operations on these keys, reduced to the details that matter. " +
+            $"A dashed outline means that the outcome is unknown: the write may take effect at any later time, or never. " +
+            $"A thick outline marks the operations that could come next at the point where the search got stuck; none of them fits. " +
+            $"Blue operations are shown for context.</p>\n");
         writer.Write("<div class=\"timeline\">\n");
         WriteChart(counterexample, shown, writer);
         writer.Write("</div>\n");
@@ -173,13 +180,16 @@ public static class TimelinePage
         var rows = new StringBuilder();
         foreach (var operation in operations)
         {
-            rows.Append(CultureInfo.InvariantCulture, $"<tr><td class=\"n\">{OperationText.Seconds(operation.Begin)}</td><td class=\"n\">{(operation.End is { } end ? OperationText.Seconds(end) : "never")}</td>");
+            rows.Append(CultureInfo.InvariantCulture,
+                $"<tr><td class=\"n\">{OperationText.Seconds(operation.Begin)}</td><td " +
+                $"class=\"n\">{(operation.End is { } end ? OperationText.Seconds(end) : "never")}</td>");
             rows.Append(
                 CultureInfo.InvariantCulture,
                 $"<td>{operation.Client}</td><td>{Encode(OperationText.Request(operation))}</td><td>{Encode(OperationText.Answer(operation))}</td></tr>\n");
         }
 
-        writer.Write($"<h2>{Encode(title)}</h2>\n<table>\n<tr><th>begin (s)</th><th>end (s)</th><th>client</th><th>request</th><th>answer</th></tr>\n{rows}</table>\n");
+        writer.Write(
+            $"<h2>{Encode(title)}</h2>\n<table>\n<tr><th>begin (s)</th><th>end (s)</th><th>client</th><th>request</th><th>answer</th></tr>\n{rows}</table>\n");
     }
 
     private static string Encode(string text) => WebUtility.HtmlEncode(text);

@@ -29,7 +29,9 @@ public sealed class GoldenCommandTests
             "01 00000000 0100 66 00000000 01 00 00 00000000" +
             "02 00000000 0100 67" +
             "01 00000000 0100 68 00000000 03 0807060504030000 02 01000000000000000000000000000000 00 00000000" },
-        { "lock", "01 01 0605040302010000 01 00 01 06 01000000 1600 4C 0003 6A6F62 0000000000000000 0102030405060708 02000080 02 E803000000000000 00 00 02000000 6D65" },
+        { "lock",
+            "01 01 0605040302010000 01 00 01 06 01000000 1600 4C 0003 6A6F62 0000000000000000 0102030405060708 02000080 02 E803000000000000 00 00 " +
+            "02000000 6D65" },
         { "fenced write", "01 01 0605040302010000 01 01 01 06 01000000 1600 4C 0003 6A6F62 0000000000000009 0102030405060708 02 00000000 0100 61" },
         { "extended", "01 05 0605040302010000 03 01 6B FF 04 03 03" +
             "07 00000000 0100 61 03 03 0500000000000000" +
@@ -42,7 +44,9 @@ public sealed class GoldenCommandTests
             "05 00000000 0200 6B2F 0000" +
             "02 00000000 0100 66" },
         { "empty second branch", "01 05 0605040302010000 01 FF 01 01 01 01 00000000 0100 61 02 00000000 0100 61" },
-        { "prepare", "01 06 0605040302010000 0807060504030000 19181716151413121110000000000000 F4010000 01 0300000002000000 0900000000000000 03 01 6B 00 01 02 00000000 0100 61" },
+        { "prepare",
+            "01 06 0605040302010000 0807060504030000 19181716151413121110000000000000 F4010000 01 0300000002000000 0900000000000000 03 01 6B 00 01 02 " +
+            "00000000 0100 61" },
         { "resolve", "01 07 0605040302010000 03 0807060504030000 19181716151413121110000000000000 01 0900000000000000 01000000000000000000000000000000" },
         { "no identity", "01 01 0605040302010000 01 00 01 02 00000000 0100 61" },
     };
@@ -96,9 +100,11 @@ public sealed class GoldenCommandTests
             [Operation.Get(Make.Key("d")), Operation.GetRange(Make.Key("k/"), 10), Operation.Increment(Make.Key("e"), -1, 0, 100)],
             otherwise: [Operation.CountRange(Make.Key("k/")), Operation.Delete(Make.Key("f"))])),
         "prepare" => new PrepareCommand(Stamp, new TransactionPart(
-            Part, [new Participant(new BucketId(3, 2), new WallTime(9))], TimeSpan.FromMilliseconds(500), new RequestIdentity(RequestId.ForKey("k")), Transaction.Of(Operation.Delete(Make.Key("a"))))),
+            Part, [new Participant(new BucketId(3, 2), new WallTime(9))], TimeSpan.FromMilliseconds(500), new RequestIdentity(RequestId.ForKey("k")),
+            Transaction.Of(Operation.Delete(Make.Key("a"))))),
         "resolve" => new ResolveCommand(Stamp, Part, PartVerdict.Settle, [new PartId(new WallTime(9), 1)]),
-        "empty second branch" => new TransactionCommand(Stamp, default, new Transaction([Guard.Exists(Make.Key("a"))], [Operation.Delete(Make.Key("a"))], otherwise: [])),
+        "empty second branch" =>
+            new TransactionCommand(Stamp, default, new Transaction([Guard.Exists(Make.Key("a"))], [Operation.Delete(Make.Key("a"))], otherwise: [])),
         _ => new TransactionCommand(Stamp, default, Transaction.Of(Operation.Delete(Make.Key("a")))),
     };
 }

@@ -194,7 +194,8 @@ public sealed class ErrandTests
         Assert.Equal(0, _home[1].Replica.State.ErrandCount);
     }
 
-    private void Note() => Assert.Equal(WriteStatus.Applied, _home.Write(1, Transaction.Of(Operation.Put(Lease.KeyOf(Other), default), Guard.Exists(Lease.Key))).Status);
+    private void Note() =>
+        Assert.Equal(WriteStatus.Applied, _home.Write(1, Transaction.Of(Operation.Put(Lease.KeyOf(Other), default), Guard.Exists(Lease.Key))).Status);
 
     private void End() => Assert.Equal(WriteStatus.Applied, _home.Write(1, Transaction.Of(Operation.Delete(Lease.Key))).Status);
 

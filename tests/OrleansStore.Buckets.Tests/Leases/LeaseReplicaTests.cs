@@ -83,12 +83,14 @@ public sealed class LeaseReplicaTests
         Assert.Equal(0, Leases);
     }
 
-    // 1. The end of the lease is in the log. 2. Two keep-alives take it back, one after the other. 3. The first is applied; half of the time goes by, and the end is written down again, behind the second. 4. That one is applied.
+    // 1. The end of the lease is in the log. 2. Two keep-alives take it back, one after the other. 3. The first is applied; half of the time goes by, and the
+    // end is written down again, behind the second. 4. That one is applied.
     // A leader that counted it would go on answering from memory, while the end behind it stands.
     [Fact]
     public void KeepAlive_DoesNotTakeBack_AnEndThatStandsBehindItInTheLog()
     {
-        var group = new ReplicaGroup(options => new BucketReplicaOptions { Raft = options.Raft, StallPatience = TimeSpan.FromMinutes(10) }, FeatureLevels.Coordination);
+        var group = new ReplicaGroup(
+            options => new BucketReplicaOptions { Raft = options.Raft, StallPatience = TimeSpan.FromMinutes(10) }, FeatureLevels.Coordination);
         group.Elect(1);
         group.Tick(1);
         var (leader, lease) = (group[1], new LeaseId(7));
@@ -144,7 +146,8 @@ public sealed class LeaseReplicaTests
         Assert.Equal(log.Next, _group[1].Replica.Status.LastIndex);
         Assert.All(leases[1..], lease => Assert.Null(EndOf(lease)));
 
-        IEnumerable<int> KeepAll() => LeaseState.ReadKept(Read(LeaseId.KeepAliveKeyOf(leases)).Record!, leases.Length).Select(static time => (int)time.TotalSeconds);
+        IEnumerable<int> KeepAll() =>
+            LeaseState.ReadKept(Read(LeaseId.KeepAliveKeyOf(leases)).Record!, leases.Length).Select(static time => (int)time.TotalSeconds);
     }
 
     [Fact]
@@ -260,7 +263,8 @@ public sealed class LeaseReplicaTests
     public void Transaction_CannotPutWithALeaseThatItEnds()
     {
         var lease = new LeaseId(7);
-        Assert.Throws<ArgumentException>(() => new Transaction([], [Operation.Delete(lease.Key), Operation.Put(ReplicaGroup.Key("a"), default, owner: lease.Owner)]));
+        Assert.Throws<ArgumentException>(
+            () => new Transaction([], [Operation.Delete(lease.Key), Operation.Put(ReplicaGroup.Key("a"), default, owner: lease.Owner)]));
     }
 
     [Fact]
@@ -277,13 +281,15 @@ public sealed class LeaseReplicaTests
     private LeaseId Grant(int seconds)
     {
         var lease = new LeaseId(7);
-        Assert.Equal(WriteStatus.Applied, _group.Write(1, Transaction.Of(Operation.Grant(lease, TimeSpan.FromSeconds(seconds)), Guard.NotExists(lease.Key))).Status);
+        Assert.Equal(
+            WriteStatus.Applied, _group.Write(1, Transaction.Of(Operation.Grant(lease, TimeSpan.FromSeconds(seconds)), Guard.NotExists(lease.Key))).Status);
         return lease;
     }
 
     private WallTime? EndOf(LeaseId lease) => _group[1].Replica.State.Records.TryGet(lease.Key, out var record) ? record.ExpiresAt : null;
 
-    private WriteResult Put(string key, LeaseId lease) => _group.Write(1, Transaction.Of(Operation.Put(ReplicaGroup.Key(key), Make.Value("1"), owner: lease.Owner)));
+    private WriteResult Put(string key, LeaseId lease) =>
+        _group.Write(1, Transaction.Of(Operation.Put(ReplicaGroup.Key(key), Make.Value("1"), owner: lease.Owner)));
 
     private ReadResult KeepAlive(LeaseId lease, int at = 1) => Read(lease.KeepAliveKey, at);
 

@@ -174,7 +174,8 @@ public sealed class LockLineTests
                 {
                     var (permits, waits) = (1 + random.Below(3), random.Chance(70));
                     var isFree = line.Count < permits && line.TrueForAll(place => place.Permits == permits);
-                    var answer = state.Write(0, Transaction.Of(Operation.Lock(new LockToken(Make.Key(name), Revision.None, step), TimeSpan.FromSeconds(9), permits, waits)));
+                    var answer = state.Write(
+                        0, Transaction.Of(Operation.Lock(new LockToken(Make.Key(name), Revision.None, step), TimeSpan.FromSeconds(9), permits, waits)));
                     Assert.Equal(isFree || waits ? WriteStatus.Applied : WriteStatus.LockHeld, answer.Status);
                     if (answer.Status == WriteStatus.Applied)
                     {

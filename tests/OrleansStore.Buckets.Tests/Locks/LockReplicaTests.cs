@@ -103,7 +103,8 @@ public sealed class LockReplicaTests
 
         _group.Tick(20 * Second);
         Assert.Equal(0, Locks);
-        Assert.All([1, 2, 3], member => Assert.Equal((HibernationPhase.Asleep, null), (_group[member].Replica.Status.Hibernation, _group[member].Replica.WakeAt)));
+        Assert.All(
+            [1, 2, 3], member => Assert.Equal((HibernationPhase.Asleep, null), (_group[member].Replica.Status.Hibernation, _group[member].Replica.WakeAt)));
     }
 
     // Nobody asks for the bucket after all its processes have failed; what it has stored wakes it.
@@ -201,7 +202,8 @@ public sealed class LockReplicaTests
 
         var state = LockState.Of(Describe("job").Record!);
 
-        Assert.Equal((token, 1, 1, TimeSpan.FromSeconds(30), "me"), (state.First, state.Holders, state.Waiters, state.TimeToLive, System.Text.Encoding.ASCII.GetString(state.Value.Span)));
+        Assert.Equal((token, 1, 1, TimeSpan.FromSeconds(30), "me"),
+            (state.First, state.Holders, state.Waiters, state.TimeToLive, System.Text.Encoding.ASCII.GetString(state.Value.Span)));
         Assert.InRange((_group.Time.Wall - state.Since).TotalSeconds, 0, 1);
     }
 
@@ -230,7 +232,8 @@ public sealed class LockReplicaTests
 
     private ReadResult KeepAlive(LockToken token, int at = 1) => _group.Ask(at, new ReadRequest(token.Key, ReadConsistency.Linearizable, _group.Later)).Read!;
 
-    private ReadResult Describe(string name) => _group.Ask(1, new ReadRequest(LockToken.KeyOf(Make.Key(name)), ReadConsistency.Linearizable, _group.Later)).Read!;
+    private ReadResult Describe(string name) =>
+        _group.Ask(1, new ReadRequest(LockToken.KeyOf(Make.Key(name)), ReadConsistency.Linearizable, _group.Later)).Read!;
 
     private ulong Ask(LockToken token)
     {

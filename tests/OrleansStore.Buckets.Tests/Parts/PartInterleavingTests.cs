@@ -18,7 +18,8 @@ public sealed class PartInterleavingTests
         });
 
         // What is never met is not tested.
-        foreach (var what in new[] { "died", "busy", "done before", "settled", "never applied", "outcome waits", "applied 0", "applied 1", "applied 2", "refused 1", "refused 2" })
+        foreach (var what in new[] { "died", "busy", "done before", "settled", "never applied", "outcome waits", "applied 0", "applied 1", "applied 2",
+            "refused 1", "refused 2" })
         {
             Assert.True(reached.GetValueOrDefault(what) > 20, $"{what}: {reached.GetValueOrDefault(what)}");
         }

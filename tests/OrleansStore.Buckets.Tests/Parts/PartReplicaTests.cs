@@ -30,7 +30,8 @@ public sealed class PartReplicaTests
         Prepare(1, "x", "1");
         var read = _group.Submit(1, new ReadRequest(ReplicaGroup.Key("x"), ReadConsistency.Linearizable, _group.Later));
         var page = _group.Submit(1, new PageRequest(new ScanRequest(NamespaceId.Default), _group.Later));
-        var write = _group.Submit(1, new WriteRequest(default, Transaction.Of(ReplicaGroup.Put("x", "2"), Guard.ValueEquals(ReplicaGroup.Key("x"), "1"u8.ToArray())), _group.Later));
+        var write = _group.Submit(
+            1, new WriteRequest(default, Transaction.Of(ReplicaGroup.Put("x", "2"), Guard.ValueEquals(ReplicaGroup.Key("x"), "1"u8.ToArray())), _group.Later));
         _group.Tick(2);
         Assert.All([read, page, write], token => Assert.False(_group[1].HasReply(token)));
         Assert.Equal("0", Text(_group.Ask(1, new ReadRequest(ReplicaGroup.Key("x"), ReadConsistency.Eventual, _group.Later)).Read!));
@@ -194,7 +195,8 @@ public sealed class PartReplicaTests
         old.Elect(1);
         old.Tick(1);
         Assert.Equal(WriteStatus.NotUpgraded, old.Ask(1, RequestOf(1, "x", "1")).Vote!.Result.Status);
-        Assert.Equal(WriteStatus.NotUpgraded, old.Ask(1, new PartRequest(new ResolveCommand(WallTime.Zero, Id(1), PartVerdict.Settle), false, old.Later)).Vote!.Result.Status);
+        Assert.Equal(WriteStatus.NotUpgraded,
+            old.Ask(1, new PartRequest(new ResolveCommand(WallTime.Zero, Id(1), PartVerdict.Settle), false, old.Later)).Vote!.Result.Status);
     }
 
     // The holder of a lock writes under it in another bucket: the lock must not end in between.
@@ -225,16 +227,20 @@ public sealed class PartReplicaTests
 
     private QueryRequest Query(Revision? since, params ReadOnlySpan<Operation> reads) => new(new Transaction([], [.. reads]), since, _group.Later);
 
-    private PartRequest RequestOf(int attempt, string key, string value, bool waits = false) => RequestOf(attempt, Transaction.Of(ReplicaGroup.Put(key, value)), waits);
+    private PartRequest RequestOf(int attempt, string key, string value, bool waits = false) =>
+        RequestOf(attempt, Transaction.Of(ReplicaGroup.Put(key, value)), waits);
 
     private PartRequest RequestOf(int attempt, Transaction transaction, bool waits = false) => new(
-        new PrepareCommand(WallTime.Zero, new TransactionPart(Id(attempt), Others, TimeSpan.FromSeconds(1), new RequestIdentity(RequestId.ForKey($"r{attempt}")), transaction)), waits, _group.Later);
+        new PrepareCommand(WallTime.Zero, new TransactionPart(
+            Id(attempt), Others, TimeSpan.FromSeconds(1), new RequestIdentity(RequestId.ForKey($"r{attempt}")), transaction)), waits, _group.Later);
 
     private void Prepare(int attempt, string key, string value) => Assert.Equal(VoteStatus.Yes, _group.Ask(1, RequestOf(attempt, key, value)).Vote!.Status);
 
     private Vote Ask(int attempt, Transaction transaction) => _group.Ask(1, RequestOf(attempt, transaction)).Vote!;
 
-    private (VoteStatus Status, WriteStatus Reason) Vote(int attempt, string key, int leader = 1) => Answer(_group.Ask(leader, RequestOf(attempt, key, "v")).Vote!);
+    private (VoteStatus Status, WriteStatus Reason) Vote(int attempt, string key, int leader = 1) =>
+        Answer(_group.Ask(leader, RequestOf(attempt, key, "v")).Vote!);
 
-    private Vote Resolve(int attempt, PartVerdict verdict) => _group.Ask(1, new PartRequest(new ResolveCommand(WallTime.Zero, Id(attempt), verdict), Waits: false, _group.Later)).Vote!;
+    private Vote Resolve(int attempt, PartVerdict verdict) =>
+        _group.Ask(1, new PartRequest(new ResolveCommand(WallTime.Zero, Id(attempt), verdict), Waits: false, _group.Later)).Vote!;
 }

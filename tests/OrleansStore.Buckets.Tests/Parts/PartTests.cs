@@ -166,7 +166,8 @@ public sealed class PartTests
     public void OtherCommands_DoNothingWhileTheyNeedALockedKey(string what, bool isBlocked)
     {
         Prepare(1, new Transaction(
-            [Guard.Exists(Make.Key("b")), Guard.NotExists(Make.Key("missing")), Guard.CompareRange(Make.Key("q/"), CompareField.Count, CompareOperator.Equal, 0)], [Make.Put("a", "1")]), "b");
+            [Guard.Exists(Make.Key("b")), Guard.NotExists(Make.Key("missing")),
+                Guard.CompareRange(Make.Key("q/"), CompareField.Count, CompareOperator.Equal, 0)], [Make.Put("a", "1")]), "b");
         var command = what switch
         {
             "put a" => Transaction.Of(Make.Put("a", "2")),
@@ -224,7 +225,8 @@ public sealed class PartTests
         Resolve(1, PartVerdict.Commit);
         Assert.False(_state.Apply(end).IsBlocked);
         Assert.Equal((null, null), (_state.ValueOf("a"), _state.ValueOf("b")));
-        Assert.Equal((VoteStatus.No, WriteStatus.LeaseEnded), Answer(Apply(2, Part(2, Transaction.Of(Operation.Put(Make.Key("b"), default, owner: lease.Owner)), "r"))));
+        Assert.Equal(
+            (VoteStatus.No, WriteStatus.LeaseEnded), Answer(Apply(2, Part(2, Transaction.Of(Operation.Put(Make.Key("b"), default, owner: lease.Owner)), "r"))));
     }
 
     // Its records go at one revision, and one of them is locked.

@@ -6,7 +6,8 @@ using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Buckets.Tests.Parts;
 
-/// <summary>Some buckets, each one state, and transactions over them. Messages come in any order, some late, twice or never; routers die after any step; callers send their requests again.</summary>
+/// <summary>Some buckets, each one state, and transactions over them. Messages come in any order, some late, twice or never; routers die after any step;
+/// callers send their requests again.</summary>
 internal sealed class PartWorld
 {
     private const int Accounts = 3;
@@ -28,7 +29,8 @@ internal sealed class PartWorld
         _buckets = new BucketState[2 + _random.Below(2)];
         for (var i = 0; i < _buckets.Length; i++)
         {
-            _buckets[i] = BucketState.Create(BucketLimits.Default with { KeyRetention = TimeSpan.FromSeconds(20), SessionIdleTimeout = TimeSpan.FromSeconds(20), AllowedClockLead = TimeSpan.FromSeconds(1) });
+            _buckets[i] = BucketState.Create(BucketLimits.Default
+                with { KeyRetention = TimeSpan.FromSeconds(20), SessionIdleTimeout = TimeSpan.FromSeconds(20), AllowedClockLead = TimeSpan.FromSeconds(1) });
             _buckets[i].Apply(new RaiseFeatureLevelCommand(Make.At(0), FeatureLevels.Coordination));
             for (var account = 0; account < Accounts; account++)
             {
@@ -64,7 +66,8 @@ internal sealed class PartWorld
             Check(request);
         }
 
-        Assert.Equal(_buckets.Length * Accounts * Balance, _buckets.Sum(bucket => Enumerable.Range(0, Accounts).Sum(account => Number(bucket, $"account-{account}"))));
+        Assert.Equal(
+            _buckets.Length * Accounts * Balance, _buckets.Sum(bucket => Enumerable.Range(0, Accounts).Sum(account => Number(bucket, $"account-{account}"))));
     }
 
     private void Step()
@@ -101,7 +104,8 @@ internal sealed class PartWorld
 
     private void Begin()
     {
-        var request = new Request(_requests.Count, _random.Below(3), _told, _random.Chance(50) ? Make.WithKey($"r{_requests.Count}") : new RequestIdentity(RequestId.ForSession(SessionId.Create(Make.At(_now), 7, (ulong)_requests.Count), 1))) { Sent = _now };
+        var request = new Request(_requests.Count, _random.Below(3), _told, _random.Chance(50) ? Make.WithKey($"r{_requests.Count}")
+            : new RequestIdentity(RequestId.ForSession(SessionId.Create(Make.At(_now), 7, (ulong)_requests.Count), 1))) { Sent = _now };
         _requests.Add(request);
         for (var i = 0; i < _buckets.Length; i++)
         {
@@ -110,10 +114,12 @@ internal sealed class PartWorld
             request.Parts.Add(request.Kind switch
             {
                 // Reads everything.
-                0 => new Transaction([], [.. Enumerable.Range(0, Accounts).Select(static account => Operation.Get(Make.Key($"account-{account}"))), Operation.Get(Make.Key("all"))]),
+                0 => new Transaction([],
+                    [.. Enumerable.Range(0, Accounts).Select(static account => Operation.Get(Make.Key($"account-{account}"))), Operation.Get(Make.Key("all"))]),
 
                 // Takes from the first bucket and gives to the last, unless there is nothing left.
-                1 => new Transaction([], i == 0 ? [Operation.Increment(from, -30, min: 0), once] : i == _buckets.Length - 1 ? [Operation.Increment(to, 30), once] : [once]),
+                1 => new Transaction(
+                    [], i == 0 ? [Operation.Increment(from, -30, min: 0), once] : i == _buckets.Length - 1 ? [Operation.Increment(to, 30), once] : [once]),
 
                 // Counts in all, if the caller's guard holds.
                 _ => new Transaction([Guard.NotExists(Make.Key($"once-{request.Number}"))], [Operation.Increment(Make.Key("all")), once]),
@@ -136,7 +142,8 @@ internal sealed class PartWorld
         for (var i = 0; i < _buckets.Length; i++)
         {
             var bucket = i;
-            var others = Enumerable.Range(0, _buckets.Length).Where(other => other != bucket).Select(other => new Participant(new BucketId((uint)other), made[other])).ToImmutableArray();
+            var others = Enumerable.Range(0, _buckets.Length).Where(other => other != bucket).Select(
+                other => new Participant(new BucketId((uint)other), made[other])).ToImmutableArray();
             var part = new TransactionPart(new PartId(made[bucket], attempt), others, TimeSpan.FromMilliseconds(500), request.Identity, request.Parts[bucket]);
             Send(() => _buckets[bucket].Apply(new PrepareCommand(Make.At(_now), part)).Vote!, vote =>
             {
@@ -200,7 +207,8 @@ internal sealed class PartWorld
             {
                 Count("settled");
                 var id = prepared.Part.Id;
-                var all = prepared.Part.Others.Select(other => (Bucket: (int)other.Bucket.Number, Id: id with { Made = other.Made })).Append((Bucket: i, Id: id)).ToArray();
+                var all = prepared.Part.Others.Select(other => (Bucket: (int)other.Bucket.Number, Id: id with { Made = other.Made })).Append(
+                    (Bucket: i, Id: id)).ToArray();
                 var answers = new Vote?[all.Length];
                 for (var at = 0; at < all.Length; at++)
                 {
@@ -208,7 +216,8 @@ internal sealed class PartWorld
                     Send(() => _buckets[all[place].Bucket].Apply(new ResolveCommand(Make.At(_now), all[place].Id, PartVerdict.Settle)).Vote!, vote =>
                     {
                         answers[place] = vote;
-                        if (Array.Exists(answers, static answer => answer?.Status == VoteStatus.No) || Array.TrueForAll(answers, static answer => answer?.Status is VoteStatus.Yes or VoteStatus.Committed))
+                        if (Array.Exists(answers, static answer => answer?.Status == VoteStatus.No)
+                            || Array.TrueForAll(answers, static answer => answer?.Status is VoteStatus.Yes or VoteStatus.Committed))
                         {
                             var verdict = Array.Exists(answers, static answer => answer?.Status == VoteStatus.No) ? PartVerdict.Abort : PartVerdict.Commit;
                             Resolve(all.Select(part => (part.Bucket, part.Id, verdict)));
@@ -250,7 +259,8 @@ internal sealed class PartWorld
             var records = votes.SelectMany(static vote => vote!.Result.Steps).Select(static step => step.Records).ToArray();
             if (records.Length == _buckets.Length * (Accounts + 1))
             {
-                Assert.Equal(_buckets.Length * Accounts * Balance, records.Where((_, i) => i % (Accounts + 1) < Accounts).Sum(static found => Number(found[0])));
+                Assert.Equal(
+                    _buckets.Length * Accounts * Balance, records.Where((_, i) => i % (Accounts + 1) < Accounts).Sum(static found => Number(found[0])));
                 var counts = records.Where((_, i) => i % (Accounts + 1) == Accounts).Select(static found => found.IsEmpty ? 0 : Number(found[0])).Distinct();
                 Assert.True(Assert.Single(counts) >= request.ToldBefore, "a read missed what was told before it began");
             }
@@ -262,8 +272,10 @@ internal sealed class PartWorld
         var counts = _buckets.Select(bucket => Number(bucket, $"once-{request.Number}")).ToArray();
         if (request.Kind != 0)
         {
-            Assert.True(counts.All(count => count == counts[0]) && counts[0] is 0 or 1, $"request {request.Number} was performed {string.Join(", ", counts)} times");
-            Assert.True(request.Told is null || request.Told == (counts[0] == 1), $"request {request.Number} was told {request.Told} and performed {counts[0]} times");
+            Assert.True(
+                counts.All(count => count == counts[0]) && counts[0] is 0 or 1, $"request {request.Number} was performed {string.Join(", ", counts)} times");
+            Assert.True(
+                request.Told is null || request.Told == (counts[0] == 1), $"request {request.Number} was told {request.Told} and performed {counts[0]} times");
         }
     }
 

@@ -82,7 +82,8 @@ public sealed class StorePositionTests
         for (var i = 0; i < token.Length; i++)
         {
             Assert.False(StorePosition.TryParse(token[..i], out _), token[..i]);
-            Assert.False(StorePosition.TryParse(token[..i] + (token[i] == 'x' ? 'y' : 'x') + token[(i + 1)..], out var changed) && changed.ToString() != token, $"character {i}");
+            Assert.False(StorePosition.TryParse(token[..i] + (token[i] == 'x' ? 'y' : 'x') + token[(i + 1)..], out var changed) && changed.ToString() != token,
+                $"character {i}");
         }
 
         Assert.False(StorePosition.TryParse(null, out _));

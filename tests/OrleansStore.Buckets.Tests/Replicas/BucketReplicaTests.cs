@@ -93,7 +93,8 @@ public sealed class BucketReplicaTests
         Assert.Equal(term, group[1].Replica.Status.Term);
     }
 
-    // Seed 102261: a leader whose log began behind the first entry, and whose snapshot was older than what a new member had from another leader, offered it for ever.
+    // Seed 102261: a leader whose log began behind the first entry, and whose snapshot was older than what a new member had from another leader, offered it for
+    // ever.
     [Theory]
     [InlineData(-1, true)]
     [InlineData(0, true)]
@@ -109,7 +110,8 @@ public sealed class BucketReplicaTests
 
         group[3].Replica.DeclineSnapshot(group.Time, new RaftMessage
         {
-            Type = RaftMessageType.InstallSnapshot, From = new ReplicaId(1), To = new ReplicaId(3), Term = status.Term, Snapshot = new RaftSnapshot(metadata, 7),
+            Type = RaftMessageType.InstallSnapshot, From = new ReplicaId(1), To = new ReplicaId(3), Term = status.Term,
+            Snapshot = new RaftSnapshot(metadata, 7),
         });
 
         var answers = group[3].Flush(group.Time).Where(message => message.Type == RaftMessageType.AppendResponse).ToList();
@@ -159,7 +161,8 @@ public sealed class BucketReplicaTests
         var identity = KeyMadeAt(group.Time.Wall + TimeSpan.FromMinutes(-11));
         group.Write(1, Transaction.Of(Put("a", "new")));
 
-        var statuses = new[] { group.Write(1, Transaction.Of(Put("a", "old")), identity).Status, group.Write(1, Transaction.Of(Operation.Delete(Key("a"))), identity).Status };
+        var statuses = new[] { group.Write(1, Transaction.Of(Put("a", "old")), identity).Status,
+            group.Write(1, Transaction.Of(Operation.Delete(Key("a"))), identity).Status };
 
         Assert.All(statuses, status => Assert.True(status is WriteStatus.NeverApplied or WriteStatus.RequestExpired, $"{status}"));
         Assert.Equal("new", System.Text.Encoding.UTF8.GetString(group.Read(1, "a").Record!.Value.Span));
@@ -198,7 +201,8 @@ public sealed class BucketReplicaTests
         group.Settle();
 
         Assert.Equal(
-            [WriteStatus.Applied, WriteStatus.Applied, WriteStatus.IdempotencyMismatch], ((ulong[])[first, copy, other]).Select(token => group[1].TakeReply(token).Write!.Status));
+            [WriteStatus.Applied, WriteStatus.Applied, WriteStatus.IdempotencyMismatch],
+            ((ulong[])[first, copy, other]).Select(token => group[1].TakeReply(token).Write!.Status));
     }
 
     [Theory]
@@ -373,7 +377,8 @@ public sealed class BucketReplicaTests
         Assert.Equal(ReadStatus.NotFound, group.Read(1, "b").Status);
     }
 
-    // Ticks come when a heartbeat is due, so this is the tick at which a leader finds that it is idle. A heartbeat that travels behind the handshake would wake the members again.
+    // Ticks come when a heartbeat is due, so this is the tick at which a leader finds that it is idle. A heartbeat that travels behind the handshake would wake
+    // the members again.
     [Fact]
     public void Leader_SendsNoHeartbeat_InTheTickThatBeginsTheSleep()
     {
@@ -472,7 +477,8 @@ public sealed class BucketReplicaTests
         var group = new ReplicaGroup(options => new BucketReplicaOptions { Raft = options.Raft, MaxWriteBytes = 1_000 });
         group.Elect(1);
         group[1].Writes.Clear();
-        var tokens = Enumerable.Range(0, 50).Select(i => group.Submit(1, new WriteRequest(default, Transaction.Of(Put($"k{i}", new string('v', 100))), group.Later))).ToArray();
+        var tokens = Enumerable.Range(0, 50).Select(
+            i => group.Submit(1, new WriteRequest(default, Transaction.Of(Put($"k{i}", new string('v', 100))), group.Later))).ToArray();
         group.Settle();
 
         Assert.All(tokens, token => Assert.Equal(WriteStatus.Applied, group[1].TakeReply(token).Write!.Status));

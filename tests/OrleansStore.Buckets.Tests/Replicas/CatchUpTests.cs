@@ -72,7 +72,8 @@ public sealed class CatchUpTests
         Assert.Equal(new Revision(Writes), group[3].Replica.State.Revision);
     }
 
-    // Raft thesis, section 4.1: who may vote is decided by the members in the log, so they are learned before anything else. The commit index of the last entry is seldom stored.
+    // Raft thesis, section 4.1: who may vote is decided by the members in the log, so they are learned before anything else. The commit index of the last entry
+    // is seldom stored.
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

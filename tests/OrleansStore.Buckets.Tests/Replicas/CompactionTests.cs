@@ -68,7 +68,8 @@ public sealed class CompactionTests
     [Fact]
     public void Snapshot_IsTakenBeforeSleep_WhenMuchOfTheStateIsInTheLogOnly()
     {
-        var group = new ReplicaGroup(options => new BucketReplicaOptions { Raft = options.Raft, HibernateAfter = options.HibernateAfter, MinSnapshotLogBytes = 100, TrailingLogBytes = 1 });
+        var group = new ReplicaGroup(options =>
+            new BucketReplicaOptions { Raft = options.Raft, HibernateAfter = options.HibernateAfter, MinSnapshotLogBytes = 100, TrailingLogBytes = 1 });
         group.Elect(1);
         for (var i = 0; i < 150; i++)
         {
@@ -88,7 +89,8 @@ public sealed class CompactionTests
     [Fact]
     public void Log_IsOutOfMemory_OnceItIsDropped()
     {
-        var group = new ReplicaGroup(options => new BucketReplicaOptions { Raft = options.Raft, HibernateAfter = options.HibernateAfter, MinSnapshotLogBytes = 100, TrailingLogBytes = 1 });
+        var group = new ReplicaGroup(options =>
+            new BucketReplicaOptions { Raft = options.Raft, HibernateAfter = options.HibernateAfter, MinSnapshotLogBytes = 100, TrailingLogBytes = 1 });
         group.Elect(1);
         var data = WriteAndWatch(group, count: 150);
         group.Tick(120);

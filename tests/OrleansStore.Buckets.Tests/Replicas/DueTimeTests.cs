@@ -115,8 +115,10 @@ public sealed class DueTimeTests
         var group = new ReplicaGroup();
         var id = new ReplicaId(4);
         var member = new ReplicaGroup.Member(
-            new BucketReplicaOptions { Raft = new RaftOptions { Id = id } }, GroupConfig.Create([new ReplicaId(1), new ReplicaId(2), new ReplicaId(3)]), group.Time);
-        var put = new TransactionCommand(group.Time.Wall, default, Transaction.Of(Operation.Put(Key("a"), "1"u8.ToArray(), expiry: Expiry.After(TimeSpan.FromSeconds(2)))));
+            new BucketReplicaOptions { Raft = new RaftOptions { Id = id } }, GroupConfig.Create([new ReplicaId(1), new ReplicaId(2), new ReplicaId(3)]),
+            group.Time);
+        var put = new TransactionCommand(
+            group.Time.Wall, default, Transaction.Of(Operation.Put(Key("a"), "1"u8.ToArray(), expiry: Expiry.After(TimeSpan.FromSeconds(2)))));
         member.Replica.Receive(group.Time, new RaftMessage
         {
             Type = RaftMessageType.Append, From = new ReplicaId(1), To = id, Term = new Term(1), Commit = new LogIndex(1),

@@ -36,7 +36,9 @@ public sealed class ExtendedTransactionTests
         }
 
         Assert.Equal(WriteStatus.RangeTooLarge, group.Write(1, Transaction.Of(Operation.CountRange(Key("p/")))).Status);
-        Assert.Equal(WriteStatus.RangeTooLarge, group.Write(1, Transaction.Of(Put("a", "1"), Guard.CompareRange(Key("p/"), CompareField.Version, CompareOperator.Equal, 1))).Status);
-        Assert.Equal(WriteStatus.Applied, group.Write(1, Transaction.Of(Operation.GetRange(Key("p/")), Guard.CompareRange(Key("p/"), CompareField.Count, CompareOperator.Greater, 5000))).Status);
+        Assert.Equal(WriteStatus.RangeTooLarge,
+            group.Write(1, Transaction.Of(Put("a", "1"), Guard.CompareRange(Key("p/"), CompareField.Version, CompareOperator.Equal, 1))).Status);
+        Assert.Equal(WriteStatus.Applied, group.Write(
+            1, Transaction.Of(Operation.GetRange(Key("p/")), Guard.CompareRange(Key("p/"), CompareField.Count, CompareOperator.Greater, 5000))).Status);
     }
 }

@@ -24,7 +24,8 @@ internal sealed class ReplicaGroup
         var config = GroupConfig.Create([new ReplicaId(1), new ReplicaId(2), new ReplicaId(3)]);
         for (var id = 1; id <= 3; id++)
         {
-            var options = new BucketReplicaOptions { Raft = new RaftOptions { Id = new ReplicaId((ulong)id), Priority = id - 1 }, HibernateAfter = TimeSpan.FromSeconds(5) };
+            var options = new BucketReplicaOptions { Raft = new RaftOptions { Id = new ReplicaId((ulong)id), Priority = id - 1 },
+                HibernateAfter = TimeSpan.FromSeconds(5) };
             _members.Add(new Member(change?.Invoke(options) ?? options, config, Time, featureLevel));
         }
 
@@ -87,7 +88,8 @@ internal sealed class ReplicaGroup
         return this[id].TakeReply(token);
     }
 
-    public WriteResult Write(int id, Transaction transaction, RequestIdentity identity = default) => Ask(id, new WriteRequest(identity, transaction, Later)).Write!;
+    public WriteResult Write(int id, Transaction transaction, RequestIdentity identity = default) =>
+        Ask(id, new WriteRequest(identity, transaction, Later)).Write!;
 
     public ReadResult Read(int id, string key) => Ask(id, new ReadRequest(Key(key), ReadConsistency.Linearizable, Later)).Read!;
 

@@ -26,7 +26,8 @@ public sealed class SeenReadTests
         _group[3].IsCut = true;
         var seen = Write("1");
         var read = _group.Submit(3, Read(seen));
-        var page = _group.Submit(3, new PageRequest(new ScanRequest(NamespaceId.Default, consistency: ReadConsistency.Eventual), _group.Later) { After = seen });
+        var page = _group.Submit(
+            3, new PageRequest(new ScanRequest(NamespaceId.Default, consistency: ReadConsistency.Eventual), _group.Later) { After = seen });
         _group.Tick(5);
         Assert.False(_group[3].HasReply(read) || _group[3].HasReply(page));
         Assert.Equal("0", Text(_group.Ask(3, Read(LogIndex.None))));
@@ -63,7 +64,8 @@ public sealed class SeenReadTests
     {
         var id = new PartId(_group.Time.Wall, 1);
         var part = new TransactionPart(
-            id, [new Participant(new BucketId(5), new WallTime(1))], TimeSpan.FromSeconds(1), new RequestIdentity(RequestId.ForKey("t")), Transaction.Of(ReplicaGroup.Put("x", "1")));
+            id, [new Participant(new BucketId(5), new WallTime(1))], TimeSpan.FromSeconds(1), new RequestIdentity(RequestId.ForKey("t")),
+            Transaction.Of(ReplicaGroup.Put("x", "1")));
         var vote = _group.Ask(1, new PartRequest(new PrepareCommand(_group.Time.Wall, part), Waits: false, _group.Later));
         Assert.Equal(VoteStatus.Yes, vote.Vote!.Status);
         _group.Tick(1);

@@ -63,5 +63,6 @@ public sealed class TimeReadTests
 
     private void Write(string value) => Assert.Equal(WriteStatus.Applied, _group.Write(1, Transaction.Of(Put("key", value))).Status);
 
-    private ScanPage ReadAt(WallTime time) => _group.Ask(1, new PageRequest(new ScanRequest(NamespaceId.Default) { Moment = ReadMoment.At(time) }, _group.Later)).Page!;
+    private ScanPage ReadAt(WallTime time) =>
+        _group.Ask(1, new PageRequest(new ScanRequest(NamespaceId.Default) { Moment = ReadMoment.At(time) }, _group.Later)).Page!;
 }

@@ -86,5 +86,6 @@ public sealed class WholeLogTests
     private string? Text(int id, string key, ReadConsistency consistency) => TextOf(_group, id, key, consistency);
 
     private static string? TextOf(ReplicaGroup group, int id, string key, ReadConsistency consistency) =>
-        group.Ask(id, new ReadRequest(Key(key), consistency, group.Later)).Read!.Record is { } record ? System.Text.Encoding.UTF8.GetString(record.Value.Span) : null;
+        group.Ask(id, new ReadRequest(Key(key), consistency, group.Later)).Read!.Record is { } record ? System.Text.Encoding.UTF8.GetString(record.Value.Span)
+            : null;
 }

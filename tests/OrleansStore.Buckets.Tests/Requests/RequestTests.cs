@@ -74,7 +74,8 @@ public sealed class RequestTests
         Assert.Equal(new WallTime(0x0123456789AB), session.Created);
         var id = RequestId.ForSession(session, 42);
         Assert.Equal("s:0123456789abcdef0011223344556677:42", id.ToString());
-        foreach (var one in new[] { id, RequestId.ForSession(session, ulong.MaxValue), RequestId.ForKey("k"), RequestId.ForKey("s:1"), RequestId.ForKey(new string('~', 64)) })
+        foreach (var one in new[] { id, RequestId.ForSession(session, ulong.MaxValue), RequestId.ForKey("k"), RequestId.ForKey("s:1"),
+            RequestId.ForKey(new string('~', 64)) })
         {
             Assert.True(RequestId.TryParse(one.ToString(), out var parsed));
             Assert.Equal(one, parsed);

@@ -43,7 +43,8 @@ public sealed class SnapshotTests
             {
                 // The restored state does exactly what the original does.
                 var again = restored.Apply(command);
-                Assert.Equal((AnswerText.Of(applied.Write), applied.Outcome?.Status, applied.IsRepeat), (AnswerText.Of(again.Write), again.Outcome?.Status, again.IsRepeat));
+                Assert.Equal((AnswerText.Of(applied.Write), applied.Outcome?.Status, applied.IsRepeat),
+                    (AnswerText.Of(again.Write), again.Outcome?.Status, again.IsRepeat));
                 Assert.Equal(AnswerText.Of(applied.Outcome?.Result), AnswerText.Of(again.Outcome?.Result));
                 Assert.Equal(applied.Events.ToArray(), again.Events.ToArray());
             }

@@ -11,10 +11,12 @@ internal sealed partial class CommandGenerator
         var guards = Enumerable.Range(0, 1 + random.Below(2)).Select(_ => random.Chance(50) ? NextCompare() : NextGuard()).ToImmutableArray();
         if (random.Chance(10))
         {
-            return new Transaction(guards, [Operation.DeleteRange(Make.Key(random.Chance(50) ? "k" : "k1"), 1 + random.Below(4))], otherwise: random.Chance(50) ? [] : default);
+            return new Transaction(
+                guards, [Operation.DeleteRange(Make.Key(random.Chance(50) ? "k" : "k1"), 1 + random.Below(4))], otherwise: random.Chance(50) ? [] : default);
         }
 
-        return random.Chance(70) ? new Transaction(guards, NextSteps(), otherwise: NextSteps()) : new Transaction(random.Chance(50) ? guards : [], [.. NextSteps(), Operation.Get(NextKey())]);
+        return random.Chance(70) ? new Transaction(guards, NextSteps(), otherwise: NextSteps())
+            : new Transaction(random.Chance(50) ? guards : [], [.. NextSteps(), Operation.Get(NextKey())]);
     }
 
     // A key may be read as often as one likes, and written once.

@@ -4,7 +4,8 @@ using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Buckets.Tests.StateMachine;
 
-/// <summary>Random commands over few keys, sessions and idempotency keys, so that every rule is met often: retries, late copies, gaps, wrong clocks, full tables.</summary>
+/// <summary>Random commands over few keys, sessions and idempotency keys, so that every rule is met often: retries, late copies, gaps, wrong clocks, full
+/// tables.</summary>
 internal sealed partial class CommandGenerator(TestRandom random, bool isExtended = false)
 {
     private readonly List<BucketCommand> _sent = [];
@@ -37,7 +38,8 @@ internal sealed partial class CommandGenerator(TestRandom random, bool isExtende
         BucketCommand command = kind switch
         {
             < 20 when _sent.Count > 0 => Copy(random.Pick(_sent), stamp),
-            < 30 => new SettleOutcomeCommand(stamp, NextSettledId(), random.Chance(20) ? null : Make.At(Math.Max(0, _now - random.Below(8000) + random.Below(2000)))),
+            < 30 => new SettleOutcomeCommand(
+                stamp, NextSettledId(), random.Chance(20) ? null : Make.At(Math.Max(0, _now - random.Below(8000) + random.Below(2000)))),
             < 34 => new AdvanceTimeCommand(stamp),
             < 35 => new RaiseFeatureLevelCommand(stamp, (ushort)(isExtended ? 2 : 1)),
             _ => new TransactionCommand(stamp, NextIdentity(), NextTransaction()),
@@ -104,7 +106,8 @@ internal sealed partial class CommandGenerator(TestRandom random, bool isExtende
         }
 
         var guards = Enumerable.Range(0, random.Chance(50) ? 0 : 1 + random.Below(3)).Select(_ => NextGuard()).ToImmutableArray();
-        var operations = Enumerable.Range(0, random.Chance(60) ? 1 : random.Below(5)).Select(_ => NextOperation()).DistinctBy(operation => operation.Key).ToImmutableArray();
+        var operations = Enumerable.Range(0, random.Chance(60) ? 1 : random.Below(5)).Select(_ => NextOperation()).DistinctBy(operation => operation.Key)
+            .ToImmutableArray();
         return new Transaction(guards, guards.Length + operations.Length == 0 ? [NextOperation()] : operations);
     }
 
@@ -134,7 +137,8 @@ internal sealed partial class CommandGenerator(TestRandom random, bool isExtende
             1 => Expiry.At(Make.At(_now + random.Below(2000) - 500)),
             _ => Expiry.Never,
         };
-        RecordOwner? owner = !random.Chance(20) ? null : isExtended && random.Chance(80) ? NextLease().Owner : new RecordOwner((RecordOwnerKind)(1 + random.Below(2)), random.Next());
+        RecordOwner? owner = !random.Chance(20) ? null : isExtended && random.Chance(80)
+            ? NextLease().Owner : new RecordOwner((RecordOwnerKind)(1 + random.Below(2)), random.Next());
         var value = random.Chance(50) ? new byte[random.Below(3)] : random.Bytes(random.Below(60));
         return Operation.Put(NextKey(), value, random.Chance(50) ? "text/plain" : null, expiry, owner, (uint)random.Below(3));
     }

@@ -15,7 +15,8 @@ public sealed class ExtendedTransactionTests
     [Fact]
     public void Branch_IsChosenByTheGuards_AndItsChangesShareARevision()
     {
-        var transaction = new Transaction([Guard.NotExists(Make.Key("a"))], [Make.Put("a", "1"), Make.Put("b", "1")], otherwise: [Make.Put("c", "1"), Operation.Delete(Make.Key("b"))]);
+        var transaction = new Transaction(
+            [Guard.NotExists(Make.Key("a"))], [Make.Put("a", "1"), Make.Put("b", "1")], otherwise: [Make.Put("c", "1"), Operation.Delete(Make.Key("b"))]);
 
         var first = _state.Write(0, transaction);
         var second = _state.Write(0, transaction);
@@ -96,7 +97,8 @@ public sealed class ExtendedTransactionTests
     public void DeleteRange_StandsAlone_AndLeavesTheStoresOwnRecords()
     {
         Assert.Throws<ArgumentException>(() => new Transaction([], [Operation.DeleteRange(Make.Key("p/")), Make.Put("p/a", "v")]));
-        Assert.Throws<ArgumentException>(() => new Transaction([Guard.Exists(Make.Key("a"))], [Operation.DeleteRange(Make.Key("p/"))], otherwise: [Make.Put("p/a", "v")]));
+        Assert.Throws<ArgumentException>(
+            () => new Transaction([Guard.Exists(Make.Key("a"))], [Operation.DeleteRange(Make.Key("p/"))], otherwise: [Make.Put("p/a", "v")]));
         Assert.Throws<ArgumentException>(() => Operation.DeleteRange(new StoreKey(NamespaceId.System, Make.Value("p"))));
     }
 
@@ -118,7 +120,8 @@ public sealed class ExtendedTransactionTests
         _state.Write(0, Transaction.Of(Make.Put("p/ends", "x", Expiry.After(TimeSpan.FromMilliseconds(5)))));
         _state.Put(0, "p/a", "old");
         _state.Put(0, "p/b", "gone");
-        var transaction = new Transaction([], [Operation.Get(Make.Key("p/a")), Make.Put("p/a", "new"), Operation.GetRange(Make.Key("p/")), Operation.Delete(Make.Key("p/b")), Operation.CountRange(Make.Key("p/"))]);
+        var transaction = new Transaction([], [Operation.Get(Make.Key("p/a")), Make.Put("p/a", "new"), Operation.GetRange(Make.Key("p/")),
+            Operation.Delete(Make.Key("p/b")), Operation.CountRange(Make.Key("p/"))]);
 
         var first = _state.Write(10, transaction, Make.WithKey("k"));
         _state.Put(11, "p/a", "newer");
@@ -201,7 +204,8 @@ public sealed class ExtendedTransactionTests
 
         // The refusal is remembered, also where the sum would be right by now.
         _state.Put(1, "n", "0");
-        Assert.Equal(AnswerText.Of(refused), AnswerText.Of(_state.Write(1, new Transaction([], [Make.Put("a", "1"), Operation.Increment(Make.Key("n"), by)]), Make.WithKey("k"))));
+        Assert.Equal(AnswerText.Of(refused),
+            AnswerText.Of(_state.Write(1, new Transaction([], [Make.Put("a", "1"), Operation.Increment(Make.Key("n"), by)]), Make.WithKey("k"))));
     }
 
     [Fact]
@@ -223,7 +227,8 @@ public sealed class ExtendedTransactionTests
     public void Transaction_RaisesNothing_WhenItOnlyReads()
     {
         _state.Put(0, "a", "1");
-        var read = _state.Write(0, new Transaction([Guard.Exists(Make.Key("b"))], [Make.Put("b", "1")], otherwise: [Operation.Get(Make.Key("a")), Operation.Get(Make.Key("b"))]));
+        var read = _state.Write(
+            0, new Transaction([Guard.Exists(Make.Key("b"))], [Make.Put("b", "1")], otherwise: [Operation.Get(Make.Key("a")), Operation.Get(Make.Key("b"))]));
 
         Assert.Equal((false, new Revision(1), new Revision(1)), (read.Succeeded, read.Revision, _state.Revision));
         Assert.Single(read.Steps[0].Records);
@@ -239,7 +244,8 @@ public sealed class ExtendedTransactionTests
         var seen = _state.Revision;
         _state.Write(0, Transaction.Of(Operation.Delete(Make.Key("p/b"))));
 
-        Assert.Equal(-1, _state.FindFailedGuard(new Transaction([Guard.CompareRange(Make.Key("p/"), CompareField.Revision, CompareOperator.Less, seen.Value + 1)], [])));
+        Assert.Equal(
+            -1, _state.FindFailedGuard(new Transaction([Guard.CompareRange(Make.Key("p/"), CompareField.Revision, CompareOperator.Less, seen.Value + 1)], [])));
         Assert.Equal(0, _state.FindFailedGuard(new Transaction([Guard.CompareRange(Make.Key("p/"), CompareField.Count, CompareOperator.Equal, 2)], [])));
     }
 
@@ -252,7 +258,9 @@ public sealed class ExtendedTransactionTests
             _state.Write(0, Transaction.Of(Operation.Put(Make.Key($"p/{i}"), value)));
         }
 
-        var steps = _state.Write(0, new Transaction([], [Operation.GetRange(Make.Key("p/"), 1), Operation.GetRange(Make.Key("p/")), Operation.Get(Make.Key("p/2")), Operation.Get(Make.Key("none"))])).Steps;
+        var steps = _state.Write(0,
+            new Transaction([], [Operation.GetRange(Make.Key("p/"), 1), Operation.GetRange(Make.Key("p/")), Operation.Get(Make.Key("p/2")),
+                Operation.Get(Make.Key("none"))])).Steps;
 
         Assert.Equal([(1, true), (0, true), (0, true), (0, false)], steps.Select(step => (step.Records.Length, step.HasMore)));
     }

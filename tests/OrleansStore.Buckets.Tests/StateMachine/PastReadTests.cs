@@ -26,7 +26,8 @@ public sealed class PastReadTests
             {
                 clock += random.Below(3);
                 var operations = Enumerable.Range(0, 1 + random.Below(3)).Select(_ => Make.Key($"k{random.Below(8)}")).Distinct()
-                    .Select(key => random.Chance(40) ? Operation.Delete(key) : Operation.Put(key, Make.Value($"{i}"), expiry: random.Chance(20) ? Expiry.After(TimeSpan.FromMilliseconds(1 + random.Below(9))) : Expiry.Never));
+                    .Select(key => random.Chance(40) ? Operation.Delete(key) : Operation.Put(
+                        key, Make.Value($"{i}"), expiry: random.Chance(20) ? Expiry.After(TimeSpan.FromMilliseconds(1 + random.Below(9))) : Expiry.Never));
                 state.Write(clock, new Transaction([], [.. operations]));
                 shown.TryAdd(state.Revision.Value, (clock, Describe(state, default)));
             }
@@ -35,14 +36,16 @@ public sealed class PastReadTests
             foreach (var (revision, (time, records)) in shown.Skip(1))
             {
                 var atRevision = Describe(state, ReadMoment.At(new Revision(revision)));
-                Assert.True(atRevision == records || (atRevision == "Compacted" && revision < state.CompactedRevision.Value), $"seed {seed}, revision {revision}: {atRevision}, and was {records}");
+                Assert.True(atRevision == records || (atRevision == "Compacted" && revision < state.CompactedRevision.Value),
+                    $"seed {seed}, revision {revision}: {atRevision}, and was {records}");
                 unknown += atRevision == "Compacted" ? 1 : 0;
 
                 // Of several revisions at one time the last one counts.
                 if (!shown.TryGetValue(revision + 1, out var next) || next.Time > time)
                 {
                     var atTime = Describe(state, ReadMoment.At(Make.At(time)));
-                    Assert.True(atTime == records || (atTime == "Compacted" && revision <= state.CompactedRevision.Value), $"seed {seed}, time {time}: {atTime}, and was {records}");
+                    Assert.True(atTime == records || (atTime == "Compacted" && revision <= state.CompactedRevision.Value),
+                        $"seed {seed}, time {time}: {atTime}, and was {records}");
                 }
             }
 
@@ -189,6 +192,7 @@ public sealed class PastReadTests
         var read = state.ReadPage(new ScanRequest(NamespaceId.Default, limit: 1000) { Moment = moment }, page);
         return read.Status != ReadStatus.Found
             ? read.Status.ToString()
-            : string.Join(' ', page.Select(record => string.Create(CultureInfo.InvariantCulture, $"{Encoding.ASCII.GetString(record.Key.Span)}={Encoding.ASCII.GetString(record.Value.Span)}")));
+            : string.Join(' ', page.Select(record =>
+                string.Create(CultureInfo.InvariantCulture, $"{Encoding.ASCII.GetString(record.Key.Span)}={Encoding.ASCII.GetString(record.Value.Span)}")));
     }
 }

@@ -59,7 +59,8 @@ internal sealed partial class ReferenceBucket
 
     private WriteResult DeleteRange(Operation deletion)
     {
-        var range = Rows.Where(row => row.Key.Namespace == deletion.Key.Namespace && row.Key.Bytes.Span.StartsWith(deletion.Key.Bytes.Span)).OrderBy(row => row.Key).ToList();
+        var range = Rows.Where(row => row.Key.Namespace == deletion.Key.Namespace && row.Key.Bytes.Span.StartsWith(deletion.Key.Bytes.Span)).OrderBy(
+            row => row.Key).ToList();
         var removed = range.Take(deletion.Limit).ToList();
         removed.ForEach(row => Remove(row, row.Ends <= Time ? ChangeKind.Expired : ChangeKind.Delete));
         return new WriteResult(WriteStatus.Applied, new(Revision))
@@ -71,7 +72,8 @@ internal sealed partial class ReferenceBucket
 
     private static StepResult Result(Operation operation, List<Row> rows)
     {
-        var range = rows.Where(row => row.Key.Namespace == operation.Key.Namespace && row.Key.Bytes.Span.StartsWith(operation.Key.Bytes.Span)).OrderBy(row => row.Key).ToList();
+        var range = rows.Where(row => row.Key.Namespace == operation.Key.Namespace && row.Key.Bytes.Span.StartsWith(operation.Key.Bytes.Span)).OrderBy(
+            row => row.Key).ToList();
         return operation.Kind switch
         {
             OperationKind.Get => new StepResult { Records = [.. rows.Where(row => row.Key == operation.Key).Select(ToRecord)] },
@@ -127,7 +129,8 @@ internal sealed partial class ReferenceBucket
         return guard.Field == CompareField.Count ? Fits(range.Count.CompareTo((int)guard.Number)) : range.TrueForAll(HoldsFor);
 
         bool HoldsFor(Row? row) => guard.Field == CompareField.Lease
-            ? (row?.Put.Owner is { Kind: RecordOwnerKind.Lease } owner ? new LeaseId(owner.Id) : (LeaseId?)null) == guard.Lease == (guard.Operator == CompareOperator.Equal)
+            ? (row?.Put.Owner is { Kind: RecordOwnerKind.Lease } owner
+                ? new LeaseId(owner.Id) : (LeaseId?)null) == guard.Lease == (guard.Operator == CompareOperator.Equal)
             : guard.Field == CompareField.Value && row is null
             ? guard.Operator == CompareOperator.NotEqual
             : Fits(guard.Field switch

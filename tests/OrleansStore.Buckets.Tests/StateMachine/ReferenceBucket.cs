@@ -4,7 +4,8 @@ using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Buckets.Tests.StateMachine;
 
-/// <summary>The state machine written down as plainly as possible: lists, sorting and searching, no index, no bytes. It shares no code with the real one but the request types.</summary>
+/// <summary>The state machine written down as plainly as possible: lists, sorting and searching, no index, no bytes. It shares no code with the real one but
+/// the request types.</summary>
 internal sealed partial class ReferenceBucket(BucketLimits limits)
 {
     public sealed record Row(StoreKey Key, Operation Put, ulong Create, ulong Modify, ulong Version, WallTime? Ends);
@@ -84,7 +85,8 @@ internal sealed partial class ReferenceBucket(BucketLimits limits)
 
     private void PassTime()
     {
-        while (Events.Count < limits.MaxExpirationsPerCommand && Rows.Where(row => row.Ends <= Time).OrderBy(row => row.Ends).ThenBy(row => row.Key).FirstOrDefault() is { } due)
+        while (Events.Count < limits.MaxExpirationsPerCommand
+            && Rows.Where(row => row.Ends <= Time).OrderBy(row => row.Ends).ThenBy(row => row.Key).FirstOrDefault() is { } due)
         {
             Remove(due, ChangeKind.Expired);
         }
@@ -114,7 +116,8 @@ internal sealed partial class ReferenceBucket(BucketLimits limits)
                 var status = Enter(identity, out var session);
                 if (status is not null)
                 {
-                    return status == WriteStatus.Applied ? Repeat(session!.Results[identity.Id.Sequence], content) : new WriteResult(status.Value, new(Revision));
+                    return status == WriteStatus.Applied ? Repeat(session!.Results[identity.Id.Sequence], content)
+                        : new WriteResult(status.Value, new(Revision));
                 }
 
                 return Keep(identity, new Decided(content, Run(transaction)));
@@ -311,7 +314,8 @@ internal sealed partial class ReferenceBucket(BucketLimits limits)
         Events.Add(new Change(kind, Revision, Time, row.Key, null) { Before = _level < 2 ? null : row });
         if (LeaseId.IsLease(row.Key))
         {
-            foreach (var owned in Rows.Where(other => LeaseOf(other.Put) == row.Key).OrderBy(other => other.Ends is null ? 0 : 1).ThenBy(other => other.Ends).ThenBy(other => other.Key))
+            foreach (var owned in Rows.Where(other => LeaseOf(other.Put) == row.Key).OrderBy(other => other.Ends is null ? 0 : 1).ThenBy(other => other.Ends)
+                .ThenBy(other => other.Key))
             {
                 Remove(owned, ChangeKind.Expired);
             }

@@ -37,7 +37,8 @@ public sealed class SettingsTests
         state.Apply(BytesOf(SetPolicy));
         state.Apply(BytesOf(SetStateless));
         state.Apply(CommandCodec.Encode(new BucketPolicy { Epoch = new Epoch(4) }.ToCommand(WallTime.Zero)));
-        state.Apply(CommandCodec.Encode(new TransactionCommand(WallTime.Zero, default, Transaction.Of(Operation.Put(StoreKey.FromText("a"), "1"u8.ToArray())))));
+        state.Apply(
+            CommandCodec.Encode(new TransactionCommand(WallTime.Zero, default, Transaction.Of(Operation.Put(StoreKey.FromText("a"), "1"u8.ToArray())))));
 
         var decoder = new StateDecoder();
         decoder.Append(Encode(state));

@@ -36,7 +36,8 @@ public sealed class TransactionTests
     public void Put_KeepsEverythingItWasGiven_AndDropsWhatTheNextOneDoesNotName()
     {
         var owner = new RecordOwner(RecordOwnerKind.Lease, new UInt128(1, 2));
-        _state.Write(5, Transaction.Of(Operation.Put(Make.Key("a", 9), new byte[] { 0, 255 }, "x/y; z", Expiry.After(TimeSpan.FromSeconds(1)), owner, 0xDEADBEEF)));
+        _state.Write(
+            5, Transaction.Of(Operation.Put(Make.Key("a", 9), new byte[] { 0, 255 }, "x/y; z", Expiry.After(TimeSpan.FromSeconds(1)), owner, 0xDEADBEEF)));
 
         Assert.True(_state.Records.TryGet(Make.Key("a", 9), out var packed));
         var record = packed.ToRecord();
@@ -69,7 +70,8 @@ public sealed class TransactionTests
     public void Transaction_RaisesTheRevisionOnce_WhenItChangesSeveralKeys()
     {
         _state.Put(0, "a", "1");
-        var data = Make.Command(7, new Transaction([], [Make.Put("b", "2"), Operation.Delete(Make.Key("a")), Operation.Delete(Make.Key("x")), Make.Put("c", "3")]));
+        var data = Make.Command(
+            7, new Transaction([], [Make.Put("b", "2"), Operation.Delete(Make.Key("a")), Operation.Delete(Make.Key("x")), Make.Put("c", "3")]));
         var applied = _state.Apply(data);
 
         Assert.Equal(new Revision(2), applied.Write!.Revision);

@@ -33,7 +33,7 @@ public sealed class HolderVerifyTests
 
         result.Ends(ExitCode.Failed);
         Assert.Contains("though money was only moved between them", result.Output);
-        Assert.Contains("a lock, a lease or a transaction did not keep its promises", result.Output);
+        Assert.Contains("a lock, a lease or a transaction broke its guarantees", result.Output);
     }
 
     [Fact]
@@ -42,8 +42,8 @@ public sealed class HolderVerifyTests
         var result = await VerifyRealAsync(Lie.NoRoom, "--recovery", "2s", "--timeout", "1s");
 
         result.Ends(ExitCode.Failed);
-        Assert.Contains("questions whether locks can be taken had no answer: DiskFull", result.Output);
-        Assert.Contains("not everything came back", result.Output);
+        Assert.Contains("queries to check that locks can be acquired had no answer: DiskFull", result.Output);
+        Assert.Contains("did not fully recover", result.Output);
     }
 
     [Fact]
@@ -52,8 +52,8 @@ public sealed class HolderVerifyTests
         var result = await VerifyAsync(new LyingStore(Lie.EndlessLease, 1), "--recovery", "1s");
 
         result.Ends(ExitCode.Failed);
-        Assert.Contains("does not end, though its owner is dead", result.Output);
-        Assert.Contains("a lock, a lease or a transaction did not keep its promises", result.Output);
+        Assert.Contains("does not expire, although its owner is dead", result.Output);
+        Assert.Contains("a lock, a lease or a transaction broke its guarantees", result.Output);
     }
 
     private static async Task<CliResult> VerifyRealAsync(Lie lie, params string[] arguments)

@@ -21,7 +21,7 @@ public sealed class OwnClusterTests : IDisposable
 
         var failed = (await new Ostore().RunAsync("verify", "--silo", program, "--faults", "none", "--recovery", "1s")).Ends(ExitCode.Unavailable);
 
-        Assert.Contains("dc1 ended by itself with exit code 4:\nthe disk is on fire", failed.Errors);
+        Assert.Contains("dc1 exited unexpectedly with exit code 4:\nthe disk is on fire", failed.Errors);
     }
 
     [LinuxFact, Trait("Category", "Slow")]

@@ -24,11 +24,11 @@ public sealed class VerifyTests
         Assert.Contains("--endpoints", result.Output);
         Assert.Contains(
             "Left out kill, stop, partition, one-way, pair, blackhole, stall, disk-full, all-killed, replace, slow-clients, memory-full, relocate: "
-                + "the cluster is not this tool's", result.Output);
+                + "this tool did not start the cluster", result.Output);
         foreach (var kind in new[] { "kill", "stop", "partition", "one-way", "pair", "blackhole", "stall", "disk-full", "all-killed", "replace", "slow-clients",
             "memory-full", "relocate" })
         {
-            Assert.Contains($"Left out {kind}: the cluster is not this tool's", result.Errors);
+            Assert.Contains($"Left out {kind}: this tool did not start the cluster", result.Errors);
         }
     }
 
@@ -46,7 +46,7 @@ public sealed class VerifyTests
         Assert.True(told > 0, "The store has not lied.");
         result.Ends(ExitCode.Failed);
         Assert.Contains("Violated: the history is not linearizable.", result.Output);
-        Assert.Contains("one of these would come next, and none can", result.Output);
+        Assert.Contains("one of these must come next, but none can", result.Output);
         Assert.Contains("aria-label=\"timeline\"", await File.ReadAllTextAsync(page));
     }
 
@@ -73,8 +73,8 @@ public sealed class VerifyTests
     // Each of them leaves a history that is linearizable.
     [Theory, Trait("Category", "Slow")]
     [InlineData(Lie.ForeignId, "requests were refused", "IdempotencyMismatch")]
-    [InlineData(Lie.NoRoom, "not everything came back", "writes had no answer")]
-    [InlineData(Lie.StoppedReplica, "not everything came back", "stopped by themselves: 5")]
+    [InlineData(Lie.NoRoom, "did not fully recover", "writes had no answer")]
+    [InlineData(Lie.StoppedReplica, "did not fully recover", "stopped unexpectedly: 5")]
     public async Task StoreThatServesNoMore_IsFoundOut_ThoughNothingItSaidWasWrong(Lie lie, string verdict, string reason)
     {
         var (result, _) = await VerifyAsync(lie, 200, [.. Short, "--recovery", "2s", "--timeout", "1s"]);
@@ -222,7 +222,7 @@ public sealed class VerifyTests
         var target = new PatientTarget(new Uri("http://127.0.0.1:1"));
         var options = new NemesisOptions { KeyPrefix = "p/", Duration = TimeSpan.FromSeconds(5), Faults = [FaultKind.Kill, FaultKind.Pair] };
 
-        Assert.Contains("pair cannot happen: all that was asked for takes at least 8 s",
+        Assert.Contains("pair cannot happen: the requested faults take at least 8 s",
             Assert.Throws<ArgumentException>(() => new NemesisRun(options, target, TimeProvider.System)).Message);
         Assert.Equal([FaultKind.Pair], new NemesisRun(options with { RequiresAllFaults = false }, target, TimeProvider.System).LeftOut.Keys);
         Assert.Throws<ArgumentException>(
@@ -235,7 +235,7 @@ public sealed class VerifyTests
     [InlineData("--duration is 3s; kill needs at least 4s", "--faults", "kill", "--duration", "3s")]
     [InlineData("--duration is 8s; kill,replace needs at least 24s", "--faults", "kill,replace", "--duration", "8s")]
     [InlineData("--duration is 1s; kill needs at least 4s", "--duration", "1s")]
-    [InlineData("--faults names kill: the cluster is not this tool's", "--endpoints", "http://127.0.0.1:1", "--faults", "kill")]
+    [InlineData("--faults names kill: this tool did not start the cluster", "--endpoints", "http://127.0.0.1:1", "--faults", "kill")]
     [InlineData("--silo is 'nowhere.dll'", "--silo", "nowhere.dll")]
     [InlineData("only one of them", "--rate", "5", "--load", "half")]
     [InlineData("Rate is 0", "--rate", "0")]

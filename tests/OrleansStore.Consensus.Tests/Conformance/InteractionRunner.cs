@@ -6,7 +6,8 @@ using OrleansStore.Consensus.Messages;
 
 namespace OrleansStore.Consensus.Tests.Conformance;
 
-/// <summary>Runs the interaction scripts by the rules of the vectors' SCHEMA.md, section 4, and compares states at L1 (quiescent steps) or L2 (every step, with the
+/// <summary>Runs the interaction scripts by the rules of the vectors' SCHEMA.md, section 4, and compares states at L1 (quiescent steps) or L2 (every step, with
+/// the
 /// messages in flight).</summary>
 internal sealed class InteractionRunner(JsonElement script, JsonElement defaults, bool everyStep)
 {
@@ -213,7 +214,8 @@ internal sealed class InteractionRunner(JsonElement script, JsonElement defaults
         }
     }
 
-    /// <summary>Compares the configurations that the step put in force, with their auto_leave: `nodes` holds a copy of the configuration without that flag (it is
+    /// <summary>Compares the configurations that the step put in force, with their auto_leave: `nodes` holds a copy of the configuration without that flag (it
+    /// is
     /// false there even where the snapshots sent in the same step have it true).</summary>
     private void CompareConfigs(JsonElement transitions)
     {
@@ -236,7 +238,8 @@ internal sealed class InteractionRunner(JsonElement script, JsonElement defaults
         return json.Text("type") switch
         {
             "MsgStorageAppendResp" => (pair, $"append acknowledged term={json.U64("term")} last={json.U64("log_term")}/{json.U64("index")}"),
-            "MsgStorageApplyResp" => (pair, "apply acknowledged " + string.Join(' ', json.GetProperty("entries").EnumerateArray().Select(entry => VectorJson.Entry(entry).Describe()))),
+            "MsgStorageApplyResp" => (pair,
+                "apply acknowledged " + string.Join(' ', json.GetProperty("entries").EnumerateArray().Select(entry => VectorJson.Entry(entry).Describe()))),
             _ => (pair, json.Message().Describe()),
         };
     }
@@ -255,7 +258,8 @@ internal sealed class InteractionRunner(JsonElement script, JsonElement defaults
             {VectorJson.Role(state.Text("role")!)} term={state.U64("term")} vote={state.U64("vote")} lead={state.U64("lead")}
             commit={state.U64("commit")} applied={state.U64("applied")} transferee={state.U64("lead_transferee")} promotable={state.Bool("promotable")}
             log {log.U64("prev_term")}/{log.U64("prev_index")} [{string.Join(' ', log.Numbers("terms"))}] {log.U64("last_index")}
-            stable {stable.U64("first_index")} [{string.Join(' ', stable.Numbers("terms"))}] {stable.U64("last_index")} term={hard.U64("term")} vote={hard.U64("vote")}
+            stable {stable.U64("first_index")} [{string.Join(' ', stable.Numbers("terms"))}] {stable.U64("last_index")} term={
+                hard.U64("term")} vote={hard.U64("vote")}
             config {WithoutAutoLeave(state.GetProperty("config").Config())}
             app {(node.Storage.HasRestored ? "restored" : $"{state.GetProperty("app").U64("index")} {state.GetProperty("app").Text("data")}")}
             """);
@@ -273,7 +277,8 @@ internal sealed class InteractionRunner(JsonElement script, JsonElement defaults
             {core.Role} term={core.Term} vote={core.Vote} lead={core.Leader}
             commit={core.CommitIndex} applied={core.AppliedIndex} transferee={core.TransferTarget} promotable={core.IsPromotable}
             log {prev} [{string.Join(' ', core.Entries(core.FirstIndex, core.LastEntry.Index).ToArray().Select(entry => entry.Term))}] {core.LastEntry.Index}
-            stable {first} [{string.Join(' ', storage.Stable.Select(entry => entry.Term))}] {first.Value + (ulong)storage.Stable.Count - 1} term={storage.StableHardState.Term} vote={storage.StableHardState.Vote}
+            stable {first} [{string.Join(' ', storage.Stable.Select(entry => entry.Term))}] {first.Value + (ulong)storage.Stable.Count - 1} term={
+                storage.StableHardState.Term} vote={storage.StableHardState.Vote}
             config {WithoutAutoLeave(core.Config)}
             app {(storage.HasRestored ? "restored" : $"{node.AppIndex} {node.AppData}")}
             """);

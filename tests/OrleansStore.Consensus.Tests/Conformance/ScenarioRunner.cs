@@ -103,7 +103,8 @@ internal sealed class ScenarioRunner
                 ExpectOut(step);
                 break;
             case "expect_one_of":
-                Assert.Contains(step.GetProperty("alternatives").EnumerateArray(), alternative => NodeOf(alternative).Core.Role == VectorJson.Role(alternative.Text("role")!));
+                Assert.Contains(step.GetProperty("alternatives").EnumerateArray(),
+                    alternative => NodeOf(alternative).Core.Role == VectorJson.Role(alternative.Text("role")!));
                 break;
             case "expect_reads_at_least":
                 var context = ReadContexts.IdOf(step.Text("context")!);
@@ -532,7 +533,8 @@ internal sealed class ScenarioRunner
                 "reject_hint" => actual.RejectHint.Value == value.GetUInt64(),
                 "entries_count" => actual.Entries.Length == value.GetInt32(),
                 "entries" => EntriesMatch(actual.Entries.ToArray(), [.. value.EnumerateArray()]),
-                "snapshot" => actual.Snapshot is { } snapshot && snapshot.Metadata.Index.Value == value.U64("index") && snapshot.Metadata.Term.Value == value.U64("term"),
+                "snapshot" =>
+                    actual.Snapshot is { } snapshot && snapshot.Metadata.Index.Value == value.U64("index") && snapshot.Metadata.Term.Value == value.U64("term"),
                 var name => throw new InvalidDataException($"unknown message field '{name}'"),
             };
             if (!isEqual)

@@ -109,13 +109,15 @@ internal static class VectorJson
     /// <summary>An entry in one line, the same for theirs and ours.</summary>
     public static string Describe(this Entry entry) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{entry.Term}/{entry.Index} {(entry.Type == EntryType.Normal ? Encoding.UTF8.GetString(entry.Data.Span) : Describe(ConfigChange.Decode(entry.Data.Span)))}");
+        $"{entry.Term}/{entry.Index} " +
+        $"{(entry.Type == EntryType.Normal ? Encoding.UTF8.GetString(entry.Data.Span) : Describe(ConfigChange.Decode(entry.Data.Span)))}");
 
     /// <summary>A message in one line, the same for theirs and ours.</summary>
     public static string Describe(this RaftMessage message)
     {
         var text = new StringBuilder();
-        text.Append(CultureInfo.InvariantCulture, $"{message.Type} {message.From}->{message.To} term={message.Term} log={message.LogTerm}/{message.Index} commit={message.Commit}");
+        text.Append(CultureInfo.InvariantCulture,
+            $"{message.Type} {message.From}->{message.To} term={message.Term} log={message.LogTerm}/{message.Index} commit={message.Commit}");
         if (message.Reject)
         {
             text.Append(CultureInfo.InvariantCulture, $" reject hint={message.RejectHint}");

@@ -42,12 +42,14 @@ internal sealed class VectorNode : ISnapshotSource
     public static VectorNode Create(ReplicaId id, GroupConfig config)
     {
         var node = new VectorNode(id);
-        node.Start(new RaftOptions { Id = id, Lease = LeasePolicy.None, PreVote = false, CheckQuorum = false, AsyncStorageWrites = false, DelayCommitNotices = false, VotesCarryCommitIndex = false }, LogIndex.None, config);
+        node.Start(new RaftOptions { Id = id, Lease = LeasePolicy.None, PreVote = false, CheckQuorum = false, AsyncStorageWrites = false,
+            DelayCommitNotices = false, VotesCarryCommitIndex = false }, LogIndex.None, config);
         return node;
     }
 
     public static VectorNode Create(
-        ReplicaId id, EntryId prev, IEnumerable<Entry> entries, HardState hardState, LogIndex applied, GroupConfig config, RaftSnapshot? snapshot, JsonElement options, JsonElement defaults)
+        ReplicaId id, EntryId prev, IEnumerable<Entry> entries, HardState hardState, LogIndex applied, GroupConfig config, RaftSnapshot? snapshot,
+        JsonElement options, JsonElement defaults)
     {
         var node = new VectorNode(id) { StablePrev = prev, _stable = [.. entries], StableHardState = hardState, Latest = snapshot };
         node.Start(OptionsOf(id, options, defaults), applied, config);

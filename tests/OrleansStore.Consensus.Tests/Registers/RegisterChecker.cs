@@ -12,7 +12,8 @@ internal sealed class RegisterChecker
     private readonly HashSet<ReplicaId> _lost = [];
     private readonly int _datacenters;
 
-    public RegisterChecker(RegisterState founding, int datacenters) => (Latest, _values[founding.Epoch], _datacenters) = (founding.Epoch, founding.Value, datacenters);
+    public RegisterChecker(RegisterState founding, int datacenters) =>
+        (Latest, _values[founding.Epoch], _datacenters) = (founding.Epoch, founding.Value, datacenters);
 
     /// <summary>The latest epoch that any datacenter has gone over to.</summary>
     public Epoch Latest { get; private set; }
@@ -78,9 +79,12 @@ internal sealed class RegisterChecker
         // Said of whole incarnations: one that was wiped has accepted nothing.
         var isOrphaned = chooser.Acceptors.Count(acceptor => !_lost.Contains(acceptor)) <= chooser.Acceptors.Length / 2;
         if (!_accepted.Any(pair => pair.Key.Epoch == before
-            && (pair.Value.Count(chooser.Acceptors.Contains) > chooser.Acceptors.Length / 2 || (isOrphaned && pair.Value.DistinctBy(static each => each.Datacenter).Count() == _datacenters))))
+            && (pair.Value.Count(chooser.Acceptors.Contains) > chooser.Acceptors.Length / 2
+                || (isOrphaned && pair.Value.DistinctBy(static each => each.Datacenter).Count() == _datacenters))))
         {
-            throw Violation("QuorumDurability", $"{id} is in epoch {epoch}, which no majority of the acceptors of {before} has accepted, nor all datacenters in their place");
+            throw Violation(
+                "QuorumDurability",
+                $"{id} is in epoch {epoch}, which no majority of the acceptors of {before} has accepted, nor all datacenters in their place");
         }
     }
 }

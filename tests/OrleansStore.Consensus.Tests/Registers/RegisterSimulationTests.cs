@@ -7,7 +7,8 @@ namespace OrleansStore.Consensus.Tests.Registers;
 public sealed class RegisterSimulationTests
 {
     // What the runs must reach, or they test less than they seem to.
-    private static readonly string[] RareStates = ["competing proposers", "crash of a proposer", "wiped disk", "lost majority", "lost majority that had accepted", "partition"];
+    private static readonly string[] RareStates = ["competing proposers", "crash of a proposer", "wiped disk", "lost majority",
+        "lost majority that had accepted", "partition"];
 
     [Fact, Trait("Category", "Simulation")]
     public void Register_HasOneValueInEachEpoch_WhenEverythingFails() => RunSeeds(400);
@@ -58,6 +59,7 @@ public sealed class RegisterSimulationTests
         return world;
 
         void Fail(string what) => Assert.Fail(
-            $"seed {seed} at {world.Time}, {what}\nreplay: SIM_SEED={seed} dotnet test tests/OrleansStore.Consensus.Tests --filter Register_HasOneValueInEachEpoch_WhenEverythingFails");
+            $"seed {seed} at {world.Time}, {what}\nreplay: SIM_SEED={seed} dotnet test tests/OrleansStore.Consensus.Tests --filter " +
+            $"Register_HasOneValueInEachEpoch_WhenEverythingFails");
     }
 }

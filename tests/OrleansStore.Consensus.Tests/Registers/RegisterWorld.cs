@@ -3,7 +3,8 @@ using OrleansStore.Consensus.Registers;
 
 namespace OrleansStore.Consensus.Tests.Registers;
 
-/// <summary>Up to seven datacenters with a register, on one thread in virtual time, from one seed. Messages are lost, late, doubled and overtake each other; processes crash;
+/// <summary>Up to seven datacenters with a register, on one thread in virtual time, from one seed. Messages are lost, late, doubled and overtake each other;
+/// processes crash;
 /// disks are wiped, in every other run those of most acceptors; several datacenters
 /// propose at once, and who the acceptors are changes with most values.</summary>
 internal sealed class RegisterWorld
@@ -97,7 +98,11 @@ internal sealed class RegisterWorld
         RunUntil(Time + Healing, () => _nodes.All(node => node.Disk.Epoch >= goal) && _nodes.Any(node => node.IsSettled));
         if (!_nodes.All(node => node.Disk.Epoch >= goal))
         {
-            throw RegisterChecker.Violation("Liveness", $"all is well for {Healing.TotalSeconds} s, and epoch {goal} has not come: {string.Join(", ", _nodes.Select(node => $"{node.Id.Datacenter} is in {node.Disk.Epoch} with {node.Disk.Promised} promised, {node.Disk.AcceptedAt} accepted"))}");
+            throw RegisterChecker.Violation(
+                "Liveness",
+                $"all is well for {Healing.TotalSeconds} s, and epoch {goal} has not come: " +
+                $"{string.Join(", ", _nodes.Select(node =>
+                    $"{node.Id.Datacenter} is in {node.Disk.Epoch} with {node.Disk.Promised} promised, {node.Disk.AcceptedAt} accepted"))}");
         }
     }
 
@@ -118,7 +123,8 @@ internal sealed class RegisterWorld
             return;
         }
 
-        // Those that hold the value that is to be replaced: whoever is new learns first (or nobody could ever leave an epoch with an acceptor that never comes).
+        // Those that hold the value that is to be replaced: whoever is new learns first (or nobody could ever leave an epoch with an acceptor that never
+        // comes).
         var ready = _nodes.Where(each => each.IsUp && each.Disk.Epoch == node.Disk.Epoch).Select(each => each.Id).ToList();
         while (ready.Count > 3 && Draw(2) == 0)
         {

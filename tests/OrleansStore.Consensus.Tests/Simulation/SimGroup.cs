@@ -344,7 +344,8 @@ internal sealed class SimGroup
 
     private void CheckLiveness()
     {
-        var leader = _nodes.Values.SingleOrDefault(node => node.Core is { Role: RaftRole.Leader } core && core.Term == _nodes.Values.Max(other => other.Core?.Term ?? Term.None))
+        var leader = _nodes.Values.SingleOrDefault(
+            node => node.Core is { Role: RaftRole.Leader } core && core.Term == _nodes.Values.Max(other => other.Core?.Term ?? Term.None))
             ?? throw new SimulationViolationException("no leader 15 s after everything was healed");
         if (leader.Core!.Config.IsJoint && leader.Core.Config.AutoLeave)
         {
@@ -355,7 +356,8 @@ internal sealed class SimGroup
         {
             if (leader.AppliedIndex.Value - Math.Min(node.AppliedIndex.Value, leader.AppliedIndex.Value) > 60)
             {
-                throw new SimulationViolationException($"replica {node.Id} is at {node.AppliedIndex}, the leader at {leader.AppliedIndex}: it did not catch up");
+                throw new SimulationViolationException(
+                    $"replica {node.Id} is at {node.AppliedIndex}, the leader at {leader.AppliedIndex}: it did not catch up");
             }
         }
 

@@ -102,7 +102,8 @@ internal sealed class SimNode
     /// <summary>Saves a snapshot of the state machine and drops part of the log that it covers.</summary>
     public void Compact()
     {
-        if (Core is null || AppliedIndex <= Disk.Snapshot.Metadata.Index || Core.AppliedIndex != AppliedIndex || Core.DurableIndex < AppliedIndex || _writes.Count > 0)
+        if (Core is null || AppliedIndex <= Disk.Snapshot.Metadata.Index || Core.AppliedIndex != AppliedIndex || Core.DurableIndex < AppliedIndex
+            || _writes.Count > 0)
         {
             return;
         }

@@ -9,7 +9,8 @@ public sealed class SimulationTests
 
     // States that the runs must reach, or they test less than they seem to.
     private static readonly string[] RareStates =
-        ["ReadIndex answered", "lease read", "hibernation begun", "deactivated asleep", "membership Appended", "proposal Throttled", "proposal TransferInProgress"];
+        ["ReadIndex answered", "lease read", "hibernation begun", "deactivated asleep", "membership Appended", "proposal Throttled",
+            "proposal TransferInProgress"];
 
     [Fact, Trait("Category", "Simulation")]
     public void Group_KeepsItsPromises_WhenNetworkDiskAndProcessesFail() => RunSeeds(First(1), 200);
@@ -36,7 +37,8 @@ public sealed class SimulationTests
     private static void RunSeeds(ulong first, int count)
     {
         // A named seed is a replay: it runs alone.
-        var isReplay = Environment.GetEnvironmentVariable("SIM_SEED") is { Length: > 0 } && Environment.GetEnvironmentVariable("SIM_SEEDS") is not { Length: > 0 };
+        var isReplay = Environment.GetEnvironmentVariable("SIM_SEED") is { Length: > 0 }
+            && Environment.GetEnvironmentVariable("SIM_SEEDS") is not { Length: > 0 };
         count = isReplay ? 1 : count;
         var reached = new SortedDictionary<string, int>(StringComparer.Ordinal);
         var acknowledged = 0L;
@@ -66,7 +68,9 @@ public sealed class SimulationTests
         }
         catch (Exception e) when (e is SimulationViolationException or InvariantViolationException)
         {
-            Assert.Fail($"seed {seed} at {group.Time}: {e}\nreplay: SIM_SEED={seed} dotnet test tests/OrleansStore.Consensus.Tests --filter Group_KeepsItsPromises_WhenNetworkDiskAndProcessesFail");
+            Assert.Fail(
+                $"seed {seed} at {group.Time}: {e}\nreplay: SIM_SEED={seed} dotnet test tests/OrleansStore.Consensus.Tests --filter " +
+                $"Group_KeepsItsPromises_WhenNetworkDiskAndProcessesFail");
         }
 
         return group;

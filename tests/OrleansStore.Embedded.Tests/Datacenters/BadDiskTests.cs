@@ -64,7 +64,8 @@ public sealed class BadDiskTests : IDisposable
         for (var i = 0; i < 40; i++)
         {
             var key = StoreKey.FromText($"key-{i}");
-            var reply = _store.Run(1 + (i % 2), (store, context) => store.WriteAsync(Transaction.Of(Operation.Put(key, Encoding.UTF8.GetBytes(value))), default, context, default));
+            var reply = _store.Run(1 + (i % 2),
+                (store, context) => store.WriteAsync(Transaction.Of(Operation.Put(key, Encoding.UTF8.GetBytes(value))), default, context, default));
             Assert.Equal(WriteStatus.Applied, reply.Result.Status);
         }
     }

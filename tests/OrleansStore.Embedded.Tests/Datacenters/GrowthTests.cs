@@ -31,8 +31,11 @@ public sealed class GrowthTests(ITestOutputHelper output)
             }
         });
         var perWrite = (bytes - (rest * time.TotalSeconds)) / Writes;
-        var copies = store.Run(1, (datacenter, _) => datacenter.ChangeDatacenterAsync(new DatacenterChange(DatacenterChangeKind.Add, "next") { IsDryRun = true }, CancellationToken.None)).Copies;
-        output.WriteLine($"| {datacenters} | {buckets} | {rest} B/s at rest | {perWrite:F0} B and {time.TotalMilliseconds / Writes:F0} ms a write | {copies} copies for one more datacenter |");
+        var copies = store.Run(1, (datacenter, _) =>
+            datacenter.ChangeDatacenterAsync(new DatacenterChange(DatacenterChangeKind.Add, "next") { IsDryRun = true }, CancellationToken.None)).Copies;
+        output.WriteLine(
+            $"| {datacenters} | {buckets} | {rest} B/s at rest | {perWrite:F0} B and {time.TotalMilliseconds / Writes:F0} ms a write | {copies} copies for " +
+            $"one more datacenter |");
         Assert.InRange(rest, 1, 1_000 * datacenters * (datacenters - 1));
         Assert.InRange(perWrite, 512, 2_000);
 

@@ -30,7 +30,8 @@ public sealed class KeyspaceTests
         // Each has its own, and so has the default one.
         Assert.Null(Read(store, 1, "default", "a"));
         Assert.False(Put(store, 2, new KeyspaceWish("orders0") { Buckets = 4 }).IsNew);
-        Assert.Equal(["default", .. Enumerable.Range(0, 6).Select(static i => $"{Orders}{i}")], store.Run(3, static (datacenter, _) => datacenter.ListKeyspacesAsync(CancellationToken.None)).Select(static each => each.Name));
+        Assert.Equal(["default", .. Enumerable.Range(0, 6).Select(static i => $"{Orders}{i}")],
+            store.Run(3, static (datacenter, _) => datacenter.ListKeyspacesAsync(CancellationToken.None)).Select(static each => each.Name));
 
         foreach (var number in (int[])[1, 2, 3])
         {
@@ -103,7 +104,8 @@ public sealed class KeyspaceTests
         var read = store.Run(3, async (datacenter, context) =>
         {
             var keyspace = await datacenter.OpenKeyspaceAsync(Orders, CancellationToken.None);
-            return await keyspace.ReadAsync(StoreKey.FromText("a"), ReadConsistency.Linearizable, context with { Timeout = TimeSpan.FromSeconds(1) }, CancellationToken.None);
+            return await keyspace.ReadAsync(
+                StoreKey.FromText("a"), ReadConsistency.Linearizable, context with { Timeout = TimeSpan.FromSeconds(1) }, CancellationToken.None);
         });
         Assert.Equal(ReadStatus.Unavailable, read.Result.Status);
     }
@@ -136,7 +138,8 @@ public sealed class KeyspaceTests
         store.Join(4, Change(store, DatacenterChangeKind.Add, "dc4").Join!);
         store.AwaitReady();
         Change(store, DatacenterChangeKind.Drain, "dc3");
-        for (var waited = 0; store.Run(1, static (datacenter, _) => datacenter.GetTopologyAsync()) is var status && status.SettledBuckets < status.Buckets; waited++)
+        for (var waited = 0; store.Run(1, static (datacenter, _) => datacenter.GetTopologyAsync()) is var status
+            && status.SettledBuckets < status.Buckets; waited++)
         {
             Assert.True(waited < 120, $"{status.SettledBuckets} of {status.Buckets} buckets have moved within two minutes");
             store.World.RunFor(TimeSpan.FromSeconds(1));

@@ -22,7 +22,8 @@ public sealed class LateAnswerTests : IDisposable
     public void Write_IsNotAnswered_WithWhatAnEarlierProcessAskedFor()
     {
         var map = PlacementMap.Create(VirtualStore.Topology(3, buckets: 8));
-        var key = Enumerable.Range(0, 100).Select(number => StoreKey.FromText($"key-{number}")).First(key => map.PrimaryOf(map.BucketOf(key.Namespace, key.Bytes.Span)) == Identities.Dc(Leader));
+        var key = Enumerable.Range(0, 100).Select(number => StoreKey.FromText($"key-{number}")).First(
+            key => map.PrimaryOf(map.BucketOf(key.Namespace, key.Bytes.Span)) == Identities.Dc(Leader));
         var bucket = map.BucketOf(key.Namespace, key.Bytes.Span);
         _store.Run(Leader, (store, context) => store.WriteAsync(Put(key, "first"), default, context, default));
         _store.World.RunFor(TimeSpan.FromSeconds(1));
@@ -33,7 +34,8 @@ public sealed class LateAnswerTests : IDisposable
 
         // The leader gets the request, and for a while nothing is durable with it.
         _store.DiskOf(Leader).Latency = _ => new ValueTask(Task.Delay(TimeSpan.FromMilliseconds(150), _store.ProcessOf(Leader).Time));
-        _ = _store.ProcessOf(Asking).Start(async () => await _store[Asking]!.Store.WriteAsync(Put(key, "second"), default, VirtualDatacenters.Context(TimeSpan.FromSeconds(5)), default));
+        _ = _store.ProcessOf(Asking).Start(
+            async () => await _store[Asking]!.Store.WriteAsync(Put(key, "second"), default, VirtualDatacenters.Context(TimeSpan.FromSeconds(5)), default));
         _store.World.RunFor(TimeSpan.FromMilliseconds(3));
         _store.Kill(Asking, CrashLoss.Nothing);
         _store.Start(Asking);

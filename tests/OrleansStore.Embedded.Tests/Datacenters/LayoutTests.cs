@@ -169,7 +169,8 @@ public sealed class LayoutTests(ITestOutputHelper output)
         store.Kill(3, CrashLoss.All);
         store.World.RunFor(TimeSpan.FromSeconds(10));
         output.WriteLine(Warning(1));
-        Assert.All([1, 2], number => Assert.Matches(@"keys of bucket \d locked for \d+ s. They need the vote of bucket 0 of keyspace orders,", Warning(number)));
+        Assert.All(
+            [1, 2], number => Assert.Matches(@"keys of bucket \d locked for \d+ s. They need the vote of bucket 0 of keyspace orders,", Warning(number)));
         Assert.Null(store[1]!.Store.NotReadyReason);
 
         store.SetDiskTime(3, null);
@@ -220,7 +221,8 @@ public sealed class LayoutTests(ITestOutputHelper output)
     {
         using var store = Create(Witnessed);
         Write(store, 1, Orders, "a", "1");
-        Assert.Contains("Keyspace orders names datacenter dc2", Assert.Throws<StoreException>(() => Ask(new(DatacenterChangeKind.Drain, "dc2"))).Message, StringComparison.Ordinal);
+        Assert.Contains("Keyspace orders names datacenter dc2", Assert.Throws<StoreException>(() => Ask(new(DatacenterChangeKind.Drain, "dc2"))).Message,
+            StringComparison.Ordinal);
 
         store.Retire(2);
         store.Join(4, Ask(new(DatacenterChangeKind.Add, "dc4") { InsteadOf = "dc2" }).Join!);

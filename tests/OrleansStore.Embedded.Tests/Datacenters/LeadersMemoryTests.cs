@@ -5,7 +5,8 @@ using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
-/// <summary>A copy of a disk that was taken while its process ran, and put back before the next mark: only the leader knows that something was acknowledged since.</summary>
+/// <summary>A copy of a disk that was taken while its process ran, and put back before the next mark: only the leader knows that something was acknowledged
+/// since.</summary>
 [Trait("Category", "Simulation")]
 public sealed class LeadersMemoryTests
 {
@@ -30,7 +31,8 @@ public sealed class LeadersMemoryTests
         // A group that sleeps has nobody who could notice.
         Write(store, leader, "later");
 
-        store.World.RunUntil(() => store[follower]?.Completion.Exception?.GetBaseException() is StoreException { Code: ErrorCode.DataOutdated }, TimeSpan.FromSeconds(20));
+        store.World.RunUntil(() => store[follower]?.Completion.Exception?.GetBaseException() is StoreException { Code: ErrorCode.DataOutdated },
+            TimeSpan.FromSeconds(20));
         Assert.Equal("later", Read(store, leader));
 
         // As its program would: once to find all others, and once more on an empty folder. Only the first start of all named the number of buckets.
@@ -40,7 +42,8 @@ public sealed class LeadersMemoryTests
             Assert.True(++starts <= 2, "It does not join.");
             store.Kill(follower, CrashLoss.Nothing);
             store.Start(follower, isBucketCountSaid: false);
-            store.World.RunUntil(() => store[follower] is { } datacenter && (datacenter.Completion.IsFaulted || datacenter.Store.NotReadyReason is null), TimeSpan.FromSeconds(60));
+            store.World.RunUntil(() => store[follower] is { } datacenter && (datacenter.Completion.IsFaulted || datacenter.Store.NotReadyReason is null),
+                TimeSpan.FromSeconds(60));
         }
         while (store[follower]!.Completion.IsFaulted);
 
@@ -49,7 +52,8 @@ public sealed class LeadersMemoryTests
     }
 
     private static void Write(VirtualDatacenters store, int number, string value) => store.Run(
-        number, (service, context) => service.WriteAsync(Transaction.Of(Operation.Put(StoreKey.FromText("key"), Encoding.UTF8.GetBytes(value))), default, context, default));
+        number, (service, context) =>
+            service.WriteAsync(Transaction.Of(Operation.Put(StoreKey.FromText("key"), Encoding.UTF8.GetBytes(value))), default, context, default));
 
     private static string Read(VirtualDatacenters store, int number) => Encoding.UTF8.GetString(store.Run(
         number, (service, context) => service.ReadAsync(StoreKey.FromText("key"), ReadConsistency.Linearizable, context, default)).Result.Record!.Value.Span);

@@ -71,11 +71,13 @@ public sealed class PolicyTests(ITestOutputHelper output) : IDisposable
         Write(_store, 2, Orders, "{k}0", new string('y', 9_999));
         Assert.Equal(WriteStatus.Applied, Add(0));
 
-        Assert.Equal(WriteStatus.Applied, Commit(_store, 2, Orders, new Transaction([], [.. Enumerable.Range(0, 6).Select(static i => Operation.Delete(StoreKey.FromText($"{{k}}{i}")))])).Status);
+        Assert.Equal(WriteStatus.Applied, Commit(
+            _store, 2, Orders, new Transaction([], [.. Enumerable.Range(0, 6).Select(static i => Operation.Delete(StoreKey.FromText($"{{k}}{i}")))])).Status);
         _store.World.RunFor(TimeSpan.FromSeconds(1));
         Assert.Equal(WriteStatus.Applied, Add(100));
 
-        WriteStatus Add(int i) => Commit(_store, 2, Orders, Transaction.Of(PutOf($"{{k}}{i}", new string('x', 10_000))), new RequestIdentity(RequestId.ForKey($"add-{i}"))).Status;
+        WriteStatus Add(int i) =>
+            Commit(_store, 2, Orders, Transaction.Of(PutOf($"{{k}}{i}", new string('x', 10_000))), new RequestIdentity(RequestId.ForKey($"add-{i}"))).Status;
     }
 
     // The buckets would conclude it by themselves, after 750 ms.
@@ -114,7 +116,8 @@ public sealed class PolicyTests(ITestOutputHelper output) : IDisposable
         Assert.Equal(10, CountServed(Orders));
 
         int CountServed(string keyspace) => In(_store, 1, keyspace, static async (own, context) =>
-            await Task.WhenAll(Enumerable.Range(0, 30).Select(_ => own.ReadAsync(StoreKey.FromText("a"), ReadConsistency.Eventual, context, CancellationToken.None).AsTask())))
+            await Task.WhenAll(
+                Enumerable.Range(0, 30).Select(_ => own.ReadAsync(StoreKey.FromText("a"), ReadConsistency.Eventual, context, CancellationToken.None).AsTask())))
             .Count(static read => read.Result.Status != ReadStatus.Throttled);
     }
 
@@ -172,7 +175,8 @@ public sealed class PolicyTests(ITestOutputHelper output) : IDisposable
         Write(_store, 1, Orders, "a", "0");
 
         var put = TimeOf(_store, () => Write(_store, 1, Orders, "a", "1"));
-        var both = TimeOf(_store, () => Assert.Equal(WriteStatus.Applied, Commit(_store, 1, Orders, new Transaction([], [PutOf("a", "2"), PutOf("a", "2").In("other")])).Status));
+        var both = TimeOf(_store,
+            () => Assert.Equal(WriteStatus.Applied, Commit(_store, 1, Orders, new Transaction([], [PutOf("a", "2"), PutOf("a", "2").In("other")])).Status));
         Assert.Equal((2 * Latency, 2 * Latency), (put, both));
     }
 

@@ -10,7 +10,8 @@ using OrleansStore.Verification;
 
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
-/// <summary>One seed: processes die and come back under this program or an older one, whichever their data allow, while upgrades are finished at any moment. No replica may meet what its program does not know.</summary>
+/// <summary>One seed: processes die and come back under this program or an older one, whichever their data allow, while upgrades are finished at any moment. No
+/// replica may meet what its program does not know.</summary>
 internal sealed class ReleaseRun : IDisposable
 {
     private const int Datacenters = 3;
@@ -121,7 +122,8 @@ internal sealed class ReleaseRun : IDisposable
         {
             for (uint bucket = 0; bucket < Buckets && _store[number] is { } datacenter; bucket++)
             {
-                Require(datacenter.Buckets.FailureOf(new BucketId(bucket)) is not { } failure, $"bucket {bucket} of dc{number} has stopped: {datacenter.Buckets.FailureOf(new BucketId(bucket))}");
+                Require(datacenter.Buckets.FailureOf(new BucketId(bucket)) is not { } failure,
+                    $"bucket {bucket} of dc{number} has stopped: {datacenter.Buckets.FailureOf(new BucketId(bucket))}");
             }
         }
     }
@@ -146,7 +148,8 @@ internal sealed class ReleaseRun : IDisposable
             var read = _store.Run(2, (datacenter, context) => datacenter.ReadAsync(key, ReadConsistency.Linearizable, context, default));
             if (read.Result.Status != ReadStatus.Found || Encoding.UTF8.GetString(read.Result.Record!.Value.Span) != value)
             {
-                throw new SimulationViolationException(new Violation(VerifiedProperty.QuorumDurability, $"{value} was acknowledged, and reading it gives {read.Result.Status}"));
+                throw new SimulationViolationException(
+                    new Violation(VerifiedProperty.QuorumDurability, $"{value} was acknowledged, and reading it gives {read.Result.Status}"));
             }
         }
 

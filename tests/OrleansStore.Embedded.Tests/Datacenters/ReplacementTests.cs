@@ -48,7 +48,8 @@ public sealed class ReplacementTests
         store.AwaitReady();
         store.Kill(3, CrashLoss.Nothing);
         store.World.RunFor(TimeSpan.FromSeconds(2));
-        Assert.Equal([(StopObstacle.Down, "dc3", 8)], store.AdviseStop(1).Obstacles.Select(obstacle => (obstacle.Code, obstacle.Datacenter!, obstacle.Buckets)));
+        Assert.Equal(
+            [(StopObstacle.Down, "dc3", 8)], store.AdviseStop(1).Obstacles.Select(obstacle => (obstacle.Code, obstacle.Datacenter!, obstacle.Buckets)));
         store.Start(3);
         store.AwaitReady();
         AssertNothingIsLost(store);
@@ -86,7 +87,8 @@ public sealed class ReplacementTests
         AssertNothingIsLost(store);
     }
 
-    // Where a member that joins is cut off between the decision that it votes and the news of that, its group falls asleep without it. Nobody uses the bucket, and it has no say that could wake the others.
+    // Where a member that joins is cut off between the decision that it votes and the news of that, its group falls asleep without it. Nobody uses the bucket,
+    // and it has no say that could wake the others.
     [Fact]
     public void Replacement_IsReadyWithoutAClient_AfterItsGroupFellAsleepWithoutIt()
     {

@@ -29,9 +29,11 @@ public sealed class SettingsTests
             var process = world.CreateProcess("dc1");
             var network = new MemoryPeerNetwork(world, TimeSpan.FromMilliseconds(1));
             var options = new DatacenterOptions { Datacenter = "dc1", Datacenters = ["dc1", "dc2"], DataDirectory = "/data", BucketCount = buckets };
-            var environment = new DatacenterEnvironment(process.Time, new RecordingLogger()) { Random = new SplitMix64(1), Files = disk, Scheduler = process.Scheduler };
+            var environment = new DatacenterEnvironment(
+                process.Time, new RecordingLogger()) { Random = new SplitMix64(1), Files = disk, Scheduler = process.Scheduler };
             StoreDatacenter? datacenter = null;
-            process.Start(async () => datacenter = await StoreDatacenter.StartAsync(options, _ => Task.FromResult(network.Listen(Identities.Dc(1), process)), new OpenGate(), environment));
+            process.Start(async () => datacenter = await StoreDatacenter.StartAsync(
+                options, _ => Task.FromResult(network.Listen(Identities.Dc(1), process)), new OpenGate(), environment));
             world.RunUntil(() => datacenter is not null, TimeSpan.FromSeconds(5));
 
             // It is killed. Meters are known to the whole test process.

@@ -17,7 +17,8 @@ public sealed class StopAdviceTests
         var answers = Enumerable.Range(0, 25).Select(step => AskWhileAKeyspaceIsCreated(step * Latency / 2)).ToList();
 
         Assert.Contains(answers, answer => answer is { KnewBefore: false, KnewAfter: true });
-        Assert.All(answers.Where(answer => answer.KnewAfter), answer => Assert.Contains(StopObstacle.TooFewReplicas, answer.Advice.Obstacles.Select(obstacle => obstacle.Code)));
+        Assert.All(answers.Where(answer => answer.KnewAfter),
+            answer => Assert.Contains(StopObstacle.TooFewReplicas, answer.Advice.Obstacles.Select(obstacle => obstacle.Code)));
     }
 
     private static (StopAdvice Advice, bool KnewBefore, bool KnewAfter) AskWhileAKeyspaceIsCreated(TimeSpan headStart)

@@ -8,7 +8,8 @@ using static OrleansStore.Embedded.Tests.Harness.KeyspaceCalls;
 
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
-/// <summary>A folder that takes the place of a lost one takes its place in the choice of topologies, too, and in keyspaces that were founded with the lost one.</summary>
+/// <summary>A folder that takes the place of a lost one takes its place in the choice of topologies, too, and in keyspaces that were founded with the lost
+/// one.</summary>
 [Trait("Category", "Simulation")]
 public sealed class SuccessorTests
 {

@@ -31,7 +31,7 @@ public sealed class TopologyPlanTests
             (AddDc4 with { Region = "asia" }, "is in region europe"),
             (AddDc4 with { Region = string.Empty }, "is in region europe"),
             (AddDc4 with { InsteadOf = "dc1" }, "was not added instead of dc1"),
-            (AddDc4 with { InsteadOf = "dc4" }, "cannot take its own place"),
+            (AddDc4 with { InsteadOf = "dc4" }, "cannot replace itself"),
             (new(Add, "dc3"), "is being drained"),
             (new(Drain, "dc1") { Weight = 2 }, "A weight and a region"),
             (new(Set, "dc1") { Weight = 2, Address = "127.0.0.1:1" }, "An address"),

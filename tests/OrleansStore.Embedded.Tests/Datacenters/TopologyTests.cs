@@ -64,7 +64,8 @@ public sealed class TopologyTests
         {
             store.Retire(lost);
             var added = Change(store, 3, DatacenterChangeKind.Add, next, insteadOf: lost);
-            Assert.Equal([$"dc{lost}"], added.Datacenters.Where(datacenter => datacenter.IsDraining && datacenter.Holds is null).Select(datacenter => datacenter.Name).TakeLast(1));
+            Assert.Equal([$"dc{lost}"],
+                added.Datacenters.Where(datacenter => datacenter.IsDraining && datacenter.Holds is null).Select(datacenter => datacenter.Name).TakeLast(1));
             store.Join(next, added.Join!);
             store.AwaitReady();
 
@@ -114,7 +115,8 @@ public sealed class TopologyTests
         {
             try
             {
-                return await datacenter.ChangeDatacenterAsync(new DatacenterChange(kind, $"dc{number}") { InsteadOf = insteadOf is null ? null : $"dc{insteadOf}" }, CancellationToken.None);
+                return await datacenter.ChangeDatacenterAsync(
+                    new DatacenterChange(kind, $"dc{number}") { InsteadOf = insteadOf is null ? null : $"dc{insteadOf}" }, CancellationToken.None);
             }
             catch (StoreException reason)
             {
@@ -139,7 +141,8 @@ public sealed class TopologyTests
     {
         for (var i = 0; i < Keys; i++)
         {
-            var read = store.Run(through, (datacenter, context) => datacenter.ReadAsync(StoreKey.FromText($"{phase}/{i}"), ReadConsistency.Linearizable, context, CancellationToken.None));
+            var read = store.Run(through, (datacenter, context) =>
+                datacenter.ReadAsync(StoreKey.FromText($"{phase}/{i}"), ReadConsistency.Linearizable, context, CancellationToken.None));
             Assert.Equal($"{phase} {i}", Encoding.ASCII.GetString(read.Result.Record!.Value.Span));
         }
     }

@@ -84,7 +84,7 @@ public sealed class UpgradeTests
         store.Upgrade(2, ProgramRelease.Current);
         store.AwaitReady();
         var version = store.Run(1, static (datacenter, _) => datacenter.GetVersionAsync());
-        Assert.Equal((FeatureLevels.Initial, true, "dc3 runs an older release, which knows feature level 1."), (version.Level, version.CanGoBack, version.WaitsFor));
+        Assert.Equal((FeatureLevels.Initial, true, "dc3 runs an older release, which supports feature level 1."), (version.Level, version.CanGoBack, version.WaitsFor));
         Assert.Equal(ErrorCode.NotUpgraded, TryFinalize(store, 1));
 
         store.Upgrade(3, ProgramRelease.Current);

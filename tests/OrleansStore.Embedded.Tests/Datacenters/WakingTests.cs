@@ -18,7 +18,8 @@ public sealed class WakingTests
         {
             // All keys of a round at once: four keys for each bucket leave few of them empty.
             await Task.WhenAll(Enumerable.Range(0, 4 * Buckets).Select(async i =>
-                await datacenter.WriteAsync(Transaction.Of(Operation.Put(StoreKey.FromText($"key{i}"), Encoding.UTF8.GetBytes("x"))), default, VirtualDatacenters.Context(TimeSpan.FromSeconds(5)), default)));
+                await datacenter.WriteAsync(Transaction.Of(Operation.Put(StoreKey.FromText($"key{i}"), Encoding.UTF8.GetBytes("x"))), default,
+                    VirtualDatacenters.Context(TimeSpan.FromSeconds(5)), default)));
             return 0;
         });
         for (var number = 1; number <= 3; number++)

@@ -35,7 +35,8 @@ public sealed class WatchTests : IDisposable
         Delete(1, "a");
         RunUntil(() => watcher.Changes.Count() >= 3);
         Assert.Equal([RecordChangeKind.Put, RecordChangeKind.Put, RecordChangeKind.Delete], watcher.Changes.Select(each => each.Change.Kind));
-        Assert.Equal(["1", "2"], watcher.Changes.Where(each => each.Change.Record is not null).Select(each => Encoding.UTF8.GetString(each.Change.Record!.Value.Span)));
+        Assert.Equal(
+            ["1", "2"], watcher.Changes.Where(each => each.Change.Record is not null).Select(each => Encoding.UTF8.GetString(each.Change.Record!.Value.Span)));
         Assert.All(watcher.Changes, each => Assert.Equal("a", each.Change.Key.GetText()));
     }
 
@@ -146,7 +147,8 @@ public sealed class WatchTests : IDisposable
         RunUntil(() => watcher.Events[^1].Kind != WatchEventKind.Open && watcher.Events.Any(each => each.Kind == WatchEventKind.Listed));
         Put(3, "{q}/002", "newer");
         RunUntil(() => watcher.Changes.LastOrDefault().Change?.Record is { } record && record.Value.Span.SequenceEqual("newer"u8));
-        var last = watcher.Changes.GroupBy(each => each.Change.Key).ToDictionary(each => each.Key.GetText(), each => Encoding.UTF8.GetString(each.Last().Change.Record!.Value.Span));
+        var last = watcher.Changes.GroupBy(each => each.Change.Key).ToDictionary(
+            each => each.Key.GetText(), each => Encoding.UTF8.GetString(each.Last().Change.Record!.Value.Span));
         Assert.Equal(600, last.Count);
         Assert.Equal(("new", "newer", "old"), (last["{q}/001"], last["{q}/002"], last["{q}/003"]));
         Assert.All(watcher.Events.TakeWhile(each => each.Kind != WatchEventKind.Listed), each => Assert.Null(each.Token));
@@ -184,7 +186,8 @@ public sealed class WatchTests : IDisposable
 
     private void RunUntil(Func<bool> condition) => _store.World.RunUntil(condition, Patience);
 
-    private (BucketId Bucket, Revision Revision) Put(int datacenter, string key, string value) => Write(datacenter, Operation.Put(StoreKey.FromText(key), Encoding.UTF8.GetBytes(value), contentType: null));
+    private (BucketId Bucket, Revision Revision) Put(int datacenter, string key, string value) =>
+        Write(datacenter, Operation.Put(StoreKey.FromText(key), Encoding.UTF8.GetBytes(value), contentType: null));
 
     private void Delete(int datacenter, string key) => Write(datacenter, Operation.Delete(StoreKey.FromText(key)));
 

@@ -15,7 +15,8 @@ using OrleansStore.Verification.Nemesis.Workload;
 
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
-/// <summary>One seed: clients with the library of production work through the facades while processes die, stand still and lose each other, and requests and answers come late or never; then all is
+/// <summary>One seed: clients with the library of production work through the facades while processes die, stand still and lose each other, and requests and
+/// answers come late or never; then all is
 /// healed, and all that was said must fit together.</summary>
 internal sealed class WholeStoreRun : IDisposable
 {
@@ -61,7 +62,8 @@ internal sealed class WholeStoreRun : IDisposable
     {
         _seed = seed;
         _random = new SplitMix64(seed);
-        _store = new VirtualDatacenters(Datacenters, seed, TimeSpan.FromMilliseconds(1 + (_random.Next(4) * 10)), buckets: Buckets, diskTime: TimeSpan.FromMilliseconds(1 + (_random.Next(3) * 8)));
+        _store = new VirtualDatacenters(Datacenters, seed, TimeSpan.FromMilliseconds(1 + (_random.Next(4) * 10)), buckets: Buckets,
+            diskTime: TimeSpan.FromMilliseconds(1 + (_random.Next(3) * 8)));
         _http = new VirtualHttp(_store, _random.Fork());
         _clock = new NemesisClock(_store.World.Outside.Time);
         _stores = [.. Enumerable.Range(0, Clients).Select(CreateStore), .. Enumerable.Range(1, Datacenters).Select(CreateReadingStore)];
@@ -295,10 +297,12 @@ internal sealed class WholeStoreRun : IDisposable
             foreach (var watcher in _watchers)
             {
                 var watched = happened.Select(revision => revision.Within(watcher.Range)).OfType<RevisionChanges>().ToList();
-                for (var end = Now + TimeSpan.FromSeconds(20); watched.Count > 0 && !watcher.Has(bucket, watched[^1].Revision); RunFor(TimeSpan.FromMilliseconds(100)))
+                for (var end = Now + TimeSpan.FromSeconds(20); watched.Count > 0
+                    && !watcher.Has(bucket, watched[^1].Revision); RunFor(TimeSpan.FromMilliseconds(100)))
                 {
                     watcher.Look();
-                    Require(Now < end, VerifiedProperty.Watches, $"bucket {bucket}: revision {watched[^1].Revision} is not told by a healthy store; {watcher.Failure}");
+                    Require(Now < end, VerifiedProperty.Watches,
+                        $"bucket {bucket}: revision {watched[^1].Revision} is not told by a healthy store; {watcher.Failure}");
                 }
 
                 WatchChecker.Check(bucket, watcher.ListOf(bucket), watched, violation => throw new SimulationViolationException(violation));
@@ -316,10 +320,12 @@ internal sealed class WholeStoreRun : IDisposable
             Assert.Equal(HistoryStatus.Available, latest.ReadHistory(Revision.None, int.MaxValue, events).Status);
         }
 
-        return [.. events.GroupBy(change => change.Revision).Select(revision => new RevisionChanges(revision.Key, revision.First().Time, [.. revision.Select(Describe)]))];
+        return [.. events.GroupBy(change => change.Revision).Select(
+            revision => new RevisionChanges(revision.Key, revision.First().Time, [.. revision.Select(Describe)]))];
 
         static RecordChange Describe(ChangeEvent change) => new(
-            (RecordChangeKind)change.Kind, new StoreKey(change.Record.Namespace, change.Record.Key), change.Revision, change.Kind == ChangeKind.Put ? change.Record.ToRecord() : null);
+            (RecordChangeKind)change.Kind, new StoreKey(change.Record.Namespace, change.Record.Key), change.Revision,
+            change.Kind == ChangeKind.Put ? change.Record.ToRecord() : null);
     }
 
     private int CountOf(WorkStatus status) =>
@@ -383,7 +389,8 @@ internal sealed class WholeStoreRun : IDisposable
             for (var key = 0; key < _families.Count * KeyFamilies.Size; key++)
             {
                 // A second try: now and then an answer is lost until the end.
-                Require(IsAnswered(reader.ReadAsync(key)) || IsAnswered(reader.ReadAsync(key)), VerifiedProperty.Liveness, $"a healthy store does not answer a read of {_families.KeyOf(key)}");
+                Require(IsAnswered(reader.ReadAsync(key)) || IsAnswered(reader.ReadAsync(key)), VerifiedProperty.Liveness,
+                    $"a healthy store does not answer a read of {_families.KeyOf(key)}");
             }
         }
 
@@ -398,11 +405,14 @@ internal sealed class WholeStoreRun : IDisposable
 
     private async Task CheckHistoryAsync(IReadOnlyList<OperationLog> logs, TimeSpan healed)
     {
-        Require(_clients.All(client => client.Contradictions.Count == 0), VerifiedProperty.AtMostOnce, string.Join("; ", _clients.SelectMany(client => client.Contradictions)));
-        Require(_clients.All(client => client.Refusals.Count == 0), VerifiedProperty.AtMostOnce, string.Join("; ", _clients.SelectMany(client => client.Refusals)));
+        Require(_clients.All(client => client.Contradictions.Count == 0), VerifiedProperty.AtMostOnce,
+            string.Join("; ", _clients.SelectMany(client => client.Contradictions)));
+        Require(
+            _clients.All(client => client.Refusals.Count == 0), VerifiedProperty.AtMostOnce, string.Join("; ", _clients.SelectMany(client => client.Refusals)));
         var recorded = new RecordedHistory(logs, _families);
         var verdict = await new HistoryCheck(recorded, _families, healed).RunAsync();
-        Require(verdict.Linearizability == LinearizabilityVerdict.Linearizable, VerifiedProperty.Linearizability, $"{verdict.Linearizability}: {verdict.Counterexample}");
+        Require(verdict.Linearizability == LinearizabilityVerdict.Linearizable, VerifiedProperty.Linearizability,
+            $"{verdict.Linearizability}: {verdict.Counterexample}");
         Require(verdict.LostWrites.Count == 0, VerifiedProperty.QuorumDurability, string.Join("; ", verdict.LostWrites));
         var map = Placement.PlacementMap.Create(VirtualStore.Topology(Datacenters, buckets: Buckets));
         RevisionOrderChecker.Check(

@@ -37,7 +37,8 @@ internal static class KeyspaceCalls
         }
     }
 
-    public static KeyspaceStatus Put(VirtualDatacenters store, int through, KeyspaceWish wish) => Call(store, through, (datacenter, _) => datacenter.PutKeyspaceAsync(wish, CancellationToken.None));
+    public static KeyspaceStatus Put(VirtualDatacenters store, int through, KeyspaceWish wish) =>
+        Call(store, through, (datacenter, _) => datacenter.PutKeyspaceAsync(wish, CancellationToken.None));
 
     public static void Delete(VirtualDatacenters store, int through, string name) => Call(store, through, async (datacenter, _) =>
     {

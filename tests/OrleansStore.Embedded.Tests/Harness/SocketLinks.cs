@@ -11,7 +11,8 @@ namespace OrleansStore.Embedded.Tests.Harness;
 internal sealed class SocketLinks : IAsyncDisposable
 {
     // Links stay up though the machine stands still for a while.
-    private static readonly LinkOptions Patient = new() { SilenceTimeout = TimeSpan.FromSeconds(30), BulkStallTimeout = TimeSpan.FromSeconds(30), HandshakeTimeout = TimeSpan.FromSeconds(30) };
+    private static readonly LinkOptions Patient = new() { SilenceTimeout = TimeSpan.FromSeconds(30), BulkStallTimeout = TimeSpan.FromSeconds(30),
+        HandshakeTimeout = TimeSpan.FromSeconds(30) };
 
     private readonly Dictionary<DatacenterId, PeerAddress> _addresses;
 
@@ -20,7 +21,8 @@ internal sealed class SocketLinks : IAsyncDisposable
         _addresses = addresses;
         Exchange = exchange;
         Port = ((IPEndPoint)transport.LocalEndPoint).Port;
-        var environment = new LinkEnvironment(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler, TimeProvider.System, new SplitMix64((ulong)number), Logger);
+        var environment = new LinkEnvironment(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler, TimeProvider.System, new SplitMix64((ulong)number),
+            Logger);
         Links = new PeerLinks(Identities.PeersOf(number, exchange.Own.Founders.Length), transport, exchange, options, environment);
     }
 

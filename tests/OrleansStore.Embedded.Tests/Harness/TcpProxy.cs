@@ -39,7 +39,8 @@ internal sealed class TcpProxy : IAsyncDisposable
         _back.TrySetResult();
     }
 
-    /// <summary>Forwards nothing more on what stands, for good and without a word, as where a router on the way has forgotten it; new connections are forwarded.</summary>
+    /// <summary>Forwards nothing more on what stands, for good and without a word, as where a router on the way has forgotten it; new connections are
+    /// forwarded.</summary>
     public void Strand() => Interlocked.Exchange(ref _strand, new TaskCompletionSource()).SetResult();
 
     /// <summary>Resets what stands; new connections are forwarded.</summary>

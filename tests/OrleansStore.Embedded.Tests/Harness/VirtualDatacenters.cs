@@ -13,7 +13,8 @@ using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Embedded.Tests.Harness;
 
-/// <summary>Whole datacenters of the embedded engine in virtual time: formation, links, facade, router, buckets and storage as in production, over disks and sockets in memory.</summary>
+/// <summary>Whole datacenters of the embedded engine in virtual time: formation, links, facade, router, buckets and storage as in production, over disks and
+/// sockets in memory.</summary>
 internal sealed class VirtualDatacenters : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -46,7 +47,8 @@ internal sealed class VirtualDatacenters : IDisposable
     /// <param name="program">What all run at first; the present one by default.</param>
     /// <param name="spares">Datacenters that have not joined yet; see <see cref="Join"/>.</param>
     /// <param name="settings">Those of all datacenters; the defaults by default.</param>
-    public VirtualDatacenters(int count, ulong seed, TimeSpan? latency = null, int? buckets = null, TimeSpan diskTime = default, ProgramRelease? program = null, int spares = 0, SiloOptions? settings = null)
+    public VirtualDatacenters(int count, ulong seed, TimeSpan? latency = null, int? buckets = null, TimeSpan diskTime = default, ProgramRelease? program = null,
+        int spares = 0, SiloOptions? settings = null)
     {
         _settings = settings ?? new SiloOptions();
         (_seed, _buckets, _diskTime, _founders) = (seed, buckets, diskTime, count);
@@ -90,7 +92,8 @@ internal sealed class VirtualDatacenters : IDisposable
     public VirtualProcess ProcessOf(int number) => _processes[number - 1];
 
     /// <summary>Why a start, or a datacenter that ran, has failed; null where none has.</summary>
-    public Exception? Failure => Array.Find(_starts, start => start?.IsFaulted == true)?.Exception ?? Array.Find(_datacenters, datacenter => datacenter?.Completion.IsFaulted == true)?.Completion.Exception;
+    public Exception? Failure => Array.Find(_starts, start => start?.IsFaulted == true)?.Exception
+        ?? Array.Find(_datacenters, datacenter => datacenter?.Completion.IsFaulted == true)?.Completion.Exception;
 
     /// <summary>Starts a process on the disk of a datacenter.</summary>
     /// <param name="number">The datacenter.</param>
@@ -117,9 +120,11 @@ internal sealed class VirtualDatacenters : IDisposable
         SetDiskTime(number, null);
         _starts[number - 1] = process.Start(async () =>
         {
-            var datacenter = await StoreDatacenter.StartAsync(options, _ => Task.FromResult(Network.Listen(Identities.Dc(number), process)), new OpenGate(), environment);
+            var datacenter = await StoreDatacenter.StartAsync(
+                options, _ => Task.FromResult(Network.Listen(Identities.Dc(number), process)), new OpenGate(), environment);
             _datacenters[number - 1] = datacenter;
-            _newFacades[number - 1] = () => new StoreFacade(new FacadeContext(datacenter.Store, new HttpFacadeOptions(), process.Time, environment.Logger), CancellationToken.None);
+            _newFacades[number - 1] = () =>
+                new StoreFacade(new FacadeContext(datacenter.Store, new HttpFacadeOptions(), process.Time, environment.Logger), CancellationToken.None);
         });
     }
 
@@ -238,7 +243,8 @@ internal sealed class VirtualDatacenters : IDisposable
         }
         catch (TimeoutException exception)
         {
-            throw new TimeoutException(string.Join("; ", _starts.Zip(_datacenters, (start, datacenter) => $"{start?.Exception} {datacenter?.Store.NotReadyReason}")), exception);
+            throw new TimeoutException(
+                string.Join("; ", _starts.Zip(_datacenters, (start, datacenter) => $"{start?.Exception} {datacenter?.Store.NotReadyReason}")), exception);
         }
     }
 }

@@ -5,8 +5,10 @@ using OrleansStore.Embedded.Testing;
 
 namespace OrleansStore.Embedded.Tests.Harness;
 
-/// <summary>The network between clients and the facades of <see cref="VirtualDatacenters"/>: requests and answers take their time, are late, or are lost with their connection.</summary>
-/// <remarks>Answers and failures arrive from timers, outside of any process: the code of clients goes on right there, as it leaves every scheduler behind.</remarks>
+/// <summary>The network between clients and the facades of <see cref="VirtualDatacenters"/>: requests and answers take their time, are late, or are lost with
+/// their connection.</summary>
+/// <remarks>Answers and failures arrive from timers, outside of any process: the code of clients goes on right there, as it leaves every scheduler
+/// behind.</remarks>
 internal sealed class VirtualHttp(VirtualDatacenters store, SplitMix64 random)
 {
     // Of a thousand requests or answers.
@@ -60,7 +62,8 @@ internal sealed class VirtualHttp(VirtualDatacenters store, SplitMix64 random)
         else if (_cut.Contains(number) && random.Next(2) == 0)
         {
             // No connection was left from before, and a new one is not answered.
-            After(connectTimeout, () => End(sending, answer => answer.TrySetException(new OperationCanceledException("no connection", new TimeoutException()))));
+            After(
+                connectTimeout, () => End(sending, answer => answer.TrySetException(new OperationCanceledException("no connection", new TimeoutException()))));
         }
         else
         {
@@ -119,7 +122,8 @@ internal sealed class VirtualHttp(VirtualDatacenters store, SplitMix64 random)
             return;
         }
 
-        var answer = new HttpResponseMessage((HttpStatusCode)response.StatusCode) { RequestMessage = sending.Request, Content = new ByteArrayContent(content.ToArray()) };
+        var answer = new HttpResponseMessage(
+            (HttpStatusCode)response.StatusCode) { RequestMessage = sending.Request, Content = new ByteArrayContent(content.ToArray()) };
         foreach (var (name, values) in response.Headers)
         {
             if (!answer.Headers.TryAddWithoutValidation(name, (IEnumerable<string?>)values))
@@ -132,7 +136,8 @@ internal sealed class VirtualHttp(VirtualDatacenters store, SplitMix64 random)
     }
 
     private void Break(Sending sending) =>
-        After(TimeSpan.FromMilliseconds(1), () => End(sending, answer => answer.TrySetException(new HttpRequestException(HttpRequestError.ResponseEnded, "reset"))));
+        After(TimeSpan.FromMilliseconds(1),
+            () => End(sending, answer => answer.TrySetException(new HttpRequestException(HttpRequestError.ResponseEnded, "reset"))));
 
     /// <summary>Whoever gives up closes the connection, and the datacenter gets to know.</summary>
     private void GiveUp(Sending sending, CancellationToken cancellationToken)
@@ -164,7 +169,8 @@ internal sealed class VirtualHttp(VirtualDatacenters store, SplitMix64 random)
 
         var body = new MemoryStream();
         var copying = content.CopyToAsync(body);
-        return copying.IsCompletedSuccessfully ? body.ToArray() : throw new InvalidOperationException("The body of a request is in memory, and so is copied at once.");
+        return copying.IsCompletedSuccessfully
+            ? body.ToArray() : throw new InvalidOperationException("The body of a request is in memory, and so is copied at once.");
     }
 
     private static DefaultHttpContext CreateContext(Sending sending, byte[] body, MemoryStream answer)
@@ -209,6 +215,7 @@ internal sealed class VirtualHttp(VirtualDatacenters store, SplitMix64 random)
 
     private sealed class Handler(VirtualHttp network, TimeSpan connectTimeout) : HttpMessageHandler
     {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) => network.Send(request, connectTimeout, cancellationToken);
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            network.Send(request, connectTimeout, cancellationToken);
     }
 }

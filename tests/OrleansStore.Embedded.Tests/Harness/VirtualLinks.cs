@@ -16,7 +16,8 @@ internal sealed class VirtualLinks : IDisposable
 
     private readonly Func<int, LinkOptions> _optionsOf;
 
-    public VirtualLinks(int count, Func<int, LinkOptions>? options = null, ulong seed = 1, Func<int, TimeSpan>? skew = null, Func<int, PeerIdentity>? identity = null, bool isSteady = false)
+    public VirtualLinks(int count, Func<int, LinkOptions>? options = null, ulong seed = 1, Func<int, TimeSpan>? skew = null,
+        Func<int, PeerIdentity>? identity = null, bool isSteady = false)
     {
         (_seed, _isSteady) = (seed, isSteady);
         _optionsOf = options ?? (_ => Options);
@@ -50,9 +51,11 @@ internal sealed class VirtualLinks : IDisposable
     public void Start(Node node)
     {
         var random = new SplitMix64(_seed + (ulong)node.Number);
-        var environment = new LinkEnvironment(node.Process.Scheduler, _isSteady ? new SteadyTimeProvider(node.Process.Time) : node.Process.Time, random, node.Logger);
+        var environment = new LinkEnvironment(
+            node.Process.Scheduler, _isSteady ? new SteadyTimeProvider(node.Process.Time) : node.Process.Time, random, node.Logger);
         node.Links = new PeerLinks(
-            Identities.PeersOf(node.Number, Nodes.Length), Network.Listen(Identities.Dc(node.Number), node.Process), node.Exchange, _optionsOf(node.Number), environment);
+            Identities.PeersOf(node.Number, Nodes.Length), Network.Listen(Identities.Dc(node.Number), node.Process), node.Exchange, _optionsOf(node.Number),
+            environment);
         node.Links.Start(node.Handler);
     }
 

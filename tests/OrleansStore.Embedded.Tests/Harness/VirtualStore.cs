@@ -92,7 +92,10 @@ internal sealed class VirtualStore : IDisposable
         catch (TimeoutException exception)
         {
             throw new TimeoutException(
-                string.Join("; ", Nodes.Select(node => $"dc{node.Number}: {node.Formation?.Own.Phase} {node.Formation?.WaitsFor} {node.Failure} {string.Join(", ", node.Links?.Status().Select(status => status.Reason) ?? [])}")),
+                string.Join(
+                    "; ", Nodes.Select(node =>
+                        $"dc{node.Number}: {node.Formation?.Own.Phase} {node.Formation?.WaitsFor} {node.Failure} " +
+                        $"{string.Join(", ", node.Links?.Status().Select(status => status.Reason) ?? [])}")),
                 exception);
         }
     }
@@ -105,7 +108,8 @@ internal sealed class VirtualStore : IDisposable
             : new DatabaseFormationStorage(await OpenDatabaseAsync(node, process, random.Fork()), isShared: false, retry);
         node.Formation = await StoreFormation.OpenAsync(home, topology, Identities.Dc(node.Number), random.Fork(), node.Logger, process.Time, node.Program);
         retry.Enable(CancellationToken.None);
-        var peers = topology.Datacenters.Where(datacenter => datacenter.Id != Identities.Dc(node.Number)).Select(datacenter => new PeerName(datacenter.Id, datacenter.Name)).ToArray();
+        var peers = topology.Datacenters.Where(datacenter => datacenter.Id != Identities.Dc(node.Number)).Select(
+            datacenter => new PeerName(datacenter.Id, datacenter.Name)).ToArray();
         var environment = new LinkEnvironment(process.Scheduler, process.Time, random, node.Logger);
         node.Links = new PeerLinks(peers, Network.Listen(Identities.Dc(node.Number), process), node.Formation, new LinkOptions(), environment);
         node.Formation.Failed += node.Links.Abort;

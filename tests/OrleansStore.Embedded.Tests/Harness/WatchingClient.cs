@@ -2,7 +2,8 @@ using System.Security.Claims;
 
 namespace OrleansStore.Embedded.Tests.Harness;
 
-/// <summary>A caller that watches through one datacenter after the other, always from the last token it has: where a watch ends, or its datacenter dies, it goes on at the next.</summary>
+/// <summary>A caller that watches through one datacenter after the other, always from the last token it has: where a watch ends, or its datacenter dies, it
+/// goes on at the next.</summary>
 internal sealed class WatchingClient(VirtualDatacenters store, WatchRequest request, int datacenter, string? keyspace = null)
 {
     private readonly List<WatchEvent> _events = [];
@@ -35,7 +36,8 @@ internal sealed class WatchingClient(VirtualDatacenters store, WatchRequest requ
     public bool Has(BucketId bucket, Revision revision) => _events.Exists(each => each.Changes?.Revision == revision && each.Bucket == bucket);
 
     /// <summary>What was told of a bucket.</summary>
-    public List<RevisionChanges> ListOf(BucketId bucket) => [.. _events.Where(each => each.Changes is not null && each.Bucket == bucket).Select(each => each.Changes!)];
+    public List<RevisionChanges> ListOf(BucketId bucket) =>
+        [.. _events.Where(each => each.Changes is not null && each.Bucket == bucket).Select(each => each.Changes!)];
 
     /// <summary>Begins to watch, or goes on elsewhere, where the present watch has ended.</summary>
     public void Look()

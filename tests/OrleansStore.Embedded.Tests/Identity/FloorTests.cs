@@ -152,10 +152,12 @@ public sealed class FloorTests
         bytes[4] = 9;
         BitConverter.TryWriteBytes(bytes.AsSpan(bytes.Length - 4), Storage.Checksums.Crc32C.Compute(bytes.AsSpan(0, bytes.Length - 4)));
         var failure = Assert.Throws<StoreException>(() => FormationRecord.Decode(Record, bytes));
-        Assert.Equal($"{Record} has format version 9; this release reads up to 2. Start release {ProgramRelease.Current.Name} or a later one.", failure.Message);
+        Assert.Equal($"{Record} has format version 9; this release reads up to 2. Start release {ProgramRelease.Current.Name} or a later one.",
+            failure.Message);
     }
 
-    /// <summary>The first release finishes a set-up that it finds unfinished, and writes zeros where it knows of nothing; another record it leaves as it is.</summary>
+    /// <summary>The first release finishes a set-up that it finds unfinished, and writes zeros where it knows of nothing; another record it leaves as it
+    /// is.</summary>
     private static byte[] AfterAStartOfTheFirstRelease(byte[] record)
     {
         if (record[7] == 0)

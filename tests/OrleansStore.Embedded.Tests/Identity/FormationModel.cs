@@ -44,7 +44,8 @@ internal sealed record FormationModel(
 
         for (var at = 0; at < Count * Count; at++)
         {
-            state = at % (Count + 1) == 0 ? state : state with { Views = state.Views.SetItem(at, state.Folders[at % Count]), Channels = state.Channels.SetItem(at, []) };
+            state = at % (Count + 1) == 0
+                ? state : state with { Views = state.Views.SetItem(at, state.Folders[at % Count]), Channels = state.Channels.SetItem(at, []) };
         }
 
         return state;
@@ -60,7 +61,8 @@ internal sealed record FormationModel(
             return $"{string.Join('|', parts)}|{string.Concat(IsUp)}|{Crashes}{Wipes}";
 
             static string Text(PeerIdentity folder) =>
-                $"{folder.Incarnation}{(char)('a' + (int)folder.Phase)}{folder.StoreId.Value}:{string.Join(',', folder.Founders.Select(founder => founder.Incarnation))}";
+                $"{folder.Incarnation}{(char)('a' + (int)folder.Phase)}{folder.StoreId.Value}:" +
+                $"{string.Join(',', folder.Founders.Select(founder => founder.Incarnation))}";
         }
     }
 
@@ -95,7 +97,8 @@ internal sealed record FormationModel(
                 var at = (Count * node) + speaker;
                 if (Channels[at].Length > 0)
                 {
-                    yield return ($"{node} hears {speaker}", this with { Views = Views.SetItem(at, Channels[at][0]), Channels = Channels.SetItem(at, Channels[at].RemoveAt(0)) });
+                    yield return ($"{node} hears {speaker}",
+                        this with { Views = Views.SetItem(at, Channels[at][0]), Channels = Channels.SetItem(at, Channels[at].RemoveAt(0)) });
                 }
                 else if (Views[at] is not null && !IsUp[speaker])
                 {

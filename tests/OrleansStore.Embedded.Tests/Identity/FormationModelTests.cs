@@ -32,7 +32,8 @@ public sealed class FormationModelTests
             {
                 // Faults are a small part of what can happen at a time, or nothing would ever be formed.
                 var all = state.Successors(6, 6).ToList();
-                var calm = all.Where(successor => !successor.Action.StartsWith("crash", StringComparison.Ordinal) && !successor.Action.StartsWith("wipe", StringComparison.Ordinal)).ToList();
+                var calm = all.Where(successor => !successor.Action.StartsWith("crash", StringComparison.Ordinal)
+                    && !successor.Action.StartsWith("wipe", StringComparison.Ordinal)).ToList();
                 var choice = calm.Count > 0 && random.Next(8) > 0 ? calm : all;
                 if (choice.Count == 0)
                 {
@@ -52,7 +53,8 @@ public sealed class FormationModelTests
         }
 
         // The runs have seen what they are about.
-        Assert.True(formed > runs / 10 && joined > runs / 20 && proposedAgain > runs / 20, $"{formed} formed, {joined} joined, {proposedAgain} proposed again, of {runs}");
+        Assert.True(formed > runs / 10 && joined > runs / 20 && proposedAgain > runs / 20,
+            $"{formed} formed, {joined} joined, {proposedAgain} proposed again, of {runs}");
     }
 
     // The founders b and c promised S to a. a decided, told c, and both were wiped; what c said is still on its way to b when a's next folder proposes S' and
@@ -145,7 +147,8 @@ public sealed class FormationModelTests
             if (was.Phase == FormationPhase.Empty && now.Phase == FormationPhase.Promised)
             {
                 var at = 3 * (now.Datacenter.Value - 1);
-                Assert.True(Enumerable.Range(0, 3).All(other => other == now.Datacenter.Value - 1 || before.Views[at + other] is not null), $"a promise before all hellos: {trace()}");
+                Assert.True(Enumerable.Range(0, 3).All(other => other == now.Datacenter.Value - 1 || before.Views[at + other] is not null),
+                    $"a promise before all hellos: {trace()}");
             }
         }
     }

@@ -44,7 +44,9 @@ public sealed class PutBackTests
         store.World.RunFor(TimeSpan.FromSeconds(30));
         Assert.Equal(old, store[3].Formation!.Own.Incarnation);
         Assert.All(store[3].Links!.Status(), status => Assert.NotEqual(LinkState.Up, status.State));
-        Assert.Contains("dc3 was put back to an earlier time", store[1].Links!.Status().Single(status => status.Peer == Identities.Dc(3)).Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "dc3 was or may have been restored from an older copy", store[1].Links!.Status().Single(status => status.Peer == Identities.Dc(3)).Reason,
+            StringComparison.Ordinal);
 
         store.Start(store[2]);
         RunOn(store, () => store[3].Formation?.Own.Phase == FormationPhase.Joining && AllUp(store));
@@ -185,7 +187,8 @@ public sealed class PutBackTests
             {
                 var home = new FolderFormationStorage(disk, folder);
                 before = (await home.ReadAsync())!;
-                next = new FormationRecord { Datacenter = before.Datacenter, Incarnation = 7, Phase = FormationPhase.Empty, Topology = before.Topology, Known = before.Known };
+                next = new FormationRecord { Datacenter = before.Datacenter, Incarnation = 7, Phase = FormationPhase.Empty, Topology = before.Topology,
+                    Known = before.Known };
                 disk.CrashAt = disk.OperationCount + operation;
                 isWhole = await Record.ExceptionAsync(() => home.StartAnewAsync(next).AsTask()) is null;
             }
@@ -214,7 +217,7 @@ public sealed class PutBackTests
         RunOn(store, () => store[3].Formation?.Own.Phase == FormationPhase.Joining && AllUp(store));
 
         Assert.DoesNotContain(store[3].Disk.Files(), file => file.Path.Contains($".{old}", StringComparison.Ordinal));
-        Assert.Contains(store[3].Logger.Lines, line => line.Id == 6105 && line.Text.Contains("no room", StringComparison.Ordinal));
+        Assert.Contains(store[3].Logger.Lines, line => line.Id == 6105 && line.Text.Contains("disk has no space", StringComparison.Ordinal));
     }
 
     [Theory, Trait("Category", "Durability")]
@@ -264,7 +267,8 @@ public sealed class PutBackTests
         return store;
     }
 
-    private static bool AllUp(VirtualStore store) => store.Nodes.All(node => node.Links is { } links && links.Status().All(status => status.State == LinkState.Up));
+    private static bool AllUp(VirtualStore store) =>
+        store.Nodes.All(node => node.Links is { } links && links.Status().All(status => status.State == LinkState.Up));
 
     private static void StartAndAwaitLinks(VirtualStore store, int number)
     {
@@ -299,5 +303,6 @@ public sealed class PutBackTests
         }
     }
 
-    private static bool MustStartAnew(VirtualStore.Node node) => node.Links?.Completion.Exception?.GetBaseException() is StoreException { Code: ErrorCode.DataOutdated };
+    private static bool MustStartAnew(VirtualStore.Node node) =>
+        node.Links?.Completion.Exception?.GetBaseException() is StoreException { Code: ErrorCode.DataOutdated };
 }

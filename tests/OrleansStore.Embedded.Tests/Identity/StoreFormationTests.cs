@@ -43,7 +43,7 @@ public sealed class StoreFormationTests
         store.Start(store[2]);
         store.World.RunFor(TimeSpan.FromSeconds(30));
         Assert.All(store.Nodes[..2], node => Assert.Equal(FormationPhase.Empty, node.Formation!.Own.Phase));
-        Assert.All(store.Nodes[..2], node => Assert.Contains("no hello of dc3 yet", node.Formation!.WaitsFor, StringComparison.Ordinal));
+        Assert.All(store.Nodes[..2], node => Assert.Contains("no connection to dc3 yet", node.Formation!.WaitsFor, StringComparison.Ordinal));
 
         store.Start(store[3]);
         store.RunUntilFormed(3);
@@ -97,7 +97,8 @@ public sealed class StoreFormationTests
                 Assert.True(
                     store.Nodes.Select(node => (node.Formation!.Own.StoreId, string.Join(' ', node.Formation.Founders))).Distinct().Count() == 1,
                     $"operation {operation} of dc{victim}, loss {loss}");
-                Assert.True(store.Nodes.Count(node => node.Formation!.Own.Phase == FormationPhase.Member) == 3, $"operation {operation} of dc{victim}, loss {loss}");
+                Assert.True(
+                    store.Nodes.Count(node => node.Formation!.Own.Phase == FormationPhase.Member) == 3, $"operation {operation} of dc{victim}, loss {loss}");
             }
         }
 
@@ -140,7 +141,7 @@ public sealed class StoreFormationTests
         store.World.RunUntil(
             () => store[1].Links?.Status().Any(status => status.State == LinkState.Refused) == true, TimeSpan.FromSeconds(5));
         var reason = store[1].Links!.Status().Single(status => status.State == LinkState.Refused).Reason;
-        Assert.Contains($"incarnation differs: dc3 comes with {old}, which {own.Incarnation} has replaced", reason, StringComparison.Ordinal);
+        Assert.Contains($"incarnation differs: dc3 connected as incarnation {old}, which was replaced by {own.Incarnation}", reason, StringComparison.Ordinal);
         store.World.RunUntil(() => store[3].Links!.Status().All(status => status.State == LinkState.Refused), TimeSpan.FromSeconds(5));
         Assert.Contains($"{own.Incarnation}", store[3].Links!.Status()[0].Reason, StringComparison.Ordinal);
 
@@ -157,7 +158,8 @@ public sealed class StoreFormationTests
         var first = store[1].Formation!.Own;
         var second = first with { Phase = FormationPhase.Joining, Incarnation = first.Incarnation ^ 1 };
         Assert.Equal(
-            $"incarnation differs: dc1 comes with {second.Incarnation}, while {first.Incarnation} is connected", store[2].Formation!.Judge(second.Validated()));
+            $"incarnation differs: dc1 connected as incarnation {second.Incarnation}, but {first.Incarnation} is already connected",
+            store[2].Formation!.Judge(second.Validated()));
         Assert.Null(store[2].Formation!.Judge(first));
 
         store.Kill(store[1]);
@@ -242,7 +244,8 @@ public sealed class StoreFormationTests
         store.Start(store[3], VirtualStore.Topology(3, buckets: 256, primary: 3));
 
         store.World.RunUntil(() => store[3].Links?.Status().All(status => status.State == LinkState.Refused) == true, TimeSpan.FromSeconds(5));
-        Assert.All(store[3].Links!.Status(), status => Assert.EndsWith($"; the store was created with {settings}: start dc3 just so", status.Reason, StringComparison.Ordinal));
+        Assert.All(store[3].Links!.Status(),
+            status => Assert.EndsWith($"; the store was created with {settings}: start dc3 with the same settings", status.Reason, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -256,8 +259,9 @@ public sealed class StoreFormationTests
         store.World.RunUntil(() => store[3].Failure is not null, TimeSpan.FromSeconds(1));
         var failure = Assert.IsType<StoreException>(store[3].Failure);
         Assert.Equal(ErrorCode.IdentityMismatch, failure.Code);
-        Assert.Contains("bucket count differs: the store has 64, the settings say 128", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("primary datacenter differs: the store has none (by the ring), the settings say dc2", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("bucket count differs: the store has 64, but the settings specify 128", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("primary datacenter differs: the store has none (assigned by the ring), but the settings specify dc2", failure.Message,
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -321,7 +325,8 @@ public sealed class StoreFormationTests
         var encoded = topology.Encode();
         var (whole, length) = (48 + 30 + encoded.Length + 4, encoded.Length);
         Assert.Equal(
-            "4F53464D" + "0100" + "03" + "01" + Hex(whole) + "6500000000000000" + "AB000000000000000000000000000000" + "0200" + "0200" + "0100" + "0000" + Hex(length) +
+            "4F53464D" + "0100" + "03" + "01" + Hex(whole) + "6500000000000000" + "AB000000000000000000000000000000" + "0200" + "0200" + "0100" + "0000"
+                + Hex(length) +
             "01006400000000000000" + "02006500000000000000" + "01006400000000000000" + Convert.ToHexString(encoded),
             Convert.ToHexString(bytes.AsSpan(0, bytes.Length - 4)));
         Assert.Equal(Crc32C.Compute(bytes.AsSpan(0, bytes.Length - 4)), BitConverter.ToUInt32(bytes, bytes.Length - 4));

@@ -43,7 +43,8 @@ public sealed class UpgradeDeciderTests
         var rise = ScheduledUpgrade.Begin(2, Start);
         Assert.Equal((MinimumFeatureLevels.Initial, rise), Decide(MinimumFeatureLevels.Initial, rise, [null], Start + TimeSpan.FromHours(48)));
         Assert.Equal(MinimumFeatureLevels.Initial, Decide(MinimumFeatureLevels.Initial, rise, [null], Start, isAskedFor: true).Floors);
-        Assert.Equal(MinimumFeatureLevels.Initial, Decide(MinimumFeatureLevels.Initial, rise, [new PeerRelease(0, 1, 1, 2, "0.2.0")], Start, isAskedFor: true).Floors);
+        Assert.Equal(
+            MinimumFeatureLevels.Initial, Decide(MinimumFeatureLevels.Initial, rise, [new PeerRelease(0, 1, 1, 2, "0.2.0")], Start, isAskedFor: true).Floors);
         Assert.Equal(2, Decide(MinimumFeatureLevels.Initial, rise, [new PeerRelease(2, 1, 1, 2, "0.2.0")], Start, isAskedFor: true).Floors.Own);
     }
 
@@ -53,10 +54,12 @@ public sealed class UpgradeDeciderTests
         Assert.Equal((ushort)2, Decide(MinimumFeatureLevels.Initial, ScheduledUpgrade.None, [new PeerRelease(2, 2, 1, 2, "0.2.0")], Start).Floors.Own);
 
         // Known of all: also while one is away.
-        Assert.Equal(new MinimumFeatureLevels(2, 2, "0.2.0"), Decide(MinimumFeatureLevels.Initial, ScheduledUpgrade.None, [new PeerRelease(2, 2, 2, 2, "0.2.0"), null], Start).Floors);
+        Assert.Equal(new MinimumFeatureLevels(2, 2, "0.2.0"),
+            Decide(MinimumFeatureLevels.Initial, ScheduledUpgrade.None, [new PeerRelease(2, 2, 2, 2, "0.2.0"), null], Start).Floors);
 
         // What this program does not know it does not claim.
-        Assert.Equal(MinimumFeatureLevels.Initial, Decide(MinimumFeatureLevels.Initial, ScheduledUpgrade.None, [new PeerRelease(3, 3, 3, 2, "0.3.0"), null], Start).Floors);
+        Assert.Equal(MinimumFeatureLevels.Initial,
+            Decide(MinimumFeatureLevels.Initial, ScheduledUpgrade.None, [new PeerRelease(3, 3, 3, 2, "0.3.0"), null], Start).Floors);
     }
 
     [Theory, Trait("Category", "Unit")]
@@ -66,7 +69,8 @@ public sealed class UpgradeDeciderTests
     [InlineData(24, false)]
     [InlineData(24.4, true)]
     [InlineData(24 * 27, true)]
-    public void Rise_IsOver_AfterADay(double hours, bool isOver) => Assert.Equal(isOver, ScheduledUpgrade.Begin(2, Start).IsOver(Start + TimeSpan.FromHours(hours)));
+    public void Rise_IsOver_AfterADay(double hours, bool isOver) =>
+        Assert.Equal(isOver, ScheduledUpgrade.Begin(2, Start).IsOver(Start + TimeSpan.FromHours(hours)));
 
     [Fact, Trait("Category", "Unit")]
     public void Wait_BeginsAnew_WhereTheClockWasPutBack()
@@ -116,7 +120,8 @@ public sealed class UpgradeDeciderTests
                         break;
                 }
 
-                Assert.True(nodes.Max(each => each.Floors.Store) <= nodes.Min(each => each.Floors.Own), $"seed {seed}, step {step}: {string.Join(", ", nodes.Select(each => each.Floors))}");
+                Assert.True(nodes.Max(each => each.Floors.Store) <= nodes.Min(each => each.Floors.Own),
+                    $"seed {seed}, step {step}: {string.Join(", ", nodes.Select(each => each.Floors))}");
             }
 
             risen += nodes.Max(each => each.Floors.Store) > FeatureLevels.Initial ? 1 : 0;
@@ -125,7 +130,8 @@ public sealed class UpgradeDeciderTests
         Assert.InRange(risen, 100, 500);
     }
 
-    private static (MinimumFeatureLevels Floors, ScheduledUpgrade Rise) Decide(MinimumFeatureLevels floors, ScheduledUpgrade rise, ImmutableArray<PeerRelease?> peers, DateTimeOffset now, bool isAskedFor = false) =>
+    private static (MinimumFeatureLevels Floors, ScheduledUpgrade Rise) Decide(
+        MinimumFeatureLevels floors, ScheduledUpgrade rise, ImmutableArray<PeerRelease?> peers, DateTimeOffset now, bool isAskedFor = false) =>
         UpgradeDecider.Decide(floors, rise, Program, Program.Supported, peers, now, isAskedFor);
 
     private sealed class Node

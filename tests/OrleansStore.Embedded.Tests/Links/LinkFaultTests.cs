@@ -16,7 +16,8 @@ public sealed class LinkFaultTests
         Assert.All(links.Nodes, node => Assert.Equal(2, node.Handler.Changes.Length));
     }
 
-    // The two sides do not see their first heartbeats come back at the same time. A request that is sent the moment one side calls the link up must find the other able to answer.
+    // The two sides do not see their first heartbeats come back at the same time. A request that is sent the moment one side calls the link up must find the
+    // other able to answer.
     [Fact]
     public void Answer_IsTaken_WhenTheRequestCameBeforeTheOwnEcho()
     {
@@ -176,7 +177,7 @@ public sealed class LinkFaultTests
         links.World.RunFor(links.Options.BulkStallTimeout - TimeSpan.FromSeconds(1));
         Assert.Equal(LinkState.Up, links.State(1, 2));
         links.World.RunUntil(() => links.State(1, 2) == LinkState.Down, TimeSpan.FromSeconds(2));
-        Assert.Contains("bulk made no progress", links.Status(1, 2).Reason, StringComparison.Ordinal);
+        Assert.Contains("bulk data made no progress", links.Status(1, 2).Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -196,7 +197,8 @@ public sealed class LinkFaultTests
             links.World.RunFor(TimeSpan.FromSeconds(3));
             links[3].Process.Resume();
             links.World.RunFor(TimeSpan.FromSeconds(3));
-            return (links.World.EventHash, links.Network.DeliveredBytes, string.Join(' ', links.Nodes.SelectMany(node => node.Logger.Lines.Select(line => line.Text))));
+            return (links.World.EventHash, links.Network.DeliveredBytes,
+                string.Join(' ', links.Nodes.SelectMany(node => node.Logger.Lines.Select(line => line.Text))));
         }
     }
 

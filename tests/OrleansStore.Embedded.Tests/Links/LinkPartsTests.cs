@@ -140,7 +140,8 @@ public sealed class LinkPartsTests
             liveness.Receive(Beat(echo: At(at), bulk: at < 30_000 ? 500 : 700), At(at));
             var sent = at < 20_000 ? 500 : 1000;
             var isStalled = at is > 25_000 and < 30_000 or > 35_150;
-            Assert.True(isStalled == liveness.FindFailure(At(at), sent) is not null || at is (>= 24_900 and <= 25_200) or (>= 35_000 and <= 35_200), $"at {at}");
+            Assert.True(isStalled == liveness.FindFailure(At(at), sent) is not null || at is (>= 24_900 and <= 25_200) or (>= 35_000 and <= 35_200),
+                $"at {at}");
         }
     }
 
@@ -177,7 +178,8 @@ public sealed class LinkPartsTests
     [InlineData(false, 0.9, -0.8, 0.0, 0.1)]
     public void OwnClock_IsOff_WhenMostPeersAreBeyondTheBoundForCertain(bool isOff, params double[] skews)
     {
-        ClockEstimate?[] estimates = [null, .. skews.Select(skew => (ClockEstimate?)new ClockEstimate(TimeSpan.FromSeconds(skew), TimeSpan.FromMilliseconds(5)))];
+        ClockEstimate?[] estimates = [null,
+            .. skews.Select(skew => (ClockEstimate?)new ClockEstimate(TimeSpan.FromSeconds(skew), TimeSpan.FromMilliseconds(5)))];
         Assert.Equal(isOff, ClockAgreement.IsOwnClockOff(estimates, TimeSpan.FromMilliseconds(500)));
         Assert.False(ClockAgreement.IsOwnClockOff([new ClockEstimate(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(0.6))], TimeSpan.FromMilliseconds(500)));
     }
@@ -256,7 +258,8 @@ public sealed class LinkPartsTests
         Assert.True(values["orleansstore.links.state"] >= (int)LinkState.Up);
 
         // The listener hears the links of tests that run beside this one, too: the largest value is ours or theirs, but not below ours.
-        void Observe(Instrument instrument, double value) => values[instrument.Name] = Math.Max(value, values.GetValueOrDefault(instrument.Name, double.MinValue));
+        void Observe(Instrument instrument, double value) =>
+            values[instrument.Name] = Math.Max(value, values.GetValueOrDefault(instrument.Name, double.MinValue));
     }
 
     [Fact]

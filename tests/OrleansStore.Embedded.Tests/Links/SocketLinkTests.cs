@@ -26,7 +26,8 @@ public sealed class SocketLinkTests
             Assert.True(!back || two.Links.TrySend(Dc(1), linkClass, payload), $"{two.Status(1)}");
         }
 
-        await Eventually.HoldsAsync(() => two.Handler.Count == sent.Count && one.Handler.Count == sent.Count - 1, () => $"{one.Handler.Count} and {two.Handler.Count} payloads");
+        await Eventually.HoldsAsync(
+            () => two.Handler.Count == sent.Count && one.Handler.Count == sent.Count - 1, () => $"{one.Handler.Count} and {two.Handler.Count} payloads");
         foreach (var linkClass in new[] { LinkClass.Control, LinkClass.Bulk })
         {
             Assert.Equal(
@@ -38,7 +39,8 @@ public sealed class SocketLinkTests
     [Fact]
     public async Task TrySend_Declines_WhenTheQueueIsFull_AndTakesAgainAfterwards()
     {
-        await using var one = await SocketLinks.ListenAsync(1, options: new LinkOptions { BulkBytesPerSecond = 1 << 20, BulkBurstBytes = 64 << 10, SilenceTimeout = TimeSpan.FromSeconds(30), BulkStallTimeout = TimeSpan.FromSeconds(30) });
+        await using var one = await SocketLinks.ListenAsync(1, options: new LinkOptions { BulkBytesPerSecond = 1 << 20, BulkBurstBytes = 64 << 10,
+            SilenceTimeout = TimeSpan.FromSeconds(30), BulkStallTimeout = TimeSpan.FromSeconds(30) });
         await using var two = await SocketLinks.ListenAsync(2);
         await ConnectAsync(one, two);
         var payload = new byte[1 << 20];
@@ -207,7 +209,7 @@ public sealed class SocketLinkTests
     }
 
     [Theory]
-    [InlineData(2u << 30, 4, 1, "claims")]
+    [InlineData(2u << 30, 4, 1, "declares")]
     [InlineData(10, 200, 1, "type 200")]
     [InlineData(10, 4, 2, "format version 2")]
     public async Task StandingLink_IsClosedWithTheReason_WhenAFrameIsInvalid(uint length, byte type, byte version, string reason)
@@ -222,7 +224,8 @@ public sealed class SocketLinkTests
         await ReadToEndAsync(control);
     }
 
-    /// <remarks>Good frames with nonsense in them, and one frame that is damaged, longer than it says, or cut. Each case is a newer attempt of dc1 and takes the place of the one before.</remarks>
+    /// <remarks>Good frames with nonsense in them, and one frame that is damaged, longer than it says, or cut. Each case is a newer attempt of dc1 and takes
+    /// the place of the one before.</remarks>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -250,7 +253,8 @@ public sealed class SocketLinkTests
             await ReadToEndAsync(control);
             await ReadToEndAsync(bulk);
             Assert.False(two.Links.Completion.IsCompleted, $"seed {seed}, case {attempt}: {two.Links.Completion.Exception}");
-            Assert.True(expected.Count == two.Handler.Count, $"seed {seed}, case {attempt}: {expected.Count} payloads were sent, {two.Handler.Count} came; {two.Status(1).Reason}");
+            Assert.True(expected.Count == two.Handler.Count,
+                $"seed {seed}, case {attempt}: {expected.Count} payloads were sent, {two.Handler.Count} came; {two.Status(1).Reason}");
         }
 
         Assert.Equal(expected, two.Handler.Payloads.Select(payload => payload.Payload));
@@ -308,7 +312,7 @@ public sealed class SocketLinkTests
     [InlineData("topology hash differs: dc1 has 000000000000feed, dc2 has 000000000000beef")]
     [InlineData("store id differs: dc1 has 00000000000000000000000000005eed, dc2 has 00000000000000000000000000000bad")]
     [InlineData("founders differs: dc1 has")]
-    [InlineData("name of datacenter 2 differs: dc1 knows it as dc2, it calls itself dcx")]
+    [InlineData("name of datacenter 2 differs: dc1 knows it as dc2, but it identifies itself as dcx")]
     [InlineData("datacenter number differs: 2 (dc2) was expected, 3 (dc3) answered")]
     public async Task Link_IsRefusedWithFieldAndBothValues_WhenTheHellosDiffer(string reason)
     {
@@ -318,7 +322,8 @@ public sealed class SocketLinkTests
             "bucket" => other with { BucketCount = 128 },
 
             // Later releases are told the newer topology over the link.
-            "topology" => reason.Contains("epoch", StringComparison.Ordinal) ? other with { Epoch = new Epoch(9), FeatureLevel = 2 } : other with { TopologyHash = 0xBEEF },
+            "topology" => reason.Contains("epoch", StringComparison.Ordinal) ? other with { Epoch = new Epoch(9), FeatureLevel = 2 }
+                : other with { TopologyHash = 0xBEEF },
             "store" => other with { StoreId = new StoreId(0xBAD) },
             "founders" => other with { Founders = [new Founder(Dc(1), 101), new Founder(Dc(2), 999)] },
             "name" => other with { Name = "dcx" },
@@ -358,7 +363,8 @@ public sealed class SocketLinkTests
         await socket.SendAsync(Frame(FrameType.Hello, hello));
         await ReadToEndAsync(socket);
         await Eventually.HoldsAsync(
-            () => two.Logger.Lines.Any(line => line.Text.Contains("protocol version differs: 1 here, 2 at the peer", StringComparison.Ordinal)), () => "a line in the log");
+            () => two.Logger.Lines.Any(line => line.Text.Contains("protocol version differs: 1 here, 2 at the peer", StringComparison.Ordinal)), () =>
+                "a line in the log");
     }
 
     private static async Task ConnectAsync(SocketLinks one, SocketLinks two)

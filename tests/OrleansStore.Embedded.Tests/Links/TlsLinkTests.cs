@@ -43,7 +43,8 @@ public sealed class TlsLinkTests : IDisposable
         await using var __ = b;
         await b.UntilAsync(1, LinkState.Refused);
         await a.UntilAsync(2, LinkState.Refused);
-        Assert.Contains("certificate name differs: the certificate names dc3, its holder calls itself dc1", b.Status(1).Reason, StringComparison.Ordinal);
+        Assert.Contains("certificate name differs: the certificate names dc3, but its holder identifies itself as dc1", b.Status(1).Reason,
+            StringComparison.Ordinal);
         Assert.Contains("the certificate names dc3", a.Status(2).Reason, StringComparison.Ordinal);
 
         // Both learn it at the first attempt, not by luck at a later one.
@@ -117,7 +118,7 @@ public sealed class TlsLinkTests : IDisposable
     public void Credentials_AreRefused_WhenTheCertificateDoesNotNameTheDatacenter()
     {
         var exception = Assert.Throws<ArgumentException>(() => _authority.Of("dc1", _authority.Sign("dc2")));
-        Assert.Contains("the certificate names dc2, its holder calls itself dc1", exception.Message, StringComparison.Ordinal);
+        Assert.Contains("the certificate names dc2, but its holder identifies itself as dc1", exception.Message, StringComparison.Ordinal);
         Assert.Throws<ArgumentException>(() => _authority.Of("dc1", _authority.Sign("dc10")));
     }
 
@@ -126,7 +127,7 @@ public sealed class TlsLinkTests : IDisposable
     {
         using var intermediate = _authority.Sign("an intermediate authority");
         var exception = Assert.Throws<ArgumentException>(() => new PeerCredentials("dc1", _authority.Sign("dc1"), [], [intermediate]));
-        Assert.Contains("Give the root", exception.Message, StringComparison.Ordinal);
+        Assert.Contains("Specify the root", exception.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -11,7 +11,8 @@ public sealed class SharedReplicasTests
     [Fact]
     public void Replica_IsAsTheSiloSaysThatHasItInMemory()
     {
-        var replicas = new SharedReplicas([[Seen(1, "hibernated", term: 9), Seen(2, "leader", term: 3, isHere: true)], [Seen(1, "follower", term: 8, isHere: true), Seen(2, "hibernated", term: 3)]]);
+        var replicas = new SharedReplicas([[Seen(1, "hibernated", term: 9), Seen(2, "leader", term: 3, isHere: true)],
+            [Seen(1, "follower", term: 8, isHere: true), Seen(2, "hibernated", term: 3)]]);
 
         Assert.Equal(("follower", "leader"), (StateOf(replicas, 1), StateOf(replicas, 2)));
     }
@@ -48,11 +49,14 @@ public sealed class SharedReplicasTests
     [Fact]
     public void Report_HasTheBytesThatOtherReleasesRead()
     {
-        var seen = new SeenReplica(new BucketId(5), IsHere: true, IsSettled: true, new LocalReplicaStatus(new DatacenterId(3), new Term(7), new LogIndex(0x0201), new LogIndex(9), "candidate"));
+        var seen = new SeenReplica(new BucketId(5), IsHere: true, IsSettled: true,
+            new LocalReplicaStatus(new DatacenterId(3), new Term(7), new LogIndex(0x0201), new LogIndex(9), "candidate"));
 
         var bytes = ReplicaReport.Encode([seen]);
 
-        Assert.Equal($"01{Convert.ToHexString(BitConverter.GetBytes(new BucketId(5).Packed))}03030300" + "0700000000000000" + "0102000000000000" + "0900000000000000", Convert.ToHexString(bytes));
+        Assert.Equal(
+            $"01{Convert.ToHexString(BitConverter.GetBytes(new BucketId(5).Packed))}03030300" + "0700000000000000" + "0102000000000000" + "0900000000000000",
+            Convert.ToHexString(bytes));
         Assert.Equal(seen, Assert.Single(ReplicaReport.Decode(bytes)));
 
         // Only once the topology has changed, which no silo of an earlier release takes part in.

@@ -119,7 +119,7 @@ public sealed class OrleansDatacenterTests
         datacenter.Services.GetRequiredService<IFatalErrorHandler>().OnFatalException(this, "I have been told I am dead", new InvalidOperationException());
 
         var reason = await Assert.ThrowsAsync<StoreException>(() => datacenter.Completion);
-        Assert.Contains("dc1 cannot go on", reason.Message, StringComparison.Ordinal);
+        Assert.Contains("dc1 cannot continue", reason.Message, StringComparison.Ordinal);
         Assert.Contains("told I am dead", reason.Message, StringComparison.Ordinal);
     }
 }

@@ -37,7 +37,7 @@ public sealed class PairDatabaseTests
         await UntilAllAsync("the rows of the keyspace are gone", async datacenter => await pairs.CountKeyspaceRowsAsync(datacenter) == 0);
         await pairs.ReadyAsync();
         Assert.Equal("42", await pairs.Store(0, 1).GetTextAsync("kept"));
-        Assert.Equal(0, pairs.Log.Count("put back to an earlier time"));
+        Assert.Equal(0, pairs.Log.Count("restored from an older copy"));
     }
 
     private static Task UntilAllAsync(string condition, Func<int, Task<bool>> check) => Until.TrueAsync(

@@ -11,7 +11,7 @@ namespace OrleansStore.Grains.Tests.Silos;
 [Trait("Category", "Integration")]
 public sealed class PairFailureTests(ITestOutputHelper output)
 {
-    private const string LinksGivenUp = "does not hold the links of its datacenter any more";
+    private const string LinksGivenUp = "no longer holds the links of its datacenter";
 
     // What a machine that also builds and tests is granted; the gap itself is printed.
     private static readonly TimeSpan WorstGap = TimeSpan.FromSeconds(10);
@@ -137,7 +137,7 @@ public sealed class PairFailureTests(ITestOutputHelper output)
     {
         await using var pairs = await SiloPairs.StartAsync(new SiloOptions { HibernateAfter = TimeSpan.FromSeconds(1) });
         await pairs.RefuseRecordsAsync(0, "disk_full");
-        await WipeUnheardAsync(pairs, "has no room to record what it has heard");
+        await WipeUnheardAsync(pairs, "has no disk space to record the state");
 
         // Nothing is written to the store meanwhile: no mark is made that would have it tried again.
         await pairs.TakeRecordsAsync(0);
@@ -173,7 +173,7 @@ public sealed class PairFailureTests(ITestOutputHelper output)
             (await pairs.Store(1, 0).PutTextAsync($"later-{i}", $"{i}")).ThrowIfNotApplied();
         }
 
-        await Until.TrueAsync("the silo with the links says so", () => pairs.Log.Count("dc1 was put back to an earlier time") > 0, seconds: 60);
+        await Until.TrueAsync("the silo with the links says so", () => pairs.Log.Count("dc1 was restored from an older copy") > 0, seconds: 60);
         await Until.TrueAsync(
             "dc1 has joined anew",
             async () =>

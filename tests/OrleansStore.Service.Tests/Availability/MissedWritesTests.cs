@@ -108,7 +108,8 @@ public sealed class MissedWritesTests
     public void ABucketThatHasMovedAway_IsNotWaitedFor()
     {
         var founders = Placement.Topology.Datacenters;
-        var topology = Placement.Topology.Replace(Placement.Topology.ToDraft() with { Datacenters = [founders[0] with { IsDraining = true }, founders[1], founders[2], new Datacenter(Id(4), "dc4")] });
+        var topology = Placement.Topology.Replace(Placement.Topology.ToDraft()
+            with { Datacenters = [founders[0] with { IsDraining = true }, founders[1], founders[2], new Datacenter(Id(4), "dc4")] });
         var missed = new MissedWrites(PlacementMap.Create(topology), Id(1));
         var (before, after) = (Told(9, 1, 2, 3), Told(20, 2, 3, 4));
         Assert.True(missed.TryCompare(Told(5, 1, 2, 3), Others(before, before)));
@@ -117,7 +118,8 @@ public sealed class MissedWritesTests
         missed.Follow(Told(5, 1, 2, 3), new Dictionary<DatacenterId, PositionAnswer> { [Id(2)] = new(after), [Id(3)] = new(after), [Id(4)] = new(after) });
         Assert.Empty(missed.Buckets);
 
-        static PositionReport Told(ulong last, params int[] voters) => new(isJoining: false, [new ReplicaPosition(Bucket, Votes: true, new LogIndex(last), new LogIndex(last))
+        static PositionReport Told(ulong last, params int[] voters) =>
+            new(isJoining: false, [new ReplicaPosition(Bucket, Votes: true, new LogIndex(last), new LogIndex(last))
         {
             Voters = KnownVoters.Pack(voters.Select(static voter => ReplicaId.Create((ushort)voter, 1))),
         }]);
@@ -125,8 +127,10 @@ public sealed class MissedWritesTests
 
     private static DatacenterId Id(int number) => new((ushort)number);
 
-    private static PositionReport Report(ulong last, ulong commit) => new(isJoining: false, [new ReplicaPosition(Bucket, Votes: true, new LogIndex(last), new LogIndex(commit))]);
+    private static PositionReport Report(ulong last, ulong commit) =>
+        new(isJoining: false, [new ReplicaPosition(Bucket, Votes: true, new LogIndex(last), new LogIndex(commit))]);
 
     // Both can be reached; null for one that has not answered.
-    private static Dictionary<DatacenterId, PositionAnswer> Others(PositionReport? second, PositionReport? third) => new() { [Id(2)] = new(second), [Id(3)] = new(third) };
+    private static Dictionary<DatacenterId, PositionAnswer> Others(PositionReport? second, PositionReport? third) =>
+        new() { [Id(2)] = new(second), [Id(3)] = new(third) };
 }

@@ -48,10 +48,14 @@ public sealed class ReadinessDeciderTests
     [Fact]
     public void Sentences_HaveTheFigures_AndWhyOthersAreAway()
     {
-        Assert.Equal("This datacenter joins the store: 48 of 64 buckets have come over.", ReadinessDecider.Decide(Healthy with { Joining = new JoinProgress(48, 64) }).NotReadyReason);
-        var cut = Healthy with { Buckets = new BucketReach(64, 64, 0), Unreachable = [new UnreachableDatacenter("dc2", "The certificate is not trusted."), new UnreachableDatacenter("dc3", null)] };
         Assert.Equal(
-            "Of 64 of 64 buckets no majority of the replicas can be reached; dc2: The certificate is not trusted; dc3: no connection.", ReadinessDecider.Decide(cut).NotReadyReason);
+            "This datacenter is joining the store: 48 of 64 buckets have been copied.",
+            ReadinessDecider.Decide(Healthy with { Joining = new JoinProgress(48, 64) }).NotReadyReason);
+        var cut = Healthy with { Buckets = new BucketReach(64, 64, 0),
+            Unreachable = [new UnreachableDatacenter("dc2", "The certificate is not trusted."), new UnreachableDatacenter("dc3", null)] };
+        Assert.Equal(
+            "For 64 of 64 buckets, no majority of the replicas can be reached; dc2: The certificate is not trusted; dc3: no connection.",
+            ReadinessDecider.Decide(cut).NotReadyReason);
     }
 
     private static void AssertBlocks(string code, ReadinessFacts facts)

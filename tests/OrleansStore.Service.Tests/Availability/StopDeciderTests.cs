@@ -48,8 +48,8 @@ public sealed class StopDeciderTests
 
     // Whoever has not heard of a keyspace lists none of its buckets, as does a founder that has never written to them.
     [Theory]
-    [InlineData(1, 4, "Datacenter dc3 has not heard yet of the topology that 4 buckets go by.")]
-    [InlineData(3, 0, "Datacenter dc3 goes by a later topology, which is not known here yet.")]
+    [InlineData(1, 4, "Datacenter dc3 has not yet received the topology that 4 buckets use.")]
+    [InlineData(3, 0, "Datacenter dc3 uses a newer topology, which this datacenter has not received yet.")]
     public void Datacenter_MayNotBeStopped_WhileAnotherOneKnowsOtherKeyspaces(ulong third, int buckets, string text)
     {
         var placement = PlacementMap.Create(TopologyOf(3).AddKeyspace("new", new BucketCount(4), static datacenter => ReplicaId.Create(datacenter.Value, 1)));
@@ -73,7 +73,8 @@ public sealed class StopDeciderTests
         BucketCount = BucketCount,
     });
 
-    private static PositionReport Report(ulong index) => new(isJoining: false, [new ReplicaPosition(Bucket, Votes: true, new LogIndex(index), new LogIndex(index))]);
+    private static PositionReport Report(ulong index) =>
+        new(isJoining: false, [new ReplicaPosition(Bucket, Votes: true, new LogIndex(index), new LogIndex(index))]);
 
     // Datacenter 1 is to be stopped; whoever is not named cannot be reached.
     private static StopAdvice Decide(int datacenters, PositionReport own, params (int Number, PositionReport? Report)[] others)

@@ -45,7 +45,8 @@ public sealed class FullMemoryTests
         var config = GroupConfig.Create([ReplicaId.Create(1, 1)]);
         var snapshots = new SlowSnapshots(_time, TimeSpan.Zero)
         {
-            Find = bucket => new SnapshotDescriptor(bucket, new Revision(1), new SnapshotMetadata(new LogIndex(1), new Term(1), config), bucket.Number < small ? 1 : 60),
+            Find = bucket =>
+                new SnapshotDescriptor(bucket, new Revision(1), new SnapshotMetadata(new LogIndex(1), new Term(1), config), bucket.Number < small ? 1 : 60),
         };
         var lone = await LoneSilo.StartAsync(_time, storage => new ScriptedStorage(storage) { Snapshots = snapshots }, gate);
 

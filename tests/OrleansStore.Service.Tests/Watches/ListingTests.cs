@@ -70,9 +70,11 @@ public sealed class ListingTests
             Asked.Add(request.From);
             return new(Asked.Count < 3
                 ? new HistoryAnswer(HistoryAnswerStatus.Read, [], new Revision(3), new Revision(1), LogIndex.None)
-                : new HistoryAnswer(HistoryAnswerStatus.Read, [.. new ulong[] { 4, 5, 6, 7 }.Where(number => number >= request.From.Value).Select(Change)], new Revision(7), new Revision(1), LogIndex.None));
+                : new HistoryAnswer(HistoryAnswerStatus.Read, [.. new ulong[] { 4, 5, 6, 7 }.Where(number => number >= request.From.Value).Select(Change)],
+                    new Revision(7), new Revision(1), LogIndex.None));
         }
 
-        private static RevisionChanges Change(ulong revision) => new(new Revision(revision), WallTime.Zero, [new RecordChange(RecordChangeKind.Delete, First, new Revision(revision), null)]);
+        private static RevisionChanges Change(ulong revision) =>
+            new(new Revision(revision), WallTime.Zero, [new RecordChange(RecordChangeKind.Delete, First, new Revision(revision), null)]);
     }
 }

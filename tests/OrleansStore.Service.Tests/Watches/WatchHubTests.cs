@@ -38,7 +38,8 @@ public sealed class WatchHubTests
     {
         public static readonly BucketId Bucket = new(0);
 
-        private static readonly Topology Topology = Topology.Create(new TopologyDraft { Datacenters = [new Datacenter(new DatacenterId(1), "dc1", 1)], ReplicationFactor = 1, BucketCount = 1 });
+        private static readonly Topology Topology = Topology.Create(
+            new TopologyDraft { Datacenters = [new Datacenter(new DatacenterId(1), "dc1", 1)], ReplicationFactor = 1, BucketCount = 1 });
         private TaskCompletionSource<Exception> _fault = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private TaskCompletionSource _waiting = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private volatile bool _failsLooks;
@@ -94,9 +95,11 @@ public sealed class WatchHubTests
 
         public ValueTask<LogEnds> FindEndsAsync() => _failsLooks
             ? throw new InvalidOperationException("A bug in a look.")
-            : new(new LogEnds(Now, PlacementMap.Create(Topology), new DatacenterId(1), new PositionReport(isJoining: false, [new ReplicaPosition(Bucket, Votes: true, new LogIndex(1), new LogIndex(1))]), new Dictionary<DatacenterId, PositionAnswer>()));
+            : new(new LogEnds(Now, PlacementMap.Create(Topology), new DatacenterId(1), new PositionReport(isJoining: false,
+                [new ReplicaPosition(Bucket, Votes: true, new LogIndex(1), new LogIndex(1))]), new Dictionary<DatacenterId, PositionAnswer>()));
 
-        public ValueTask<ScanPage?> ReadPageAsync(BucketId bucket, PageRequest request, CancellationToken cancellationToken) => throw new NotSupportedException();
+        public ValueTask<ScanPage?> ReadPageAsync(BucketId bucket, PageRequest request, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
 
         public async ValueTask<HistoryAnswer> ReadAsync(BucketId bucket, HistoryRequest request, CancellationToken cancellationToken)
         {
@@ -105,7 +108,8 @@ public sealed class WatchHubTests
                 await _waiting.Task.WaitAsync(cancellationToken);
             }
 
-            return _failsReads ? throw new InvalidOperationException("A bug in a read.") : new HistoryAnswer(HistoryAnswerStatus.Read, [], new Revision(1), new Revision(1), new LogIndex(1));
+            return _failsReads ? throw new InvalidOperationException("A bug in a read.")
+                : new HistoryAnswer(HistoryAnswerStatus.Read, [], new Revision(1), new Revision(1), new LogIndex(1));
         }
     }
 }

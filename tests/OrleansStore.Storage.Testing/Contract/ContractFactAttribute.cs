@@ -34,6 +34,7 @@ internal sealed class ContractTheoryDiscoverer(IMessageSink sink) : TheoryDiscov
     protected override IEnumerable<IXunitTestCase> CreateTestCasesForDataRow(
         ITestFrameworkDiscoveryOptions options, ITestMethod method, IAttributeInfo theory, object[] dataRow) =>
         NeedsPostgresAttribute.ReasonToSkip(method) is { } reason
-            ? [new XunitSkippedDataRowTestCase(DiagnosticMessageSink, options.MethodDisplayOrDefault(), options.MethodDisplayOptionsOrDefault(), method, reason, dataRow)]
+            ? [new XunitSkippedDataRowTestCase(DiagnosticMessageSink, options.MethodDisplayOrDefault(), options.MethodDisplayOptionsOrDefault(), method, reason,
+                dataRow)]
             : base.CreateTestCasesForDataRow(options, method, theory, dataRow);
 }

@@ -7,7 +7,8 @@ using OrleansStore.Storage.Postgres;
 
 namespace OrleansStore.Storage.Testing.Postgres;
 
-/// <summary>A throw-away PostgreSQL server with a data folder and a port of its own, run by another user where this process is root's. Stopped by its process id.</summary>
+/// <summary>A throw-away PostgreSQL server with a data folder and a port of its own, run by another user where this process is root's. Stopped by its process
+/// id.</summary>
 public sealed class PostgresServer : IAsyncDisposable
 {
     private const string Template = "store_template";
@@ -46,7 +47,8 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <param name="settings">Further settings, such as <c>max_wal_size=64MB</c>.</param>
     public static async Task<PostgresServer> StartAsync(string? dataParent = null, params IReadOnlyList<string> settings)
     {
-        var folder = dataParent is null ? Directory.CreateTempSubdirectory("store-postgres-").FullName : Directory.CreateDirectory(Path.Combine(dataParent, "postgres")).FullName;
+        var folder = dataParent is null ? Directory.CreateTempSubdirectory("store-postgres-").FullName
+            : Directory.CreateDirectory(Path.Combine(dataParent, "postgres")).FullName;
         var user = Environment.UserName == "root" ? FindUser() : null;
         var server = new PostgresServer(folder, user, [.. settings]);
         try
@@ -57,7 +59,8 @@ public sealed class PostgresServer : IAsyncDisposable
             }
 
             var initdb = Path.Combine(PostgresBinaries.Folder!, "initdb");
-            await RunAsync(server.Program(initdb), server.Arguments(initdb, ["-D", server.DataPath, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync"]));
+            await RunAsync(server.Program(initdb),
+                server.Arguments(initdb, ["-D", server.DataPath, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync"]));
             await server.StartAgainAsync();
             await server.PrepareAsync();
             return server;
@@ -162,7 +165,8 @@ public sealed class PostgresServer : IAsyncDisposable
     {
         var postgres = Path.Combine(PostgresBinaries.Folder!, "postgres");
         List<string> arguments = ["-D", DataPath, "-p", Port.ToString(CultureInfo.InvariantCulture)];
-        foreach (var setting in (IEnumerable<string>)["listen_addresses=127.0.0.1", $"unix_socket_directories={_folder}", "shared_buffers=64MB", "max_connections=100", .. _settings])
+        foreach (var setting in (IEnumerable<string>)["listen_addresses=127.0.0.1", $"unix_socket_directories={_folder}", "shared_buffers=64MB",
+            "max_connections=100", .. _settings])
         {
             arguments.AddRange(["-c", setting]);
         }
@@ -214,7 +218,8 @@ public sealed class PostgresServer : IAsyncDisposable
     private List<string> Arguments(string program, List<string> arguments) =>
         _user is null ? arguments : [$"--reuid={_user}", "--clear-groups", program, .. arguments];
 
-    private static string FindUser() => File.ReadLines("/etc/passwd").Any(line => line.StartsWith("postgres:", StringComparison.Ordinal)) ? "postgres" : "nobody";
+    private static string FindUser() =>
+        File.ReadLines("/etc/passwd").Any(line => line.StartsWith("postgres:", StringComparison.Ordinal)) ? "postgres" : "nobody";
 
     private static async Task RunAsync(string program, IReadOnlyList<string> arguments)
     {

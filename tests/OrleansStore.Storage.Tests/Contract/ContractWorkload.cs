@@ -155,5 +155,6 @@ internal sealed class ContractWorkload(ulong seed)
         return new LogAppend { Entries = entries };
     }
 
-    private HardState NextHardState(BucketModel model) => new(model.HardState.Term.Next, ReplicaId.Create((ushort)_random.Next(3), 1), new LogIndex(model.Last));
+    private HardState NextHardState(BucketModel model) =>
+        new(model.HardState.Term.Next, ReplicaId.Create((ushort)_random.Next(3), 1), new LogIndex(model.Last));
 }

@@ -145,7 +145,8 @@ public abstract class StorageContract
             await process.AppendAsync(log, Entries(index, 4, bytes: 100));
         }
 
-        foreach (var (first, end, maxBytes, expected) in new (ulong, ulong, long, int)[] { (1, 101, 1 << 20, 100), (40, 45, 1 << 20, 5), (40, 100, 300, 2), (40, 100, 1, 1), (101, 110, 1000, 0) })
+        foreach (var (first, end, maxBytes, expected) in new (ulong, ulong, long, int)[] { (1, 101, 1 << 20, 100), (40, 45, 1 << 20, 5), (40, 100, 300, 2),
+            (40, 100, 1, 1), (101, 110, 1000, 0) })
         {
             var read = await log.ReadEntriesAsync(new LogIndex(first), new LogIndex(end), maxBytes, CancellationToken.None);
             Assert.Equal(Enumerable.Range(0, expected).Select(i => first + (ulong)i), read.Select(entry => entry.Index.Value));
@@ -212,7 +213,8 @@ public abstract class StorageContract
         var process = await StartAsync();
         try
         {
-            await process.AppendAsync((await process.OpenAsync(Bucket)).Log, new LogAppend { HardState = new HardState(new Term(1), ReplicaId.None, LogIndex.None) });
+            await process.AppendAsync(
+                (await process.OpenAsync(Bucket)).Log, new LogAppend { HardState = new HardState(new Term(1), ReplicaId.None, LogIndex.None) });
             await using (var receiver = await process.Storage.Snapshots.ReceiveAsync(sent.Descriptor, CancellationToken.None))
             {
                 Assert.Equal(0, receiver.NextOffset);
@@ -250,7 +252,8 @@ public abstract class StorageContract
     public async Task Reception_StartsAgain_WhenWhatArrivedIsNotWhatWasAnnounced()
     {
         await using var process = await StartAsync();
-        await process.AppendAsync((await process.OpenAsync(Bucket)).Log, new LogAppend { HardState = new HardState(new Term(1), ReplicaId.None, LogIndex.None) });
+        await process.AppendAsync(
+            (await process.OpenAsync(Bucket)).Log, new LogAppend { HardState = new HardState(new Term(1), ReplicaId.None, LogIndex.None) });
         var sent = StoredSnapshots.Encode(Bucket, new Revision(5), At(5), new Prng(3).NextBytes(1000));
         var damaged = sent.Bytes.ToArray();
         damaged[500] ^= 4;
@@ -267,7 +270,8 @@ public abstract class StorageContract
         var sent = StoredSnapshots.Encode(Bucket, new Revision(9), At(9), new byte[100]);
         await using (var process = await StartAsync())
         {
-            await process.AppendAsync((await process.OpenAsync(Bucket)).Log, Entries(1, 3) with { HardState = new HardState(new Term(1), ReplicaId.Create(1, 1), new LogIndex(2)) });
+            await process.AppendAsync(
+                (await process.OpenAsync(Bucket)).Log, Entries(1, 3) with { HardState = new HardState(new Term(1), ReplicaId.Create(1, 1), new LogIndex(2)) });
             await StoredSnapshots.SendAsync(process.Storage.Snapshots, sent, 60_000);
         }
 

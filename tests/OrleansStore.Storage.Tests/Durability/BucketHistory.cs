@@ -49,7 +49,8 @@ internal sealed class BucketHistory(BucketId bucket)
     public void Recovered(LogState state, Func<SnapshotDescriptor, byte[]> read)
     {
         var metadata = state.Snapshot?.Metadata;
-        Assert.True(Equals(metadata, Snapshot) || Equals(metadata, PendingSnapshot), $"bucket {bucket}: snapshot {metadata}, not {Snapshot} or {PendingSnapshot}");
+        Assert.True(
+            Equals(metadata, Snapshot) || Equals(metadata, PendingSnapshot), $"bucket {bucket}: snapshot {metadata}, not {Snapshot} or {PendingSnapshot}");
         if (state.Snapshot is { } snapshot)
         {
             Assert.Equal(Content(bucket, snapshot.Metadata), read(snapshot));

@@ -60,5 +60,6 @@ internal sealed record BucketModel(HardState HardState, EntryId CompactedTo, IRe
     public static string Describe(LogState state) => Describe(state.HardState, state.CompactedTo, state.Entries, state.DueTime);
 
     private static string Describe(HardState hardState, EntryId compactedTo, IReadOnlyList<Entry> entries, DueTime dueTime) =>
-        $"{hardState}, compacted {compactedTo}, entries [{string.Join(' ', entries.Select(entry => $"{entry.Id}:{entry.Data.Length}"))}], due {dueTime.UtcTicks}";
+        $"{hardState}, compacted {compactedTo}, entries [{string.Join(' ', entries.Select(entry => $"{entry.Id}:{entry.Data.Length}"))}], due " +
+        $"{dueTime.UtcTicks}";
 }

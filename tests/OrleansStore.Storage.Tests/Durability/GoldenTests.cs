@@ -5,7 +5,8 @@ using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Storage.Tests.Durability;
 
-/// <summary>Invariant "versioned formats": the files of format version 1, byte by byte. These bytes never change; a new format gets a golden folder of its own.</summary>
+/// <summary>Invariant "versioned formats": the files of format version 1, byte by byte. These bytes never change; a new format gets a golden folder of its
+/// own.</summary>
 public sealed class GoldenTests
 {
     private const string Golden = "format-1.txt";
@@ -73,7 +74,8 @@ public sealed class GoldenTests
         new Term(term), new LogIndex(index), index == 2 ? EntryType.ConfigChange : EntryType.Normal, Encoding.ASCII.GetBytes(text));
 
     private static GroupConfig Config() => GroupConfig.Create(
-        [ReplicaId.Create(1, 1), ReplicaId.Create(2, 1)], [ReplicaId.Create(4, 1)], [ReplicaId.Create(1, 1), ReplicaId.Create(3, 1)], [ReplicaId.Create(3, 1)], autoLeave: true);
+        [ReplicaId.Create(1, 1), ReplicaId.Create(2, 1)], [ReplicaId.Create(4, 1)], [ReplicaId.Create(1, 1), ReplicaId.Create(3, 1)], [ReplicaId.Create(3, 1)],
+        autoLeave: true);
 
     private static string Dump(MemoryDisk disk) =>
         string.Concat(disk.Files().Select(file => $"{file.Path} {Convert.ToBase64String(disk.Content(file.Path))}\n"));

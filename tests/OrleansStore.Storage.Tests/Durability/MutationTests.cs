@@ -2,7 +2,8 @@ using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Storage.Tests.Durability;
 
-/// <summary>Files that hold anything at all: the folder says that they are damaged, or gives back what was written. It never serves something else, and never throws what nobody expects.</summary>
+/// <summary>Files that hold anything at all: the folder says that they are damaged, or gives back what was written. It never serves something else, and never
+/// throws what nobody expects.</summary>
 public sealed class MutationTests
 {
     [Fact, Trait("Category", "Property")]

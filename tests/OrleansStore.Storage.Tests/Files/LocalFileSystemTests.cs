@@ -42,7 +42,8 @@ public sealed class LocalFileSystemTests : IDisposable
             await acknowledged.Task;
 
             await using var writer = await storage.Snapshots.CreateAsync(
-                bucket, new Revision(round), new SnapshotMetadata(new LogIndex(round), new Term(1), GroupConfig.Create([ReplicaId.Create(1, 1)])), CancellationToken.None);
+                bucket, new Revision(round), new SnapshotMetadata(new LogIndex(round), new Term(1), GroupConfig.Create([ReplicaId.Create(1, 1)])),
+                CancellationToken.None);
             await writer.WriteAsync(new byte[100], CancellationToken.None);
             await writer.CommitAsync();
             Assert.Equal(DiskSpaceState.Ample, storage.Space);
@@ -97,7 +98,9 @@ public sealed class LocalFileSystemTests : IDisposable
             return;
         }
 
-        const UnixFileMode Everybody = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead;
+        const UnixFileMode Everybody =
+            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
+            | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead;
         Directory.CreateDirectory(_root + "/old", Everybody);
         var files = new LocalFileSystem();
         await files.CreateDirectoryAsync(_root + "/old");
@@ -143,7 +146,8 @@ public sealed class LocalFileSystemTests : IDisposable
         Assert.InRange((await files.GetSpaceAsync(_root)).AvailableBytes, 1, long.MaxValue);
     }
 
-    // fsync answers EINVAL for this one, and EROFS on a file system that has turned itself read-only after an error; .NET's own call hides both. What is not synced must never count as durable (invariant "a failed fsync is final").
+    // fsync answers EINVAL for this one, and EROFS on a file system that has turned itself read-only after an error; .NET's own call hides both. What is not
+    // synced must never count as durable (invariant "a failed fsync is final").
     [LinuxFact, Trait("Category", "Unit")]
     public async Task Sync_Fails_WheneverTheOperatingSystemSaysSo()
     {
@@ -163,6 +167,7 @@ public sealed class LocalFileSystemTests : IDisposable
         Assert.Equal("open", await LocalFileSystem.WhenHandlesAreFreeAsync(() => ++tries < 3 ? throw new IOException("none left", TooManyOpenFiles) : "open"));
         Assert.Equal(3, tries);
 
-        await Assert.ThrowsAsync<FileNotFoundException>(async () => await LocalFileSystem.WhenHandlesAreFreeAsync<string>(() => throw new FileNotFoundException()));
+        await Assert.ThrowsAsync<FileNotFoundException>(
+            async () => await LocalFileSystem.WhenHandlesAreFreeAsync<string>(() => throw new FileNotFoundException()));
     }
 }

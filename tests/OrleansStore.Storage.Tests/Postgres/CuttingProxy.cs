@@ -32,7 +32,8 @@ internal sealed class CuttingProxy : IAsyncDisposable
     /// <summary>Cuts the next connection that sends these bytes, after the server has answered and before the answer arrives.</summary>
     public void CutAnswerTo(byte[] marker) => Volatile.Write(ref _marker, marker);
 
-    /// <summary>From the next time on that somebody sends these bytes and the server has answered, nothing passes any more and no connection ends: the machine at the other end has vanished.</summary>
+    /// <summary>From the next time on that somebody sends these bytes and the server has answered, nothing passes any more and no connection ends: the machine
+    /// at the other end has vanished.</summary>
     public void FreezeAfter(byte[] marker)
     {
         _isFreezing = true;

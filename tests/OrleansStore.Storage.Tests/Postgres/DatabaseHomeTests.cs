@@ -15,6 +15,24 @@ public sealed class DatabaseHomeTests
     private readonly MemoryDatabase _database = new(() => TimeSpan.Zero);
 
     [Fact]
+    public async Task ReadRecord_ReportsNoWipe_WhenThisSiloInitializesTheDatabaseDuringTheRead()
+    {
+        var response = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Queue<Task> trips = [];
+        await using var home = await OpenAsync(seed: 1, () => trips.TryDequeue(out var trip) ? new ValueTask(trip) : ValueTask.CompletedTask);
+
+        // The read reaches the empty database, and its response is delayed until the database is initialized.
+        trips.Enqueue(Task.CompletedTask);
+        trips.Enqueue(response.Task);
+        var read = home.ReadRecordAsync();
+        await home.InitializeAsync(StorageHost.Identity);
+        response.SetResult();
+
+        Assert.Null(await read);
+        Assert.Equal(StorageHost.Identity, home.Identity);
+    }
+
+    [Fact]
     public async Task Doubt_IsOfNow_NotOfTheOpening()
     {
         await using var first = await OpenAsync(seed: 1);
@@ -67,13 +85,14 @@ public sealed class DatabaseHomeTests
         Assert.Equal(History, await home.ReadRecordAsync());
     }
 
-    private async Task<DatabaseHome> OpenAsync(ulong seed)
+    private async Task<DatabaseHome> OpenAsync(ulong seed, Func<ValueTask>? travel = null)
     {
         // Its claim is not renewed while a test runs: the database is used by one thread at a time.
         var options = new DatabaseOptions { Owner = "a test", ClaimDuration = TimeSpan.FromMinutes(1) };
-        var client = new MemoryDatabaseClient(_database, static () => ValueTask.CompletedTask);
+        var client = new MemoryDatabaseClient(_database, travel ?? (static () => ValueTask.CompletedTask));
         var home = await DatabaseHome.OpenAsync(
-            new DatabaseEnvironment(client, options, TaskScheduler.Default, TimeProvider.System, new SplitMix64(seed), NullLogger.Instance), CancellationToken.None);
+            new DatabaseEnvironment(client, options, TaskScheduler.Default, TimeProvider.System, new SplitMix64(seed), NullLogger.Instance),
+            CancellationToken.None);
         await home.TryHoldLinksAsync(CancellationToken.None);
         return home;
     }

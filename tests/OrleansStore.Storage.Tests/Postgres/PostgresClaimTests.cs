@@ -99,7 +99,8 @@ public sealed class PostgresClaimTests(PostgresFixture fixture)
         // A silo that died: its claim and its hold stand, and nobody renews them.
         var first = await PostgresProcess.StartAsync(database, Short);
         await first.OpenAsync(Bucket);
-        await fixture.Server.ExecuteAsync(name, "CREATE TABLE orleansstore.dead AS SELECT claim_id, owner, is_exclusive FROM orleansstore.holder JOIN orleansstore.claim USING (claim_id)");
+        await fixture.Server.ExecuteAsync(
+            name, "CREATE TABLE orleansstore.dead AS SELECT claim_id, owner, is_exclusive FROM orleansstore.holder JOIN orleansstore.claim USING (claim_id)");
         await first.DisposeAsync();
         var before = Now;
         await fixture.Server.ExecuteAsync(name, """

@@ -9,5 +9,6 @@ public sealed class PostgresContractTests(PostgresFixture fixture) : StorageCont
 {
     private string? _connectionString;
 
-    internal override async Task<StorageProcess> StartAsync() => await PostgresProcess.StartAsync(_connectionString ??= await fixture.Server.CreateStoreAsync());
+    internal override async Task<StorageProcess> StartAsync() =>
+        await PostgresProcess.StartAsync(_connectionString ??= await fixture.Server.CreateStoreAsync());
 }

@@ -38,7 +38,8 @@ public sealed class PostgresFaultTests(PostgresFixture fixture)
         Assert.Equal(5, proxy.Cuts);
         Assert.Null(process.Storage.Impediment);
         var state = (await process.OpenAsync(Bucket)).State;
-        Assert.Equal(Enumerable.Range(1, 20).Select(index => $"the content of entry {index:00} in full"), state.Entries.Select(entry => Encoding.ASCII.GetString(entry.Data.Span)));
+        Assert.Equal(Enumerable.Range(1, 20).Select(index => $"the content of entry {index:00} in full"),
+            state.Entries.Select(entry => Encoding.ASCII.GetString(entry.Data.Span)));
     }
 
     [PostgresFact, Trait("Category", "Integration")]
@@ -88,7 +89,8 @@ public sealed class PostgresFaultTests(PostgresFixture fixture)
         var database = new NpgsqlConnectionStringBuilder(await fixture.Server.CreateStoreAsync());
         await using var proxy = new CuttingProxy(database.Port);
         database.Port = proxy.Port;
-        await using var process = await PostgresProcess.StartAsync(database.ConnectionString, new DatabaseOptions { Owner = "a test", RetryFor = TimeSpan.FromTicks(1) });
+        await using var process = await PostgresProcess.StartAsync(
+            database.ConnectionString, new DatabaseOptions { Owner = "a test", RetryFor = TimeSpan.FromTicks(1) });
         await process.AppendAsync((await process.OpenAsync(Bucket)).Log, StorageContract.Entries(1, 1));
         var snapshot = StoredSnapshots.Encode(
             Bucket, new Revision(5), new SnapshotMetadata(new LogIndex(5), new Term(1), GroupConfig.Create([ReplicaId.Create(1, 1)])), new byte[1000]);
@@ -127,7 +129,8 @@ public sealed class PostgresFaultTests(PostgresFixture fixture)
         {
             await server.ExecuteAsync(name, $"ALTER SYSTEM SET synchronous_standby_names = '{(standby.Length > 0 ? $"\"{standby}\"" : "")}'");
             await server.ExecuteAsync(name, "SELECT pg_reload_conf()");
-            await UntilAsync(async () => (string?)await server.ExecuteAsync(name, "SHOW synchronous_standby_names") == (standby.Length > 0 ? $"\"{standby}\"" : ""));
+            await UntilAsync(
+                async () => (string?)await server.ExecuteAsync(name, "SHOW synchronous_standby_names") == (standby.Length > 0 ? $"\"{standby}\"" : ""));
         }
     }
 
@@ -163,7 +166,7 @@ public sealed class PostgresFaultTests(PostgresFixture fixture)
             """);
         Assert.Equal(AppendStatus.Queued, log.TryAppend(StorageContract.Entries(1, 1), 1));
         await UntilAsync(() => process.Storage.Space == DiskSpaceState.Low);
-        Assert.Contains("no room left", process.Storage.Impediment, StringComparison.Ordinal);
+        Assert.Contains("no disk space left", process.Storage.Impediment, StringComparison.Ordinal);
         Assert.Empty(process.Completions.All);
 
         await fixture.Server.ExecuteAsync(name, "DROP TRIGGER full_disk ON orleansstore.log_entry");
@@ -183,7 +186,8 @@ public sealed class PostgresFaultTests(PostgresFixture fixture)
         var database = await fixture.Server.CreateStoreAsync();
         await using var process = await PostgresProcess.StartAsync(database);
         var opened = await process.OpenAsync(Bucket);
-        await fixture.Server.ExecuteAsync(new NpgsqlConnectionStringBuilder(database).Database!, "REVOKE INSERT ON orleansstore.log_entry FROM orleansstore_runtime");
+        await fixture.Server.ExecuteAsync(
+            new NpgsqlConnectionStringBuilder(database).Database!, "REVOKE INSERT ON orleansstore.log_entry FROM orleansstore_runtime");
 
         opened.Log.TryAppend(StorageContract.Entries(1, 1), 1);
 
@@ -200,7 +204,8 @@ public sealed class PostgresFaultTests(PostgresFixture fixture)
         await using var process = await PostgresProcess.StartAsync(database);
         await process.AppendAsync((await process.OpenAsync(Bucket)).Log, StorageContract.Entries(1, 3));
         await fixture.Server.ExecuteAsync(
-            new NpgsqlConnectionStringBuilder(database).Database!, "UPDATE orleansstore.log_entry SET data = set_bit(data, 5, 1 - get_bit(data, 5)) WHERE index = 2");
+            new NpgsqlConnectionStringBuilder(database).Database!,
+            "UPDATE orleansstore.log_entry SET data = set_bit(data, 5, 1 - get_bit(data, 5)) WHERE index = 2");
 
         var damage = await Assert.ThrowsAsync<CorruptionException>(() => process.OpenAsync(Bucket));
 

@@ -44,11 +44,14 @@ public sealed class PostgresGroupCommitTests(PostgresFixture fixture, ITestOutpu
         await process.Completions.WaitAsync((int)(Buckets * rounds));
 
         var statistics = process.Storage.Statistics;
-        output.WriteLine($"{statistics.Appends / watch.Elapsed.TotalSeconds:0} entries/s of 256 bytes, {statistics.Batches / watch.Elapsed.TotalSeconds:0} commits/s, {(double)statistics.Appends / statistics.Batches:0.0} entries a commit");
+        output.WriteLine(
+            $"{statistics.Appends / watch.Elapsed.TotalSeconds:0} entries/s of 256 bytes, {statistics.Batches / watch.Elapsed.TotalSeconds:0} commits/s, " +
+            $"{(double)statistics.Appends / statistics.Batches:0.0} entries a commit");
         Assert.All(last, token => Assert.Equal(rounds, token));
         Assert.Equal((long)(Buckets * rounds), statistics.Appends);
         Assert.True(statistics.Appends >= 8 * statistics.Batches, $"{statistics.Appends} appends took {statistics.Batches} commits");
 
-        static void Append(IReplicaLog log, ulong index) => Assert.Equal(AppendStatus.Queued, log.TryAppend(StorageContract.Entries(index, 1, bytes: 256), index));
+        static void Append(IReplicaLog log, ulong index) =>
+            Assert.Equal(AppendStatus.Queued, log.TryAppend(StorageContract.Entries(index, 1, bytes: 256), index));
     }
 }

@@ -62,7 +62,8 @@ public sealed class PostgresLinkHolderTests(PostgresFixture fixture)
 
         // What a silo that was away for too long finds: somebody has noticed.
         await fixture.Server.ExecuteAsync(
-            new NpgsqlConnectionStringBuilder(database).Database!, "DELETE FROM orleansstore.claim c USING orleansstore.link_holder l WHERE c.claim_id = l.claim_id");
+            new NpgsqlConnectionStringBuilder(database).Database!,
+            "DELETE FROM orleansstore.claim c USING orleansstore.link_holder l WHERE c.claim_id = l.claim_id");
         Assert.NotNull(await second.TryHoldLinksAsync(CancellationToken.None));
         await UntilAsync(() => held.IsOver);
 

@@ -31,7 +31,8 @@ internal static class PostgresProcess
         });
     }
 
-    public static ValueTask<DatabaseHome> OpenHomeAsync(string connectionString, DatabaseOptions? configure = null, TimeProvider? time = null) => PostgresHome.OpenAsync(
+    public static ValueTask<DatabaseHome> OpenHomeAsync(string connectionString, DatabaseOptions? configure = null, TimeProvider? time = null) =>
+        PostgresHome.OpenAsync(
         new PostgresOptions { ConnectionString = connectionString, Database = configure ?? new DatabaseOptions { Owner = "a test", MaxBatchBytes = 64 << 10 } },
         TaskScheduler.Default,
         time ?? TimeProvider.System,

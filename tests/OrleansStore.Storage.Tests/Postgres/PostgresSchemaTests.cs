@@ -51,7 +51,8 @@ public sealed class PostgresSchemaTests(PostgresFixture fixture)
     {
         await using var connection = new NpgsqlConnection(await fixture.Server.CreateStoreAsync());
         await connection.OpenAsync();
-        foreach (var statement in (string[])["DROP TABLE orleansstore.replica", "CREATE TABLE orleansstore.t (a int)", "TRUNCATE orleansstore.log_entry", "UPDATE orleansstore.schema_version SET version = 2"])
+        foreach (var statement in (string[])["DROP TABLE orleansstore.replica", "CREATE TABLE orleansstore.t (a int)", "TRUNCATE orleansstore.log_entry",
+            "UPDATE orleansstore.schema_version SET version = 2"])
         {
             await using var command = new NpgsqlCommand(statement, connection);
             var refusal = await Assert.ThrowsAsync<PostgresException>(() => command.ExecuteNonQueryAsync());

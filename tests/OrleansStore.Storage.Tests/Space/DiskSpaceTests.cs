@@ -165,7 +165,8 @@ public sealed class DiskSpaceTests
         var disk = new MemoryDisk(seed: 1) { CapacityBytes = 4 * MiB };
         var options = new StorageOptions
         {
-            SegmentBytes = 32 << 10, MinRetainedBytes = 2 * MiB, ZeroAheadBytes = 0, MinReserveBytes = 0, ReservePercent = 50, MaxReservePercent = 50, MaxBatchBytes = 16 << 10, CopyBudgetBytes = 4096,
+            SegmentBytes = 32 << 10, MinRetainedBytes = 2 * MiB, ZeroAheadBytes = 0, MinReserveBytes = 0, ReservePercent = 50, MaxReservePercent = 50,
+            MaxBatchBytes = 16 << 10, CopyBudgetBytes = 4096,
         };
         var host = StorageHost.Open(disk, options);
         var (idle, busy) = (host.OpenReplica(new BucketId(1)).Log, host.OpenReplica(new BucketId(2)).Log);
@@ -242,7 +243,8 @@ public sealed class DiskSpaceTests
 
         for (var attempt = 1; attempt <= 5; attempt++)
         {
-            var refusal = Assert.Throws<StoreException>(() => host.Pump.Run(() => StoredSnapshots.SendAsync(host.Storage.Snapshots, snapshot, ISnapshotReceiver.MaxChunkBytes)));
+            var refusal = Assert.Throws<StoreException>(
+                () => host.Pump.Run(() => StoredSnapshots.SendAsync(host.Storage.Snapshots, snapshot, ISnapshotReceiver.MaxChunkBytes)));
             Assert.Equal((ErrorCode.DiskFull, true), (refusal.Code, refusal.IsTransient));
             Assert.InRange(disk.UsedBytes, used, used + 1000);
         }
@@ -286,7 +288,8 @@ public sealed class DiskSpaceTests
         Assert.Equal(new LogIndex(before + 1), StorageHost.Open(disk, StorageHost.SmallOptions).OpenReplica(bucket).State.Entries[^1].Index);
     }
 
-    // Connections of clients can take every descriptor of the process (etcd-io/etcd#2477, hashicorp/consul#3886). That passes, and must stop no bucket for good.
+    // Connections of clients can take every descriptor of the process (etcd-io/etcd#2477, hashicorp/consul#3886). That passes, and must stop no bucket for
+    // good.
     [Fact, Trait("Category", "Durability")]
     public void Log_WaitsForFileHandlesAndLosesNothing_WhenThereAreNone()
     {

@@ -90,9 +90,11 @@ public sealed class LogCheckerTests
     public void Commit_OfAnEarlierLeader_NeedsOneHalf_WhenTheConfigurationIsJoint()
     {
         var checker = Quorum((1, true), (2, true), (3, false));
-        checker.Observe(new CommitSeen(Bucket, Replica(1), new Term(2), new LogIndex(1), new VoterSet([Replica(1), Replica(4), Replica(5)], [Replica(1), Replica(2), Replica(3)])));
+        checker.Observe(new CommitSeen(
+            Bucket, Replica(1), new Term(2), new LogIndex(1), new VoterSet([Replica(1), Replica(4), Replica(5)], [Replica(1), Replica(2), Replica(3)])));
         Assert.Empty(_violations);
-        checker.Observe(new CommitSeen(Bucket, Replica(1), new Term(2), new LogIndex(1), new VoterSet([Replica(1), Replica(4), Replica(5)], [Replica(1), Replica(3), Replica(6)])));
+        checker.Observe(new CommitSeen(
+            Bucket, Replica(1), new Term(2), new LogIndex(1), new VoterSet([Replica(1), Replica(4), Replica(5)], [Replica(1), Replica(3), Replica(6)])));
         AssertViolated(VerifiedProperty.QuorumDurability);
     }
 

@@ -82,7 +82,8 @@ public sealed class RequestCheckerTests
     {
         var checker = new AtMostOnceChecker(_violations.Add);
         checker.Observe(RequestAnswered.From(Bucket, Mark, new WriteResult(WriteStatus.Applied, new Revision(4)))!.Value);
-        checker.Observe(RequestAnswered.From(Bucket, Mark, new OutcomeResult(OutcomeStatus.Applied, new WriteResult(WriteStatus.Applied, new Revision(5))))!.Value);
+        checker.Observe(
+            RequestAnswered.From(Bucket, Mark, new OutcomeResult(OutcomeStatus.Applied, new WriteResult(WriteStatus.Applied, new Revision(5))))!.Value);
         AssertViolated(VerifiedProperty.AtMostOnce);
     }
 
@@ -159,5 +160,6 @@ public sealed class RequestCheckerTests
     }
 
     private static ChangesSeen Changes(int replica, ulong compacted, ulong last, params (ulong Revision, ulong Content)[] changes) => new(
-        Bucket, Replica(replica), new Revision(compacted), new Revision(last), [.. changes.Select(change => new ChangeContent(new Revision(change.Revision), change.Content))]);
+        Bucket, Replica(replica), new Revision(compacted), new Revision(last),
+        [.. changes.Select(change => new ChangeContent(new Revision(change.Revision), change.Content))]);
 }

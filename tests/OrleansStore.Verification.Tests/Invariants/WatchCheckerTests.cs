@@ -12,19 +12,23 @@ public sealed class WatchCheckerTests
     public void Watches_AreFine_WhenTheyTellWhatHappened() => Assert.Empty(Check(Revision(1, "a"), Revision(3, "a", "b"), Revision(4, "b")));
 
     [Fact]
-    public void Watches_AreRefused_WhenTheyMissARevision() => AssertViolated("revision 3 was never told", Revision(1, "a"), Revision(4, "b"));
+    public void Watches_AreRefused_WhenTheyMissARevision() => AssertViolated("revision 3 was never delivered", Revision(1, "a"), Revision(4, "b"));
 
     [Fact]
-    public void Watches_AreRefused_WhenTheyTellARevisionTwice() => AssertViolated("revision 3 was told after 3", Revision(1, "a"), Revision(3, "a", "b"), Revision(3, "a", "b"), Revision(4, "b"));
+    public void Watches_AreRefused_WhenTheyTellARevisionTwice() =>
+        AssertViolated("revision 3 was delivered after 3", Revision(1, "a"), Revision(3, "a", "b"), Revision(3, "a", "b"), Revision(4, "b"));
 
     [Fact]
-    public void Watches_AreRefused_WhenTheyGoBack() => AssertViolated("revision 3 was told after 4", Revision(1, "a"), Revision(4, "b"), Revision(3, "a", "b"));
+    public void Watches_AreRefused_WhenTheyGoBack() =>
+        AssertViolated("revision 3 was delivered after 4", Revision(1, "a"), Revision(4, "b"), Revision(3, "a", "b"));
 
     [Fact]
-    public void Watches_AreRefused_WhenTheyTearARevisionApart() => AssertViolated("revision 3 was told as", Revision(1, "a"), Revision(3, "a"), Revision(4, "b"));
+    public void Watches_AreRefused_WhenTheyTearARevisionApart() =>
+        AssertViolated("revision 3 was delivered as", Revision(1, "a"), Revision(3, "a"), Revision(4, "b"));
 
     [Fact]
-    public void Watches_AreRefused_WhenTheyInventARevision() => AssertViolated("revision 2 was told and changed nothing", Revision(1, "a"), Revision(2, "a"), Revision(3, "a", "b"), Revision(4, "b"));
+    public void Watches_AreRefused_WhenTheyInventARevision() =>
+        AssertViolated("revision 2 was delivered, but changed no watched key", Revision(1, "a"), Revision(2, "a"), Revision(3, "a", "b"), Revision(4, "b"));
 
     private static void AssertViolated(string detail, params RevisionChanges[] told)
     {
@@ -41,5 +45,6 @@ public sealed class WatchCheckerTests
     }
 
     private static RevisionChanges Revision(ulong revision, params string[] keys) =>
-        new(new Revision(revision), WallTime.Zero, [.. keys.Select(key => new RecordChange(RecordChangeKind.Delete, StoreKey.FromText(key), new Revision(revision), null))]);
+        new(new Revision(revision), WallTime.Zero,
+            [.. keys.Select(key => new RecordChange(RecordChangeKind.Delete, StoreKey.FromText(key), new Revision(revision), null))]);
 }

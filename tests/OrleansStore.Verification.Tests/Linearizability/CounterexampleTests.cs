@@ -19,7 +19,8 @@ public sealed class CounterexampleTests
     [Fact]
     public void Counterexample_IsTheLostUpdateAlone_WhenMuchElseHappened()
     {
-        var noise = Enumerable.Range(0, 200).SelectMany(i => new[] { Put(10 * i, (10 * i) + 1, $"n{i}", client: 7), Get((10 * i) + 2, (10 * i) + 3, $"n{i}", client: 7) });
+        var noise = Enumerable.Range(0, 200).SelectMany(
+            i => new[] { Put(10 * i, (10 * i) + 1, $"n{i}", client: 7), Get((10 * i) + 2, (10 * i) + 3, $"n{i}", client: 7) });
         var history = noise.Append(Put(5000, 5001, "a", client: 1)).Append(Put(5002, 5003, "b", client: 2)).Append(Get(5004, 5005, "a", client: 3)).ToList();
 
         var small = CounterexampleOf(history);
@@ -64,7 +65,7 @@ public sealed class CounterexampleTests
         var text = CounterexampleOf([Put(0, 1, "a"), Put(2, 3, "b"), Get(4, 5, "a")]).ToString();
 
         Assert.Contains("put x a", text, StringComparison.Ordinal);
-        Assert.Contains("one of these would come next, and none can:\n  [4.000000, 5.000000] client 0: get x → a", text, StringComparison.Ordinal);
+        Assert.Contains("one of these must come next, but none can:\n  [4.000000, 5.000000] client 0: get x → a", text, StringComparison.Ordinal);
     }
 
     private static bool IsWeakerThanOneOf(ClientOperation weak, List<ClientOperation> history) => history.Exists(strong => (weak, strong) switch
@@ -72,7 +73,8 @@ public sealed class CounterexampleTests
         (ReadOperation w, ReadOperation s) => w.Key == s.Key && w.Begin == s.Begin && w.End == s.End && w.Result!.Status == s.Result!.Status
             && (w.Result.Record is null) == (s.Result.Record is null)
             && IsWeaker(w.Result.Revision, s.Result.Revision)
-            && (w.Result.Record is null || (w.Result.Record.Value.Span.SequenceEqual(s.Result.Record!.Value.Span) && IsWeaker(w.Result.Record.ModifyRevision, s.Result.Record.ModifyRevision))),
+            && (w.Result.Record is null || (w.Result.Record.Value.Span.SequenceEqual(s.Result.Record!.Value.Span)
+                && IsWeaker(w.Result.Record.ModifyRevision, s.Result.Record.ModifyRevision))),
         (WriteOperation w, WriteOperation s) => ReferenceEquals(w.Transaction, s.Transaction) && w.Begin == s.Begin
             && (w.Fate == OperationFate.Unknown || (w.End == s.End && w.Result!.Status == s.Result!.Status && IsWeaker(w.Result.Revision, s.Result.Revision))),
         _ => false,

@@ -56,7 +56,9 @@ public sealed class RandomHistoryTests
 
             Assert.True(
                 isAccepted == expected,
-                $"seed {seed}: brute force says {expected}, the checker {report.Verdict}\n{string.Join('\n', history.OrderBy(operation => operation.Begin).Select(OperationText.Describe))}\n{report.Counterexample}{string.Join('\n', violations)}");
+                $"seed {seed}: brute force says {expected}, the checker {report.Verdict}\n" +
+                $"{string.Join('\n', history.OrderBy(operation => operation.Begin).Select(OperationText.Describe))}\n" +
+                $"{report.Counterexample}{string.Join('\n', violations)}");
         }
 
         // Both verdicts must be common, or the comparison means little.
@@ -68,9 +70,11 @@ public sealed class RandomHistoryTests
     private static bool MayBeTooMild(List<ClientOperation> history)
     {
         var writes = history.OfType<WriteOperation>().ToList();
-        var untold = writes.Count(write => write.Fate == OperationFate.Unknown || (write.Fate == OperationFate.Decided && write.Result!.Revision == Revision.None));
+        var untold = writes.Count(
+            write => write.Fate == OperationFate.Unknown || (write.Fate == OperationFate.Decided && write.Result!.Revision == Revision.None));
         var hasRevisionGuards = writes.Exists(write => write.Transaction.Guards.Any(guard => guard.Kind is GuardKind.RevisionIn or GuardKind.RevisionNotIn));
-        var keys = history.OfType<ReadOperation>().Select(read => read.Key).Concat(writes.SelectMany(write => write.Transaction.Operations.Select(change => change.Key))).Distinct().Count();
+        var keys = history.OfType<ReadOperation>().Select(read => read.Key).Concat(
+            writes.SelectMany(write => write.Transaction.Operations.Select(change => change.Key))).Distinct().Count();
         return untold > 0 && (hasRevisionGuards || keys > 1);
     }
 

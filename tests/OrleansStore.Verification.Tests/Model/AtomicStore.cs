@@ -50,7 +50,8 @@ internal sealed record AtomicStore(ImmutableSortedDictionary<StoreKey, (string V
 
         if (outcomes.TrueForAll(outcome => outcome == OperationOutcome.Missing))
         {
-            return (this, new WriteResult(outcomes.Count == 0 ? WriteStatus.Applied : WriteStatus.NotFound, new Revision(Revision)) { Operations = [.. outcomes] });
+            return (this,
+                new WriteResult(outcomes.Count == 0 ? WriteStatus.Applied : WriteStatus.NotFound, new Revision(Revision)) { Operations = [.. outcomes] });
         }
 
         return (new AtomicStore(records, Revision + 1), new WriteResult(WriteStatus.Applied, new Revision(Revision + 1)) { Operations = [.. outcomes] });

@@ -2,7 +2,8 @@ using OrleansStore.Verification.Histories;
 
 namespace OrleansStore.Verification.Tests.Model;
 
-/// <summary>Tries every order and every revision that a write of unknown outcome could have had. Shares no code with the checker; for histories of a few operations.</summary>
+/// <summary>Tries every order and every revision that a write of unknown outcome could have had. Shares no code with the checker; for histories of a few
+/// operations.</summary>
 internal static class BruteForce
 {
     public static bool IsLinearizable(IReadOnlyList<ClientOperation> history)
@@ -73,7 +74,8 @@ internal static class BruteForce
     {
         ReadOperation { Result: { } result } => Math.Max(result.Revision.Value, result.Record?.ModifyRevision.Value ?? 0),
         WriteOperation write => Math.Max(
-            write.Result?.Revision.Value ?? 0, write.Transaction.Guards.SelectMany(guard => guard.Revisions).Select(revision => revision.Value).DefaultIfEmpty().Max()),
+            write.Result?.Revision.Value ?? 0,
+            write.Transaction.Guards.SelectMany(guard => guard.Revisions).Select(revision => revision.Value).DefaultIfEmpty().Max()),
         _ => 0,
     };
 }

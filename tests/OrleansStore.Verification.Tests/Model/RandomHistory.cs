@@ -2,7 +2,8 @@ using OrleansStore.Verification.Histories;
 
 namespace OrleansStore.Verification.Tests.Model;
 
-/// <summary>Histories of clients of a store that is right but not reliable: operations take time, answers get lost, and what was lost takes effect late, or never.</summary>
+/// <summary>Histories of clients of a store that is right but not reliable: operations take time, answers get lost, and what was lost takes effect late, or
+/// never.</summary>
 internal sealed class RandomHistory(ulong seed)
 {
     private readonly SplitMix64 _random = new(seed);
@@ -64,9 +65,13 @@ internal sealed class RandomHistory(ulong seed)
         {
             (ReadOperation { Result: not null } read, 0) when other is ReadOperation { Result: not null } theirs => read with { Result = theirs.Result },
             (ReadOperation { Result: { Record: { } record } result } read, 1) =>
-                read with { Result = result with { Record = record with { ModifyRevision = new Revision(record.ModifyRevision.Value + (ulong)_random.Next(3)) } } },
-            (WriteOperation { Result: { } result } write, 0) => write with { Result = result with { Revision = new Revision(1 + (ulong)_random.Next(2 * mutated.Count)) } },
-            (WriteOperation { Result: { } result } write, 1) => write with { Result = result with { Status = result.Status == WriteStatus.Applied ? WriteStatus.PreconditionFailed : WriteStatus.Applied, FailedGuard = null, Operations = [] } },
+                read with { Result = result
+                    with { Record = record with { ModifyRevision = new Revision(record.ModifyRevision.Value + (ulong)_random.Next(3)) } } },
+            (WriteOperation { Result: { } result } write, 0) =>
+                write with { Result = result with { Revision = new Revision(1 + (ulong)_random.Next(2 * mutated.Count)) } },
+            (WriteOperation { Result: { } result } write, 1) =>
+                write with { Result = result with { Status = result.Status == WriteStatus.Applied ? WriteStatus.PreconditionFailed : WriteStatus.Applied,
+                    FailedGuard = null, Operations = [] } },
             (var operation, _) => Move(operation),
         };
         return mutated;
@@ -111,7 +116,8 @@ internal sealed class RandomHistory(ulong seed)
         if (_random.Next(100) < WidePercent)
         {
             var guards = _random.Next(2) == 0 ? [] : new[] { DrawGuard(Make.Key(Keys[_random.Next(Keys.Length)])) };
-            return new Transaction([.. guards], [.. Keys.Select(name => _random.Next(4) == 0 ? Operation.Delete(Make.Key(name)) : Operation.Put(Make.Key(name), value))]);
+            return new Transaction(
+                [.. guards], [.. Keys.Select(name => _random.Next(4) == 0 ? Operation.Delete(Make.Key(name)) : Operation.Put(Make.Key(name), value))]);
         }
 
         var key = Make.Key(Keys[_random.Next(Keys.Length)]);
@@ -143,7 +149,8 @@ internal sealed class RandomHistory(ulong seed)
         }
 
         var write = end is null ? null : (WriteResult)answer!;
-        return new WriteOperation(client, begin, end, (Transaction)plan.Request, write is null || TellsRevisions ? write : write with { Revision = Revision.None });
+        return new WriteOperation(
+            client, begin, end, (Transaction)plan.Request, write is null || TellsRevisions ? write : write with { Revision = Revision.None });
     }
 
     private static ReadResult Forget(ReadResult result) =>

@@ -19,7 +19,8 @@ public sealed class FaultScheduleTests
             var (from, duration) = (TimeSpan.FromSeconds(random.Next(30)), TimeSpan.FromSeconds(4 + random.Next(900)));
             var schedule = FaultSchedule.Create(kinds, from, duration, Datacenters, random);
 
-            Assert.All(schedule, fault => Assert.True(fault.Start >= from && fault.Start + fault.Duration < from + duration, $"seed {seed}: {fault} is not within {from} + {duration}"));
+            Assert.All(schedule, fault =>
+                Assert.True(fault.Start >= from && fault.Start + fault.Duration < from + duration, $"seed {seed}: {fault} is not within {from} + {duration}"));
             for (var i = 1; i < schedule.Count; i++)
             {
                 var pause = schedule[i].Start - schedule[i - 1].Start - schedule[i - 1].Duration;
@@ -38,7 +39,8 @@ public sealed class FaultScheduleTests
             var schedule = FaultSchedule.Create(kinds, TimeSpan.Zero, FaultSchedule.TimeFor(kinds), Datacenters, random);
 
             Assert.Equal(kinds, schedule.Select(fault => fault.Kind).Distinct().Order());
-            Assert.True(kinds.Length == 0 || FaultSchedule.Choose(kinds, FaultSchedule.TimeFor(kinds) - TimeSpan.FromMilliseconds(1)).Count < kinds.Length, $"seed {seed}: less time is enough for {string.Join(' ', kinds)}");
+            Assert.True(kinds.Length == 0 || FaultSchedule.Choose(kinds, FaultSchedule.TimeFor(kinds) - TimeSpan.FromMilliseconds(1)).Count < kinds.Length,
+                $"seed {seed}: less time is enough for {string.Join(' ', kinds)}");
         }
     }
 

@@ -44,7 +44,8 @@ public sealed class FaultStatisticsTests
     [Fact]
     public void Gap_IsThatOfAnyClient_WhereNoneIsSpared()
     {
-        var all = new FaultStatistics([Window(FaultKind.AllKilled, 10, victim: 0)], Time(End), client => client).Summarize([Steady(0, End, (10, 13)), Steady(1, End, (10, 12))]);
+        var all = new FaultStatistics([Window(FaultKind.AllKilled, 10, victim: 0)], Time(End), client => client).Summarize(
+            [Steady(0, End, (10, 13)), Steady(1, End, (10, 12))]);
 
         AssertSeconds(3.1, all.Single(impact => impact.Kind == FaultKind.AllKilled).WorstGap);
     }
@@ -72,7 +73,8 @@ public sealed class FaultStatisticsTests
     public void Errors_AreCountedByCode_WhereTheyEnded()
     {
         var impacts = Summarize(Of(
-            Get(1, 1.1), Failed(9.9, 10.5), Failed(10.5, 11, ErrorCode.OutcomeUnknown, WorkStatus.Unknown), Failed(11, 12), Get(12, 15), Failed(20, 21, ErrorCode.DiskFull), Get(22, 39.9)));
+            Get(1, 1.1), Failed(9.9, 10.5), Failed(10.5, 11, ErrorCode.OutcomeUnknown, WorkStatus.Unknown), Failed(11, 12), Get(12, 15),
+            Failed(20, 21, ErrorCode.DiskFull), Get(22, 39.9)));
 
         Assert.Equal(new Dictionary<ErrorCode, long> { [ErrorCode.Unavailable] = 2, [ErrorCode.OutcomeUnknown] = 1 }, impacts[FaultKind.Kill].Errors);
         Assert.Equal(new Dictionary<ErrorCode, long> { [ErrorCode.DiskFull] = 1 }, impacts[FaultKind.Stop].Errors);
@@ -92,7 +94,8 @@ public sealed class FaultStatisticsTests
     [Fact]
     public void Latency_BySecond_IsExact()
     {
-        var seconds = LatencyStatistics.BySecond([Of([.. Enumerable.Range(1, 100).Select(i => Get(1.5, 1.5 + (i / 1000.0))), Failed(1.9, 2.5), Get(2.1, 2.2)])], Time(3));
+        var seconds = LatencyStatistics.BySecond([Of([.. Enumerable.Range(1, 100).Select(i => Get(1.5, 1.5 + (i / 1000.0))), Failed(1.9, 2.5), Get(2.1, 2.2)])],
+            Time(3));
 
         Assert.Equal(3, seconds.Count);
         Assert.Equal(new LatencySecond(0, 0, TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero), seconds[0]);
@@ -106,7 +109,8 @@ public sealed class FaultStatisticsTests
     public void Latency_ByKind_CountsWhatBecameOfThem()
     {
         var rejected = Put(0, 1, 5, 0) with { Kind = WorkKind.SwapValue, Status = WorkStatus.Rejected };
-        var rows = LatencyStatistics.ByKind([Of(Get(0, 1), Get(1, 3), Put(0, 1, 1, 1), rejected, Failed(1, 2, ErrorCode.OutcomeUnknown, WorkStatus.Unknown), Failed(2, 3), Get(5, 6))], Time(4)).ToDictionary(row => row.Name);
+        var rows = LatencyStatistics.ByKind([Of(Get(0, 1), Get(1, 3), Put(0, 1, 1, 1), rejected, Failed(1, 2, ErrorCode.OutcomeUnknown, WorkStatus.Unknown),
+            Failed(2, 3), Get(5, 6))], Time(4)).ToDictionary(row => row.Name);
 
         Assert.Equal((2, TimeSpan.FromSeconds(2)), (rows["get"].Answered, rows["get"].Max));
         Assert.Equal((1, 1, 1), (rows["put"].Answered, rows["put"].Unknown, rows["put"].Failed));

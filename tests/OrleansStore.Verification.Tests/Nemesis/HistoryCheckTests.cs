@@ -20,7 +20,8 @@ public sealed class HistoryCheckTests
             Put(2, 3, 2, 2) with { Kind = WorkKind.SwapRevision, ExpectedRevision = 1, Outcome = OperationOutcome.Replaced },
             Put(3, 4, 3, 0) with { Kind = WorkKind.SwapValue, ExpectedValue = 1, Status = WorkStatus.Rejected },
             Put(4, 5, 4, 0) with { Kind = WorkKind.PutIfAbsent, Status = WorkStatus.Rejected },
-            Put(5, 6, 0, 3) with { Kind = WorkKind.Move, ExpectedValue = 2, OtherKey = 1, OtherValue = 5, Outcome = OperationOutcome.Deleted, OtherOutcome = OperationOutcome.Created },
+            Put(5, 6, 0, 3) with { Kind = WorkKind.Move, ExpectedValue = 2, OtherKey = 1, OtherValue = 5, Outcome = OperationOutcome.Deleted,
+                OtherOutcome = OperationOutcome.Created },
             Get(6, 7, 5, 3, key: 1),
             Delete(7, 8, 3) with { Status = WorkStatus.Missing },
             Put(8, 9, 6, 4) with { Kind = WorkKind.PutPair, OtherKey = 1, OtherValue = 7 },
@@ -54,7 +55,8 @@ public sealed class HistoryCheckTests
     [Fact]
     public async Task Contradiction_IsFoundAmongManyFamilies()
     {
-        var records = Enumerable.Range(0, 50).SelectMany(family => new[] { Put(0, 1, family + 1, 1, key: family * KeyFamilies.Size), Get(2, 3, family == 37 ? 0 : family + 1, 1, key: family * KeyFamilies.Size) });
+        var records = Enumerable.Range(0, 50).SelectMany(family =>
+            new[] { Put(0, 1, family + 1, 1, key: family * KeyFamilies.Size), Get(2, 3, family == 37 ? 0 : family + 1, 1, key: family * KeyFamilies.Size) });
 
         var verdict = await CheckAsync([.. records]);
 
@@ -95,7 +97,8 @@ public sealed class HistoryCheckTests
     public void LaterOrUnansweredOrEarlierReads_LoseNothing() =>
         Assert.Empty(Lost(Get(0, 1), Put(2, 3, 1, 4), Get(Final, Final + 1, 9, 8), Get(Final, Final + 1) with { Status = WorkStatus.Failed }));
 
-    private static IEnumerable<string> Lost(params OperationRecord[] records) => LostWriteChecker.Check(records, TimeSpan.FromSeconds(Final).Ticks, key => $"key {key}");
+    private static IEnumerable<string> Lost(params OperationRecord[] records) =>
+        LostWriteChecker.Check(records, TimeSpan.FromSeconds(Final).Ticks, key => $"key {key}");
 
     private static async Task AssertViolatedAsync(params OperationRecord[] records)
     {

@@ -13,18 +13,20 @@ public sealed class LockCheckTests
     [Fact]
     public void AnswerThatIsOlderThanTheFirstHoldersEnd_ProvesNothing()
     {
-        // The second one asked before the first knew that it holds the lock, or was told after the first one had given it back: the store may have said so in between.
+        // The second one asked before the first knew that it holds the lock, or was told after the first one had given it back: the store may have said so in
+        // between.
         Assert.Empty(Check(Hold(1, 5, 10), new LockTenure(2, At(4), At(6)) { BelievedUntil = At(7) }));
         Assert.Empty(Check(Hold(1, 0, 10), new LockTenure(2, At(9), At(11)) { BelievedUntil = At(20) }));
     }
 
     [Fact]
     public void SecondHolder_IsFound_WhileTheFirstMayBelieve() =>
-        Assert.Contains("given to the fence 2", Assert.Single(Check(Hold(1, 0, 10), Hold(2, 5, 15))), StringComparison.Ordinal);
+        Assert.Contains("granted with fencing token 2", Assert.Single(Check(Hold(1, 0, 10), Hold(2, 5, 15))), StringComparison.Ordinal);
 
     [Fact]
     public void WriteOfAFormerHolder_IsFound() =>
-        Assert.Contains("fence 1 wrote at revision 103", Assert.Single(Check(Hold(1, 0, 10, 100, 103), Hold(2, 11, 20, 102))), StringComparison.Ordinal);
+        Assert.Contains("fencing token 1 wrote at revision 103", Assert.Single(Check(Hold(1, 0, 10, 100, 103), Hold(2, 11, 20, 102))),
+            StringComparison.Ordinal);
 
     private static TimeSpan At(int seconds) => TimeSpan.FromSeconds(seconds);
 

@@ -14,7 +14,8 @@ namespace OrleansStore.Verification.Tests.Nemesis;
 public sealed class NemesisPageTests
 {
     private static readonly FaultWindow Killed = new(
-        new FaultEvent(FaultKind.Kill, Seconds(3), Seconds(2), Victim: 1, Peer: 1, IsInbound: false), Seconds(3), Seconds(5), Seconds(6)) { WorstGap = Seconds(1.25) };
+        new FaultEvent(FaultKind.Kill, Seconds(3), Seconds(2), Victim: 1, Peer: 1, IsInbound: false), Seconds(3), Seconds(5),
+        Seconds(6)) { WorstGap = Seconds(1.25) };
 
     [Fact]
     public void Page_HasTheVerdictFirst_AndWhatClientsFelt()
@@ -26,7 +27,7 @@ public sealed class NemesisPageTests
         Assert.DoesNotContain("verdict bad", page, StringComparison.Ordinal);
         Assert.Contains("1.25 s", page, StringComparison.Ordinal);
         Assert.Contains("3 unavailable, 1 outcome-unknown", page, StringComparison.Ordinal);
-        Assert.Contains("kill -9 of dc2: 3.0 s to 5.0 s, all well at 6.0 s, longest gap 1.25 s", page, StringComparison.Ordinal);
+        Assert.Contains("kill -9 of dc2: 3.0 s to 5.0 s, recovered at 6.0 s, longest gap 1.25 s", page, StringComparison.Ordinal);
         Assert.Contains("ostore verify --seed 7", page, StringComparison.Ordinal);
         Assert.True(page.IndexOf("class=\"verdict", StringComparison.Ordinal) < page.IndexOf("<svg", StringComparison.Ordinal));
     }
@@ -108,7 +109,7 @@ public sealed class NemesisPageTests
     [InlineData(LinearizabilityVerdict.Linearizable, 1, 0, 0, 0, false, false, "lost")]
     [InlineData(LinearizabilityVerdict.Linearizable, 0, 1, 0, 0, false, false, "two different answers")]
     [InlineData(LinearizabilityVerdict.Linearizable, 0, 0, 1, 0, false, false, "refused")]
-    [InlineData(LinearizabilityVerdict.Linearizable, 0, 0, 0, 1, false, false, "came back")]
+    [InlineData(LinearizabilityVerdict.Linearizable, 0, 0, 0, 1, false, false, "did not fully recover")]
     [InlineData(LinearizabilityVerdict.Linearizable, 0, 0, 0, 0, true, false, "Stopped early")]
     [InlineData(LinearizabilityVerdict.NotLinearizable, 1, 1, 1, 1, true, false, "not linearizable")]
     public void Report_PassesOnlyWhereEverythingHolds(
@@ -148,8 +149,10 @@ public sealed class NemesisPageTests
         Repeats = 12,
         NotRecovered = [],
         Recovery = Seconds(0.1),
-        Impacts = [new FaultImpact(FaultKind.Kill, 1, Seconds(1.25), Seconds(1.1), Seconds(0.2), 4000, new Dictionary<ErrorCode, long> { [ErrorCode.Unavailable] = 3, [ErrorCode.OutcomeUnknown] = 1 })],
-        Seconds = [.. Enumerable.Range(0, 10).Select(i => i == 4 ? new LatencySecond(0, 4, default, default, default) : new LatencySecond(500, 0, Seconds(0.002), Seconds(0.05), Seconds(0.2)))],
+        Impacts = [new FaultImpact(FaultKind.Kill, 1, Seconds(1.25), Seconds(1.1), Seconds(0.2), 4000,
+            new Dictionary<ErrorCode, long> { [ErrorCode.Unavailable] = 3, [ErrorCode.OutcomeUnknown] = 1 })],
+        Seconds = [.. Enumerable.Range(0, 10).Select(
+            i => i == 4 ? new LatencySecond(0, 4, default, default, default) : new LatencySecond(500, 0, Seconds(0.002), Seconds(0.05), Seconds(0.2)))],
         Operations = [new OperationSummary("get", 2000, 0, 0, 3, Seconds(0.002), Seconds(0.05), Seconds(0.2))],
         WasStopped = false,
     };

@@ -33,7 +33,8 @@ public sealed class OwnClusterTests : IAsyncLifetime
         await File.WriteAllTextAsync(ProgramFile, Program);
         File.SetUnixFileMode(ProgramFile, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         _cluster = await OwnCluster.StartAsync(
-            new OwnClusterOptions { Program = ProgramFile, Folder = Path.Combine(_folder.FullName, "data") }, new SplitMix64((ulong)Environment.ProcessId), TimeProvider.System);
+            new OwnClusterOptions { Program = ProgramFile, Folder = Path.Combine(_folder.FullName, "data") }, new SplitMix64((ulong)Environment.ProcessId),
+            TimeProvider.System);
     }
 
     public async Task DisposeAsync()
@@ -54,7 +55,7 @@ public sealed class OwnClusterTests : IAsyncLifetime
         await InjectAndHealAsync(kind);
 
         var complaint = Assert.Single(_cluster.FindComplaints());
-        Assert.StartsWith("dc2 ended by itself with exit code 137", complaint, StringComparison.Ordinal);
+        Assert.StartsWith("dc2 exited unexpectedly with exit code 137", complaint, StringComparison.Ordinal);
         Assert.Contains("dc2 is here", complaint, StringComparison.Ordinal);
     }
 

@@ -24,7 +24,8 @@ public sealed class WatchCheckTests
     public void RightWatch_Passes() => Assert.Empty(Check(Right));
 
     [Fact]
-    public void MissedChange_IsFound() => Assert.Contains("not told of t/{0}/1 at revision 2", Assert.Single(Check([.. Right.Where((_, at) => at != 2)])), StringComparison.Ordinal);
+    public void MissedChange_IsFound() =>
+        Assert.Contains("did not receive t/{0}/1 at revision 2", Assert.Single(Check([.. Right.Where((_, at) => at != 2)])), StringComparison.Ordinal);
 
     [Fact]
     public void ChangeThatComesTwice_IsFound() => Assert.Single(Check([.. Right, Right[^1]]));
@@ -33,10 +34,12 @@ public sealed class WatchCheckTests
     public void ChangesOutOfOrder_AreFound() => Assert.NotEmpty(Check([Right[1], Right[2], Right[0], Right[3], Right[4]]));
 
     [Fact]
-    public void WrongValue_IsFound() => Assert.Contains("another change", Assert.Single(Check([Change(1, 0, 7), .. Right[1..]])), StringComparison.Ordinal);
+    public void WrongValue_IsFound() =>
+        Assert.Contains("differs from the acknowledged one", Assert.Single(Check([Change(1, 0, 7), .. Right[1..]])), StringComparison.Ordinal);
 
     [Fact]
-    public void ValueThatNobodyWrote_IsFound() => Assert.Contains("nobody wrote", Assert.Single(Check([.. Right[..3], Change(3, 1, WorkValue.Foreign), Right[4]])), StringComparison.Ordinal);
+    public void ValueThatNobodyWrote_IsFound() =>
+        Assert.Contains("no client wrote", Assert.Single(Check([.. Right[..3], Change(3, 1, WorkValue.Foreign), Right[4]])), StringComparison.Ordinal);
 
     [Fact]
     public void WriteOfUnknownOutcome_IsToldToAllOrToNobody()

@@ -154,11 +154,14 @@ public sealed class WorkloadTests
         var unknown = WorkAnswer.Apply(put, new WriteOutcome.Unknown(id));
         Assert.Equal((WorkStatus.Unknown, (byte)ErrorCode.OutcomeUnknown, false), (unknown.Status, unknown.Error, unknown.IsAnswered));
 
-        var settled = WorkAnswer.Apply(unknown, new OutcomeResult(OutcomeStatus.Applied, new WriteResult(WriteStatus.Applied, new Revision(9)) { Operations = [OperationOutcome.Replaced] }));
+        var settled = WorkAnswer.Apply(unknown,
+            new OutcomeResult(OutcomeStatus.Applied, new WriteResult(WriteStatus.Applied, new Revision(9)) { Operations = [OperationOutcome.Replaced] }));
         Assert.Equal((WorkStatus.Applied, 9UL, (byte)0), (settled.Status, settled.Revision, settled.Error));
         Assert.Equal(WorkStatus.Failed, WorkAnswer.Apply(unknown, new OutcomeResult(OutcomeStatus.NeverApplied)).Status);
-        Assert.Equal(WorkStatus.Rejected, WorkAnswer.Apply(unknown, new OutcomeResult(OutcomeStatus.Rejected, new WriteResult(WriteStatus.PreconditionFailed, new Revision(3)))).Status);
-        Assert.Equal(WorkStatus.Missing, WorkAnswer.Apply(unknown, new OutcomeResult(OutcomeStatus.Rejected, new WriteResult(WriteStatus.NotFound, new Revision(3)))).Status);
+        Assert.Equal(WorkStatus.Rejected,
+            WorkAnswer.Apply(unknown, new OutcomeResult(OutcomeStatus.Rejected, new WriteResult(WriteStatus.PreconditionFailed, new Revision(3)))).Status);
+        Assert.Equal(WorkStatus.Missing,
+            WorkAnswer.Apply(unknown, new OutcomeResult(OutcomeStatus.Rejected, new WriteResult(WriteStatus.NotFound, new Revision(3)))).Status);
         Assert.Equal(WorkStatus.Unknown, WorkAnswer.Apply(unknown, new OutcomeResult(OutcomeStatus.Expired)).Status);
     }
 

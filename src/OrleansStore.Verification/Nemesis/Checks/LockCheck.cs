@@ -17,7 +17,8 @@ internal static class LockCheck
             // The store granted the other tenure between its request and its response, and this tenure covered that whole interval.
             foreach (var other in inOrder.Where(other => other != tenure && other.RequestedAt >= tenure.HeldFrom && other.HeldFrom <= tenure.BelievedUntil))
             {
-                yield return $"the lock {name} was given to the fence {other.Fence} at {Show(other.HeldFrom)}, while the holder with the fence {tenure.Fence} could believe in it until {Show(tenure.BelievedUntil)}.";
+                yield return $"the lock {name} was granted with fencing token {other.Fence} at {Show(other.HeldFrom)}, although it was promised to the " +
+                    $"holder with fencing token {tenure.Fence} until {Show(tenure.BelievedUntil)}.";
             }
         }
 
@@ -28,7 +29,8 @@ internal static class LockCheck
         {
             if (fence < newest.Fence)
             {
-                yield return $"the holder of {name} with the fence {fence} wrote at revision {revision}, after the next one with the fence {newest.Fence} had written at {newest.Revision}.";
+                yield return $"the holder of {name} with fencing token {fence} wrote at revision {revision}, after the next holder, with fencing token " +
+                    $"{newest.Fence}, had written at {newest.Revision}.";
             }
 
             newest = fence > newest.Fence ? (fence, revision) : newest;

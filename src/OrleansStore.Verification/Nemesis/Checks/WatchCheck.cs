@@ -21,12 +21,12 @@ internal static class WatchCheck
             var before = last.GetValueOrDefault(change.Bucket);
             if (change.Revision < before || !values.TryAdd((change.Key, change.Revision), change.Value))
             {
-                yield return $"{name} was told of {Show(change.Key, families)} at revision {change.Revision} after revision {before} of the same bucket.";
+                yield return $"{name} received {Show(change.Key, families)} at revision {change.Revision} after revision {before} of the same bucket.";
             }
 
             if (change.Value == WorkValue.Foreign)
             {
-                yield return $"{name} was told that {Show(change.Key, families)} got a value at revision {change.Revision} that nobody wrote.";
+                yield return $"{name} received a value for {Show(change.Key, families)} at revision {change.Revision} that no client wrote.";
             }
 
             last[change.Bucket] = Math.Max(before, change.Revision);
@@ -36,11 +36,11 @@ internal static class WatchCheck
         {
             if (!values.TryGetValue((key, revision), out var heard))
             {
-                yield return $"{name} was not told of {Show(key, families)} at revision {revision}, which was acknowledged.";
+                yield return $"{name} did not receive {Show(key, families)} at revision {revision}, which was acknowledged.";
             }
             else if (heard != value)
             {
-                yield return $"{name} was told of another change of {Show(key, families)} at revision {revision} than was acknowledged.";
+                yield return $"{name} received a change of {Show(key, families)} at revision {revision} that differs from the acknowledged one.";
             }
         }
     }
@@ -57,7 +57,7 @@ internal static class WatchCheck
     {
         var known = reported.ToHashSet();
         return others.Where(change => !known.Contains(change) && change.Revision <= ends.GetValueOrDefault(change.Key / KeyFamilies.Size))
-            .Select(change => $"{name} was not told of {Show(change.Key, families)} at revision {change.Revision}, as another watch was.");
+            .Select(change => $"{name} did not receive {Show(change.Key, families)} at revision {change.Revision}, which another watch received.");
     }
 
     /// <summary>Returns the changes made by acknowledged writes.</summary>

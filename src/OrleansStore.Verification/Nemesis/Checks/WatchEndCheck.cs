@@ -107,13 +107,13 @@ internal sealed class WatchEndCheck(OwnCluster cluster, NemesisOptions options, 
         try
         {
             await RetryAsync(() => watch.ReadUntilAsync(static each => each.Kind == WatchEventKind.Change)).ConfigureAwait(false);
-            _violations.Add($"{subject} continued as if nothing had happened.");
+            _violations.Add($"{subject} continued, but should have ended.");
         }
         catch (StoreException end)
         {
             if (end.Code != ErrorCode.Compacted && !codes.Contains(end.Code))
             {
-                _violations.Add($"{subject} did not end with the reason: {end.Message}");
+                _violations.Add($"{subject} ended without the expected reason: {end.Message}");
             }
         }
     }

@@ -18,7 +18,7 @@ internal static class FreePorts
     {
         var start = random.Next(End - First);
         var free = Enumerable.Range(0, End - First).Select(i => First + ((start + i) % (End - First))).Where(IsFree).Take(count).ToArray();
-        return free.Length == count ? free : throw new IOException($"There are no {count} free ports between {First} and {End}.");
+        return free.Length == count ? free : throw new IOException($"Fewer than {count} ports are free between {First} and {End}.");
     }
 
     private static bool IsFree(int port)

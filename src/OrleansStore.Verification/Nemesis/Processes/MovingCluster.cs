@@ -38,7 +38,7 @@ public sealed class MovingCluster : IStartedCluster
     }
 
     /// <inheritdoc/>
-    public string Description => $"{OwnCluster.Size} processes of its own on this machine, replaced by others, {_options.Buckets} buckets";
+    public string Description => $"{OwnCluster.Size} local processes, replaced by others during the run, {_options.Buckets} buckets";
 
     /// <inheritdoc/>
     public IReadOnlyList<Uri> Endpoints { get; }
@@ -49,7 +49,7 @@ public sealed class MovingCluster : IStartedCluster
     /// <inheritdoc/>
     public IReadOnlyDictionary<FaultKind, string> Omitted { get; } =
         Enum.GetValues<FaultKind>().Where(static kind => kind != FaultKind.Relocate)
-            .ToDictionary(static kind => kind, static _ => "the datacenters are replaced by others, and nothing else is done to them");
+            .ToDictionary(static kind => kind, static _ => "this run only replaces the datacenters, and injects no other faults");
 
     /// <summary>Starts the processes on empty folders. It does not wait for them to be ready.</summary>
     /// <param name="options">The cluster settings. The link conditions are ignored.</param>
@@ -108,7 +108,7 @@ public sealed class MovingCluster : IStartedCluster
         foreach (var member in _members.Where(static member => member is { IsComplainedOf: false, Process.HasEndedByItself: true }))
         {
             member.IsComplainedOf = true;
-            _complaints.Add($"{member.Name} ended by itself with exit code {member.Process!.ExitCode}:\n{member.Process.LastOutput}");
+            _complaints.Add($"{member.Name} exited unexpectedly with exit code {member.Process!.ExitCode}:\n{member.Process.LastOutput}");
         }
 
         return _complaints;
@@ -163,7 +163,7 @@ public sealed class MovingCluster : IStartedCluster
         _members.Remove(old);
         if (!await old.Process!.EndAsync(_time).ConfigureAwait(false))
         {
-            _complaints.Add($"{old.Name} did not end when it was asked to.");
+            _complaints.Add($"{old.Name} did not exit when it was asked to stop.");
         }
 
         await old.Process.DisposeAsync().ConfigureAwait(false);
@@ -172,7 +172,7 @@ public sealed class MovingCluster : IStartedCluster
 
     // Send the change to the newest member, because it is the last to be removed.
     private Task<TopologyAnswer> ChangeAsync(string change, CancellationToken cancellationToken) => RetryAsync(
-        $"{change.Split('?')[0]} was not granted", token => _admin.ChangeAsync(_members[^1].Http, change, token), static _ => true, cancellationToken);
+        $"{change.Split('?')[0]} was not accepted", token => _admin.ChangeAsync(_members[^1].Http, change, token), static _ => true, cancellationToken);
 
     private async Task AwaitMovesAsync(string after, CancellationToken cancellationToken) => await RetryAsync(
         $"not all buckets had moved after {after}", token => _admin.ReadAsync(_members[0].Http, token), static answer => answer.Done,
@@ -190,7 +190,7 @@ public sealed class MovingCluster : IStartedCluster
                 return answer;
             }
 
-            last = answer.Detail ?? $"{answer.SettledBuckets} of {answer.Buckets} buckets are where they should be";
+            last = answer.Detail ?? $"{answer.SettledBuckets} of {answer.Buckets} buckets are at their assigned datacenters";
             await Task.Delay(RetryDelay, _time, cancellationToken).ConfigureAwait(false);
         }
 

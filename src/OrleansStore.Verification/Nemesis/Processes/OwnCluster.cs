@@ -45,7 +45,7 @@ public sealed class OwnCluster : IStartedCluster
     }
 
     /// <inheritdoc/>
-    public string Description => $"{Size} processes of its own on this machine, {_options.Buckets} buckets";
+    public string Description => $"{Size} local processes, {_options.Buckets} buckets";
 
     /// <inheritdoc/>
     public IReadOnlyList<Uri> Endpoints { get; }
@@ -132,7 +132,7 @@ public sealed class OwnCluster : IStartedCluster
                 await FillMemoryAsync(cancellationToken).ConfigureAwait(false);
                 break;
             default:
-                throw new ArgumentException($"{fault.Kind} is no fault that can be injected.", nameof(fault));
+                throw new ArgumentException($"A fault of kind {fault.Kind} cannot be injected.", nameof(fault));
         }
     }
 
@@ -241,7 +241,7 @@ public sealed class OwnCluster : IStartedCluster
     private async Task PrepareDiskAsync()
     {
         Directory.CreateDirectory(_options.Folder);
-        var omitted = new Dictionary<FaultKind, string> { [FaultKind.Relocate] = "it comes alone" };
+        var omitted = new Dictionary<FaultKind, string> { [FaultKind.Relocate] = "it cannot be combined with other faults" };
         if (_options.WantsSmallDisk)
         {
             var folder = Directory.CreateDirectory(Path.Combine(_options.Folder, "small-disk")).FullName;
@@ -250,13 +250,13 @@ public sealed class OwnCluster : IStartedCluster
 
         if (_smallDisk is null)
         {
-            omitted[FaultKind.DiskFull] = _options.WantsSmallDisk ? "mounting a small disk in memory is not permitted here" : "no small disk was asked for";
+            omitted[FaultKind.DiskFull] = _options.WantsSmallDisk ? "mounting a small disk in memory is not permitted here" : "no small disk was requested";
         }
 
         if (!ProcessSignal.IsSupported)
         {
-            omitted[FaultKind.Stop] = "this system has no signal that makes a process stand still";
-            omitted[FaultKind.Replace] = "this system has no signal that ends a process in good order";
+            omitted[FaultKind.Stop] = "this system has no signal that suspends a process";
+            omitted[FaultKind.Replace] = "this system has no signal that stops a process gracefully";
         }
 
         Omitted = omitted;
@@ -267,7 +267,7 @@ public sealed class OwnCluster : IStartedCluster
         if (!_complainedOf[datacenter] && _processes[datacenter] is { HasEndedByItself: true } process)
         {
             _complainedOf[datacenter] = true;
-            _complaints.Add($"dc{datacenter + 1} ended by itself with exit code {process.ExitCode}:\n{process.LastOutput}");
+            _complaints.Add($"dc{datacenter + 1} exited unexpectedly with exit code {process.ExitCode}:\n{process.LastOutput}");
         }
     }
 
@@ -294,7 +294,7 @@ public sealed class OwnCluster : IStartedCluster
     {
         if (!await _processes[datacenter]!.EndAsync(_time).ConfigureAwait(false))
         {
-            _complaints.Add($"dc{datacenter + 1} did not end when it was asked to.");
+            _complaints.Add($"dc{datacenter + 1} did not exit when it was asked to stop.");
             await KillAsync(datacenter).ConfigureAwait(false);
         }
     }
@@ -318,7 +318,7 @@ public sealed class OwnCluster : IStartedCluster
             _ballast = null;
             if (await ballast.RemoveAsync(StepTimeout).ConfigureAwait(false) is { } reason)
             {
-                _complaints.Add($"A store whose memory is full did not take deletes for {StepTimeout.TotalSeconds:0} s: {reason}.");
+                _complaints.Add($"A store whose memory is full did not accept deletes for {StepTimeout.TotalSeconds:0} s: {reason}.");
             }
 
             ballast.Dispose();

@@ -14,14 +14,14 @@ internal static class FaultText
         FaultKind.Kill => $"kill -9 of dc{fault.Victim + 1}",
         FaultKind.Stop => $"SIGSTOP of dc{fault.Victim + 1}",
         FaultKind.Partition => $"dc{fault.Victim + 1} cut off",
-        FaultKind.OneWay => fault.IsInbound ? $"dc{fault.Victim + 1} hears nobody" : $"nobody hears dc{fault.Victim + 1}",
-        FaultKind.Pair => $"dc{fault.Victim + 1} and dc{fault.Peer + 1} do not hear each other",
+        FaultKind.OneWay => fault.IsInbound ? $"dc{fault.Victim + 1} receives nothing" : $"dc{fault.Victim + 1} can send nothing",
+        FaultKind.Pair => $"dc{fault.Victim + 1} and dc{fault.Peer + 1} cannot reach each other",
         FaultKind.Blackhole => $"black holes around dc{fault.Victim + 1}",
-        FaultKind.Stall => $"links of dc{fault.Victim + 1} stop and go",
+        FaultKind.Stall => $"links of dc{fault.Victim + 1} stall and resume",
         FaultKind.DiskFull => $"disk of dc{fault.Victim + 1} full",
         FaultKind.Replace => $"dc{fault.Victim + 1} replaced by an empty one",
         FaultKind.SlowClients => "slow uploads and scans everywhere",
-        FaultKind.MemoryFull => "a small heap everywhere, and full",
+        FaultKind.MemoryFull => "a small, full heap everywhere",
         FaultKind.Relocate => "all datacenters replaced by others",
         _ => fault.Kind.ToString(),
     };
@@ -29,7 +29,9 @@ internal static class FaultText
     /// <summary>Describes a fault, including its times.</summary>
     public static string Describe(FaultWindow fault) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Describe(fault.Event)}: {fault.Injected.TotalSeconds:0.0} s to {fault.Healed.TotalSeconds:0.0} s{(fault.Recovered is { } recovered ? $", all well at {recovered.TotalSeconds:0.0} s" : "")}{(fault.WorstGap is { } gap ? $", longest gap {gap.TotalSeconds:0.00} s" : "")}");
+        $"{Describe(fault.Event)}: {fault.Injected.TotalSeconds:0.0} s to {fault.Healed.TotalSeconds:0.0} " +
+        $"s{(fault.Recovered is { } recovered ? $", recovered at {recovered.TotalSeconds:0.0} s" : "")}" +
+        $"{(fault.WorstGap is { } gap ? $", longest gap {gap.TotalSeconds:0.00} s" : "")}");
 
     /// <summary>The name of a kind, as on the command line.</summary>
     public static string NameOf(FaultKind? kind) => kind is null ? "before any" : Hyphenated(kind.Value.ToString());

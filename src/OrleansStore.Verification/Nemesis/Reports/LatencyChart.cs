@@ -119,8 +119,8 @@ internal sealed class LatencyChart
             {
                 // Use a minimum height, so that one failure among thousands is visible.
                 var height = Math.Max(failed, 2);
-                Write(
-                    $"<rect class=\"failed\" x=\"{XOf(i):0.#}\" y=\"{CountBottom - answered - height:0.#}\" width=\"{Math.Max(width, 1.5):0.##}\" height=\"{height:0.#}\"/>");
+                Write($"<rect class=\"failed\" x=\"{XOf(i):0.#}\" y=\"{CountBottom - answered - height:0.#}\" width=\"{Math.Max(width, 1.5):0.##}\" ");
+                Write($"height=\"{height:0.#}\"/>");
             }
         }
 

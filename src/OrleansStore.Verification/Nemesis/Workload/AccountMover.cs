@@ -49,7 +49,8 @@ internal sealed class AccountMover(HttpStore store, string prefix, SplitMix64 ra
                 if (balances.Sum() != 0)
                 {
                     Violations.Add(
-                        $"at {clock.Now.TotalSeconds:F3} s a transaction read {string.Join(", ", balances)} on the accounts {prefix}0 to {AccountCount - 1}: their sum is {balances.Sum()}, though money was only moved between them.");
+                        $"at {clock.Now.TotalSeconds:F3} s a transaction read the balances {string.Join(", ", balances)} from the accounts {prefix}0 to " +
+                        $"{AccountCount - 1}. Their sum is {balances.Sum()}, although money was only moved between them.");
                 }
             }
         }

@@ -46,7 +46,7 @@ internal sealed class DeadLeaseObserver(HttpStore store, NemesisClock clock)
             _check.Observe(requestedAt, clock.Now, remaining);
             if (_check.IsViolated)
             {
-                Violations.Add($"the lease {lease} gets no keep-alives, but leader changes have renewed it again and again.");
+                Violations.Add($"the lease {lease} gets no keep-alives, but leader changes have renewed it repeatedly.");
             }
         }
     }

@@ -54,7 +54,7 @@ internal sealed class FinalQueries
         }).ConfigureAwait(false);
         if (unanswered > 0)
         {
-            _unanswered.Add($"At the end, {unanswered} questions whether {expected} had no answer: {reason}");
+            _unanswered.Add($"At the end, {unanswered} queries to check that {expected} had no answer: {reason}");
         }
     }
 }

@@ -37,7 +37,7 @@ internal sealed class LeaseOwner(HttpStore store, string prefix, SplitMix64 rand
             {
                 var requestedAt = clock.Now;
                 var lives = await Source.KeepLeaseAsync(lease, timeout: null, stop).ConfigureAwait(false);
-                Expect(lives, lease, believedUntil, "a keep-alive was told that it is over");
+                Expect(lives, lease, believedUntil, "a keep-alive reported that it had ended");
                 believedUntil = lives ? requestedAt + HolderTerms.Belief : TimeSpan.Zero;
             }
 
@@ -69,7 +69,7 @@ internal sealed class LeaseOwner(HttpStore store, string prefix, SplitMix64 rand
         }
         catch (StoreException refusal) when (refusal.Code == ErrorCode.LeaseEnded)
         {
-            Expect(false, lease, believedUntil, "a put was told that it is over");
+            Expect(false, lease, believedUntil, "a put reported that it had ended");
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class LeaseOwner(HttpStore store, string prefix, SplitMix64 rand
     {
         if (!isSo && clock.Now is var now && now < believedUntil)
         {
-            Violations.Add($"the lease {lease}: {otherwise} {(believedUntil - now).TotalSeconds:F3} s before its owner had to reckon with it.");
+            Violations.Add($"the lease {lease}: {otherwise} {(believedUntil - now).TotalSeconds:F3} s before its promised end.");
         }
     }
 }

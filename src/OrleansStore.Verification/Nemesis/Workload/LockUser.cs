@@ -96,7 +96,8 @@ internal sealed class LockUser(HttpStore store, IReadOnlyList<StoreKey> names, S
         if (now < tenure.BelievedUntil)
         {
             Violations.Add(
-                $"{what} under the lock {token.Name.GetText()} with the fence {tenure.Fence} was told that the lock is lost {(tenure.BelievedUntil - now).TotalSeconds:F3} s before its holder had to reckon with it.");
+                $"{what} under the lock {token.Name.GetText()} with fencing token {tenure.Fence} reported the lock as lost " +
+                $"{(tenure.BelievedUntil - now).TotalSeconds:F3} s before its promised end.");
         }
 
         tenure.BelievedUntil = Min(tenure.BelievedUntil, now);

@@ -181,7 +181,8 @@ internal sealed class WorkClient
             && !WorkAnswer.Agree(first, second))
         {
             _contradictions.Add(
-                $"client {_number} sent the {operation.Kind} of {_families.KeyOf(operation.Key)} under {options.IdempotencyKey} again; first it was {first}, then {second}");
+                $"client {_number} sent the {operation.Kind} of {_families.KeyOf(operation.Key)} under {options.IdempotencyKey} again; " +
+                $"first it was {first}, then {second}");
         }
 
         return WorkAnswer.Apply(operation, first);
@@ -207,7 +208,7 @@ internal sealed class WorkClient
         if (!refusal.IsTransient)
         {
             _refusals.TryAdd(
-                refusal.Code, $"client {_number} was refused the {operation.Kind} of {_families.KeyOf(operation.Key)}: {refusal.Code}, {refusal.Message}");
+                refusal.Code, $"the {operation.Kind} of {_families.KeyOf(operation.Key)} by client {_number} was refused: {refusal.Code}, {refusal.Message}");
         }
     }
 }

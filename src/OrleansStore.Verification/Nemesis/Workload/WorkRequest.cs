@@ -20,7 +20,7 @@ internal static class WorkRequest
             WorkKind.Move => new Transaction(
                 [Guard.ValueEquals(key, WorkValue.Encode(operation.ExpectedValue))],
                 [Operation.Delete(key), Put(families.KeyOf(operation.OtherKey), operation.OtherValue)]),
-            _ => throw new ArgumentException($"{operation.Kind} is no write.", nameof(operation)),
+            _ => throw new ArgumentException($"{operation.Kind} is not a write.", nameof(operation)),
         };
     }
 

@@ -7,15 +7,18 @@ internal static class Logs
 {
     public static OperationRecord Get(double begin, double end, int value = 0, ulong revision = 0, int key = 0, int client = 0) => new()
     {
-        Begin = Ticks(begin), End = Ticks(end), Kind = WorkKind.Get, Status = value == 0 ? WorkStatus.NotFound : WorkStatus.Found, Value = value, Revision = revision, Key = key, Client = (ushort)client,
+        Begin = Ticks(begin), End = Ticks(end), Kind = WorkKind.Get, Status = value == 0 ? WorkStatus.NotFound : WorkStatus.Found, Value = value,
+        Revision = revision, Key = key, Client = (ushort)client,
     };
 
     public static OperationRecord Put(double begin, double end, int value, ulong revision, int key = 0, int client = 0) => new()
     {
-        Begin = Ticks(begin), End = Ticks(end), Kind = WorkKind.Put, Status = WorkStatus.Applied, Value = value, Revision = revision, Key = key, Client = (ushort)client,
+        Begin = Ticks(begin), End = Ticks(end), Kind = WorkKind.Put, Status = WorkStatus.Applied, Value = value, Revision = revision, Key = key,
+        Client = (ushort)client,
     };
 
-    public static OperationRecord Delete(double begin, double end, ulong revision, int key = 0) => Put(begin, end, 0, revision, key) with { Kind = WorkKind.Delete };
+    public static OperationRecord Delete(double begin, double end, ulong revision, int key = 0) =>
+        Put(begin, end, 0, revision, key) with { Kind = WorkKind.Delete };
 
     public static OperationRecord Failed(double begin, double end, ErrorCode code = ErrorCode.Unavailable, WorkStatus status = WorkStatus.Failed) =>
         Put(begin, end, 1, 0) with { Status = status, Error = (byte)code };

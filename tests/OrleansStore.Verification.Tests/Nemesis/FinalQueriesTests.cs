@@ -3,7 +3,7 @@ using OrleansStore.Verification.Nemesis.Workload;
 namespace OrleansStore.Verification.Tests.Nemesis;
 
 /// <summary>What a store says that is wrong, and what it does not say, are two things.</summary>
-public sealed class FinalQuestionsTests
+public sealed class FinalQueriesTests
 {
     private readonly FinalQueries _questions = new();
 
@@ -18,7 +18,7 @@ public sealed class FinalQuestionsTests
         });
 
         Assert.Equal(["the lock 1 does not end."], _questions.Violations);
-        Assert.Equal(["At the end, 1 questions whether locks end had no answer: DiskFull, No room."], _questions.Unanswered);
+        Assert.Equal(["At the end, 1 queries to check that locks end had no answer: DiskFull, No room."], _questions.Unanswered);
     }
 
     [Fact]
@@ -35,6 +35,6 @@ public sealed class FinalQuestionsTests
 
         Assert.InRange(asked, FinalQueries.MaxInARow, FinalQueries.MaxInARow + FinalQueries.AtATime);
         Assert.Empty(_questions.Violations);
-        Assert.Equal(["At the end, 1000 questions whether leases end had no answer: Unavailable, Gone."], _questions.Unanswered);
+        Assert.Equal(["At the end, 1000 queries to check that leases end had no answer: Unavailable, Gone."], _questions.Unanswered);
     }
 }

@@ -4,7 +4,7 @@ using OrleansStore.Silo.Hosting;
 namespace OrleansStore.Silo.Tests;
 
 [Trait("Category", "Unit")]
-public sealed class RestDetectorTests
+public sealed class IdleDetectorTests
 {
     private const long Heap = 100L << 20;
 

@@ -5,15 +5,17 @@ using static OrleansStore.Embedded.Tests.Harness.Identities;
 namespace OrleansStore.Embedded.Tests.Identity;
 
 [Trait("Category", "Unit")]
-public sealed class HomeHistoryTests
+public sealed class RestoreHistoryTests
 {
-    // Worked out apart from the code, from its drawing: incarnation 0x65; starts 1 (id 0xA1, mark 1) and 2 (id 0xB2, mark 0); dc2, incarnation 0x66, start 7 (id 0xC3, mark 4). It does not change.
+    // Worked out apart from the code, from its drawing: incarnation 0x65; starts 1 (id 0xA1, mark 1) and 2 (id 0xB2, mark 0); dc2, incarnation 0x66, start 7
+    // (id 0xC3, mark 4). It does not change.
     private const string Golden =
         "4F53485301000000660000006500000000000000010000000000000002000100" +
         "A1000000000000000100000000000000" + "B2000000000000000000000000000000" +
         "0200660000000000000007000000000000" + "00C3000000000000000400000000000000";
 
-    private static readonly RestoreHistory Sample = RestoreHistory.Create(0x65, 0xA1).Advance().Begin(0xB2).Remember(new RememberedMarker(Dc(2), 0x66, new HistoryMark(7, 0xC3, 4)));
+    private static readonly RestoreHistory Sample = RestoreHistory.Create(0x65, 0xA1).Advance().Begin(0xB2).Remember(
+        new RememberedMarker(Dc(2), 0x66, new HistoryMark(7, 0xC3, 4)));
 
     [Fact]
     public void History_HasItsGoldenBytes_AndIsReadFromThem()
@@ -81,7 +83,8 @@ public sealed class HomeHistoryTests
             ReplicationFactor = replicas,
         });
         var heard = Enumerable.Range(2, datacenters - 1).ToDictionary(Dc, number => Member(number, datacenters));
-        var told = heard.Keys.Take(intact).ToDictionary(id => id, _ => new PeerHistory(new HistoryMark(1, 1, 0), default, default, ulong.MaxValue, IsSilent: false));
+        var told = heard.Keys.Take(intact).ToDictionary(
+            id => id, _ => new PeerHistory(new HistoryMark(1, 1, 0), default, default, ulong.MaxValue, IsSilent: false));
         Assert.Equal(canJoin, HistoryComparison.CanJoinAnew(Dc(1), topology, heard, told));
 
         // One that has not compared its history with the others' may yet turn out to be outdated, too.
