@@ -9,7 +9,7 @@ namespace OrleansStore.Storage.Snapshots;
 internal sealed partial class FileSnapshotStore
 {
     /// <inheritdoc/>
-    public bool HasSpaceFor(long bytes)
+    public bool HasRoomFor(long bytes)
     {
         lock (_gate)
         {
