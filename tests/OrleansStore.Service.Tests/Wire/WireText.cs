@@ -77,8 +77,8 @@ internal static class WireText
 
     private static string Of(ScanPage? p) => p is null
         ? "none"
-        : $"{p.Status} {p.Revision} {p.AppliedIndex} retry {p.RetryAfter} oldest {p.Oldest} next {(p.Next is { } next ? Of(next) : "none")} {string.Join('\n', "
-            + "p.Records.Select(Of))}";
+        : $"{p.Status} {p.Revision} {p.AppliedIndex} retry {p.RetryAfter} oldest {p.Oldest} next {(p.Next is { } next ? Of(next) : "none")} "
+            + string.Join('\n', p.Records.Select(Of));
 
     private static string Of(HistoryAnswer? h) => h is null
         ? "none"
