@@ -115,6 +115,7 @@ internal static class CliApplication
             new StatusCommand(runner),
             new DatacenterCommands(runner),
             new KeyspaceCommands(runner),
+            new BucketCommands(runner),
             new UpgradeCommands(runner),
             new ExportCommand(runner),
             new ImportCommand(runner),

@@ -86,6 +86,7 @@ internal static class ContractJson
 [JsonSerializable(typeof(StopReport)), JsonSerializable(typeof(OkToStopAnswer))]
 [JsonSerializable(typeof(EndpointsAnswer)), JsonSerializable(typeof(TopologyAnswer)), JsonSerializable(typeof(VersionAnswer))]
 [JsonSerializable(typeof(PutAnswer)), JsonSerializable(typeof(IncrementAnswer)), JsonSerializable(typeof(ScanAnswer)), JsonSerializable(typeof(WatchAnswer))]
+[JsonSerializable(typeof(BucketAnswer))]
 [JsonSerializable(typeof(KeyspaceBody)), JsonSerializable(typeof(KeyspacesAnswer)), JsonSerializable(typeof(RevisionsAnswer))]
 [JsonSerializable(typeof(AcquireLockBody)), JsonSerializable(typeof(HeldLockAnswer)), JsonSerializable(typeof(PageAnswer<LockStateAnswer>))]
 [JsonSerializable(typeof(GrantLeaseBody)), JsonSerializable(typeof(LeaseStateAnswer)), JsonSerializable(typeof(PageAnswer<LeaseAnswer>))]

@@ -32,6 +32,7 @@ internal static class StoreRoutes
         MapLeases(data with { Tag = "leases" });
         MapKeyspaces(api with { Tag = "keyspaces" });
         MapAdministration(api);
+        MapBuckets(data);
         MapMonitoring(api with { IsGuarded = false }, metrics, openApi, stopping);
     }
 
@@ -160,6 +161,18 @@ internal static class StoreRoutes
             .With(new ApiParameter("Location", "With status 202: the path that shows the progress.", ApiLocation.ResponseHeader))
             .Returns<TopologyAnswer>(200, "With `dry-run`: what would move.").Returns<TopologyAnswer>(202, "Accepted. The buckets move afterwards.")
             .Fails(NotFound, Unsafe, OutcomeUnknown);
+    }
+
+    private static void MapBuckets(RouteGroup api)
+    {
+        var number = new ApiParameter("number", "The number of the bucket in its keyspace.", ApiLocation.Path, "'type':'integer','minimum':0");
+        api.Get("/v1/buckets/{number}", "getBucket", BucketHandler.ReadAsync, "Wakes a bucket, and shows its replica in this datacenter.")
+            .With(number).Returns<BucketAnswer>().Fails(NotFound);
+        api.Post("/v1/buckets/{number}/snapshot", "snapshotBucket", BucketHandler.SnapshotAsync, "Takes a snapshot of this datacenter's replica of a bucket.")
+            .With(number).Returns<BucketAnswer>().Fails(NotFound, OutcomeUnknown);
+        api.Post("/v1/buckets/{number}/transfer", "transferBucket", BucketHandler.TransferAsync, "Makes another datacenter the leader of a bucket.")
+            .WithDescription("Responds when that datacenter leads. A healthy primary datacenter takes the leadership back after about a second.")
+            .With(number, new ApiParameter("to", "The new leader.") { IsRequired = true }).Returns<BucketAnswer>().Fails(NotFound, OutcomeUnknown);
     }
 
     // These routes answer even when the store is overloaded, and wake no bucket.

@@ -42,6 +42,9 @@ public sealed class PipelineCoverageTests
         ["putKeyspace"] = [("/v1/keyspaces/k", null)],
         ["deleteKeyspace"] = [("/v1/keyspaces/k", null), ("/v1/keyspaces/k?force=true", null)],
         ["changeDatacenter"] = [("/v1/datacenters/dc4/add", null)],
+        ["getBucket"] = [("/v1/buckets/0", null)],
+        ["snapshotBucket"] = [("/v1/buckets/0/snapshot", null)],
+        ["transferBucket"] = [("/v1/buckets/0/transfer?to=dc2", null)],
         ["getOperation"] = [("/v1/operations/4", null)],
     };
 

@@ -72,6 +72,8 @@ internal static class Request
 
     public sealed record AdvanceRevisions(CallOptions? Options) : UnaryRequest<Revision>;
 
+    public sealed record AdministerBucket(int Number, string? Action) : UnaryRequest<Contract.BucketAnswer>;
+
     public sealed record GetVersion(TimeSpan? Timeout) : UnaryRequest<StoreVersion>;
 
     public sealed record FinalizeUpgrade(TimeSpan? Timeout) : UnaryRequest<StoreVersion>;

@@ -21,7 +21,7 @@ public sealed class PipelineTests
     // A valid value for each type of parameter that the constructor of a request has.
     private static readonly object[] Arguments =
     [
-        Key, Token, "default", 1, true, TimeSpan.FromSeconds(30), TimeProvider.System, ReadConsistency.Linearizable, default(RequestIdentity),
+        Key, Token, "default", 1, 1U, true, TimeSpan.FromSeconds(30), TimeProvider.System, ReadConsistency.Linearizable, default(RequestIdentity),
         RequestId.ForKey("id"), RouterFixture.Put(Key), new ScanRequest(NamespaceId.Default, Key.Bytes), new PrefixDeletion(NamespaceId.Default, Key.Bytes),
         new LeaseId(7), ImmutableArray.Create(new LeaseId(7)), ReadOnlyMemory<byte>.Empty, new KeyspaceWish("orders"),
         new DatacenterChange(DatacenterChangeKind.Drain, "dc2"),
@@ -49,6 +49,9 @@ public sealed class PipelineTests
     [InlineData(nameof(ChangeDatacenterRequest), "Store Write")]
     [InlineData(nameof(PutKeyspaceRequest), "Store Write")]
     [InlineData(nameof(DeleteKeyspaceRequest), "Store Write")]
+    [InlineData(nameof(BucketStatusRequest), "Store Read")]
+    [InlineData(nameof(BucketSnapshotRequest), "Store Write")]
+    [InlineData(nameof(BucketTransferRequest), "Store Write")]
     [InlineData(nameof(AcquireLockRequest), "Lock Write")]
     [InlineData(nameof(ReleaseLockRequest), "Lock Write")]
     [InlineData(nameof(RevokeLeaseRequest), "Lease Write")]

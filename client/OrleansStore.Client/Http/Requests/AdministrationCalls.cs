@@ -8,7 +8,7 @@ using OrleansStore.Contract;
 
 namespace OrleansStore.Client.Http.Requests;
 
-/// <summary>Creates the calls for keyspaces and upgrades. All of them are idempotent.</summary>
+/// <summary>Creates the calls for keyspaces, buckets and upgrades. All of them are idempotent.</summary>
 internal static class AdministrationCalls
 {
     private const string Keyspaces = "/v1/keyspaces";
@@ -38,6 +38,10 @@ internal static class AdministrationCalls
     public static JsonCall<RevisionsAnswer> AdvanceRevisions(int cursor) => new(
         new("advance-revisions", HttpMethod.Post, string.Create(CultureInfo.InvariantCulture, $"/v1/revisions/advance?cursor={cursor}")),
         static (_, body) => ContractJson.Read<RevisionsAnswer>(body));
+
+    public static JsonCall<BucketAnswer> AdministerBucket(int number, string? action) => new(
+        action is null ? new("bucket", HttpMethod.Get, $"/v1/buckets/{number}") : new("bucket", HttpMethod.Post, $"/v1/buckets/{number}/{action}"),
+        static (_, body) => ContractJson.Read<BucketAnswer>(body));
 
     public static JsonCall<StoreVersion> GetVersion() => new(new("version", HttpMethod.Get, "/v1/version"), ReadVersion);
 
