@@ -30,6 +30,8 @@ done
 root=$(cd "$(dirname "$0")/.." && pwd)
 project=$root/tests/OrleansStore.Simulation
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en
+# Profile-guided optimization slows the first seeds of a batch and speeds up the rest.
+export DOTNET_TieredPGO=${DOTNET_TieredPGO:-1}
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 started=$SECONDS

@@ -110,11 +110,11 @@ internal sealed class SimClient(SimCluster cluster, int number) : ISimUser
 
             IsBusy = true;
             var timeout = TimeSpan.FromMilliseconds(500 + Next(4_000));
-            if (cluster.Edition >= SimEdition.Expiring && Next(ExpiringOneIn) == 0)
+            if (cluster.Edition >= SimEdition.Past && Next(ExpiringOneIn) == 0)
             {
                 await PutExpiringAsync(store, timeout);
             }
-            else if (cluster.Edition >= SimEdition.Branching && Next(BranchingOneIn) == 0)
+            else if (cluster.Edition >= SimEdition.Past && Next(BranchingOneIn) == 0)
             {
                 await BranchAsync(store, timeout);
             }

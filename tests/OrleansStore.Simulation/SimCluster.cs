@@ -38,7 +38,7 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
         Faults = SimFaults.Draw(seed, edition, World.Random);
         Policies = edition >= SimEdition.Policies && seed % 8 is 2 or 5 ? new SimPolicies(this, isNarrow: seed % 32 < 8) : null;
         MustDoWithoutOthers = SurvivesLosses && edition >= SimEdition.Whole && seed % 3 == 0;
-        MustDoWithoutRoom = SurvivesLosses && edition >= SimEdition.FullMemory && seed % 3 == 1;
+        MustDoWithoutRoom = SurvivesLosses && edition >= SimEdition.Past && seed % 3 == 1;
         Network = new SimNetwork(World, Faults, Reached);
         Gate = new SimGate(this, seed);
         var topology = Topology.Create(new TopologyDraft
@@ -50,7 +50,7 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
         Placement = FirstPlacement = PlacementMap.Create(Policies?.AddTo(topology) ?? topology);
         _work = Placement.In(Placement.Topology.LastKeyspace)!;
         Buckets = [.. Placement.AllBuckets.Where(bucket => bucket.Keyspace == _work.Keyspace)];
-        _abandonment = edition >= SimEdition.Abandoning && seed % 8 == 0 ? new SimAbandonment(this) : null;
+        _abandonment = edition >= SimEdition.Current && seed % 8 == 0 ? new SimAbandonment(this) : null;
         Checks = new SimChecks(this);
         Nemesis = new SimNemesis(this);
         for (var number = 1; number <= Faults.Datacenters; number++)
@@ -59,12 +59,12 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
         }
 
         Clients = [.. Enumerable.Range(0, Pace.Clients).Select(number => new SimClient(this, number))];
-        LockUsers = edition >= SimEdition.Locks ? [.. Enumerable.Range(0, LockUserCount).Select(number => new SimLockUser(this, number))] : [];
+        LockUsers = edition >= SimEdition.Past ? [.. Enumerable.Range(0, LockUserCount).Select(number => new SimLockUser(this, number))] : [];
 
         // What one bucket owes to another waits until the upgrade is over, and these seeds never finish theirs.
-        LeaseOwners = edition >= SimEdition.Leases && !Faults.ReleasesDiffer ? [.. Enumerable.Range(0, LeaseOwnerCount).Select(number => new SimLeaseOwner(this, number))] : [];
+        LeaseOwners = edition >= SimEdition.Past && !Faults.ReleasesDiffer ? [.. Enumerable.Range(0, LeaseOwnerCount).Select(number => new SimLeaseOwner(this, number))] : [];
         Transactors = edition >= SimEdition.Transfers && !Faults.ReleasesDiffer ? [.. Enumerable.Range(0, TransactorCount).Select(number => new SimTransactor(this, number))] : [];
-        SimReader[] readers = edition >= SimEdition.Nearby && !Faults.ReleasesDiffer ? [.. Enumerable.Range(0, ReaderCount).Select(number => new SimReader(this, number))] : [];
+        SimReader[] readers = edition >= SimEdition.Keyspaces && !Faults.ReleasesDiffer ? [.. Enumerable.Range(0, ReaderCount).Select(number => new SimReader(this, number))] : [];
         var tenants = edition >= SimEdition.Keyspaces && !Faults.ReleasesDiffer && (Faults.TopologyChanges || seed % 8 == 4) ? new[] { new SimTenant(this) } : [];
         Users = [.. Clients, .. LockUsers, .. LeaseOwners, .. Transactors, .. readers, .. tenants];
     }
@@ -248,7 +248,7 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
         Nemesis.Heal([]);
         World.RunUntil(World.Time + BusyAfterwards);
         StopClients();
-        if (Edition >= SimEdition.Replacing)
+        if (Edition >= SimEdition.Past)
         {
             AwaitReadiness();
         }

@@ -110,12 +110,12 @@ internal sealed class SimFaults
             ClientsAreImpatient = seed % 5 == 0,
             ReturnsAtOnce = seed % 5 == 1,
             MisdirectsWrites = seed % 16 == 13,
-            UnloadAfter = edition < SimEdition.Resting || seed % 4 == 2 ? TimeSpan.Zero : seed % 4 == 3 ? TimeSpan.FromSeconds(2) : TimeSpan.FromHours(1),
-            MemoryIsShortAtTimes = edition >= SimEdition.Resting && seed % 8 == 4,
+            UnloadAfter = edition < SimEdition.Past || seed % 4 == 2 ? TimeSpan.Zero : seed % 4 == 3 ? TimeSpan.FromSeconds(2) : TimeSpan.FromHours(1),
+            MemoryIsShortAtTimes = edition >= SimEdition.Past && seed % 8 == 4,
             ReleasesDiffer = seed % 16 == 6,
-            ClocksAreDaysOff = edition >= SimEdition.WrongClocks && seed % 16 == 3,
-            ClocksAreFastAtFirst = edition >= SimEdition.WrongClocks && seed % 16 == 11,
-            ClocksAgree = edition >= SimEdition.Leases && seed % 2 == 0,
+            ClocksAreDaysOff = edition >= SimEdition.Past && seed % 16 == 3,
+            ClocksAreFastAtFirst = edition >= SimEdition.Past && seed % 16 == 11,
+            ClocksAgree = edition >= SimEdition.Past && seed % 2 == 0,
             KeyRetention = seed % 16 == 9 ? TimeSpan.FromSeconds(20) : BucketLimits.Default.KeyRetention,
         };
 
@@ -135,7 +135,7 @@ internal sealed class SimFaults
         {
             // Their own source, for the same reason.
             var later = new SplitMix64(seed ^ 0xA076_1D64_78BD_642F);
-            var last = edition >= SimEdition.FullMemory ? SimFaultKind.MemoryFull : edition >= SimEdition.Replacing ? SimFaultKind.Replacement : SimFaultKind.ClockOff;
+            var last = edition >= SimEdition.Past ? SimFaultKind.MemoryFull : SimFaultKind.ClockOff;
             faults._weights = [.. faults._weights, .. Enum.GetValues<SimFaultKind>().Where(kind => kind <= last).Skip(faults._weights.Length).Select(_ => DrawWeight(later))];
         }
 

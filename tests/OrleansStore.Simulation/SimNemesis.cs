@@ -221,7 +221,7 @@ internal sealed class SimNemesis(SimCluster cluster)
             case SimFaultKind.DiskStall:
                 datacenter.StallDisk(duration);
                 return true;
-            case SimFaultKind.DiskFull when cluster.Edition >= SimEdition.FullDisks && World.Random.Next(3) == 0:
+            case SimFaultKind.DiskFull when cluster.Edition >= SimEdition.Past && World.Random.Next(3) == 0:
                 foreach (var each in Datacenters.Where(each => each is { IsUp: true, IsStopped: false, IsBroken: false }))
                 {
                     FillDisk(each, duration);
@@ -313,7 +313,7 @@ internal sealed class SimNemesis(SimCluster cluster)
     private bool IsIntact() => Datacenters.All(datacenter => datacenter is { IsBroken: false, MayBeDamaged: false } && (Datacenters.Count == 3 || !datacenter.IsJoining));
 
     private bool MayLoseData() => cluster.HasSettled && cluster.SurvivesLosses &&
-        Datacenters.All(datacenter => datacenter is { IsUp: true, IsBroken: false, MayBeDamaged: false }) && (_damaged is null || (cluster.Edition >= SimEdition.Replacing ? _damaged.IsReady : _damaged.Silo!.VotesEverywhere()))
+        Datacenters.All(datacenter => datacenter is { IsUp: true, IsBroken: false, MayBeDamaged: false }) && (_damaged is null || (cluster.Edition >= SimEdition.Past ? _damaged.IsReady : _damaged.Silo!.VotesEverywhere()))
         && Datacenters.All(VotesInLateKeyspaces);
 
     // "Ready" cannot speak for a keyspace that comes out only afterwards, with the lost folder among its founders. Whoever asks before a stop is told; a loss asks nobody.

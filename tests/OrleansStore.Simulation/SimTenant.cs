@@ -26,7 +26,7 @@ internal sealed partial class SimTenant(SimCluster cluster) : SimUser(cluster)
 
     protected override async Task WorkAsync()
     {
-        _watcher = Cluster.Edition >= SimEdition.WatchedKeyspaces ? new SimKeyspaceWatcher(Cluster, Scheduler, Name) : null;
+        _watcher = Cluster.Edition >= SimEdition.Current ? new SimKeyspaceWatcher(Cluster, Scheduler, Name) : null;
         while (!IsStopped)
         {
             await Cluster.World.Delay(Cluster.World.Milliseconds(2_000), Scheduler);

@@ -118,7 +118,7 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
         Guard[] guards = Next(3) == 0 ? [] : [.. keys[Next(2)..].Select(key => _lastSeen.GetValueOrDefault(key) is { } value ? Guard.ValueEquals(key, value) : Guard.NotExists(key))];
 
         // A single write must keep off what others have locked.
-        Operation[] operations = Cluster.Edition >= SimEdition.Interfering && Next(3) == 0 ? [Operation.Put(keys[0], SimMarks.ToValue(mark))] : Next(4) switch
+        Operation[] operations = Cluster.Edition >= SimEdition.Keyspaces && Next(3) == 0 ? [Operation.Put(keys[0], SimMarks.ToValue(mark))] : Next(4) switch
         {
             0 => [],
             1 => [Operation.Put(keys[0], SimMarks.ToValue(mark)), Operation.Delete(keys[1])],
@@ -164,7 +164,7 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
         var reply = await CallAsync(store, transaction, identity, timeout, patience);
         if (reply is not { Result.Status: not WriteStatus.OutcomeUnknown } && identity != default && AnyStore() is { } other)
         {
-            if (Cluster.Edition >= SimEdition.Interfering && Next(2) == 0)
+            if (Cluster.Edition >= SimEdition.Keyspaces && Next(2) == 0)
             {
                 await AskForOutcomeAsync(other, transaction, identity.Id, mark, timeout);
                 return (WriteStatus.OutcomeUnknown, null);

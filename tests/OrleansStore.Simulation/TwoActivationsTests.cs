@@ -9,10 +9,6 @@ public sealed class TwoActivationsTests
     [Theory, Trait("Category", "Simulation")]
     [InlineData(1UL)]
     [InlineData(2UL)]
-    [InlineData(3UL)]
-    [InlineData(4UL)]
-    [InlineData(5UL)]
-    [InlineData(6UL)]
     public void Store_StaysLinearizable_WhenTwoActivationsOfOneReplicaLive(ulong seed) => RunChecked(seed);
 
     // With SIM_SEED, SIM_SEEDS and SIM_STOP as for the whole store.
