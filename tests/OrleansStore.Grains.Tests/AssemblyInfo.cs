@@ -1,2 +1,2 @@
-// Several silos in one process and little machine: one collection at a time.
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+// These tests mostly wait for elections and timers, so two collections run at a time. Each has several silos: more would starve each other.
+[assembly: CollectionBehavior(MaxParallelThreads = 2)]

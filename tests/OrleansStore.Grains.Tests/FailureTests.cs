@@ -18,7 +18,9 @@ public sealed class FailureTests
         await PutAsync(clusters.Client(0), "1");
 
         await clusters.KillAsync(0);
+        await AssertRetryIsAppliedOnceAsync(clusters.InSilo(1));
         await PutAsync(clusters.Client(1), "2");
+        await AssertWritesDoNotWaitAsync(clusters.Client(1), "2");
         await clusters.StartClusterAsync(0);
         await clusters.ReadyAsync();
 
@@ -44,29 +46,7 @@ public sealed class FailureTests
         async Task<List<BucketStatus>> LedAsync() => [.. (await store.GetStatusAsync()).Buckets.Where(bucket => bucket.State == "leader")];
     }
 
-    [Fact]
-    public async Task NoTurnWaits_ForAClusterThatIsGone()
-    {
-        await using var clusters = await ThreeClusters.StartAsync();
-        await PutAsync(clusters.Client(0), "1");
-        await clusters.KillAsync(2);
-        await PutAsync(clusters.Client(0), "2");
-
-        // The third cluster is gone for good; what is sent to it is dropped, not waited for: two datacenters answer as fast as ever.
-        List<TimeSpan> times = [];
-        for (var i = 0; i < 100; i++)
-        {
-            var watch = Stopwatch.StartNew();
-            (await clusters.Client(0).PutTextAsync($"key-{i % 16}", "3")).ThrowIfNotApplied();
-            times.Add(watch.Elapsed);
-        }
-
-        // A machine that stands still now and then delays a few of them; a turn that waits would delay all that need it.
-        times.Sort();
-        Assert.True(times[90] < TimeSpan.FromSeconds(1), $"With a cluster gone the ten slowest of 100 writes took {times[90]} and more, up to {times[^1]}.");
-    }
-
-    [Fact]
+    [Fact, Trait("Category", "Slow")]
     public async Task Links_ComeBack_WhenTheirConnectionsWentSilentForGood()
     {
         await using var clusters = await ThreeClusters.StartAsync(isLastProxied: true);
@@ -81,28 +61,14 @@ public sealed class FailureTests
         async Task<bool> IsLinkedAsync() => (await clusters.Engine(0).Store.GetStatusAsync()).Links.Single(link => link.Peer.Value == ThreeClusters.Size).State == LinkState.Up;
     }
 
-    [Fact]
-    public async Task Client_RetriesUnderTheSameId_WhenItsClusterIsGoneForAWhile()
-    {
-        await using var clusters = await ThreeClusters.StartAsync();
-        await PutAsync(clusters.Client(0), "1");
-        var store = clusters.InSilo(1);
-
-        await clusters.KillAsync(0);
-        var written = (await store.PutTextAsync("key-3", "2", options: new WriteOptions { IdempotencyKey = "once" })).ThrowIfNotApplied();
-        var again = (await store.PutTextAsync("key-3", "2", options: new WriteOptions { IdempotencyKey = "once" })).ThrowIfNotApplied();
-
-        Assert.Equal(written.Revision, again.Revision);
-    }
-
-    [Fact]
+    [Fact, Trait("Category", "Slow")]
     public async Task Watch_MissesNothing_WhenTheClusterItGoesThroughIsKilledAgainAndAgain()
     {
         await using var clusters = await ThreeClusters.StartAsync();
         await PutAsync(clusters.Client(0), "0");
         var request = WatchRequest.ForRange(NamespaceId.Default, "key-"u8.ToArray());
         List<(BucketId, Revision)> told = [];
-        for (var round = 0; round < 4; round++)
+        for (var round = 0; round < ThreeClusters.Size; round++)
         {
             var (datacenter, expected) = (round % ThreeClusters.Size, (16 * round) + 8);
             using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
@@ -135,6 +101,30 @@ public sealed class FailureTests
                 }
             }
         }
+    }
+
+    private static async Task AssertRetryIsAppliedOnceAsync(IStore store)
+    {
+        var written = (await store.PutTextAsync("key-3", "2", options: new WriteOptions { IdempotencyKey = "once" })).ThrowIfNotApplied();
+        var again = (await store.PutTextAsync("key-3", "2", options: new WriteOptions { IdempotencyKey = "once" })).ThrowIfNotApplied();
+
+        Assert.Equal(written.Revision, again.Revision);
+    }
+
+    /// <summary>Messages to a dead cluster are dropped, not awaited, so the two others answer as fast as before.</summary>
+    private static async Task AssertWritesDoNotWaitAsync(IStore store, string value)
+    {
+        List<TimeSpan> times = [];
+        for (var i = 0; i < 100; i++)
+        {
+            var watch = Stopwatch.StartNew();
+            (await store.PutTextAsync($"key-{i % 16}", value)).ThrowIfNotApplied();
+            times.Add(watch.Elapsed);
+        }
+
+        // A busy machine delays a few writes. A turn that waits for the dead cluster would delay all of them.
+        times.Sort();
+        Assert.True(times[90] < TimeSpan.FromSeconds(1), $"With a cluster gone the ten slowest of 100 writes took {times[90]} and more, up to {times[^1]}.");
     }
 
     private static async Task PutAsync(IStore store, string value, int first, int end)

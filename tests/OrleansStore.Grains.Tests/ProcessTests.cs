@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace OrleansStore.Grains.Tests;
 
 /// <summary>Real processes, one datacenter each, and <c>kill -9</c>.</summary>
-[Trait("Category", "Slow")]
+[Collection(nameof(AloneCollection)), Trait("Category", "Slow")]
 public sealed class ProcessTests(ITestOutputHelper output)
 {
     // What a machine that also builds and tests is granted; the gap itself is printed.

@@ -4,7 +4,7 @@ using OrleansStore.Integration.Harness;
 namespace OrleansStore.Grains.Tests;
 
 /// <summary>Runs the samples that use Orleans, each as a process of its own.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class SampleTests : IDisposable
 {
     private readonly TestFolder _folder = new();

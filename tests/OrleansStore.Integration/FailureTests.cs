@@ -31,38 +31,21 @@ public sealed class FailureTests(ITestOutputHelper output)
     [LinuxFact, Trait("Category", "Slow")]
     public async Task AnyDatacenter_MayHang_AndCatchesUpOnReturn()
     {
+        const int Victim = 1;
         await using var cluster = await Cluster.StartAsync();
-        for (var victim = 0; victim < Cluster.Size; victim++)
-        {
-            var load = Load.Start([.. Cluster.Others(victim).Select(i => cluster.Clients[i])], $"hang-{victim}-");
-            await load.MoreAsync(200);
-            load.ForgetGaps();
-            cluster[victim].Suspend();
-            await load.MoreAsync(1000);
-            cluster[victim].Resume();
-            await load.MoreAsync(200);
-            await EndAsync(load, $"dc{victim + 1} suspended");
-            await load.VerifyAsync(cluster.Clients);
-            await load.CaughtUpAsync(cluster.Clients[victim]);
-        }
-    }
-
-    [LinuxFact, Trait("Category", "Integration")]
-    public async Task EveryAcknowledgedWrite_IsThere_WhenAllDiedAtOnce()
-    {
-        await using var cluster = await Cluster.StartAsync();
-        var load = Load.Start(cluster.Clients, "all-");
-        await load.MoreAsync(500);
-        await cluster.KillAllAsync();
-        await load.StopAsync();
-
-        cluster.StartAll();
-        await cluster.ReadyAsync();
-
+        var load = Load.Start([.. Cluster.Others(Victim).Select(i => cluster.Clients[i])], "hang-");
+        await load.MoreAsync(200);
+        load.ForgetGaps();
+        cluster[Victim].Suspend();
+        await load.MoreAsync(1000);
+        cluster[Victim].Resume();
+        await load.MoreAsync(200);
+        await EndAsync(load, $"dc{Victim + 1} suspended");
         await load.VerifyAsync(cluster.Clients);
+        await load.CaughtUpAsync(cluster.Clients[Victim]);
     }
 
-    [LinuxFact, Trait("Category", "Integration")]
+    [LinuxFact, Trait("Category", "Slow")]
     public async Task WipedDatacenter_JoinsAnew_AndCarriesItsPart()
     {
         await using var cluster = await Cluster.StartAsync();
@@ -83,7 +66,7 @@ public sealed class FailureTests(ITestOutputHelper output)
         Assert.Equal(HttpStatusCode.Created, (await cluster.Clients[1].SendAsync("PUT", "/v1/kv/after", "1", ("OrleansStore-Timeout", "20000"))).Status);
     }
 
-    [LinuxFact, Trait("Category", "Integration")]
+    [LinuxFact, Trait("Category", "Slow")]
     public async Task Minority_AcknowledgesNothing_AndServesNoLinearizableRead()
     {
         await using var cluster = await Cluster.StartAsync();

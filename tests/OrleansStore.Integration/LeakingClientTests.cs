@@ -6,7 +6,7 @@ using OrleansStore.Integration.Harness;
 namespace OrleansStore.Integration;
 
 /// <summary>Clients that leak connections use up what a process may have open. Log and snapshots must go on (etcd-io/etcd#2477, hashicorp/consul#3886).</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class LeakingClientTests : IDisposable
 {
     private const int Descriptors = 400;

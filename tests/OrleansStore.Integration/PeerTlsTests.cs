@@ -5,7 +5,7 @@ using OrleansStore.Integration.Harness;
 namespace OrleansStore.Integration;
 
 /// <summary>Peers that prove who they are.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class PeerTlsTests : IDisposable
 {
     private readonly TestFolder _folder = new();

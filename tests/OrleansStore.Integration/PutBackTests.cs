@@ -5,7 +5,7 @@ using OrleansStore.Integration.Harness;
 namespace OrleansStore.Integration;
 
 /// <summary>The data folder of a datacenter is put back to an earlier time: the datacenter starts anew while the process and the others in it go on.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class PutBackTests : IDisposable
 {
     private readonly TestFolder _folder = new();

@@ -5,24 +5,28 @@ using OrleansStore.Integration.Harness;
 namespace OrleansStore.Integration;
 
 /// <summary>Scans over many buckets, after failures that leave none of them awake or no majority of them.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class ScanTests
 {
     private const int Records = 60;
 
     [LinuxFact]
-    public async Task FirstScan_WakesEveryBucket_WhenAllDiedAtOnce()
+    public async Task FirstScan_WakesEveryBucket_AndNoAcknowledgedWriteIsLost_WhenAllDiedAtOnce()
     {
         await using var cluster = await Cluster.StartAsync(_ => "--buckets 1024");
         await FillAsync(cluster);
+        var load = Load.Start(cluster.Clients, "all-");
+        await load.MoreAsync(500);
         await cluster.KillAllAsync();
+        await load.StopAsync();
         cluster.StartAll();
         await cluster.ReadyAsync();
 
-        var scan = await cluster.Clients[0].SendAsync("GET", "/v1/kv?limit=1000");
+        var scan = await cluster.Clients[0].SendAsync("GET", "/v1/kv?prefix=scan/&limit=1000");
 
         Assert.True(scan.Status == HttpStatusCode.OK, $"{scan}");
         Assert.Equal(Records, CountOf(scan));
+        await load.VerifyAsync(cluster.Clients);
     }
 
     [LinuxFact]

@@ -17,7 +17,7 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [LinuxFact]
-    public async Task Program_IsReadySoon_KeepsItsDataInTheCallersFolder_AndServesItAgain()
+    public async Task Program_KeepsItsDataInTheCallersFolder_RefusesOtherSettingsForThem_AndServesThemAgain()
     {
         var watch = Stopwatch.StartNew();
         await using (var first = Run())
@@ -31,6 +31,9 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
             Assert.True(Directory.Exists(_folder.Child("data/dc2")));
             Assert.Equal(0, await first.TerminateAsync());
         }
+
+        await AssertRefusedAsync("--buckets 128", stored: "64", wanted: "128");
+        await AssertRefusedAsync("--primary dc3", stored: "by the ring", wanted: "dc3");
 
         await using var second = Run();
         using var reader = new StoreClient((await second.ReadyAsync(Cluster.Size))[2]);
@@ -48,36 +51,21 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
         Assert.Empty(run.Output);
     }
 
-    [LinuxTheory]
-    [InlineData("--buckets 128", "64", "128")]
-    [InlineData("--primary dc3", "by the ring", "dc3")]
-    public async Task Program_Ends2_WithBothValues_WhenTheStoreWasCreatedWithOthers(string arguments, string stored, string wanted)
-    {
-        await using (var first = Run())
-        {
-            await first.ReadyAsync(Cluster.Size);
-            await first.TerminateAsync();
-        }
-
-        await using var second = Run(arguments);
-
-        Assert.Equal(2, await second.ExitAsync());
-        await Until.TrueAsync("both values are told", () => second.Errors.Contains(stored, StringComparison.Ordinal) && second.Errors.Contains(wanted, StringComparison.Ordinal));
-    }
-
     // With the variable set .NET takes no lock, which is the usual advice for network file systems.
     [LinuxTheory]
-    [InlineData(null, null)]
-    [InlineData("1", "1")]
-    [InlineData(null, "1")]
-    public async Task Program_Ends3_WhenTheDataFolderIsInUse(string? firstWithoutLocks, string? secondWithoutLocks)
+    [InlineData(null)]
+    [InlineData("1")]
+    public async Task Program_Ends3_WhenTheDataFolderIsInUse(string? firstWithoutLocks)
     {
         await using var first = RunWithoutLocks(firstWithoutLocks);
         await first.ReadyAsync(Cluster.Size);
-        await using var second = RunWithoutLocks(secondWithoutLocks);
+        foreach (var secondWithoutLocks in new[] { firstWithoutLocks, "1" }.Distinct())
+        {
+            await using var second = RunWithoutLocks(secondWithoutLocks);
 
-        Assert.Equal(3, await second.ExitAsync());
-        await Until.TrueAsync("the holder is told", () => second.Errors.Contains($"is in use by process {first.ProcessId}", StringComparison.Ordinal));
+            Assert.Equal(3, await second.ExitAsync());
+            await Until.TrueAsync("the holder is named", () => second.Errors.Contains($"is in use by process {first.ProcessId}", StringComparison.Ordinal));
+        }
     }
 
     [LinuxFact]
@@ -121,11 +109,15 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
     }
 
     [LinuxFact]
-    public async Task Stop_IsQuiet()
+    public async Task Program_IsScheduledForThroughput_AndStopsQuietly()
     {
+        const string Batch = "3";
         await using var run = Run();
         await run.ReadyAsync(Cluster.Size);
         await Until.TrueAsync("the last line says where the data are", () => run.Output.Contains($"Data in {_folder.Child("data")}. Try: curl ", StringComparison.Ordinal));
+        var policies = Directory.GetDirectories($"/proc/{run.ProcessId}/task").Select(PolicyOf).OfType<string>().ToList();
+        Assert.NotEmpty(policies);
+        Assert.All(policies, policy => Assert.Equal(Batch, policy));
         var before = run.Errors.Length;
 
         Assert.Equal(0, await run.TerminateAsync());
@@ -153,16 +145,14 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
         clients.ForEach(client => client.Dispose());
     }
 
-    [LinuxFact]
-    public async Task Program_IsScheduledForThroughput_OnLinux()
+    private async Task AssertRefusedAsync(string arguments, string stored, string wanted)
     {
-        const string Batch = "3";
-        await using var run = Run();
-        await run.ReadyAsync(Cluster.Size);
+        await using var run = Run(arguments);
 
-        var policies = Directory.GetDirectories($"/proc/{run.ProcessId}/task").Select(PolicyOf).OfType<string>().ToList();
-        Assert.NotEmpty(policies);
-        Assert.All(policies, policy => Assert.Equal(Batch, policy));
+        Assert.Equal(2, await run.ExitAsync());
+        await Until.TrueAsync(
+            "both values are reported",
+            () => run.Errors.Contains(stored, StringComparison.Ordinal) && run.Errors.Contains(wanted, StringComparison.Ordinal));
     }
 
     /// <returns>Null for a thread that has ended meanwhile.</returns>

@@ -10,7 +10,7 @@ using OrleansStore.Service.Status;
 namespace OrleansStore.Grains.Tests.Hosting;
 
 /// <summary>Datacenters come and go while the store runs on Orleans.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class TopologyTests
 {
     private const int Keys = 20;

@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 namespace OrleansStore.Grains.Tests.Silos;
 
 /// <summary>Silos and databases that go and come back, under load.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class PairFailureTests(ITestOutputHelper output)
 {
     private const string LinksGivenUp = "no longer holds the links of its datacenter";
@@ -46,7 +46,7 @@ public sealed class PairFailureTests(ITestOutputHelper output)
     [PostgresFact]
     public Task Store_StaysAvailable_WhenADatabaseStops_AndTheDatacenterCatchesUp() => StopDatabaseAsync(TimeSpan.FromSeconds(4));
 
-    [PostgresFact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    [PostgresFact, Trait("Category", "Long")]
     public Task Store_StaysAvailable_WhenADatabaseStopsForHalfAMinute_AndTheDatacenterCatchesUp() => StopDatabaseAsync(TimeSpan.FromSeconds(30));
 
     private async Task StopDatabaseAsync(TimeSpan downtime)
@@ -69,27 +69,6 @@ public sealed class PairFailureTests(ITestOutputHelper output)
         await load.VerifyAsync(SiloPairs.All().Select(each => pairs.Store(each.Datacenter, each.Silo)));
         await load.CaughtUpAsync(pairs.Store(0, 0));
         await load.CaughtUpAsync(pairs.Store(0, 1));
-    }
-
-    [PostgresFact]
-    public async Task WipedDatabase_HasJoined_WhenAllItsReplicasVote()
-    {
-        // That a replica votes is durable at the latest when its bucket goes to sleep.
-        await using var pairs = await SiloPairs.StartAsync(new SiloOptions { HibernateAfter = TimeSpan.FromSeconds(1) });
-        for (var i = 0; i < 32; i++)
-        {
-            (await pairs.Store(0, i % 2).PutTextAsync($"wiped-{i}", $"{i}")).ThrowIfNotApplied();
-        }
-
-        await pairs.WipeAsync(0);
-        await Until.TrueAsync("one silo of dc1 says that it has joined", () => pairs.Log.Count("dc1 has joined") == 1, seconds: 60);
-
-        // What it promises: another datacenter may be lost now.
-        await Task.WhenAll(Enumerable.Range(0, SiloPairs.Silos).Select(silo => pairs.AbortSiloAsync(1, silo).AsTask()));
-        for (var i = 0; i < 32; i++)
-        {
-            Assert.Equal($"{i}", await pairs.Store(0, i % 2).GetTextAsync($"wiped-{i}"));
-        }
     }
 
     [PostgresFact]
@@ -133,9 +112,15 @@ public sealed class PairFailureTests(ITestOutputHelper output)
     }
 
     [PostgresFact]
-    public async Task Holder_KeepsTheLinks_WhileADiskIsFull_AndLearnsOnceThereIsRoom()
+    public async Task WipedDatabase_HasJoined_WhenAllItsReplicasVote_AndAHolderWithAFullDiskKeepsTheLinks()
     {
+        // That a replica votes is durable at the latest when its bucket goes to sleep.
         await using var pairs = await SiloPairs.StartAsync(new SiloOptions { HibernateAfter = TimeSpan.FromSeconds(1) });
+        for (var i = 0; i < 32; i++)
+        {
+            (await pairs.Store(1, i % 2).PutTextAsync($"wiped-{i}", $"{i}")).ThrowIfNotApplied();
+        }
+
         await pairs.RefuseRecordsAsync(0, "disk_full");
         await WipeUnheardAsync(pairs, "has no disk space to record the state");
 
@@ -143,6 +128,13 @@ public sealed class PairFailureTests(ITestOutputHelper output)
         await pairs.TakeRecordsAsync(0);
         await JoinedAsync(pairs);
         Assert.Equal(0, pairs.Log.Count(LinksGivenUp));
+
+        // Once it has joined, another datacenter may be lost.
+        await Task.WhenAll(Enumerable.Range(0, SiloPairs.Silos).Select(silo => pairs.AbortSiloAsync(2, silo).AsTask()));
+        for (var i = 0; i < 32; i++)
+        {
+            Assert.Equal($"{i}", await pairs.Store(1, i % 2).GetTextAsync($"wiped-{i}"));
+        }
     }
 
     [PostgresFact]

@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 namespace OrleansStore.Grains.Tests.Silos;
 
 /// <summary>Real processes, two silos per datacenter, and <c>kill -9</c>.</summary>
-[Trait("Category", "Slow")]
+[Collection(nameof(AloneCollection)), Trait("Category", "Slow")]
 public sealed class PairProcessTests(ITestOutputHelper output)
 {
     // The store promises half of it on a machine of its own; the gap itself is printed.

@@ -7,7 +7,7 @@ using OrleansStore.Storage.Testing.Postgres;
 namespace OrleansStore.Grains.Tests.Silos;
 
 /// <summary>Several silos per datacenter over mutual TLS: within a cluster, between silos that pass on what comes in, and between clusters.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class PairTlsTests : IDisposable
 {
     private readonly TestFolder _folder = new();

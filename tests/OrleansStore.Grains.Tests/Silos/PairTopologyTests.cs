@@ -12,7 +12,7 @@ using OrleansStore.Storage.Testing.Postgres;
 namespace OrleansStore.Grains.Tests.Silos;
 
 /// <summary>Datacenters of several silos follow a topology that changes.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class PairTopologyTests
 {
     private const int Keys = 40;

@@ -25,6 +25,8 @@ internal sealed class SiloRun : IAsyncDisposable
             start.ArgumentList.Add(argument);
         }
 
+        // These processes live for seconds. Compiling their methods a second time would cost more than it saves.
+        start.Environment["DOTNET_TC_CallCounting"] = "0";
         foreach (var (name, value) in variables)
         {
             start.Environment[name] = value;
