@@ -66,7 +66,8 @@ internal static partial class DocumentRules
                 .Select(name => $"{file.Path} cites the invariant '{name}', which {DesignPage} does not have"));
     }
 
-    private static IEnumerable<RepositoryFile> Pages(IEnumerable<RepositoryFile> files) => files.Where(file => file.Name.EndsWith(".md", StringComparison.Ordinal));
+    private static IEnumerable<RepositoryFile> Pages(IEnumerable<RepositoryFile> files) =>
+        files.Where(file => file.Name.EndsWith(".md", StringComparison.Ordinal));
 
     private static HashSet<string> HeadingsOf(string text) =>
         [.. LinesOutsideOfCode(text).Where(line => line.StartsWith('#')).Select(line => AnchorOf(line.TrimStart('#').Trim()))];

@@ -1,6 +1,8 @@
 namespace OrleansStore.Architecture.Tests;
 
-/// <summary>Consensus and Placement are pure: of the abstractions they use id types, the checks of invariants and the randomness port, no requests and no records.</summary>
+/// <summary>
+/// Consensus and Placement are pure: of the abstractions they use id types, the checks of invariants and the randomness port, no requests and no records.
+/// </summary>
 internal static class IdTypesRule
 {
     public const string Abstractions = "OrleansStore.Abstractions";
@@ -9,7 +11,8 @@ internal static class IdTypesRule
 
     private static readonly HashSet<string> Allowed =
     [
-        "OrleansStore.BucketId", "OrleansStore.DatacenterId", "OrleansStore.Epoch", "OrleansStore.KeyspaceId", "OrleansStore.LockToken", "OrleansStore.LogIndex", "OrleansStore.MonotonicTime", "OrleansStore.NamespaceId",
+        "OrleansStore.BucketId", "OrleansStore.DatacenterId", "OrleansStore.Epoch", "OrleansStore.KeyspaceId", "OrleansStore.LockToken",
+        "OrleansStore.LogIndex", "OrleansStore.MonotonicTime", "OrleansStore.NamespaceId",
         "OrleansStore.ReplicaId", "OrleansStore.Revision", "OrleansStore.Term",
 
         // Not ids: how a bug of ours is told, how damaged bytes are told, and where randomness comes from.

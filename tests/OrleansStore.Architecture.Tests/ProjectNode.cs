@@ -29,7 +29,10 @@ internal sealed record ProjectNode(
             name,
             file.Path,
             [.. references.Select(NameOf)],
-            [.. references.Where(reference => Value(reference, "PrivateAssets") is { } assets && assets.Split(';').Intersect(["all", "compile"]).Any()).Select(NameOf)],
+            [
+                .. references.Where(reference => Value(reference, "PrivateAssets") is { } assets && assets.Split(';').Intersect(["all", "compile"]).Any())
+                    .Select(NameOf),
+            ],
             document.Descendants("DisableTransitiveProjectReferences").All(element => element.Value.Trim() != "true"),
             document.Descendants("RootNamespace").Select(element => element.Value.Trim()).FirstOrDefault() ?? name)
         {

@@ -44,7 +44,8 @@ internal static partial class ProjectRules
         return !full.StartsWith(root + Path.DirectorySeparatorChar, StringComparison.Ordinal);
     }
 
-    private static IEnumerable<RepositoryFile> Projects(IEnumerable<RepositoryFile> files) => files.Where(file => file.Name.EndsWith(".csproj", StringComparison.Ordinal));
+    private static IEnumerable<RepositoryFile> Projects(IEnumerable<RepositoryFile> files) =>
+        files.Where(file => file.Name.EndsWith(".csproj", StringComparison.Ordinal));
 
     [GeneratedRegex("\"([^\"]+\\.csproj)\"")]
     private static partial Regex ProjectPath();

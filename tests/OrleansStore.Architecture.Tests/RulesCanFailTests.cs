@@ -28,7 +28,9 @@ public sealed class RulesCanFailTests
 
         var errors = DependencyRule.CheckProjects(projects).ToList();
 
-        Assert.Contains(errors, error => error.EndsWith("OrleansStore.Client -> OrleansStore.Abstractions -> OrleansStore.Consensus is not allowed", StringComparison.Ordinal));
+        Assert.Contains(
+            errors,
+            error => error.EndsWith("OrleansStore.Client -> OrleansStore.Abstractions -> OrleansStore.Consensus is not allowed", StringComparison.Ordinal));
         projects[1] = projects[1] with { PrivateReferences = projects[1].References };
         Assert.DoesNotContain(DependencyRule.CheckProjects(projects), error => error.Contains("Client", StringComparison.Ordinal));
         projects[1] = projects[1] with { PrivateReferences = [] };
@@ -99,7 +101,8 @@ public sealed class RulesCanFailTests
     {
         RepositoryFile[] files =
         [
-            File("src/A/A.csproj"), File("src/B/B.csproj"), File("src/B/README.md"), File("tests/C/C.csproj"), File("src/A/Inner/README.md"), File("client/D/D.csproj"),
+            File("src/A/A.csproj"), File("src/B/B.csproj"), File("src/B/README.md"), File("tests/C/C.csproj"), File("src/A/Inner/README.md"),
+            File("client/D/D.csproj"),
             File("client/samples/E/E.csproj"),
         ];
 
@@ -131,7 +134,8 @@ public sealed class RulesCanFailTests
     [InlineData("/// a (invariant \"other\").", 1)]
     [InlineData("/// a (invariant 5).", 1)]
     public void InvariantRule_RefusesNamesThatTheDesignLacks(string code, int errors) => Assert.Equal(
-        errors, DocumentRules.CheckInvariants([File("src/A/A.cs", code), File("infra/docs/design.md", "| name | rule |\n|---|---|\n| exactly once | a |\n")]).Count());
+        errors,
+        DocumentRules.CheckInvariants([File("src/A/A.cs", code), File("infra/docs/design.md", "| name | rule |\n|---|---|\n| exactly once | a |\n")]).Count());
 
     [Theory]
     [InlineData("src/OrleansStore.Service/A.cs", "FrozenSet<string> a;", 1)]

@@ -7,14 +7,18 @@ internal static partial class SourceRules
 {
     private const int MaxLines = 600;
 
-    /// <summary>Where blocking a thread or leaving the given scheduler is right: path and call -> reason. An entry that nothing needs is an error, too.</summary>
+    /// <summary>
+    /// Where blocking a thread or leaving the given scheduler is right: path and call -> reason. An entry that nothing needs is an error, too.
+    /// </summary>
     public static readonly IReadOnlyDictionary<(string Path, string Call), string> AllowedCalls = new Dictionary<(string Path, string Call), string>();
 
     /// <summary>Which test sources may name files outside of the repository: path -> what guards it.</summary>
     public static readonly IReadOnlyDictionary<string, string> AllowedOutsidePaths = new Dictionary<string, string>
     {
-        ["tests/OrleansStore.Consensus.Tests/Conformance/VectorFolder.cs"] = "where the conformance vectors are absent, their tests are skipped and say where they looked",
-        ["tests/OrleansStore.Integration/Harness/ReleasedData.cs"] = "where the data of earlier releases are absent, their tests are skipped and say where they looked",
+        ["tests/OrleansStore.Consensus.Tests/Conformance/VectorFolder.cs"] =
+            "where the conformance vectors are absent, their tests are skipped and say where they looked",
+        ["tests/OrleansStore.Integration/Harness/ReleasedData.cs"] =
+            "where the data of earlier releases are absent, their tests are skipped and say where they looked",
         ["tests/OrleansStore.Storage.Testing/Postgres/PostgresBinaries.cs"] = "where PostgreSQL is absent, its tests are skipped and say where they looked",
         ["tests/OrleansStore.Storage.Testing/Postgres/PostgresServer.cs"] = "which users there are, looked up only where PostgreSQL is present",
         ["tests/OrleansStore.Cli.Tests/Support/ProgramFactAttribute.cs"] = "tests that need a program such as nginx are skipped if it is absent",
@@ -69,16 +73,21 @@ internal static partial class SourceRules
     public static IEnumerable<string> CheckCalls(IEnumerable<RepositoryFile> files, IReadOnlyDictionary<(string Path, string Call), string> allowed)
     {
         var found = Sources(files)
-            .SelectMany(file => BannedCall().Matches(CodeText.Of(file.Text).Code).Select(match => (file.Path, Call: $"{match.Groups[1].Value}.{match.Groups[2].Value}")))
+            .SelectMany(file => BannedCall().Matches(CodeText.Of(file.Text).Code)
+                .Select(match => (file.Path, Call: $"{match.Groups[1].Value}.{match.Groups[2].Value}")))
             .ToHashSet();
         return found.Except(allowed.Keys).Select(use => $"{use.Path} calls {use.Call}")
             .Concat(allowed.Keys.Except(found).Select(use => $"{use.Path} is allowed to call {use.Call} and does not"));
     }
 
-    /// <summary>Nothing that runs in virtual time goes through a collection in an order that is seeded for each process: the same run would go another way in the next one.</summary>
+    /// <summary>
+    /// Nothing that runs in virtual time goes through a collection in an order that is seeded for each process: the same run would go another way in the next
+    /// one.
+    /// </summary>
     public static IEnumerable<string> CheckHashes(IEnumerable<RepositoryFile> files) => Sources(files)
         .Where(file => file.IsIn(SimulatedFolders))
-        .SelectMany(file => SeededHash().Matches(CodeText.Of(file.Text).Code).Select(match => $"{file.Path} uses {match.Value}: its hash codes are seeded for each process"));
+        .SelectMany(file => SeededHash().Matches(CodeText.Of(file.Text).Code)
+            .Select(match => $"{file.Path} uses {match.Value}: its hash codes are seeded for each process"));
 
     /// <summary>No test names a file outside of the repository, so that a fresh clone passes, but for those that are guarded.</summary>
     public static IEnumerable<string> CheckTestsStayInside(IEnumerable<RepositoryFile> files, IReadOnlyDictionary<string, string> allowed) => files
@@ -89,7 +98,8 @@ internal static partial class SourceRules
         files.Where(file => file.IsIn("src", "client") && file.Name.EndsWith(".cs", StringComparison.Ordinal));
 
     // Collections that are gone through by hash code, with keys whose hash codes are seeded; Dictionary and HashSet are gone through as they were filled.
-    [GeneratedRegex(@"\b(?:ConcurrentDictionary|ImmutableDictionary|ImmutableHashSet|FrozenDictionary|FrozenSet)<(?:\(|string\b)|\bHashCode\.(?:Combine|Add)\b")]
+    [GeneratedRegex(
+        @"\b(?:ConcurrentDictionary|ImmutableDictionary|ImmutableHashSet|FrozenDictionary|FrozenSet)<(?:\(|string\b)|\bHashCode\.(?:Combine|Add)\b")]
     private static partial Regex SeededHash();
 
     [GeneratedRegex(@"^\s*namespace\s+([\w.]+)", RegexOptions.Multiline)]

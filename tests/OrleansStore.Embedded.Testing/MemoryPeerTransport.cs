@@ -24,7 +24,9 @@ internal sealed class MemoryPeerTransport(MemoryPeerNetwork network, DatacenterI
 
         await Task.Delay(2 * network.Latency, process.Time, cancellationToken);
         var listener = network.Find(peer) ?? throw new IOException($"datacenter {peer} refuses connections");
-        var (there, here) = (new MemoryWire(network, self, peer, linkClass, process, listener.Process), new MemoryWire(network, peer, self, linkClass, listener.Process, process));
+        var (there, here) = (
+            new MemoryWire(network, self, peer, linkClass, process, listener.Process),
+            new MemoryWire(network, peer, self, linkClass, listener.Process, process));
         listener.Arrive(new MemoryPeerConnection(there, here, $"datacenter {self}"));
         return new MemoryPeerConnection(here, there, $"datacenter {peer}");
     }

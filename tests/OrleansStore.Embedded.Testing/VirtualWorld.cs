@@ -102,7 +102,8 @@ public sealed class VirtualWorld : IDisposable
         _thread = Environment.CurrentManagedThreadId;
         try
         {
-            // So would the scheduler of a caller's task, from code that leaves its own one behind: what timers set off goes on right here only where there is none.
+            // So would the scheduler of a caller's task, from code that leaves its own one behind: what timers set off goes on right here only where there is
+            // none.
             var run = new Task<bool>(() => RunHere(condition, endTicks));
             run.RunSynchronously(TaskScheduler.Default);
             return run.GetAwaiter().GetResult();

@@ -85,7 +85,8 @@ public sealed class FailureTests(ITestOutputHelper output)
             var began = watch.Elapsed;
             var get = await cluster.Clients[2].SendAsync("GET", "/v1/kv/minority-1", null, ("OrleansStore-Timeout", "800"));
             Assert.True(
-                get.Status is HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout || began < TimeSpan.FromSeconds(1), $"The minority answered a read with {get}.");
+                get.Status is HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout || began < TimeSpan.FromSeconds(1),
+                $"The minority answered a read with {get}.");
         }
 
         await load.CaughtUpAsync(cluster.Clients[2]);

@@ -5,7 +5,9 @@ using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Integration;
 
-/// <summary>Clients that leak connections use up what a process may have open. Log and snapshots must go on (etcd-io/etcd#2477, hashicorp/consul#3886).</summary>
+/// <summary>
+/// Clients that leak connections use up what a process may have open. Log and snapshots must go on (etcd-io/etcd#2477, hashicorp/consul#3886).
+/// </summary>
 [Trait("Category", "Slow")]
 public sealed class LeakingClientTests : IDisposable
 {
@@ -51,7 +53,8 @@ public sealed class LeakingClientTests : IDisposable
 
         // While the connections are still there: idle ones make room.
         using var other = new StoreClient(addresses[1]);
-        await Until.TrueAsync("another client is served", async () => (await other.TrySendAsync("PUT", "/v1/kv/b", "1"))?.Status is HttpStatusCode.OK or HttpStatusCode.Created);
+        await Until.TrueAsync(
+            "another client is served", async () => (await other.TrySendAsync("PUT", "/v1/kv/b", "1"))?.Status is HttpStatusCode.OK or HttpStatusCode.Created);
         Assert.DoesNotContain("stops until", run.Errors, StringComparison.Ordinal);
         Assert.Equal(0, await run.TerminateAsync());
     }

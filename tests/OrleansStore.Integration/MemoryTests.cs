@@ -49,7 +49,8 @@ public sealed class MemoryTests : IDisposable
             Assert.Equal(HttpStatusCode.NoContent, (await again.SendAsync("DELETE", $"/v1/kv/{i}")).Status);
         }
 
-        await Until.TrueAsync("writes are taken again", async () => (await again.SendAsync("PUT", "/v1/kv/new", value)).Status is HttpStatusCode.Created or HttpStatusCode.OK);
+        await Until.TrueAsync(
+            "writes are taken again", async () => (await again.SendAsync("PUT", "/v1/kv/new", value)).Status is HttpStatusCode.Created or HttpStatusCode.OK);
     }
 
     // Each write of a megabyte leaves several behind as garbage, in each of the three datacenters.

@@ -8,7 +8,10 @@ using Xunit.Abstractions;
 
 namespace OrleansStore.Integration;
 
-/// <summary>Three real processes behind proxies, clients that record what they are told, and everything that can be done to both: the history must be linearizable, and nothing lost.</summary>
+/// <summary>
+/// Three real processes behind proxies, clients that record what they are told, and everything that can be done to both: the history must be linearizable, and
+/// nothing lost.
+/// </summary>
 public sealed class NemesisTests(ITestOutputHelper output)
 {
     private const ulong Seed = 20_261_120;
@@ -40,7 +43,10 @@ public sealed class NemesisTests(ITestOutputHelper output)
     {
         using var folder = new TestFolder();
         var report = await RunAsync(
-            await MovingCluster.StartAsync(new OwnClusterOptions { Program = SiloBinary.Path, Folder = folder.Child("data") }, new SplitMix64(Seed), TimeProvider.System), TimeSpan.FromSeconds(50), [FaultKind.Relocate]);
+            await MovingCluster.StartAsync(
+                new OwnClusterOptions { Program = SiloBinary.Path, Folder = folder.Child("data") }, new SplitMix64(Seed), TimeProvider.System),
+            TimeSpan.FromSeconds(50),
+            [FaultKind.Relocate]);
 
         Assert.Equal([FaultKind.Relocate], report.Faults.Select(fault => fault.Event.Kind));
     }
@@ -50,7 +56,12 @@ public sealed class NemesisTests(ITestOutputHelper output)
         using var folder = new TestFolder();
         return await RunAsync(
             await OwnCluster.StartAsync(
-                new OwnClusterOptions { Program = SiloBinary.Path, Folder = folder.Child("data"), Links = links, WantsSmallDisk = faults.Contains(FaultKind.DiskFull) }, new SplitMix64(Seed), TimeProvider.System),
+                new OwnClusterOptions
+                {
+                    Program = SiloBinary.Path, Folder = folder.Child("data"), Links = links, WantsSmallDisk = faults.Contains(FaultKind.DiskFull),
+                },
+                new SplitMix64(Seed),
+                TimeProvider.System),
             duration,
             faults);
     }
@@ -62,11 +73,19 @@ public sealed class NemesisTests(ITestOutputHelper output)
         await using (cluster)
         {
             var run = new NemesisRun(
-                new NemesisOptions { Duration = duration, Faults = faults, Rate = 400, KeyPrefix = "nemesis/", Seed = Seed, RecoveryBound = TimeSpan.FromSeconds(60), RequiresAllFaults = !isEverything }, cluster, TimeProvider.System);
+                new NemesisOptions
+                {
+                    Duration = duration, Faults = faults, Rate = 400, KeyPrefix = "nemesis/", Seed = Seed, RecoveryBound = TimeSpan.FromSeconds(60),
+                    RequiresAllFaults = !isEverything,
+                },
+                cluster,
+                TimeProvider.System);
             var report = await run.RunAsync(CancellationToken.None);
             foreach (var impact in report.Impacts)
             {
-                output.WriteLine($"{impact.Kind?.ToString() ?? "before any"}: {impact.Count} times, worst gap {impact.WorstGap.TotalSeconds:0.00} s, worst latency {impact.WorstLatency.TotalSeconds:0.00} s, {impact.Answered} answered");
+                output.WriteLine(
+                    $"{impact.Kind?.ToString() ?? "before any"}: {impact.Count} times, worst gap {impact.WorstGap.TotalSeconds:0.00} s, "
+                    + $"worst latency {impact.WorstLatency.TotalSeconds:0.00} s, {impact.Answered} answered");
             }
 
             foreach (var (kind, reason) in report.Omitted)

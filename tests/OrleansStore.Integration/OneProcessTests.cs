@@ -94,7 +94,10 @@ public sealed class OneProcessTests(OneProcessFixture fixture) : IClassFixture<O
     [LinuxFact]
     public async Task Transaction_IsAllOrNothing_InOneBucketAndInSeveral()
     {
-        const string Create = """{"guards":[{"key":"%7Bt%7D/1","exists":false}],"then":[{"put":{"key":"%7Bt%7D/1","value":"YQ=="}},{"put":{"key":"%7Bt%7D/2","value":"Yg=="}}]}""";
+        const string Create = """
+            {"guards":[{"key":"%7Bt%7D/1","exists":false}],
+             "then":[{"put":{"key":"%7Bt%7D/1","value":"YQ=="}},{"put":{"key":"%7Bt%7D/2","value":"Yg=="}}]}
+            """;
         var first = await _dc[0].SendAsync("POST", "/v1/txn", Create);
         var second = await _dc[1].SendAsync("POST", "/v1/txn", Create);
         const string Spread = """{"if":[{"key":"o1","exists":false}],"then":[{"put":{"key":"o1","value":"YQ=="}},{"put":{"key":"o2","value":"Yg=="}}]}""";
@@ -112,13 +115,16 @@ public sealed class OneProcessTests(OneProcessFixture fixture) : IClassFixture<O
     public async Task Delete_HoldsEverywhere_AndEventualReadsFollow()
     {
         await _dc[0].SendAsync("PUT", "/v1/kv/gone", "a");
-        await Until.TrueAsync("the local replica has the write", async () => (await _dc[2].SendAsync("GET", "/v1/kv/gone?consistency=eventual")).Status == HttpStatusCode.OK);
+        await Until.TrueAsync(
+            "the local replica has the write", async () => (await _dc[2].SendAsync("GET", "/v1/kv/gone?consistency=eventual")).Status == HttpStatusCode.OK);
         Assert.Contains("OrleansStore-Applied-Index", (await _dc[2].SendAsync("GET", "/v1/kv/gone?consistency=eventual")).Headers.Keys);
 
         Assert.Equal(HttpStatusCode.NoContent, (await _dc[1].SendAsync("DELETE", "/v1/kv/gone")).Status);
         Assert.Equal(HttpStatusCode.NotFound, (await _dc[2].SendAsync("GET", "/v1/kv/gone")).Status);
         Assert.Equal(HttpStatusCode.NotFound, (await _dc[0].SendAsync("DELETE", "/v1/kv/gone")).Status);
-        await Until.TrueAsync("the local replica has the deletion", async () => (await _dc[2].SendAsync("GET", "/v1/kv/gone?consistency=eventual")).Status == HttpStatusCode.NotFound);
+        await Until.TrueAsync(
+            "the local replica has the deletion",
+            async () => (await _dc[2].SendAsync("GET", "/v1/kv/gone?consistency=eventual")).Status == HttpStatusCode.NotFound);
     }
 
     [LinuxFact]

@@ -36,7 +36,9 @@ public sealed class PeerTlsTests : IDisposable
         await using var b = new SiloRun(_folder.Path, $"--datacenter b --http 127.0.0.1:0 --peers {peers} {other.FlagsFor("b", trusted: ours.Authority)}");
         using var client = new StoreClient(new Uri($"http://127.0.0.1:{port + 2}"));
 
-        await Until.TrueAsync("a says that it refuses the certificate", async () => await client.TrySendAsync("GET", "/health/ready") is { Status: HttpStatusCode.ServiceUnavailable } answer
+        await Until.TrueAsync(
+            "a says that it refuses the certificate",
+            async () => await client.TrySendAsync("GET", "/health/ready") is { Status: HttpStatusCode.ServiceUnavailable } answer
             && answer.Body.Contains("certificate", StringComparison.OrdinalIgnoreCase));
         Assert.Empty(a.Output);
         Assert.Empty(b.Output);

@@ -5,7 +5,9 @@ using Xunit.Abstractions;
 
 namespace OrleansStore.Integration;
 
-/// <summary>Three machines are replaced by empty ones under load. The only things that are waited for are the answers that operators are told to wait for.</summary>
+/// <summary>
+/// Three machines are replaced by empty ones under load. The only things that are waited for are the answers that operators are told to wait for.
+/// </summary>
 [Trait("Category", "Slow")]
 public sealed class ReplacementTests(ITestOutputHelper output)
 {
@@ -21,7 +23,8 @@ public sealed class ReplacementTests(ITestOutputHelper output)
         {
             // Ready is asked of the one that was replaced last, the other question of the next one.
             var asked = cluster.Clients[question == "/health/ready" ? (victim + 2) % Cluster.Size : victim];
-            await Until.TrueAsync($"{asked.Address}{question} is 200", async () => await asked.TrySendAsync("GET", question) is { Status: HttpStatusCode.OK }, seconds: 120);
+            await Until.TrueAsync(
+                $"{asked.Address}{question} is 200", async () => await asked.TrySendAsync("GET", question) is { Status: HttpStatusCode.OK }, seconds: 120);
             var watch = Stopwatch.StartNew();
             await cluster[victim].KillAsync();
             cluster.Wipe(victim);

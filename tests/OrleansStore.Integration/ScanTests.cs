@@ -40,7 +40,9 @@ public sealed class ScanTests
         cluster.Wipe(2);
         cluster.Start(0);
 
-        await Until.TrueAsync("the survivor answers", async () => await cluster.Clients[0].TrySendAsync("GET", "/v1/kv?consistency=uncommitted") is { Status: HttpStatusCode.OK });
+        await Until.TrueAsync(
+            "the survivor answers",
+            async () => await cluster.Clients[0].TrySendAsync("GET", "/v1/kv?consistency=uncommitted") is { Status: HttpStatusCode.OK });
 
         Assert.Equal(Records, CountOf(await ScanAsync(cluster, "uncommitted")));
         Assert.InRange(CountOf(await ScanAsync(cluster, "eventual")), 0, Records);
@@ -55,7 +57,8 @@ public sealed class ScanTests
         }
     }
 
-    private static Task<Answer> ScanAsync(Cluster cluster, string consistency) => cluster.Clients[0].SendAsync("GET", $"/v1/kv?limit=1000&consistency={consistency}");
+    private static Task<Answer> ScanAsync(Cluster cluster, string consistency) =>
+        cluster.Clients[0].SendAsync("GET", $"/v1/kv?limit=1000&consistency={consistency}");
 
     private static int CountOf(Answer scan) => JsonDocument.Parse(scan.Body).RootElement.GetProperty("items").GetArrayLength();
 }

@@ -4,7 +4,9 @@ using OrleansStore.Integration.Harness;
 
 namespace OrleansStore.Integration;
 
-/// <summary>What the data folders of the second release hold besides the default keyspace: policies, a counter, a time to live and a changed topology.</summary>
+/// <summary>
+/// What the data folders of the second release hold besides the default keyspace: policies, a counter, a time to live and a changed topology.
+/// </summary>
 internal static class SecondReleaseContents
 {
     private static readonly Dictionary<string, string> Policies = new()
@@ -21,7 +23,8 @@ internal static class SecondReleaseContents
         Assert.Equal(["default", "extra", "mirrored", "orders", "single"], keyspaces.Keys.Order(StringComparer.Ordinal));
         foreach (var (name, policy) in Policies)
         {
-            Assert.All(JsonNode.Parse(policy)!.AsObject(), setting => Assert.Equal(setting.Value!.ToJsonString(), keyspaces[name][setting.Key]?.ToJsonString()));
+            Assert.All(
+                JsonNode.Parse(policy)!.AsObject(), setting => Assert.Equal(setting.Value!.ToJsonString(), keyspaces[name][setting.Key]?.ToJsonString()));
             for (var i = 0; i < 50; i++)
             {
                 await AssertValueAsync(client, name, $"r/{i}", $"{name} {i}");

@@ -114,7 +114,8 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
         const string Batch = "3";
         await using var run = Run();
         await run.ReadyAsync(Cluster.Size);
-        await Until.TrueAsync("the last line says where the data are", () => run.Output.Contains($"Data in {_folder.Child("data")}. Try: curl ", StringComparison.Ordinal));
+        await Until.TrueAsync(
+            "the last line says where the data are", () => run.Output.Contains($"Data in {_folder.Child("data")}. Try: curl ", StringComparison.Ordinal));
         var policies = Directory.GetDirectories($"/proc/{run.ProcessId}/task").Select(PolicyOf).OfType<string>().ToList();
         Assert.NotEmpty(policies);
         Assert.All(policies, policy => Assert.Equal(Batch, policy));

@@ -27,7 +27,8 @@ public sealed class StoredDataTests : IDisposable
         CompareAsync(Path.Combine(AppContext.BaseDirectory, "Golden", archive), 12, "d56aafa876e86cce2e3fbd130f54800313e2862bdc4c54ed13cc5fdc0b7c00f0");
 
     [ReleasedDataFact, Trait("Category", "Slow")]
-    public Task Data_OfTheFirstRelease_AreOpened() => CompareAsync(Path.Combine(ReleasedData.Folder, "d2e03e6", "data-d2e03e6-three.tgz"), 1000, ReleasedDigest);
+    public Task Data_OfTheFirstRelease_AreOpened() =>
+        CompareAsync(Path.Combine(ReleasedData.Folder, "d2e03e6", "data-d2e03e6-three.tgz"), 1000, ReleasedDigest);
 
     [ReleasedDataFact, Trait("Category", "Slow")]
     public Task Data_OfTheSecondRelease_AreOpened() =>
@@ -58,10 +59,14 @@ public sealed class StoredDataTests : IDisposable
         List<(byte[] Key, byte[] Value)> records = [];
         for (string? cursor = string.Empty; cursor is not null;)
         {
-            var answer = await client.SendAsync("GET", $"/v1/kv?limit=500&values=true{(cursor.Length > 0 ? $"&cursor={Uri.EscapeDataString(cursor)}" : string.Empty)}");
+            var answer = await client.SendAsync(
+                "GET", $"/v1/kv?limit=500&values=true{(cursor.Length > 0 ? $"&cursor={Uri.EscapeDataString(cursor)}" : string.Empty)}");
             Assert.Equal(HttpStatusCode.OK, answer.Status);
             using var page = JsonDocument.Parse(answer.Body);
-            records.AddRange(page.RootElement.GetProperty("items").EnumerateArray().Select(item => (Unescape(item.GetProperty("key").GetString()!), item.GetProperty("value").GetBytesFromBase64())));
+            records.AddRange(
+                page.RootElement.GetProperty("items")
+                    .EnumerateArray()
+                    .Select(item => (Unescape(item.GetProperty("key").GetString()!), item.GetProperty("value").GetBytesFromBase64())));
             cursor = page.RootElement.GetProperty("next").GetString();
         }
 

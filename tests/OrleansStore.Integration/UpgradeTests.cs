@@ -46,7 +46,10 @@ public sealed class UpgradeTests(ITestOutputHelper output)
 
     private static async Task RestartAsync(Cluster cluster, int datacenter, string program)
     {
-        await Until.TrueAsync("the others are ready", async () => (await Task.WhenAll(cluster.Clients.Select(client => client.IsReadyAsync()))).All(isReady => isReady), seconds: 120);
+        await Until.TrueAsync(
+            "the others are ready",
+            async () => (await Task.WhenAll(cluster.Clients.Select(client => client.IsReadyAsync()))).All(isReady => isReady),
+            seconds: 120);
         await cluster[datacenter].TerminateAsync();
         cluster.Program = program;
         cluster.Start(datacenter);

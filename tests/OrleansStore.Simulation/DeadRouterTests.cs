@@ -34,7 +34,9 @@ public sealed class DeadRouterTests(ITestOutputHelper output)
             times.Add(MeasureAfterDeath(cluster, leads, Step * round));
         }
 
-        output.WriteLine($"after the router died keys were locked for {times.Max().TotalMilliseconds:F0} ms at most, {times.Order().ElementAt(Rounds / 2).TotalMilliseconds:F0} ms in the median");
+        output.WriteLine(
+            $"after the router died keys were locked for {times.Max().TotalMilliseconds:F0} ms at most, "
+            + $"{times.Order().ElementAt(Rounds / 2).TotalMilliseconds:F0} ms in the median");
 
         // At worst the time that is left to the router, and a round of questions.
         Assert.InRange(times.Max(), TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(1));
@@ -53,7 +55,8 @@ public sealed class DeadRouterTests(ITestOutputHelper output)
 
         // The leader of one bucket, or of none of the two.
         var leaders = keys.DistinctBy(cluster.BucketOf).ToDictionary(cluster.BucketOf, key => LeaderOf(cluster, key));
-        var router = cluster.Datacenters.Skip(1).First(datacenter => leaders.Values.Count(leader => leader != datacenter) > 1 && (!leads || leaders.ContainsValue(datacenter)));
+        var router = cluster.Datacenters.Skip(1)
+            .First(datacenter => leaders.Values.Count(leader => leader != datacenter) > 1 && (!leads || leaders.ContainsValue(datacenter)));
         var first = keys.First(key => leaders[cluster.BucketOf(key)] != router);
         var second = keys.First(key => cluster.BucketOf(key) != cluster.BucketOf(first) && leaders[cluster.BucketOf(key)] == router == leads);
         StoreKey[] probes = [.. new[] { first, second }.Select(locked => keys.Last(key => cluster.BucketOf(key) == cluster.BucketOf(locked)))];
@@ -70,7 +73,8 @@ public sealed class DeadRouterTests(ITestOutputHelper output)
     }
 
     private static SimDatacenter? LeaderOf(SimCluster cluster, StoreKey key) =>
-        cluster.Datacenters.FirstOrDefault(datacenter => datacenter.Silo!.IsActive(cluster.BucketOf(key)) && datacenter.Silo.StatusOf(cluster.BucketOf(key)) is { Role: RaftRole.Leader });
+        cluster.Datacenters.FirstOrDefault(
+            datacenter => datacenter.Silo!.IsActive(cluster.BucketOf(key)) && datacenter.Silo.StatusOf(cluster.BucketOf(key)) is { Role: RaftRole.Leader });
 
     // The checkers know each put by its mark.
     private Operation Put(StoreKey key) => Operation.Put(key, SimMarks.ToValue(++_lastMark));
@@ -78,7 +82,9 @@ public sealed class DeadRouterTests(ITestOutputHelper output)
     private Task<WriteStatus> PutAsync(SimDatacenter datacenter, StoreKey key) => WriteAsync(datacenter, Transaction.Of(Put(key)));
 
     private Task<WriteStatus> WriteAsync(SimDatacenter datacenter, Transaction transaction) => Task.Factory.StartNew(
-        async () => (await datacenter.Store!.WriteAsync(transaction, default, new RequestContext(TimeSpan.FromSeconds(10), _principal), CancellationToken.None)).Result.Status,
+        async () => (
+            await datacenter.Store!.WriteAsync(
+                transaction, default, new RequestContext(TimeSpan.FromSeconds(10), _principal), CancellationToken.None)).Result.Status,
         CancellationToken.None,
         TaskCreationOptions.None,
         datacenter.Scheduler).Unwrap();

@@ -21,7 +21,10 @@ internal sealed record ScriptRun(int Exit, string Output, string Errors, string[
         var ran = Path.GetTempFileName();
         try
         {
-            var start = new ProcessStartInfo("bash", [Path.Combine(SourceTree.Root, "infra", script), .. arguments]) { RedirectStandardOutput = true, RedirectStandardError = true };
+            var start = new ProcessStartInfo("bash", [Path.Combine(SourceTree.Root, "infra", script), .. arguments])
+            {
+                RedirectStandardOutput = true, RedirectStandardError = true,
+            };
             (start.Environment[variable], start.Environment["RAN"]) = (command, ran);
             using var process = Process.Start(start)!;
             var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());

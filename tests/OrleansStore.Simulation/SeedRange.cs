@@ -4,21 +4,26 @@ using System.Globalization;
 
 namespace OrleansStore.Simulation;
 
-/// <summary>Seeds that are run one after the other on each core, as the environment says: <c>SIM_SEED</c> the first, <c>SIM_SEEDS</c> how many, <c>SIM_STOP=1</c> whether to end with the first violation,
-/// <c>SIM_MINUTES</c> after how long to begin no more of them.</summary>
+/// <summary>
+/// Seeds that are run one after the other on each core, as the environment says: <c>SIM_SEED</c> the first, <c>SIM_SEEDS</c> how many, <c>SIM_STOP=1</c>
+/// whether to end with the first violation, <c>SIM_MINUTES</c> after how long to begin no more of them.
+/// </summary>
 /// <param name="First">The first seed.</param>
 /// <param name="Count">How many.</param>
 /// <param name="StopsAtViolation">Whether seeds behind one that fails are left out.</param>
 /// <param name="Patience">After how long no further seed is begun.</param>
 internal sealed record SeedRange(ulong First, int Count, bool StopsAtViolation, TimeSpan Patience)
 {
-    /// <summary>From one seed to the next, as <c>SIM_STEP</c> says: what a run does depends on the remainders of its seed, so this picks runs of one kind.</summary>
+    /// <summary>
+    /// From one seed to the next, as <c>SIM_STEP</c> says: what a run does depends on the remainders of its seed, so this picks runs of one kind.
+    /// </summary>
     public ulong Step { get; } = ulong.Parse(Environment.GetEnvironmentVariable("SIM_STEP") ?? "1", CultureInfo.InvariantCulture);
 
     /// <summary>What the environment says, and otherwise what a test wants.</summary>
     public static SeedRange Read(ulong first, int count)
     {
-        var (seed, seeds, minutes) = (Environment.GetEnvironmentVariable("SIM_SEED"), Environment.GetEnvironmentVariable("SIM_SEEDS"), Environment.GetEnvironmentVariable("SIM_MINUTES"));
+        var (seed, seeds, minutes) = (
+            Environment.GetEnvironmentVariable("SIM_SEED"), Environment.GetEnvironmentVariable("SIM_SEEDS"), Environment.GetEnvironmentVariable("SIM_MINUTES"));
         return new SeedRange(
             string.IsNullOrEmpty(seed) ? first : ulong.Parse(seed, CultureInfo.InvariantCulture),
             (string.IsNullOrEmpty(seeds), string.IsNullOrEmpty(seed)) switch

@@ -7,7 +7,10 @@ using OrleansStore.Verification.Histories;
 
 namespace OrleansStore.Simulation;
 
-/// <summary>Three datacenters with one bucket in virtual time. The first has two silos on one database; the network, and the ways to the databases, are cut and healed again and again.</summary>
+/// <summary>
+/// Three datacenters with one bucket in virtual time. The first has two silos on one database; the network, and the ways to the databases, are cut and healed
+/// again and again.
+/// </summary>
 internal sealed class SharedCluster : IMemberDirectory
 {
     private const int Keys = 3;
@@ -79,9 +82,13 @@ internal sealed class SharedCluster : IMemberDirectory
     }
 
     /// <summary>Starts work that goes on as long as it likes, and must not fail.</summary>
-    public void Begin(Func<Task> work, SimScheduler scheduler) => _work.Add(Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.None, scheduler).Unwrap());
+    public void Begin(Func<Task> work, SimScheduler scheduler) =>
+        _work.Add(Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.None, scheduler).Unwrap());
 
-    /// <summary>Takes a payload to its datacenter. What replicas say to each other reaches every silo there, as if each still believed to be the one; a request reaches one.</summary>
+    /// <summary>
+    /// Takes a payload to its datacenter. What replicas say to each other reaches every silo there, as if each still believed to be the one; a request reaches
+    /// one.
+    /// </summary>
     public void Send(SharedSilo from, DatacenterId to, byte[] payload, bool isRequest)
     {
         SharedSilo[] receivers = [.. _silos.Where(silo => silo.Number == to.Value)];

@@ -15,7 +15,10 @@ using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Simulation;
 
-/// <summary>One silo of a <see cref="SharedCluster"/>: the real buckets and storage over a database in memory. A bucket that was fenced makes the process start again, as a new activation would.</summary>
+/// <summary>
+/// One silo of a <see cref="SharedCluster"/>: the real buckets and storage over a database in memory. A bucket that was fenced makes the process start again,
+/// as a new activation would.
+/// </summary>
 internal sealed class SharedSilo(SharedCluster cluster, int number, MemoryDatabase database, bool isClaimIgnored) : IPeerLinks
 {
     private static readonly BucketId Bucket = new(0);
@@ -77,7 +80,11 @@ internal sealed class SharedSilo(SharedCluster cluster, int number, MemoryDataba
 
         var patience = cluster.World.Delay(timeout * 2, caller).AsTask();
         var call = silo.CallAsync(
-            silo.Local, Bucket, new ReadRequest(key, ReadConsistency.Linearizable, silo.Now + timeout), new RequestContext(timeout, new ClaimsPrincipal()), CancellationToken.None).AsTask();
+            silo.Local,
+            Bucket,
+            new ReadRequest(key, ReadConsistency.Linearizable, silo.Now + timeout),
+            new RequestContext(timeout, new ClaimsPrincipal()),
+            CancellationToken.None).AsTask();
         return await Task.WhenAny(call, patience) == call && await call is { Status: CallStatus.Answered } answer ? answer.Reply.Read : null;
     }
 

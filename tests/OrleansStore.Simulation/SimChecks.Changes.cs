@@ -33,8 +33,18 @@ internal sealed partial class SimChecks
             replica,
             new Revision(from.Value - 1),
             view.Revision,
-            [.. _page.Select(change => new ChangeContent(change.Revision, SimMarks.Hash(change.Record.Bytes.Span) ^ ((ulong)change.Kind << 56) ^ (ulong)change.Time.UnixMilliseconds))]));
-        Past.Observe(bucket, from, view.Revision, _page.Select(static change => new PastChange(change.Revision, new StoreKey(change.Record.Namespace, change.Record.Key), ContentOf(change.Record), BeforeOf(change))));
+            [
+                .. _page.Select(
+                    change => new ChangeContent(
+                        change.Revision, SimMarks.Hash(change.Record.Bytes.Span) ^ ((ulong)change.Kind << 56) ^ (ulong)change.Time.UnixMilliseconds)),
+            ]));
+        Past.Observe(
+            bucket,
+            from,
+            view.Revision,
+            _page.Select(
+                static change =>
+                    new PastChange(change.Revision, new StoreKey(change.Record.Namespace, change.Record.Key), ContentOf(change.Record), BeforeOf(change))));
         WatchLocks(bucket, view.Revision);
         WatchEffects(bucket);
 
@@ -47,7 +57,8 @@ internal sealed partial class SimChecks
     private static ulong ContentOf(PackedRecord record) => record.IsTombstone ? 0 : SimMarks.ContentOf(record.ModifyRevision, record.Value.Span);
 
     // Below the feature level that has them there are no records before changes.
-    private static ulong? BeforeOf(in ChangeEvent change) => change.Previous.IsValid ? ContentOf(change.Previous) : change.Kind == ChangeKind.Put && change.Record.Version == 1 ? 0 : null;
+    private static ulong? BeforeOf(in ChangeEvent change) =>
+        change.Previous.IsValid ? ContentOf(change.Previous) : change.Kind == ChangeKind.Put && change.Record.Version == 1 ? 0 : null;
 
     private void WatchLocks(BucketId bucket, Revision last)
     {
@@ -66,7 +77,8 @@ internal sealed partial class SimChecks
                     Locks.ObserveEnd(LockToken.OfKey(KeyOf(change)), change.Revision, _cluster.World.Time);
                 }
             }
-            else if (change.Kind == ChangeKind.Put && change.Record.ValueBytes >= sizeof(ulong) && _protectedWrites.TryGetValue(SimMarks.Of(change.Record.Value.Span), out var token))
+            else if (change.Kind == ChangeKind.Put && change.Record.ValueBytes >= sizeof(ulong)
+                && _protectedWrites.TryGetValue(SimMarks.Of(change.Record.Value.Span), out var token))
             {
                 Locks.ObserveWrite(token, change.Revision);
             }
@@ -101,7 +113,9 @@ internal sealed partial class SimChecks
                 // Counters only: every transaction that counts has put its mark before.
                 if (change.Revision != marked)
                 {
-                    Report(new Violation(VerifiedProperty.AtMostOnce, $"bucket {bucket}: something was counted at revision {change.Revision}, and no request did so"));
+                    Report(
+                        new Violation(
+                            VerifiedProperty.AtMostOnce, $"bucket {bucket}: something was counted at revision {change.Revision}, and no request did so"));
                 }
 
                 continue;
@@ -113,7 +127,10 @@ internal sealed partial class SimChecks
             _effects[mark] = change.Revision;
             if (_otherBranches.TryGetValue(mark, out var other) && _effects.TryGetValue(other, out var revision))
             {
-                Report(new Violation(VerifiedProperty.AtMostOnce, $"bucket {bucket}: both branches of a transaction were performed, at the revisions {revision} and {change.Revision}"));
+                Report(
+                    new Violation(
+                        VerifiedProperty.AtMostOnce,
+                        $"bucket {bucket}: both branches of a transaction were performed, at the revisions {revision} and {change.Revision}"));
             }
         }
     }

@@ -19,7 +19,10 @@ internal sealed partial class SimChecks
     // For how long all buckets must sleep at the end.
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(2);
 
-    /// <summary>After everything was healed but for a minority that is cut off: whoever is asked among the others answers within a bound, reads and writes of every bucket.</summary>
+    /// <summary>
+    /// After everything was healed but for a minority that is cut off: whoever is asked among the others answers within a bound, reads and writes of every
+    /// bucket.
+    /// </summary>
     public void CheckQuorum(IReadOnlyList<SimDatacenter> quorum)
     {
         var end = _cluster.World.Time + QuorumPatience;
@@ -71,8 +74,8 @@ internal sealed partial class SimChecks
         // What is woken from here on is compared at whatever index it is.
         _quietSince = _cluster.World.Time;
 
-        // Reads through every datacenter, of every key, must be answered by a healthy store, and so must writes to every bucket. They may be the first to find that data are damaged: then they are repeated when
-        // that datacenter is back.
+        // Reads through every datacenter, of every key, must be answered by a healthy store, and so must writes to every bucket. They may be the first to find
+        // that data are damaged: then they are repeated when that datacenter is back.
         while (!TryUseAll())
         {
             _cluster.World.RunUntil(IsAtRest, Patience);
@@ -156,7 +159,8 @@ internal sealed partial class SimChecks
 
                         // Also the reference to it of another bucket than its home, which is 'R' and the id.
                         if (LeaseId.TryRead(new StoreKey(record.Namespace, record.Key), out var lease, out _)
-                            || (record.Namespace == NamespaceId.System && record.Key.Span is [(byte)'R', .. { Length: 16 } id] && (lease = new LeaseId(BinaryPrimitives.ReadUInt128BigEndian(id))) != default))
+                            || (record.Namespace == NamespaceId.System && record.Key.Span is [(byte)'R', .. { Length: 16 } id]
+                                && (lease = new LeaseId(BinaryPrimitives.ReadUInt128BigEndian(id))) != default))
                         {
                             return (bucket, lease, false);
                         }
@@ -211,8 +215,10 @@ internal sealed partial class SimChecks
         // Where a clock is minutes behind a bucket, that refuses the session of a second copy, and nobody can tell what became of the first.
         var read = reads.Select(each => _cluster.World.Await(each, timeout * 1.5)).ToList();
         var put = writes.Select(each => _cluster.World.Await(each, timeout * 1.5)).ToList();
-        return read.Any(status => status is not (ReadStatus.Found or ReadStatus.NotFound)) ? $"answers reads with {string.Join(", ", read.Select(Name).Distinct())}"
-            : put.Any(status => status != WriteStatus.Applied && !(status == WriteStatus.OutcomeUnknown && _cluster.Faults.ClocksAreWrong)) ? $"answers puts with {string.Join(", ", put.Select(Name).Distinct())}"
+        return read.Any(status => status is not (ReadStatus.Found or ReadStatus.NotFound))
+            ? $"answers reads with {string.Join(", ", read.Select(Name).Distinct())}"
+            : put.Any(status => status != WriteStatus.Applied && !(status == WriteStatus.OutcomeUnknown && _cluster.Faults.ClocksAreWrong))
+                ? $"answers puts with {string.Join(", ", put.Select(Name).Distinct())}"
             : null;
 
         static string Name<T>(T? status)
@@ -273,7 +279,8 @@ internal sealed partial class SimChecks
             foreach (var summary in silo.Storage.ListBuckets())
             {
                 // A replica that was removed without hearing of it is not woken any more.
-                if (_cluster.Placement.DatacentersOf(summary.Bucket).Contains(datacenter.Id) && StoredTimes.ToWallTime(summary.DueTime) is { } due && due.UnixMilliseconds - silo.Wall.UnixMilliseconds is var left && left < 2 * Quiet.TotalMilliseconds)
+                if (_cluster.Placement.DatacentersOf(summary.Bucket).Contains(datacenter.Id) && StoredTimes.ToWallTime(summary.DueTime) is { } due
+                    && due.UnixMilliseconds - silo.Wall.UnixMilliseconds is var left && left < 2 * Quiet.TotalMilliseconds)
                 {
                     return $"something in bucket {summary.Bucket} of dc{datacenter.Number} is due in {left} ms";
                 }
@@ -294,9 +301,12 @@ internal sealed partial class SimChecks
             var seen = _cluster.Datacenters.Select(datacenter => datacenter.Silo?.StatusOf(bucket)).Where(status => status is not null).ToList();
 
             // What a minority knows may be old: the others have started since, and have not had the bucket in memory.
-            if (seen.Count > wanted.Count / 2 && seen.MaxBy(status => status!.Value.Commit) is { Config: var config } && (config.IsJoint || !wanted.SetEquals(config.Voters) || !learners.SetEquals(config.Learners)))
+            if (seen.Count > wanted.Count / 2 && seen.MaxBy(status => status!.Value.Commit) is { Config: var config }
+                && (config.IsJoint || !wanted.SetEquals(config.Voters) || !learners.SetEquals(config.Learners)))
             {
-                throw NotAlive($"bucket {bucket} has the members {string.Join(", ", config.Members)} and should have {string.Join(", ", wanted)}, although nothing is wrong");
+                throw NotAlive(
+                    $"bucket {bucket} has the members {string.Join(", ", config.Members)} and should have {string.Join(", ", wanted)}, "
+                    + $"although nothing is wrong");
             }
         }
     }
@@ -304,13 +314,18 @@ internal sealed partial class SimChecks
     /// <summary>The witness has dropped its records, and every other member has all of them.</summary>
     private void CheckCopies(BucketId bucket)
     {
-        var (layout, holders) = (_cluster.Placement.LayoutOf(bucket), _cluster.Datacenters.Where(each => _cluster.Placement.IsHeldBy(bucket, each.Id)).ToList());
+        var (layout, holders) = (
+            _cluster.Placement.LayoutOf(bucket), _cluster.Datacenters.Where(each => _cluster.Placement.IsHeldBy(bucket, each.Id)).ToList());
         var commit = holders.Max(each => each.Silo?.StatusOf(bucket)?.Commit);
         foreach (var holder in holders)
         {
-            if (holder.Silo?.StatusOf(bucket) is { } status && (status.IsHollow != (holder.Id == layout.Witness) || (layout.Asynchronous.Contains(holder.Id) && status.Commit < commit)))
+            if (holder.Silo?.StatusOf(bucket) is { } status
+                && (status.IsHollow != (holder.Id == layout.Witness) || (layout.Asynchronous.Contains(holder.Id) && status.Commit < commit)))
             {
-                throw new SimulationViolationException(new Violation(VerifiedProperty.Keyspaces, $"bucket {bucket} of dc{holder.Number} has other records than its policy wants, at commit {commit}: {status}"));
+                throw new SimulationViolationException(
+                    new Violation(
+                        VerifiedProperty.Keyspaces,
+                        $"bucket {bucket} of dc{holder.Number} has other records than its policy wants, at commit {commit}: {status}"));
             }
         }
     }

@@ -23,7 +23,8 @@ internal sealed partial class SimChecks
     private void CheckOrder(IReadOnlyList<ClientOperation> history, bool tellsRevisions)
     {
         // With what replicas show of writes of unknown outcome there is little to search; an order that is found so explains what clients were told by itself.
-        var seen = LinearizabilityChecker.Check([.. history.Select(operation => WithOutcomeSeen(operation, tellsRevisions)).OfType<ClientOperation>()], Glimpse);
+        var seen = LinearizabilityChecker.Check(
+            [.. history.Select(operation => WithOutcomeSeen(operation, tellsRevisions)).OfType<ClientOperation>()], Glimpse);
         if (seen.Verdict == LinearizabilityVerdict.Linearizable)
         {
             return;
@@ -51,11 +52,14 @@ internal sealed partial class SimChecks
     /// <summary>An operation with the outcome that was seen in replicas, where its client does not know it; null for a put that was never seen.</summary>
     private ClientOperation? WithOutcomeSeen(ClientOperation operation, bool tellsRevisions)
     {
-        if (operation is not WriteOperation { Fate: OperationFate.Unknown } write || write.Transaction.Operations.FirstOrDefault(change => change.Kind == OperationKind.Put) is not { } put)
+        if (operation is not WriteOperation { Fate: OperationFate.Unknown } write
+            || write.Transaction.Operations.FirstOrDefault(change => change.Kind == OperationKind.Put) is not { } put)
         {
             return operation;
         }
 
-        return _effects.TryGetValue(SimMarks.Of(put.Value.Span), out var revision) ? write with { End = _cluster.World.Time, Result = new WriteResult(WriteStatus.Applied, tellsRevisions ? revision : Revision.None) } : null;
+        return _effects.TryGetValue(SimMarks.Of(put.Value.Span), out var revision)
+            ? write with { End = _cluster.World.Time, Result = new WriteResult(WriteStatus.Applied, tellsRevisions ? revision : Revision.None) }
+            : null;
     }
 }

@@ -78,7 +78,9 @@ internal sealed partial class SimChecks
     /// <summary>What clients asked for and were told.</summary>
     public History History { get; } = new();
 
-    /// <summary>What they asked for and were told of keys that transactions over several buckets change. It knows no revisions, for each bucket counts its own.</summary>
+    /// <summary>
+    /// What they asked for and were told of keys that transactions over several buckets change. It knows no revisions, for each bucket counts its own.
+    /// </summary>
     public History WideHistory { get; } = new();
 
     /// <summary>What they read of all accounts.</summary>
@@ -222,7 +224,10 @@ internal sealed partial class SimChecks
     /// <summary>Somebody has seen what must never happen. The run ends with the next look.</summary>
     public void Report(Violation violation) => _violation ??= violation;
 
-    /// <summary>Takes in that something stopped by itself. Where it calls its data damaged storage did not give back what was written: whoever looks from outside knows that nobody damaged them.</summary>
+    /// <summary>
+    /// Takes in that something stopped by itself. Where it calls its data damaged storage did not give back what was written: whoever looks from outside knows
+    /// that nobody damaged them.
+    /// </summary>
     private void NoteFailure(string what, Exception reason)
     {
         if (reason is CorruptionException or { InnerException: CorruptionException })
@@ -264,7 +269,8 @@ internal sealed partial class SimChecks
 
         var key = (datacenter.Replica, bucket);
         var last = _glances.GetValueOrDefault(key);
-        var glance = new Glance(_activations.GetValueOrDefault(key), status.Role, status.Term, status.Commit, status.Applied, status.Config, !silo.IsAwake(bucket));
+        var glance = new Glance(
+            _activations.GetValueOrDefault(key), status.Role, status.Term, status.Commit, status.Applied, status.Config, !silo.IsAwake(bucket));
         if (glance == last)
         {
             return;
@@ -282,7 +288,9 @@ internal sealed partial class SimChecks
             _cluster.Reached(status.Role == RaftRole.Leader ? "witness leads" : "replica without records");
         }
 
-        _progress.Observe(new ProgressSeen(bucket, datacenter.Replica, glance.Activation, _cluster.Placement.Topology.Epoch, status.Term, status.Commit, status.Applied, revision));
+        _progress.Observe(
+            new ProgressSeen(
+                bucket, datacenter.Replica, glance.Activation, _cluster.Placement.Topology.Epoch, status.Term, status.Commit, status.Applied, revision));
         if (status.Role == RaftRole.Leader)
         {
             WatchLeader(datacenter.Replica, bucket, status, last);
@@ -340,10 +348,13 @@ internal sealed partial class SimChecks
         }
     }
 
-    /// <summary>One clock that is wrong must not get into a log: what expires by it is gone, and answers that are forgotten too early let a request take effect twice.</summary>
+    /// <summary>
+    /// One clock that is wrong must not get into a log: what expires by it is gone, and answers that are forgotten too early let a request take effect twice.
+    /// </summary>
     private void WatchTime(BucketId bucket, BucketView view)
     {
-        if (_cluster.Faults.ClocksAreDaysOff && view.AppliedTime - new WallTime(SimTime.ToUtc(_cluster.World.Time).ToUnixTimeMilliseconds()) is var ahead && ahead > MaxClockLead)
+        if (_cluster.Faults.ClocksAreDaysOff && view.AppliedTime - new WallTime(SimTime.ToUtc(_cluster.World.Time).ToUnixTimeMilliseconds()) is var ahead
+            && ahead > MaxClockLead)
         {
             throw new SimulationViolationException(new Violation(VerifiedProperty.AtMostOnce, $"bucket {bucket} is {ahead} ahead of the time"));
         }
@@ -352,7 +363,10 @@ internal sealed partial class SimChecks
     /// <summary>The configuration of the leader with the highest term, unless another replica has applied a later one; null while no leader is seen.</summary>
     private VoterSet? VotersOf(BucketId bucket)
     {
-        var replicas = _cluster.Datacenters.Where(datacenter => datacenter.Silo?.IsActive(bucket) == true).Select(datacenter => datacenter.Silo!.StatusOf(bucket)).OfType<ReplicaStatus>().ToList();
+        var replicas = _cluster.Datacenters.Where(datacenter => datacenter.Silo?.IsActive(bucket) == true)
+            .Select(datacenter => datacenter.Silo!.StatusOf(bucket))
+            .OfType<ReplicaStatus>()
+            .ToList();
         if (!replicas.Exists(static status => status.Role == RaftRole.Leader))
         {
             return null;

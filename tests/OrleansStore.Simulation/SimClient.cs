@@ -144,7 +144,9 @@ internal sealed class SimClient(SimCluster cluster, int number) : ISimUser
     /// <summary>The store of some datacenter; null if that one is not up.</summary>
     private StoreRouter? AnyStore() => cluster.Datacenters[Next(cluster.Datacenters.Count)] is { Store: { } store, IsStopped: false } ? store : null;
 
-    /// <summary>Puts a record that expires soon, beside one of the keys. The history knows nothing of it: that it goes in time is seen in the replicas.</summary>
+    /// <summary>
+    /// Puts a record that expires soon, beside one of the keys. The history knows nothing of it: that it goes in time is seen in the replicas.
+    /// </summary>
     private async Task PutExpiringAsync(StoreRouter store, TimeSpan timeout)
     {
         var key = StoreKey.FromText($"{{{Encoding.UTF8.GetString(_keys[Next(_keys.Length)].Bytes.Span)}}}/expiring");
@@ -159,8 +161,10 @@ internal sealed class SimClient(SimCluster cluster, int number) : ISimUser
         }
     }
 
-    /// <summary>Performs a transaction with two branches, beside one of the keys. Each branch has a mark of its own, and makes the guard choose the other one the next time. The history knows nothing of it: what
-    /// it did is seen in the replicas.</summary>
+    /// <summary>
+    /// Performs a transaction with two branches, beside one of the keys. Each branch has a mark of its own, and makes the guard choose the other one the next
+    /// time. The history knows nothing of it: what it did is seen in the replicas.
+    /// </summary>
     private async Task BranchAsync(StoreRouter store, TimeSpan timeout)
     {
         var place = $"{{{Encoding.UTF8.GetString(_keys[Next(_keys.Length)].Bytes.Span)}}}/branching/";
@@ -233,11 +237,14 @@ internal sealed class SimClient(SimCluster cluster, int number) : ISimUser
         }
     }
 
-    /// <summary>Removes what branching transactions have left beside a key. The history knows nothing of it: that all replicas do the same is seen in them.</summary>
+    /// <summary>
+    /// Removes what branching transactions have left beside a key. The history knows nothing of it: that all replicas do the same is seen in them.
+    /// </summary>
     private async Task DeletePrefixAsync(StoreRouter store, TimeSpan timeout)
     {
         var prefix = Encoding.UTF8.GetBytes($"{{{Encoding.UTF8.GetString(_keys[Next(_keys.Length)].Bytes.Span)}}}/branching/");
-        var call = store.DeletePrefixAsync(new PrefixDeletion(NamespaceId.Default, prefix), new RequestContext(timeout, _principal), CancellationToken.None).AsTask();
+        var call = store.DeletePrefixAsync(new PrefixDeletion(NamespaceId.Default, prefix), new RequestContext(timeout, _principal), CancellationToken.None)
+            .AsTask();
         if (await IsAnsweredAsync(call, timeout + Grace))
         {
             cluster.Reached($"deletion by prefix {(await call).Status}");
@@ -256,7 +263,11 @@ internal sealed class SimClient(SimCluster cluster, int number) : ISimUser
         // Without a key of its own the router gives the request the id of a session.
         var ownKey = Next(3) == 0 ? $"client-{number}-{_lastValue}" : null;
         var operation = cluster.Checks.History.BeginWrite(number, transaction, cluster.World.Time);
-        var call = store.WriteAsync(transaction, ownKey is null ? default : new RequestIdentity(RequestId.ForKey(ownKey)), new RequestContext(timeout, _principal), CancellationToken.None).AsTask();
+        var call = store.WriteAsync(
+            transaction,
+            ownKey is null ? default : new RequestIdentity(RequestId.ForKey(ownKey)),
+            new RequestContext(timeout, _principal),
+            CancellationToken.None).AsTask();
         var id = ownKey is null ? RequestId.None : RequestId.ForKey(ownKey);
         var status = WriteStatus.OutcomeUnknown;
 
@@ -354,6 +365,8 @@ internal sealed class SimClient(SimCluster cluster, int number) : ISimUser
         var first = _keys.Length - (KeysPerGroup * (1 + Next(GroupNames.Length)));
         var keys = _keys[first..(first + KeysPerGroup)];
         Guard[] guards = Next(2) == 0 ? [] : [GuardOf(keys[Next(KeysPerGroup)])];
-        return new Transaction([.. guards], [Operation.Put(keys[0], SimMarks.ToValue(mark)), Next(3) == 0 ? Operation.Delete(keys[1]) : Operation.Put(keys[1], SimMarks.ToValue(mark))]);
+        return new Transaction(
+            [.. guards],
+            [Operation.Put(keys[0], SimMarks.ToValue(mark)), Next(3) == 0 ? Operation.Delete(keys[1]) : Operation.Put(keys[1], SimMarks.ToValue(mark))]);
     }
 }

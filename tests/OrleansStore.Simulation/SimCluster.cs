@@ -62,10 +62,18 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
         LockUsers = edition >= SimEdition.Past ? [.. Enumerable.Range(0, LockUserCount).Select(number => new SimLockUser(this, number))] : [];
 
         // What one bucket owes to another waits until the upgrade is over, and these seeds never finish theirs.
-        LeaseOwners = edition >= SimEdition.Past && !Faults.ReleasesDiffer ? [.. Enumerable.Range(0, LeaseOwnerCount).Select(number => new SimLeaseOwner(this, number))] : [];
-        Transactors = edition >= SimEdition.Transfers && !Faults.ReleasesDiffer ? [.. Enumerable.Range(0, TransactorCount).Select(number => new SimTransactor(this, number))] : [];
-        SimReader[] readers = edition >= SimEdition.Keyspaces && !Faults.ReleasesDiffer ? [.. Enumerable.Range(0, ReaderCount).Select(number => new SimReader(this, number))] : [];
-        var tenants = edition >= SimEdition.Keyspaces && !Faults.ReleasesDiffer && (Faults.TopologyChanges || seed % 8 == 4) ? new[] { new SimTenant(this) } : [];
+        LeaseOwners = edition >= SimEdition.Past && !Faults.ReleasesDiffer
+            ? [.. Enumerable.Range(0, LeaseOwnerCount).Select(number => new SimLeaseOwner(this, number))]
+            : [];
+        Transactors = edition >= SimEdition.Transfers && !Faults.ReleasesDiffer
+            ? [.. Enumerable.Range(0, TransactorCount).Select(number => new SimTransactor(this, number))]
+            : [];
+        SimReader[] readers = edition >= SimEdition.Keyspaces && !Faults.ReleasesDiffer
+            ? [.. Enumerable.Range(0, ReaderCount).Select(number => new SimReader(this, number))]
+            : [];
+        var tenants = edition >= SimEdition.Keyspaces && !Faults.ReleasesDiffer && (Faults.TopologyChanges || seed % 8 == 4)
+            ? new[] { new SimTenant(this) }
+            : [];
         Users = [.. Clients, .. LockUsers, .. LeaseOwners, .. Transactors, .. readers, .. tenants];
     }
 
@@ -171,7 +179,8 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
     public StoreRouter CreateStore(PlacementMap placement, BucketSilo silo, TimeProvider time) => SimStores.Create(this, placement, silo, time);
 
     /// <summary>Whether every datacenter knows the latest topology, and every bucket is where that wants it.</summary>
-    public bool HasSettled => !Placement.HasChanged || _datacenters.TrueForAll(datacenter => datacenter.Placement == Placement && datacenter.Silo?.Moves is { IsComplete: true });
+    public bool HasSettled =>
+        !Placement.HasChanged || _datacenters.TrueForAll(datacenter => datacenter.Placement == Placement && datacenter.Silo?.Moves is { IsComplete: true });
 
     /// <summary>Replaces the topology; a datacenter that runs is the first to know.</summary>
     /// <returns>False where none runs, and nothing changed.</returns>
@@ -192,9 +201,13 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
     {
         var topology = Placement.Topology;
         var datacenter = topology.Datacenters[World.Random.Next(topology.Datacenters.Length)];
-        var canDrain = topology.Datacenters.Count(each => !each.IsDraining) > Faults.ReplicationFactor && !Placement.LayoutOf(Buckets[0]).All.Contains(datacenter.Id);
-        var next = datacenter.IsDraining || (canDrain && World.Random.Next(2) == 0) ? datacenter with { IsDraining = !datacenter.IsDraining } : datacenter with { Weight = 1 + World.Random.Next(4) };
-        if (next != datacenter && ChangeTopology(_ => topology.Replace(topology.ToDraft() with { Datacenters = topology.Datacenters.Replace(datacenter, next) })))
+        var canDrain = topology.Datacenters.Count(each => !each.IsDraining) > Faults.ReplicationFactor
+            && !Placement.LayoutOf(Buckets[0]).All.Contains(datacenter.Id);
+        var next = datacenter.IsDraining || (canDrain && World.Random.Next(2) == 0)
+            ? datacenter with { IsDraining = !datacenter.IsDraining }
+            : datacenter with { Weight = 1 + World.Random.Next(4) };
+        if (next != datacenter
+            && ChangeTopology(_ => topology.Replace(topology.ToDraft() with { Datacenters = topology.Datacenters.Replace(datacenter, next) })))
         {
             Reached(next.IsDraining ? "datacenter drained" : "topology changed");
         }
@@ -276,8 +289,11 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
         {
             if (World.Time >= end)
             {
-                var reasons = _datacenters.Select(datacenter => $"dc{datacenter.Number}: joins {datacenter.IsJoining}, {string.Join(' ', datacenter.Silo?.Readiness.Reasons.Select(reason => reason.Text) ?? ["down"])}");
-                throw new SimulationViolationException(new Violation(VerifiedProperty.Liveness, $"not ready {MaxTimeToReady} after the last fault: {string.Join("; ", reasons)}"));
+                var reasons = _datacenters.Select(
+                    datacenter => $"dc{datacenter.Number}: joins {datacenter.IsJoining}, "
+                        + $"{string.Join(' ', datacenter.Silo?.Readiness.Reasons.Select(reason => reason.Text) ?? ["down"])}");
+                throw new SimulationViolationException(
+                    new Violation(VerifiedProperty.Liveness, $"not ready {MaxTimeToReady} after the last fault: {string.Join("; ", reasons)}"));
             }
 
             World.RunUntil(World.Time + TimeSpan.FromMilliseconds(100));
@@ -306,14 +322,20 @@ internal sealed class SimCluster : IMemberDirectory, IDisposable
     /// <summary>How things stand, for a person who looks for a fault.</summary>
     public string Describe()
     {
-        var lines = new List<string> { string.Join(", ", _reached.OrderBy(state => state.Key, StringComparer.Ordinal).Select(state => $"{state.Key}: {state.Value}")) };
+        var lines = new List<string>
+        {
+            string.Join(", ", _reached.OrderBy(state => state.Key, StringComparer.Ordinal).Select(state => $"{state.Key}: {state.Value}")),
+        };
         foreach (var datacenter in _datacenters)
         {
             var links = datacenter.Links?.Status().Select(link => $"{link.Peer} {link.State}") ?? [];
             lines.Add($"dc{datacenter.Number}: up {datacenter.IsUp}, links {string.Join(", ", links)}");
             if (datacenter.Silo is { } silo)
             {
-                lines.AddRange(Placement.AllBuckets.Select(bucket => $"  bucket {bucket}: active {silo.IsActive(bucket)}, {silo.StatusOf(bucket)}, writes refused with {silo.ClusterView.RefusesWritesWith}"));
+                lines.AddRange(
+                    Placement.AllBuckets.Select(
+                        bucket => $"  bucket {bucket}: active {silo.IsActive(bucket)}, {silo.StatusOf(bucket)}, "
+                            + $"writes refused with {silo.ClusterView.RefusesWritesWith}"));
             }
         }
 

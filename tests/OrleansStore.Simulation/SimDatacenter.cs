@@ -119,11 +119,17 @@ internal sealed class SimDatacenter
 
         var world = _cluster.World;
         var scheduler = Scheduler = new SimScheduler(world);
-        _time = new SimTime(world, scheduler, _driftPerMille, _wallOffset + _wallError, _cluster.Edition >= SimEdition.Whole ? TimeSpan.FromSeconds(_cluster.Faults.ClocksAgree ? 2 : 30) : null);
+        _time = new SimTime(
+            world,
+            scheduler,
+            _driftPerMille,
+            _wallOffset + _wallError,
+            _cluster.Edition >= SimEdition.Whole ? TimeSpan.FromSeconds(_cluster.Faults.ClocksAgree ? 2 : 30) : null);
         _clocks = !_cluster.Faults.ClocksAreWrong ? _time
             : new SteadyTimeProvider(_time, _cluster.Faults.ClocksAreFastAtFirst ? TimeSpan.FromSeconds(1) : TimeSpan.FromMinutes(1));
         IsBroken = Disk.CapacityBytes < Unlimited;
-        Disk.Latency = _ => world.Delay((_stalledUntil > world.Time ? _stalledUntil - world.Time : TimeSpan.Zero) + world.Milliseconds(_cluster.Faults.MaxDiskMs), scheduler);
+        Disk.Latency = _ =>
+            world.Delay((_stalledUntil > world.Time ? _stalledUntil - world.Time : TimeSpan.Zero) + world.Milliseconds(_cluster.Faults.MaxDiskMs), scheduler);
         Links = new SimLinks(_cluster, this);
         var time = _clocks;
         Task.Factory.StartNew(() => StartAsync(scheduler, time), CancellationToken.None, TaskCreationOptions.None, scheduler).Unwrap().ContinueWith(
@@ -248,7 +254,8 @@ internal sealed class SimDatacenter
 
     /// <summary>Leaves its process no memory for more records, also after a start.</summary>
     /// <param name="state">How little there is.</param>
-    public void FillMemory(MemoryState state) => _memory = new MemoryReading(state, IsCollecting: false, new MemoryUsage(state >= MemoryState.Critical ? 90 : 75, 100));
+    public void FillMemory(MemoryState state) =>
+        _memory = new MemoryReading(state, IsCollecting: false, new MemoryUsage(state >= MemoryState.Critical ? 90 : 75, 100));
 
     public void HealMemory() => _memory = MemoryReading.Unlimited;
 
@@ -364,7 +371,10 @@ internal sealed class SimDatacenter
         var storage = new SimStorage(_cluster.Checks, Replica, silo);
         storage.Inner = await FileReplicaStorage.OpenAsync(
             folder,
-            new StorageOptions { SegmentBytes = 16_384, MinRetainedBytes = 65_536, MaxBatchBytes = 65_536, CopyBudgetBytes = 16_384, ZeroAheadBytes = 4_096, MinReserveBytes = 0 },
+            new StorageOptions
+            {
+                SegmentBytes = 16_384, MinRetainedBytes = 65_536, MaxBatchBytes = 65_536, CopyBudgetBytes = 16_384, ZeroAheadBytes = 4_096, MinReserveBytes = 0,
+            },
             scheduler,
             time,
             storage);

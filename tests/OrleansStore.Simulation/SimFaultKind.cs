@@ -42,11 +42,15 @@ internal enum SimFaultKind
     /// <summary>A folder is lost. The datacenter joins anew, as another incarnation.</summary>
     Wipe,
 
-    /// <summary>A bit of an old log segment or of a snapshot flips, and the process is restarted. If the damage is found the folder is wiped. In some runs sectors, or all, of such a file are
-    /// those of another one: a write went to the wrong place.</summary>
+    /// <summary>
+    /// A bit of an old log segment or of a snapshot flips, and the process is restarted. If the damage is found the folder is wiped. In some runs sectors, or
+    /// all, of such a file are those of another one: a write went to the wrong place.
+    /// </summary>
     BitFlip,
 
-    /// <summary>What goes to and from a datacenter, or comes from it, has to pass through a thin line: it queues up, and is dropped where the queue is too long.</summary>
+    /// <summary>
+    /// What goes to and from a datacenter, or comes from it, has to pass through a thin line: it queues up, and is dropped where the queue is too long.
+    /// </summary>
     Congestion,
 
     /// <summary>The datacenters are parted into two groups that do not see each other.</summary>
@@ -55,7 +59,9 @@ internal enum SimFaultKind
     /// <summary>A datacenter hears that its clock is off: it must not lead until that is over, and hands over what it leads.</summary>
     ClockOff,
 
-    /// <summary>All datacenters are replaced by new ones with empty disks, one after the other, each as soon as those that are there say that it may go.</summary>
+    /// <summary>
+    /// All datacenters are replaced by new ones with empty disks, one after the other, each as soon as those that are there say that it may go.
+    /// </summary>
     Replacement,
 
     /// <summary>The memory of a process is used up for a while; at times that of all.</summary>

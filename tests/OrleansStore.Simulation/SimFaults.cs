@@ -74,10 +74,15 @@ internal sealed class SimFaults
     /// <summary>Whether wall clocks differ by no more than the datacenters allow for, so that leases end in time by the clock of every leader.</summary>
     public required bool ClocksAgree { get; init; }
 
-    /// <summary>What buckets remember of requests, and for how long: in some runs so short that they forget. It must be longer than a request lives, and clocks jump.</summary>
+    /// <summary>
+    /// What buckets remember of requests, and for how long: in some runs so short that they forget. It must be longer than a request lives, and clocks jump.
+    /// </summary>
     public required TimeSpan KeyRetention { get; init; }
 
-    /// <summary>How far a wall clock that jumps gets from the time. Jumps add up: buckets refuse sessions of clocks that are over a minute ahead of others, and forget too early what they are to remember for seconds.</summary>
+    /// <summary>
+    /// How far a wall clock that jumps gets from the time. Jumps add up: buckets refuse sessions of clocks that are over a minute ahead of others, and forget
+    /// too early what they are to remember for seconds.
+    /// </summary>
     public TimeSpan MaxWallOffset => TimeSpan.FromSeconds(KeyRetention < BucketLimits.Default.KeyRetention ? 5 : 20);
 
     /// <summary>What buckets are created with.</summary>
@@ -104,8 +109,8 @@ internal sealed class SimFaults
             HibernateAfterMs = 500 + (random.Next(3) * 2_000),
             SnapshotLogBytes = 1_000 << random.Next(6),
 
-            // Not drawn, as is the drift beyond the bound, so that the other runs stay what they were. Every fifth run sends entries one by one, so that what is behind an entry arrives later than it, and has impatient
-            // clients; in the next one processes are back before leases have ended.
+            // Not drawn, as is the drift beyond the bound, so that the other runs stay what they were. Every fifth run sends entries one by one, so that what
+            // is behind an entry arrives later than it, and has impatient clients; in the next one processes are back before leases have ended.
             MaxAppendBytes = seed % 5 == 0 ? 1 : 256 * 1024,
             ClientsAreImpatient = seed % 5 == 0,
             ReturnsAtOnce = seed % 5 == 1,
@@ -136,7 +141,10 @@ internal sealed class SimFaults
             // Their own source, for the same reason.
             var later = new SplitMix64(seed ^ 0xA076_1D64_78BD_642F);
             var last = edition >= SimEdition.Past ? SimFaultKind.MemoryFull : SimFaultKind.ClockOff;
-            faults._weights = [.. faults._weights, .. Enum.GetValues<SimFaultKind>().Where(kind => kind <= last).Skip(faults._weights.Length).Select(_ => DrawWeight(later))];
+            faults._weights =
+            [
+                .. faults._weights, .. Enum.GetValues<SimFaultKind>().Where(kind => kind <= last).Skip(faults._weights.Length).Select(_ => DrawWeight(later)),
+            ];
         }
 
         return faults;

@@ -3,7 +3,10 @@ using OrleansStore.Service.Routing;
 
 namespace OrleansStore.Simulation;
 
-/// <summary>Makes a lease, puts records of many buckets under it and keeps it alive; then it ends it, dies, or stands still for so long that it is over, and goes on putting all the same.</summary>
+/// <summary>
+/// Makes a lease, puts records of many buckets under it and keeps it alive; then it ends it, dies, or stands still for so long that it is over, and goes on
+/// putting all the same.
+/// </summary>
 internal sealed class SimLeaseOwner(SimCluster cluster, int number) : SimUser(cluster)
 {
     /// <summary>Longer than any lease is told to live: what is left of one after that will never go.</summary>
@@ -30,7 +33,9 @@ internal sealed class SimLeaseOwner(SimCluster cluster, int number) : SimUser(cl
             if (!IsStopped)
             {
                 IsBusy = true;
-                await OwnAsync(new LeaseId(new UInt128((ulong)number + 1, ++_lastMark)), TimeSpan.FromMilliseconds(1_000 + Next((int)MaxTimeToLive.TotalMilliseconds - 1_000)));
+                await OwnAsync(
+                    new LeaseId(new UInt128((ulong)number + 1, ++_lastMark)),
+                    TimeSpan.FromMilliseconds(1_000 + Next((int)MaxTimeToLive.TotalMilliseconds - 1_000)));
                 IsBusy = false;
             }
         }
@@ -62,7 +67,8 @@ internal sealed class SimLeaseOwner(SimCluster cluster, int number) : SimUser(cl
             }
 
             // Also where it has just heard that the lease is over: what it puts then must not stay.
-            var put = Operation.Put(StoreKey.FromText($"leased-{Next(KeyCount)}"), SimMarks.ToValue(((ulong)(0xC000 + number) << 32) | ++_lastMark), owner: lease.Owner);
+            var put = Operation.Put(
+                StoreKey.FromText($"leased-{Next(KeyCount)}"), SimMarks.ToValue(((ulong)(0xC000 + number) << 32) | ++_lastMark), owner: lease.Owner);
             var written = await WriteAsync(Transaction.Of(put));
             Cluster.Reached($"leased put {written?.Status ?? WriteStatus.OutcomeUnknown}");
             if (Next(4) == 0 && await AskAsync(lease.StateKey) == true)

@@ -39,7 +39,8 @@ internal sealed class SimLinks(SimCluster cluster, SimDatacenter owner) : IPeerL
     public uint FeatureLevelOf(DatacenterId peer) =>
         !_up.Contains(peer.Value) ? 1 : cluster.Faults.ReleasesDiffer ? _releases[peer.Value] : PeerIdentity.CurrentFeatureLevel;
 
-    public IReadOnlyList<LinkStatus> Status() => [.. _lastHeard.Keys.Select(peer => new LinkStatus(new DatacenterId((ushort)peer), StateOf(new DatacenterId((ushort)peer)), null))];
+    public IReadOnlyList<LinkStatus> Status() =>
+        [.. _lastHeard.Keys.Select(peer => new LinkStatus(new DatacenterId((ushort)peer), StateOf(new DatacenterId((ushort)peer)), null))];
 
     public void Heard(int peer)
     {

@@ -13,7 +13,9 @@ internal static class SimMarks
     /// <summary>Every value that a client puts begins with a number of its own.</summary>
     public static ulong Of(ReadOnlySpan<byte> value) => BinaryPrimitives.ReadUInt64LittleEndian(value);
 
-    /// <summary>A value that begins with a number, of a length that differs much from one to the next, so that logs, snapshots and blocks end everywhere.</summary>
+    /// <summary>
+    /// A value that begins with a number, of a length that differs much from one to the next, so that logs, snapshots and blocks end everywhere.
+    /// </summary>
     public static byte[] ToValue(ulong number)
     {
         var bytes = new byte[8 + (int)(number * 37 % 300)];

@@ -13,7 +13,8 @@ internal sealed class SimNemesis(SimCluster cluster)
     // Those that are still to be replaced, in their order.
     private readonly Queue<SimDatacenter> _toBeReplaced = [];
 
-    // What the next one of them answers, since when it is asked, and how often data were lost by then: what was true before another loss is none of the answer's.
+    // What the next one of them answers, since when it is asked, and how often data were lost by then: what was true before another loss is none of the
+    // answer's.
     private (Task<StopAdvice> Answer, TimeSpan Since, int Losses)? _advice;
     private int _losses;
 
@@ -53,7 +54,10 @@ internal sealed class SimNemesis(SimCluster cluster)
         }
     }
 
-    /// <summary>As many datacenters as the others must do without. The one whose data were lost last is among them while it does not vote everywhere: of the others a quorum is intact.</summary>
+    /// <summary>
+    /// As many datacenters as the others must do without. The one whose data were lost last is among them while it does not vote everywhere: of the others a
+    /// quorum is intact.
+    /// </summary>
     public IReadOnlyCollection<SimDatacenter> DrawMinority()
     {
         var absent = new List<SimDatacenter>();
@@ -108,7 +112,8 @@ internal sealed class SimNemesis(SimCluster cluster)
     }
 
     private static bool NeedsProcess(SimFaultKind kind) =>
-        kind is not (SimFaultKind.CrashAll or SimFaultKind.Isolation or SimFaultKind.BrokenPair or SimFaultKind.OneWayCut or SimFaultKind.Swizzle or SimFaultKind.ClockJump
+        kind is not (SimFaultKind.CrashAll or SimFaultKind.Isolation or SimFaultKind.BrokenPair or SimFaultKind.OneWayCut or SimFaultKind.Swizzle
+            or SimFaultKind.ClockJump
             or SimFaultKind.Congestion or SimFaultKind.Partition);
 
     private bool InjectIntoProcess(SimFaultKind kind, SimDatacenter datacenter, TimeSpan duration)
@@ -300,8 +305,10 @@ internal sealed class SimNemesis(SimCluster cluster)
             return;
         }
 
-        // As an operator does: once whoever lost its data last says ready, the next one is asked. An answer may be a moment old, and miss a machine that died in that moment.
-        if (_damaged is null or { IsReady: true } && next is { IsUp: true, IsStopped: false } && (_advice is null || World.Time - _advice.Value.Since >= AnswerPatience))
+        // As an operator does: once whoever lost its data last says ready, the next one is asked. An answer may be a moment old, and miss a machine that died
+        // in that moment.
+        if (_damaged is null or { IsReady: true } && next is { IsUp: true, IsStopped: false }
+            && (_advice is null || World.Time - _advice.Value.Since >= AnswerPatience))
         {
             _advice = (next.AskWhetherItMayGo(), World.Time, _losses);
         }
@@ -309,16 +316,23 @@ internal sealed class SimNemesis(SimCluster cluster)
         World.After(ReplacementInterval, ReplaceWhereAllowed);
     }
 
-    /// <summary>Whether nothing is wrong that nobody has noticed yet, and so no answer can tell; and that of five datacenters only one joins: the rest of a run counts on that.</summary>
-    private bool IsIntact() => Datacenters.All(datacenter => datacenter is { IsBroken: false, MayBeDamaged: false } && (Datacenters.Count == 3 || !datacenter.IsJoining));
+    /// <summary>
+    /// Whether nothing is wrong that nobody has noticed yet, and so no answer can tell; and that of five datacenters only one joins: the rest of a run counts
+    /// on that.
+    /// </summary>
+    private bool IsIntact() =>
+        Datacenters.All(datacenter => datacenter is { IsBroken: false, MayBeDamaged: false } && (Datacenters.Count == 3 || !datacenter.IsJoining));
 
     private bool MayLoseData() => cluster.HasSettled && cluster.SurvivesLosses &&
-        Datacenters.All(datacenter => datacenter is { IsUp: true, IsBroken: false, MayBeDamaged: false }) && (_damaged is null || (cluster.Edition >= SimEdition.Past ? _damaged.IsReady : _damaged.Silo!.VotesEverywhere()))
+        Datacenters.All(datacenter => datacenter is { IsUp: true, IsBroken: false, MayBeDamaged: false })
+            && (_damaged is null || (cluster.Edition >= SimEdition.Past ? _damaged.IsReady : _damaged.Silo!.VotesEverywhere()))
         && Datacenters.All(VotesInLateKeyspaces);
 
-    // "Ready" cannot speak for a keyspace that comes out only afterwards, with the lost folder among its founders. Whoever asks before a stop is told; a loss asks nobody.
+    // "Ready" cannot speak for a keyspace that comes out only afterwards, with the lost folder among its founders. Whoever asks before a stop is told; a loss
+    // asks nobody.
     private bool VotesInLateKeyspaces(SimDatacenter datacenter) =>
-        cluster.Placement.Topology.Keyspaces.All(keyspace => cluster.FirstPlacement.Topology.LastKeyspace == keyspace.Id || keyspace.FounderOf(datacenter.Id) == datacenter.Replica)
+        cluster.Placement.Topology.Keyspaces.All(
+            keyspace => cluster.FirstPlacement.Topology.LastKeyspace == keyspace.Id || keyspace.FounderOf(datacenter.Id) == datacenter.Replica)
         || (datacenter.Placement == cluster.Placement && datacenter.Silo!.VotesEverywhere());
 
     private void Wipe(SimDatacenter datacenter, TimeSpan duration)

@@ -54,7 +54,8 @@ internal sealed class SimNetwork(SimWorld world, SimFaults faults, Action<string
 
     public bool IsAnyCut => _cut.Count > 0;
 
-    public bool IsCut(SimDatacenter from, SimDatacenter to) => _cut.Contains((from.Number, to.Number)) || _absent.Contains(from.Number) || _absent.Contains(to.Number);
+    public bool IsCut(SimDatacenter from, SimDatacenter to) =>
+        _cut.Contains((from.Number, to.Number)) || _absent.Contains(from.Number) || _absent.Contains(to.Number);
 
     public void Cut(int from, int to) => _cut.Add((from, to));
 
@@ -105,7 +106,8 @@ internal sealed class SimNetwork(SimWorld world, SimFaults faults, Action<string
     // A receiver that first says it stands behind the beginning kept what an earlier transfer, which was cut off, had brought.
     private void NoteResumption(SimDatacenter from, SnapshotProgress progress)
     {
-        if (progress.Status == SnapshotTransferStatus.Accepted && _transfers.Add(new TransferSeen(from.Replica, progress.Bucket, progress.TransferId)) && progress.NextOffset > 0)
+        if (progress.Status == SnapshotTransferStatus.Accepted && _transfers.Add(new TransferSeen(from.Replica, progress.Bucket, progress.TransferId))
+            && progress.NextOffset > 0)
         {
             reached("snapshot resumed");
         }

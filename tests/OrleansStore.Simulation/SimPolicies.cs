@@ -2,7 +2,9 @@ using OrleansStore.Placement;
 
 namespace OrleansStore.Simulation;
 
-/// <summary>Puts the whole work of a run in a keyspace, and changes its policy at any moment: which datacenters vote, which only follow, which is the witness.</summary>
+/// <summary>
+/// Puts the whole work of a run in a keyspace, and changes its policy at any moment: which datacenters vote, which only follow, which is the witness.
+/// </summary>
 internal sealed class SimPolicies(SimCluster cluster, bool isNarrow)
 {
     public const string Name = "work";
@@ -18,7 +20,10 @@ internal sealed class SimPolicies(SimCluster cluster, bool isNarrow)
         var primary = layout.IsRing || Next(2) == 0 ? DatacenterId.None : layout.Synchronous[Next(layout.Synchronous.Length)];
 
         // Neither ends anything within a run, but replicas that applied them at different entries would differ.
-        var rules = new KeyspaceRules { AwaitsAllVoters = Next(3) == 0, DefaultTimeToLive = TimeSpan.FromDays(1000 * Next(3)), HistoryAge = TimeSpan.FromHours(Next(3)) };
+        var rules = new KeyspaceRules
+        {
+            AwaitsAllVoters = Next(3) == 0, DefaultTimeToLive = TimeSpan.FromDays(1000 * Next(3)), HistoryAge = TimeSpan.FromHours(Next(3)),
+        };
         if (cluster.ChangeTopology(topology => topology.ChangeKeyspace(Name, primary, layout, rules)))
         {
             cluster.Reached(layout.Asynchronous.IsEmpty ? "policy changed" : "asynchronous datacenter");

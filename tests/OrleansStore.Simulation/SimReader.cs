@@ -5,7 +5,10 @@ using OrleansStore.Service.Routing;
 
 namespace OrleansStore.Simulation;
 
-/// <summary>Counts, in one bucket or in two at a time, and reads what it and others have counted: from replicas nearby, wherever it happens to be. It carries what it has seen from answer to answer, as a token.</summary>
+/// <summary>
+/// Counts, in one bucket or in two at a time, and reads what it and others have counted: from replicas nearby, wherever it happens to be. It carries what it
+/// has seen from answer to answer, as a token.
+/// </summary>
 internal sealed class SimReader(SimCluster cluster, int number) : SimUser(cluster)
 {
     private const int KeyCount = 6;
@@ -45,14 +48,18 @@ internal sealed class SimReader(SimCluster cluster, int number) : SimUser(cluste
     private RequestContext Context(TimeSpan timeout, TimeSpan? bound)
     {
         var seen = new StorePosition();
-        return new RequestContext(timeout, Principal) { Seen = _position.Length > 0 && StorePosition.TryParse(_position, out seen) ? seen : new StorePosition(), MaxStaleness = bound ?? TimeSpan.Zero };
+        return new RequestContext(timeout, Principal)
+        {
+            Seen = _position.Length > 0 && StorePosition.TryParse(_position, out seen) ? seen : new StorePosition(), MaxStaleness = bound ?? TimeSpan.Zero,
+        };
     }
 
     private async Task CountAsync(StoreRouter store, StoreKey[] keys, TimeSpan timeout)
     {
         // A mark beside each number, by which the write is recognised.
         var mark = ((ulong)(0xE000 + number) << 32) | ++_lastMark;
-        var transaction = new Transaction([], [.. keys.SelectMany(key => new[] { Operation.Put(MarkOf(key), SimMarks.ToValue(mark)), Operation.Increment(key) })]);
+        var transaction = new Transaction(
+            [], [.. keys.SelectMany(key => new[] { Operation.Put(MarkOf(key), SimMarks.ToValue(mark)), Operation.Increment(key) })]);
         var context = Context(timeout, bound: null);
         var call = store.WriteAsync(transaction, default, context, CancellationToken.None).AsTask();
         if (!await IsAnsweredAsync(call, timeout))
@@ -143,9 +150,11 @@ internal sealed class SimReader(SimCluster cluster, int number) : SimUser(cluste
 
     private void Keep(RequestContext context) => _position = context.Seen!.ToString();
 
-    private async Task<bool> IsAnsweredAsync(Task call, TimeSpan timeout) => await Task.WhenAny(call, Cluster.World.Delay(timeout + Grace, Scheduler).AsTask()) == call;
+    private async Task<bool> IsAnsweredAsync(Task call, TimeSpan timeout) =>
+        await Task.WhenAny(call, Cluster.World.Delay(timeout + Grace, Scheduler).AsTask()) == call;
 
-    private static StoreKey MarkOf(StoreKey sum) => StoreKey.FromText(Encoding.ASCII.GetString(sum.Bytes.Span).Replace("/sum", "/last", StringComparison.Ordinal));
+    private static StoreKey MarkOf(StoreKey sum) =>
+        StoreKey.FromText(Encoding.ASCII.GetString(sum.Bytes.Span).Replace("/sum", "/last", StringComparison.Ordinal));
 
     private static long NumberOf(StoreRecord? record) => record is null ? 0 : long.Parse(record.Value.Span, CultureInfo.InvariantCulture);
 }

@@ -6,7 +6,9 @@ using OrleansStore.Verification.Invariants;
 
 namespace OrleansStore.Simulation;
 
-/// <summary>The storage of one simulated process, watched: what goes in, what becomes durable and what comes back after a start is told to the checkers.</summary>
+/// <summary>
+/// The storage of one simulated process, watched: what goes in, what becomes durable and what comes back after a start is told to the checkers.
+/// </summary>
 internal sealed class SimStorage(SimChecks checks, ReplicaId replica, ILogCompletions silo) : IReplicaStorage, ILogCompletions
 {
     private readonly Dictionary<BucketId, Queue<long>> _queued = [];

@@ -4,7 +4,9 @@ using OrleansStore.Service.Routing;
 
 namespace OrleansStore.Simulation;
 
-/// <content>Transactions between the keyspace and one that stays, while the first is deleted: the second must have all of each or nothing, as its caller was told.</content>
+/// <content>
+/// Transactions between the keyspace and one that stays, while the first is deleted: the second must have all of each or nothing, as its caller was told.
+/// </content>
 internal sealed partial class SimTenant
 {
     private const string Ledger = "ledger";
@@ -13,7 +15,9 @@ internal sealed partial class SimTenant
     private async Task<List<(long Number, Task<WriteStatus> Status)>> SpanAndDetachAsync()
     {
         List<(long, Task<WriteStatus>)> all = [];
-        if (IsStopped || (Cluster.Placement.Topology.FindKeyspace(Ledger) is null && !Cluster.ChangeTopology(topology => topology.AddKeyspace(Ledger, new BucketCount(2), Cluster.Current))))
+        if (IsStopped
+            || (Cluster.Placement.Topology.FindKeyspace(Ledger) is null
+                && !Cluster.ChangeTopology(topology => topology.AddKeyspace(Ledger, new BucketCount(2), Cluster.Current))))
         {
             return all;
         }
@@ -24,7 +28,9 @@ internal sealed partial class SimTenant
         }
 
         await Cluster.World.Delay(Cluster.World.Milliseconds(1_000), Scheduler);
-        while (!(await FindAsync() is StoreRouter router && router.TryDetachAsync(CancellationToken.None) is var call && await IsAnsweredAsync(call) && await call))
+        while (
+            !(await FindAsync() is StoreRouter router && router.TryDetachAsync(CancellationToken.None) is var call && await IsAnsweredAsync(call)
+                && await call))
         {
             await Cluster.World.Delay(TimeSpan.FromMilliseconds(200), Scheduler);
         }
@@ -41,7 +47,8 @@ internal sealed partial class SimTenant
         }
 
         var puts = EntriesOf(number).Select(static key => Operation.Put(key, "booked"u8.ToArray())).ToArray();
-        var call = ledger.WriteAsync(new Transaction([], [.. puts, puts[0].In(Name)]), default, new RequestContext(Timeout, Principal), CancellationToken.None).AsTask();
+        var call = ledger.WriteAsync(new Transaction([], [.. puts, puts[0].In(Name)]), default, new RequestContext(Timeout, Principal), CancellationToken.None)
+            .AsTask();
         try
         {
             return await IsAnsweredAsync(call) ? (await call).Result.Status : WriteStatus.OutcomeUnknown;
@@ -59,7 +66,8 @@ internal sealed partial class SimTenant
             var status = await answer;
             Cluster.Reached($"transaction over keyspaces {status}");
             var found = await Task.WhenAll(EntriesOf(number).Select(IsBookedAsync));
-            if (!Cluster.Faults.DriftIsBeyondBound && (found.Distinct().Count() > 1 || (status != WriteStatus.OutcomeUnknown && found[0] != (status == WriteStatus.Applied))))
+            if (!Cluster.Faults.DriftIsBeyondBound
+                && (found.Distinct().Count() > 1 || (status != WriteStatus.OutcomeUnknown && found[0] != (status == WriteStatus.Applied))))
             {
                 Report($"a transaction with a keyspace that was deleted is {status}, and its other records are there: {string.Join(", ", found)}");
             }
@@ -71,7 +79,8 @@ internal sealed partial class SimTenant
     {
         for (; ; await Cluster.World.Delay(TimeSpan.FromMilliseconds(200), Scheduler))
         {
-            var call = (await FindAsync(Ledger))?.ReadAsync(key, ReadConsistency.Linearizable, new RequestContext(Timeout, Principal), CancellationToken.None).AsTask();
+            var call = (await FindAsync(Ledger))?.ReadAsync(key, ReadConsistency.Linearizable, new RequestContext(Timeout, Principal), CancellationToken.None)
+                .AsTask();
             if (call is not null && await IsAnsweredAsync(call) && (await call).Result is { Status: ReadStatus.Found or ReadStatus.NotFound } read)
             {
                 return read.Record is not null;

@@ -117,7 +117,8 @@ internal sealed partial class SimTenant(SimCluster cluster) : SimUser(cluster)
     private async Task ReadAsync(IStoreService store, int key)
     {
         var call = store.ReadAsync(KeyOf(key), ReadConsistency.Linearizable, new RequestContext(Timeout, Principal), CancellationToken.None).AsTask();
-        if (!await IsAnsweredAsync(call) || (await call).Result is not { Status: ReadStatus.Found or ReadStatus.NotFound } read || Cluster.Faults.DriftIsBeyondBound)
+        if (!await IsAnsweredAsync(call) || (await call).Result is not { Status: ReadStatus.Found or ReadStatus.NotFound } read
+            || Cluster.Faults.DriftIsBeyondBound)
         {
             return;
         }

@@ -1,11 +1,16 @@
 namespace OrleansStore.Simulation;
 
-/// <summary>The clocks of one simulated process: a monotonic one with a rate of its own, and a wall clock that may be off. Timers fire in virtual time.</summary>
+/// <summary>
+/// The clocks of one simulated process: a monotonic one with a rate of its own, and a wall clock that may be off. Timers fire in virtual time.
+/// </summary>
 /// <param name="world">Has the true time.</param>
 /// <param name="scheduler">Runs what timers call.</param>
 /// <param name="driftPerMille">How much too fast both clocks run.</param>
 /// <param name="wallOffset">How much the wall clock is ahead, besides.</param>
-/// <param name="wallSetEvery">How often a time service sets the wall clock; null for never: buckets refuse sessions of clocks that are more than a minute ahead, which without it they are in a long run.</param>
+/// <param name="wallSetEvery">
+/// How often a time service sets the wall clock; null for never: buckets refuse sessions of clocks that are more than a minute ahead, which without it they are
+/// in a long run.
+/// </param>
 internal sealed class SimTime(SimWorld world, SimScheduler scheduler, int driftPerMille, TimeSpan wallOffset, TimeSpan? wallSetEvery) : TimeProvider
 {
     private static readonly DateTimeOffset Origin = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);

@@ -19,7 +19,8 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
     private ulong _lastMark;
 
     /// <summary>Reads all accounts and both counters.</summary>
-    public static Transaction ReadAll { get; } = new([], [.. Enumerable.Range(0, AccountCount).Select(static account => Operation.Get(Sum(account))), Operation.Get(Counter(0)), Operation.Get(Counter(1))]);
+    public static Transaction ReadAll { get; } = new(
+        [], [.. Enumerable.Range(0, AccountCount).Select(static account => Operation.Get(Sum(account))), Operation.Get(Counter(0)), Operation.Get(Counter(1))]);
 
     /// <summary>Reads everything through a store, and has it checked.</summary>
     /// <returns>Null where no answer came in time.</returns>
@@ -30,7 +31,9 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
             var result = (await CallAsync(store, ReadAll, default, timeout))?.Result;
             if (result is { Status: WriteStatus.Applied })
             {
-                Cluster.Checks.Transfers.ObserveRead([.. result.Steps.Select(static step => step.Records.IsEmpty ? 0 : long.Parse(step.Records[0].Value.Span, CultureInfo.InvariantCulture))], counted);
+                Cluster.Checks.Transfers.ObserveRead(
+                    [.. result.Steps.Select(static step => step.Records.IsEmpty ? 0 : long.Parse(step.Records[0].Value.Span, CultureInfo.InvariantCulture))],
+                    counted);
             }
 
             return result?.Status;
@@ -44,7 +47,8 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
     private static StoreKey Counter(int counter) => StoreKey.FromText($"{{counter-{counter}}}/sum");
 
     // Everything that counts puts a mark beside the number, by which it is recognised.
-    private static Operation Mark(StoreKey sum, ulong mark) => Operation.Put(StoreKey.FromText(Encoding.ASCII.GetString(sum.Bytes.Span).Replace("/sum", "/last", StringComparison.Ordinal)), SimMarks.ToValue(mark));
+    private static Operation Mark(StoreKey sum, ulong mark) =>
+        Operation.Put(StoreKey.FromText(Encoding.ASCII.GetString(sum.Bytes.Span).Replace("/sum", "/last", StringComparison.Ordinal)), SimMarks.ToValue(mark));
 
     private ulong NextMark() => ((ulong)(0xD000 + number) << 32) | ++_lastMark;
 
@@ -90,7 +94,11 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
         var (from, amount) = (Next(AccountCount), 1 + Next(100));
         var (first, second) = (Sum(from), Sum((from + 1 + Next(AccountCount - 1)) % AccountCount));
         var mark = NextMark();
-        var status = await WriteAsync(store, new Transaction([], [Mark(first, mark), Operation.Increment(first, -amount), Mark(second, mark), Operation.Increment(second, amount)]), mark, timeout);
+        var status = await WriteAsync(
+            store,
+            new Transaction([], [Mark(first, mark), Operation.Increment(first, -amount), Mark(second, mark), Operation.Increment(second, amount)]),
+            mark,
+            timeout);
         Cluster.Reached($"transfer {status}");
     }
 
@@ -100,7 +108,10 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
         var mark = NextMark();
         Cluster.Checks.Transfers.ObserveBegin();
         var status = await WriteAsync(
-            store, new Transaction([], [Mark(Counter(0), mark), Operation.Increment(Counter(0)), Mark(Counter(1), mark), Operation.Increment(Counter(1))]), mark, timeout);
+            store,
+            new Transaction([], [Mark(Counter(0), mark), Operation.Increment(Counter(0)), Mark(Counter(1), mark), Operation.Increment(Counter(1))]),
+            mark,
+            timeout);
         if (status == WriteStatus.Applied)
         {
             Cluster.Checks.Transfers.ObserveTold();
@@ -115,7 +126,9 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
         var first = Next(SharedKeyCount);
         var keys = Enumerable.Range(0, 3).Select(i => StoreKey.FromText($"shared-{(first + i) % SharedKeyCount}")).ToArray();
         var mark = NextMark();
-        Guard[] guards = Next(3) == 0 ? [] : [.. keys[Next(2)..].Select(key => _lastSeen.GetValueOrDefault(key) is { } value ? Guard.ValueEquals(key, value) : Guard.NotExists(key))];
+        Guard[] guards = Next(3) == 0
+            ? []
+            : [.. keys[Next(2)..].Select(key => _lastSeen.GetValueOrDefault(key) is { } value ? Guard.ValueEquals(key, value) : Guard.NotExists(key))];
 
         // A single write must keep off what others have locked.
         Operation[] operations = Cluster.Edition >= SimEdition.Keyspaces && Next(3) == 0 ? [Operation.Put(keys[0], SimMarks.ToValue(mark))] : Next(4) switch
@@ -146,15 +159,20 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
         var key = StoreKey.FromText($"shared-{Next(SharedKeyCount)}");
         var operation = Cluster.Checks.WideHistory.BeginRead(number, key, Cluster.World.Time);
         var call = store.ReadAsync(key, ReadConsistency.Linearizable, new RequestContext(timeout, Principal), CancellationToken.None).AsTask();
-        if (await Task.WhenAny(call, Cluster.World.Delay(timeout + Grace, Scheduler).AsTask()) == call && (await call).Result is { Status: ReadStatus.Found or ReadStatus.NotFound } result)
+        if (await Task.WhenAny(call, Cluster.World.Delay(timeout + Grace, Scheduler).AsTask()) == call
+            && (await call).Result is { Status: ReadStatus.Found or ReadStatus.NotFound } result)
         {
             // Each bucket counts revisions of its own.
-            Cluster.Checks.WideHistory.EndRead(operation, result with { Revision = Revision.None, Record = result.Record is { } record ? record with { ModifyRevision = Revision.None } : null }, Cluster.World.Time);
+            Cluster.Checks.WideHistory.EndRead(
+                operation,
+                result with { Revision = Revision.None, Record = result.Record is { } record ? record with { ModifyRevision = Revision.None } : null },
+                Cluster.World.Time);
             _lastSeen[key] = result.Record?.Value;
         }
     }
 
-    private async Task<WriteStatus> WriteAsync(StoreRouter store, Transaction transaction, ulong mark, TimeSpan timeout) => (await WriteForResultAsync(store, transaction, mark, timeout)).Status;
+    private async Task<WriteStatus> WriteAsync(StoreRouter store, Transaction transaction, ulong mark, TimeSpan timeout) =>
+        (await WriteForResultAsync(store, transaction, mark, timeout)).Status;
 
     private async Task<(WriteStatus Status, WriteResult? Result)> WriteForResultAsync(StoreRouter store, Transaction transaction, ulong mark, TimeSpan timeout)
     {
@@ -206,12 +224,14 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
             Cluster.Reached($"wide outcome {result.Status}");
             foreach (var bucket in transaction.Operations.Select(operation => Cluster.BucketOf(operation.Key)).Distinct())
             {
-                Cluster.Checks.ObserveOutcome(bucket, mark, result with { Result = result.Result is { } known ? known with { Revision = Revision.None } : null });
+                Cluster.Checks.ObserveOutcome(
+                    bucket, mark, result with { Result = result.Result is { } known ? known with { Revision = Revision.None } : null });
             }
         }
     }
 
-    private async Task<StoreReply<WriteResult>?> CallAsync(StoreRouter store, Transaction transaction, RequestIdentity identity, TimeSpan timeout, TimeSpan? patience = null)
+    private async Task<StoreReply<WriteResult>?> CallAsync(
+        StoreRouter store, Transaction transaction, RequestIdentity identity, TimeSpan timeout, TimeSpan? patience = null)
     {
         var call = store.WriteAsync(transaction, identity, new RequestContext(timeout, Principal), CancellationToken.None).AsTask();
         return await Task.WhenAny(call, Cluster.World.Delay((patience ?? timeout) + Grace, Scheduler).AsTask()) == call ? await call : null;

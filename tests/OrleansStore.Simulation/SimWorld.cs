@@ -101,7 +101,9 @@ internal sealed class SimWorld(ulong seed)
             RunUntil(Time + TimeSpan.FromMilliseconds(1));
         }
 
-        return task.IsCompleted ? task.GetAwaiter().GetResult() : throw new SimulationViolationException(new Violation(VerifiedProperty.Liveness, $"a task did not end within {limit}"));
+        return task.IsCompleted
+            ? task.GetAwaiter().GetResult()
+            : throw new SimulationViolationException(new Violation(VerifiedProperty.Liveness, $"a task did not end within {limit}"));
     }
 
     public void Observe(params ReadOnlySpan<ulong> values)

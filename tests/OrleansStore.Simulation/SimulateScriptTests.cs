@@ -4,7 +4,8 @@ namespace OrleansStore.Simulation;
 [Trait("Category", "Integration")]
 public sealed class SimulateScriptTests
 {
-    private const string Right = "echo \"ran $SIM_SEED $SIM_SEEDS\" >> \"$RAN\"; echo \"$SIM_SEEDS seeds from $SIM_SEED: 300 simulated seconds, 50 operations, 1 s\"; echo '  fault Crash: 4'; echo '  get Found: 1'";
+    private const string Right = "echo \"ran $SIM_SEED $SIM_SEEDS\" >> \"$RAN\"; echo \"$SIM_SEEDS seeds from $SIM_SEED: 300 simulated seconds, 50 operations, "
+        + "1 s\"; echo '  fault Crash: 4'; echo '  get Found: 1'";
 
     [LinuxFact]
     public async Task Script_CoversEverySeedOnce_InBatches()
@@ -65,5 +66,6 @@ public sealed class SimulateScriptTests
         Assert.Empty(run.Ran);
     }
 
-    private static Task<ScriptRun> RunAsync(string command, params string[] arguments) => ScriptRun.OfAsync("simulate.sh", "SIMULATE_COMMAND", command, arguments);
+    private static Task<ScriptRun> RunAsync(string command, params string[] arguments) =>
+        ScriptRun.OfAsync("simulate.sh", "SIMULATE_COMMAND", command, arguments);
 }

@@ -16,20 +16,29 @@ public sealed class SimulationTests(ITestOutputHelper output)
     private static readonly string[] RareStates =
     [
         .. Enum.GetValues<SimFaultKind>().Select(kind => $"fault {kind}"),
-        "get Found", "get NotFound", "put Applied", "put OutcomeUnknown", "put Unavailable", "put DiskFull", "put MemoryFull", "compare-and-set Applied", "compare-and-set PreconditionFailed", "delete Applied",
-        "delete NotFound", "transaction Applied", "transaction PreconditionFailed", "outcome Applied", "outcome NeverApplied", "expiring put Applied", "branching transaction Applied", "no answer at all", "leader change", "learner", "joint configuration",
-        "activated again", "activation refused", "damage found", "poisoned log", "flipped bit", "awake again in a partition", "awake again in memory", "quorum without the others", "disks full everywhere",
-        "replaced in turn", "quorum with room", "lock held", "lock of a dead holder", "protected put Applied", "protected put LockLost", "past Found", "past compared", "deletion by prefix Applied",
+        "get Found", "get NotFound", "put Applied", "put OutcomeUnknown", "put Unavailable", "put DiskFull", "put MemoryFull", "compare-and-set Applied",
+        "compare-and-set PreconditionFailed", "delete Applied",
+        "delete NotFound", "transaction Applied", "transaction PreconditionFailed", "outcome Applied", "outcome NeverApplied", "expiring put Applied",
+        "branching transaction Applied", "no answer at all", "leader change", "learner", "joint configuration",
+        "activated again", "activation refused", "damage found", "poisoned log", "flipped bit", "awake again in a partition", "awake again in memory",
+        "quorum without the others", "disks full everywhere",
+        "replaced in turn", "quorum with room", "lock held", "lock of a dead holder", "protected put Applied", "protected put LockLost", "past Found",
+        "past compared", "deletion by prefix Applied",
         "lease over", "lease of a dead client", "leased put Applied", "leased put LeaseEnded", "lease described",
         "abandoned under leader changes", "waiter cancelled before its turn",
         "topology changed", "datacenter drained", "all buckets moved",
-        "read of all accounts Applied", "transfer Applied", "wide count Applied", "wide transaction Applied", "wide transaction PreconditionFailed", "wide transaction sent again", "wide outcome Applied", "wide outcome NeverApplied",
+        "read of all accounts Applied", "transfer Applied", "wide count Applied", "wide transaction Applied", "wide transaction PreconditionFailed",
+        "wide transaction sent again", "wide outcome Applied", "wide outcome NeverApplied",
         "keyspace created", "keyspace deleted", "put in a keyspace Applied", "read in a keyspace", "watch ended with its keyspace",
         "policy changed", "asynchronous datacenter", "replica without records", "transaction over keyspaces Applied",
     ];
 
     // States that hundreds of runs must reach, and one that needs two thousand: in 17,000 it came 92 times.
-    private static readonly string[] RarerStates = [.. RareStates, "witness leads", "transaction over keyspaces KeyspaceDeleting", "all replaced in turn", "payload of a later release", "misdirected write", "outcome Expired", "joint configuration during a crash"];
+    private static readonly string[] RarerStates =
+    [
+        .. RareStates, "witness leads", "transaction over keyspaces KeyspaceDeleting", "all replaced in turn", "payload of a later release",
+        "misdirected write", "outcome Expired", "joint configuration during a crash",
+    ];
     private static readonly string[] RarestStates = [.. RarerStates, "snapshot resumed"];
 
     [Fact, Trait("Category", "Simulation")]
@@ -102,9 +111,13 @@ public sealed class SimulationTests(ITestOutputHelper output)
             }
         });
 
-        output.WriteLine($"{covered} seeds from {seeds.First}: {seconds} simulated seconds, {operations} operations, {operations / (double)seconds:0.0} per simulated second, {watch.Elapsed.TotalSeconds:0.0} s on {Environment.ProcessorCount} cores");
         output.WriteLine(
-            $"  of these while faults come: {covered * SimRun.FaultDuration.TotalSeconds} simulated seconds, {hostileOperations} operations, {hostileOperations / (covered * SimRun.FaultDuration.TotalSeconds):0.0} per simulated second, {hostileTicks / (double)Stopwatch.Frequency:0.0} s of a core");
+            $"{covered} seeds from {seeds.First}: {seconds} simulated seconds, {operations} operations, "
+            + $"{operations / (double)seconds:0.0} per simulated second, {watch.Elapsed.TotalSeconds:0.0} s on {Environment.ProcessorCount} cores");
+        output.WriteLine(
+            $"  of these while faults come: {covered * SimRun.FaultDuration.TotalSeconds} simulated seconds, {hostileOperations} operations, "
+            + $"{hostileOperations / (covered * SimRun.FaultDuration.TotalSeconds):0.0} per simulated second, "
+            + $"{hostileTicks / (double)Stopwatch.Frequency:0.0} s of a core");
         foreach (var (state, times) in reached.OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {
             output.WriteLine($"  {state}: {times}");
@@ -113,7 +126,9 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.True(failures.Count == 0, string.Join("\n\n", failures));
         if (covered >= SeedsForRareStates && seeds.Step == 1)
         {
-            Assert.All(covered < 500 ? RareStates : covered < 2_000 ? RarerStates : RarestStates, state => Assert.True(reached.ContainsKey(state), $"'{state}' was never reached in {covered} runs"));
+            Assert.All(
+                covered < 500 ? RareStates : covered < 2_000 ? RarerStates : RarestStates,
+                state => Assert.True(reached.ContainsKey(state), $"'{state}' was never reached in {covered} runs"));
         }
     }
 

@@ -2,7 +2,9 @@ using OrleansStore.Verification;
 
 namespace OrleansStore.Simulation;
 
-/// <summary>What must hold whenever all accounts are read at one instant: nothing is lost between them, and what was told before the read began is in it.</summary>
+/// <summary>
+/// What must hold whenever all accounts are read at one instant: nothing is lost between them, and what was told before the read began is in it.
+/// </summary>
 internal sealed class TransferChecks(Action<Violation> report)
 {
     private int _begun;

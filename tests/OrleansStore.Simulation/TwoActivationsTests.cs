@@ -3,7 +3,10 @@ using OrleansStore.Verification.Linearizability;
 
 namespace OrleansStore.Simulation;
 
-/// <summary>Invariant "one writer per replica": two silos of one datacenter share a database, both have the bucket in memory, and both hear everything that the other datacenters say.</summary>
+/// <summary>
+/// Invariant "one writer per replica": two silos of one datacenter share a database, both have the bucket in memory, and both hear everything that the other
+/// datacenters say.
+/// </summary>
 public sealed class TwoActivationsTests
 {
     [Theory, Trait("Category", "Simulation")]
@@ -38,7 +41,8 @@ public sealed class TwoActivationsTests
 
         if (failure is not null || report.Verdict != LinearizabilityVerdict.Linearizable)
         {
-            Assert.Fail($"seed {seed} at {cluster.World.Time}, found by no checker: {failure?.ToString() ?? $"{report.Verdict} after {report.StepsTried} steps"}");
+            Assert.Fail(
+                $"seed {seed} at {cluster.World.Time}, found by no checker: {failure?.ToString() ?? $"{report.Verdict} after {report.StepsTried} steps"}");
         }
 
         // What hardly happened shows nothing.

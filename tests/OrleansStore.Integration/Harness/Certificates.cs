@@ -24,7 +24,8 @@ internal sealed class Certificates : IDisposable
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
         _authority = issuer is null
             ? request.CreateSelfSigned(DateTimeOffset.UtcNow.AddHours(-1), DateTimeOffset.UtcNow.AddHours(1))
-            : request.Create(issuer._authority, issuer._authority.NotBefore, issuer._authority.NotAfter, RandomNumberGenerator.GetBytes(8)).CopyWithPrivateKey(_key);
+            : request.Create(issuer._authority, issuer._authority.NotBefore, issuer._authority.NotAfter, RandomNumberGenerator.GetBytes(8))
+                .CopyWithPrivateKey(_key);
         File.WriteAllText(Authority, _authority.ExportCertificatePem());
     }
 

@@ -5,8 +5,10 @@ using System.Net;
 
 namespace OrleansStore.Integration.Harness;
 
-/// <summary>Writers, each with a key of its own that it counts up, and readers of these keys. A write whose fate is unknown is sent again under its idempotency key, at another datacenter,
-/// until it is answered; so the value acknowledged last is the newest there is, and what a read may return is known.</summary>
+/// <summary>
+/// Writers, each with a key of its own that it counts up, and readers of these keys. A write whose fate is unknown is sent again under its idempotency key, at
+/// another datacenter, until it is answered; so the value acknowledged last is the newest there is, and what a read may return is known.
+/// </summary>
 internal sealed class Load
 {
     private readonly IReadOnlyList<StoreClient> _clients;
@@ -68,7 +70,9 @@ internal sealed class Load
             {
                 var (floor, read) = (Interlocked.Read(ref _floors[key]), -1L);
                 await Until.TrueAsync($"{client.Address} answers for {_prefix}{key}", async () => (read = await TryReadAsync(client, key)) >= 0);
-                Assert.True(read >= floor && read <= _attempted[key], $"{client.Address} has {read} for {_prefix}{key}; {floor} was acknowledged, {_attempted[key]} sent.");
+                Assert.True(
+                    read >= floor && read <= _attempted[key],
+                    $"{client.Address} has {read} for {_prefix}{key}; {floor} was acknowledged, {_attempted[key]} sent.");
             }
         }
     }
@@ -111,7 +115,11 @@ internal sealed class Load
     private async Task<bool> TryWriteAsync(StoreClient client, int key, long value)
     {
         var answer = await client.TrySendAsync(
-            "PUT", $"/v1/kv/{_prefix}{key}", value.ToString(CultureInfo.InvariantCulture), ("Idempotency-Key", $"{key}-{value}"), ("OrleansStore-Timeout", "3000"));
+            "PUT",
+            $"/v1/kv/{_prefix}{key}",
+            value.ToString(CultureInfo.InvariantCulture),
+            ("Idempotency-Key", $"{key}-{value}"),
+            ("OrleansStore-Timeout", "3000"));
         if (answer is { Status: not (HttpStatusCode.OK or HttpStatusCode.Created or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout) })
         {
             _violations.Enqueue($"a write of {_prefix}{key} through {client.Address} was answered {answer}");

@@ -34,7 +34,8 @@ internal abstract class ProcessGroup : IAsyncDisposable
     public void Start(int datacenter, string? flags = null)
     {
         var name = Name(datacenter);
-        _runs[datacenter] = SiloRun.OfRelease(Program, _folder.Path, $"--datacenter {name} --http 127.0.0.1:{_httpPort + datacenter} {EngineFlags(datacenter)} --data . {flags ?? _flags(name)}");
+        _runs[datacenter] = SiloRun.OfRelease(
+            Program, _folder.Path, $"--datacenter {name} --http 127.0.0.1:{_httpPort + datacenter} {EngineFlags(datacenter)} --data . {flags ?? _flags(name)}");
     }
 
     public void StartAll()

@@ -3,7 +3,9 @@ using System.IO.Compression;
 
 namespace OrleansStore.Integration.Harness;
 
-/// <summary>Data folders that earlier releases wrote: in the folder that ORLEANSSTORE_RELEASES names, else in ../shared/releases beside the repository.</summary>
+/// <summary>
+/// Data folders that earlier releases wrote: in the folder that ORLEANSSTORE_RELEASES names, else in ../shared/releases beside the repository.
+/// </summary>
 internal static class ReleasedData
 {
     public static readonly string Folder = Locate();

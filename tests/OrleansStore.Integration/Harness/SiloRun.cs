@@ -65,7 +65,12 @@ internal sealed class SiloRun : IAsyncDisposable
             Assert.False(_process.HasExited, $"The process ended before it was ready:\n{Errors}");
             return _output.Count(line => line.StartsWith(Ready, StringComparison.Ordinal)) >= count;
         });
-        return [.. _output.Where(line => line.StartsWith(Ready, StringComparison.Ordinal)).Order(StringComparer.Ordinal).Select(line => new Uri(line.Split(' ')[2]))];
+        return
+        [
+            .. _output.Where(line => line.StartsWith(Ready, StringComparison.Ordinal))
+                .Order(StringComparer.Ordinal)
+                .Select(line => new Uri(line.Split(' ')[2])),
+        ];
     }
 
     /// <summary>Waits for the end; returns the exit code.</summary>

@@ -36,7 +36,8 @@ internal sealed class StoreClient(Uri address) : IDisposable
         }
 
         using var response = await _http.SendAsync(request);
-        var names = response.Headers.Concat(response.Content.Headers).ToDictionary(header => header.Key, header => string.Join(", ", header.Value), StringComparer.OrdinalIgnoreCase);
+        var names = response.Headers.Concat(response.Content.Headers)
+            .ToDictionary(header => header.Key, header => string.Join(", ", header.Value), StringComparer.OrdinalIgnoreCase);
         return new Answer(response.StatusCode, await response.Content.ReadAsStringAsync(), names);
     }
 

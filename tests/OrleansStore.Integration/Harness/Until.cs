@@ -19,5 +19,6 @@ internal static class Until
         return watch.Elapsed;
     }
 
-    public static Task<TimeSpan> TrueAsync(string condition, Func<bool> check, int seconds = 60) => TrueAsync(condition, () => Task.FromResult(check()), seconds);
+    public static Task<TimeSpan> TrueAsync(string condition, Func<bool> check, int seconds = 60) =>
+        TrueAsync(condition, () => Task.FromResult(check()), seconds);
 }

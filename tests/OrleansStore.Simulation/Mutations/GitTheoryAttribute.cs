@@ -6,7 +6,9 @@ namespace OrleansStore.Simulation.Mutations;
 /// <summary>A test that needs git and the tree of sources; skipped, with the reason, where one of them is absent.</summary>
 internal sealed class GitTheoryAttribute : TheoryAttribute
 {
-    private static readonly string? Absence = SourceTree.Find() is null ? $"There is no OrleansStore.sln above {AppContext.BaseDirectory}." : FindAbsenceOfGit();
+    private static readonly string? Absence = SourceTree.Find() is null
+        ? $"There is no OrleansStore.sln above {AppContext.BaseDirectory}."
+        : FindAbsenceOfGit();
 
     public GitTheoryAttribute() => Skip = Absence!;
 

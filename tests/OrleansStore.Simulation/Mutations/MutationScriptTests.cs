@@ -21,7 +21,9 @@ public sealed class MutationScriptTests
 
         Assert.Equal(0, run.Exit);
         Assert.Equal(["1", "0"], run.Ran.Where(line => line.Length == 1));
-        Assert.All(run.Ran.Where(line => line.Length > 1), folder => Assert.False(Directory.Exists(folder) || folder == SourceTree.Root, $"{folder} is still there, or no copy"));
+        Assert.All(
+            run.Ran.Where(line => line.Length > 1),
+            folder => Assert.False(Directory.Exists(folder) || folder == SourceTree.Root, $"{folder} is still there, or no copy"));
         Assert.Contains("found by LeaderPerTerm after 12 seeds", run.Output, StringComparison.Ordinal);
         Assert.Contains("2 of 2 bugs", run.Output, StringComparison.Ordinal);
     }
@@ -94,5 +96,6 @@ public sealed class MutationScriptTests
         Assert.Contains(part, run.Errors, StringComparison.Ordinal);
     }
 
-    private static Task<ScriptRun> RunAsync(string command, params string[] arguments) => ScriptRun.OfAsync("mutation-tests.sh", "MUTATION_COMMAND", command, arguments);
+    private static Task<ScriptRun> RunAsync(string command, params string[] arguments) =>
+        ScriptRun.OfAsync("mutation-tests.sh", "MUTATION_COMMAND", command, arguments);
 }

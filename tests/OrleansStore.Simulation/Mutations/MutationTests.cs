@@ -4,7 +4,10 @@ using OrleansStore.Verification;
 
 namespace OrleansStore.Simulation.Mutations;
 
-/// <summary>The deliberate bugs of this folder: they apply to the tree as it is and say what they break, so that <c>infra/mutation-tests.sh</c> can plant them at any time.</summary>
+/// <summary>
+/// The deliberate bugs of this folder: they apply to the tree as it is and say what they break, so that <c>infra/mutation-tests.sh</c> can plant them at any
+/// time.
+/// </summary>
 [Trait("Category", "Unit")]
 public sealed class MutationTests
 {
@@ -19,7 +22,10 @@ public sealed class MutationTests
     public async Task Patch_AppliesToTheTree(string patch)
     {
         // From the root, for git leaves out what is not below the folder that it is called in.
-        var start = new ProcessStartInfo("git", ["apply", "--check", Path.Combine(Folder, patch)]) { WorkingDirectory = SourceTree.Root, RedirectStandardError = true };
+        var start = new ProcessStartInfo("git", ["apply", "--check", Path.Combine(Folder, patch)])
+        {
+            WorkingDirectory = SourceTree.Root, RedirectStandardError = true,
+        };
         using var git = Process.Start(start)!;
         var errors = await git.StandardError.ReadToEndAsync();
         await git.WaitForExitAsync();
@@ -32,13 +38,17 @@ public sealed class MutationTests
     public void Patch_SaysWhatItBreaks_AndWhoMustFindIt(string patch)
     {
         var lines = File.ReadAllLines(Path.Combine(Folder, patch));
-        var header = lines.TakeWhile(line => line.Length > 0).Select(line => line.Split(": ", 2)).ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
+        var header = lines.TakeWhile(line => line.Length > 0)
+            .Select(line => line.Split(": ", 2))
+            .ToDictionary(pair => pair[0], pair => pair[1], StringComparer.Ordinal);
 
         Assert.Matches("^[0-9]{2}(-[a-z]+)+[.]patch$", patch);
         Assert.NotEmpty(header["Bug"]);
         Assert.Matches("Raft|[Ii]nvariant|Design", header["Rule"]);
         Assert.True(Enum.TryParse<VerifiedProperty>(header["Checker"], out _), $"'{header["Checker"]}' is no property that is checked");
-        Assert.True(header.GetValueOrDefault("World") is null or "two-activations" or "whole-datacenters" or "mixed-releases" or "register", $"'{header.GetValueOrDefault("World")}' is no world");
+        Assert.True(
+            header.GetValueOrDefault("World") is null or "two-activations" or "whole-datacenters" or "mixed-releases" or "register",
+            $"'{header.GetValueOrDefault("World")}' is no world");
         Assert.All(header.Keys, key => Assert.Contains(key, Fields));
     }
 
@@ -47,7 +57,9 @@ public sealed class MutationTests
     public void Patch_ChangesProductionCodeOnly_AndLittleOfIt(string patch)
     {
         var lines = File.ReadAllLines(Path.Combine(Folder, patch));
-        var changed = lines.Count(line => (line.StartsWith('+') && !line.StartsWith("+++", StringComparison.Ordinal)) || (line.StartsWith('-') && !line.StartsWith("---", StringComparison.Ordinal)));
+        var changed = lines.Count(
+            line => (line.StartsWith('+') && !line.StartsWith("+++", StringComparison.Ordinal))
+                || (line.StartsWith('-') && !line.StartsWith("---", StringComparison.Ordinal)));
 
         Assert.All(lines.Where(line => line.StartsWith("+++ ", StringComparison.Ordinal)), line => Assert.Matches("^[+]{3} b/(src|client)/", line));
         Assert.InRange(changed, 1, 20);
