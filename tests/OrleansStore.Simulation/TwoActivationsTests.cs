@@ -24,7 +24,7 @@ public sealed class TwoActivationsTests
     }
 
     // The same runs without the claim: if they were right, too, the test above would show nothing.
-    [Fact, Trait("Category", "Simulation")]
+    [Fact, Trait("Category", "Slow")]
     public void Store_BreaksItsPromises_WhenActivationsSpeakWithoutAClaim() => Assert.Contains(Enumerable.Range(1, 20), seed => IsBroken((ulong)seed));
 
     private static void RunChecked(ulong seed)
