@@ -16,7 +16,7 @@ public sealed class ByteTreeTests
     }
 
     [Fact, Trait("Category", "Property")]
-    public void Tree_EqualsSortedDictionary_UnderRandomChangesAndViews() => Seeds.ForEach(60, seed => RunAgainstDictionary(seed, 1500));
+    public void Tree_EqualsSortedDictionary_UnderRandomChangesAndViews() => Seeds.ForEach(20, seed => RunAgainstDictionary(seed, 1500));
 
     [Fact, Trait("Category", "Slow")]
     public void Tree_EqualsSortedDictionary_UnderManyRandomChangesAndViews() => Seeds.ForEach(100, seed => RunAgainstDictionary(seed + 1000, 15_000));

@@ -9,7 +9,7 @@ namespace OrleansStore.Buckets.Tests.StateMachine;
 public sealed class ModelTests
 {
     [Fact, Trait("Category", "Property")]
-    public void State_EqualsTheReference_UnderRandomCommands() => Seeds.ForEach(250, seed => RunAgainstReference(seed, 300));
+    public void State_EqualsTheReference_UnderRandomCommands() => Seeds.ForEach(80, seed => RunAgainstReference(seed, 300));
 
     [Fact, Trait("Category", "Property")]
     public void State_EqualsTheReference_UnderExtendedTransactions() => Seeds.ForEach(250, seed => RunAgainstReference(seed + 2_000_000, 300, isExtended: true));

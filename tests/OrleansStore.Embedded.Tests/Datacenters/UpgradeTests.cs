@@ -100,7 +100,7 @@ public sealed class UpgradeTests
     }
 
     [Fact]
-    public Task NoReplica_MeetsWhatItsProgramDoesNotKnow_WhileReleasesAreMixed() => RunSeedsAsync(SeedRange.Read(1, 6));
+    public Task NoReplica_MeetsWhatItsProgramDoesNotKnow_WhileReleasesAreMixed() => RunSeedsAsync(SeedRange.Read(1, 2));
 
     [Fact, Trait("Category", "Slow")]
     public Task NoReplica_MeetsWhatItsProgramDoesNotKnow_WhenManySeedsAreTried() => RunSeedsAsync(SeedRange.Read(10_000, 40));

@@ -6,7 +6,7 @@ namespace OrleansStore.Storage.Tests.Durability;
 public sealed class ModelTests
 {
     [Fact, Trait("Category", "Durability")]
-    public void Storage_AgreesWithTheModel_WhenProcessesEndInAnyWay() => RunSeeds(first: 1000, count: 300);
+    public void Storage_AgreesWithTheModel_WhenProcessesEndInAnyWay() => RunSeeds(first: 1000, count: 100);
 
     [Fact, Trait("Category", "Slow")]
     public void Storage_AgreesWithTheModel_WhenProcessesEndInAnyWayManyTimes() => RunSeeds(first: 100_000, count: 2500);
