@@ -58,7 +58,8 @@ public sealed class FailureTests
         await Until.TrueAsync("the links are up again", IsLinkedAsync, seconds: 60);
         (await clusters.InSilo(2).PutTextAsync("after", "1")).ThrowIfNotApplied();
 
-        async Task<bool> IsLinkedAsync() => (await clusters.Engine(0).Store.GetStatusAsync()).Links.Single(link => link.Peer.Value == ThreeClusters.Size).State == LinkState.Up;
+        async Task<bool> IsLinkedAsync() =>
+            (await clusters.Engine(0).Store.GetStatusAsync()).Links.Single(link => link.Peer.Value == ThreeClusters.Size).State == LinkState.Up;
     }
 
     [Fact, Trait("Category", "Slow")]

@@ -82,6 +82,8 @@ public sealed class ProcessTests(ITestOutputHelper output)
         await Until.TrueAsync("dc3 has started", () => cluster[2].Errors.Length > 0, seconds: 60);
 
         Assert.Equal(HttpStatusCode.OK, (await cluster.Clients[1].SendAsync("PUT", "/v1/kv/a", "2", ("OrleansStore-Timeout", "20000"))).Status);
-        Assert.False(await cluster.Clients[2].TrySendAsync("GET", "/v1/kv/a", null, ("OrleansStore-Timeout", "2000")) is { Status: HttpStatusCode.OK }, "dc3 reads what it may not.");
+        Assert.False(
+            await cluster.Clients[2].TrySendAsync("GET", "/v1/kv/a", null, ("OrleansStore-Timeout", "2000")) is { Status: HttpStatusCode.OK },
+            "dc3 reads what it may not.");
     }
 }

@@ -34,7 +34,8 @@ public sealed class SampleTests : IDisposable
     private static async Task<string[]> RunAsync(string sample, params string[] arguments)
     {
         var binary = SiloBinary.Of($"client/samples/OrleansStore.Samples.{sample}", $"OrleansStore.Samples.{sample}");
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [binary, .. arguments]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        using var process = Process.Start(
+            new ProcessStartInfo("dotnet", [binary, .. arguments]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
         try
         {
             var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());

@@ -22,7 +22,8 @@ public sealed class BucketGrainTests
         for (var i = 0; i < ThreeClusters.Size; i++)
         {
             var (activations, buckets) = (clusters.Activations(i), clusters.Engine(i).Datacenter.Buckets);
-            await Until.TrueAsync("all buckets sleep and their grains are gone", () => activations.Count == 0 && All(buckets).All(bucket => !buckets.IsActive(bucket)));
+            await Until.TrueAsync(
+                "all buckets sleep and their grains are gone", () => activations.Count == 0 && All(buckets).All(bucket => !buckets.IsActive(bucket)));
         }
 
         Assert.Equal("1", await clusters.Client(1).GetTextAsync("a"));
@@ -39,7 +40,8 @@ public sealed class BucketGrainTests
         {
             // A grain is there a moment before its replica is loaded, and a moment after it was closed.
             var (activations, buckets) = (clusters.Activations(i), clusters.Engine(i).Datacenter.Buckets);
-            await Until.TrueAsync("every replica in memory has its grain, and no grain is without", () => All(buckets).Count(buckets.IsActive) == activations.Count);
+            await Until.TrueAsync(
+                "every replica in memory has its grain, and no grain is without", () => All(buckets).Count(buckets.IsActive) == activations.Count);
         }
     }
 

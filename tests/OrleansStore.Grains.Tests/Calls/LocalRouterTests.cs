@@ -20,7 +20,9 @@ public sealed class LocalRouterTests
 
         Assert.Equal(ReadStatus.Unavailable, (await router.ReadAsync(key, ReadConsistency.Linearizable, time)).Result?.Status);
         Assert.Equal(WriteStatus.Unavailable, (await router.WriteAsync(Transaction.Of(Operation.Delete(key)), default, time)).Result?.Status);
-        Assert.Equal(ReadStatus.Unavailable, (await router.ScanAsync(new ScanRequest(NamespaceId.Default, default, default, default, 10, includeValues: true), time)).Result?.Status);
+        Assert.Equal(
+            ReadStatus.Unavailable,
+            (await router.ScanAsync(new ScanRequest(NamespaceId.Default, default, default, default, 10, includeValues: true), time)).Result?.Status);
         Assert.Equal(OutcomeStatus.Unavailable, (await router.GetOutcomeAsync(key, default, null, time)).Result?.Status);
     }
 

@@ -107,7 +107,8 @@ public sealed class RetryTests
     {
         var asked = TimeSpan.FromMilliseconds(150);
         var router = new ScriptedRouter(
-            () => new ReadResult(ReadStatus.Throttled, null, Revision.None, LogIndex.None) { RetryAfter = asked }, () => new ReadResult(ReadStatus.NotFound, null, Revision.None, LogIndex.None));
+            () => new ReadResult(ReadStatus.Throttled, null, Revision.None, LogIndex.None) { RetryAfter = asked },
+            () => new ReadResult(ReadStatus.NotFound, null, Revision.None, LogIndex.None));
         var watch = System.Diagnostics.Stopwatch.StartNew();
 
         Assert.Null(await Store(router).GetAsync(Key));
@@ -140,6 +141,9 @@ public sealed class RetryTests
 
     private static GrainStore Store(IStoreRouter router, int timeoutMs = 10_000, TimeProvider? time = null) => new GrainStore(
         router,
-        new GrainStoreOptions { Timeout = TimeSpan.FromMilliseconds(timeoutMs), InitialBackoff = TimeSpan.FromMilliseconds(1), MaxBackoff = TimeSpan.FromMilliseconds(20) },
+        new GrainStoreOptions
+        {
+            Timeout = TimeSpan.FromMilliseconds(timeoutMs), InitialBackoff = TimeSpan.FromMilliseconds(1), MaxBackoff = TimeSpan.FromMilliseconds(20),
+        },
         time ?? TimeProvider.System);
 }

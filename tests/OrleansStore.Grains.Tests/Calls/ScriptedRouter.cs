@@ -30,7 +30,8 @@ internal sealed class ScriptedRouter(params Func<object>[] answers) : IStoreRout
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, TimeSpan timeout) => Next<ScanAnswer>(timeout);
 
-    public ValueTask<RouterAnswer<OutcomeResult>> GetOutcomeAsync(StoreKey key, RequestId requestId, WallTime? firstSent, TimeSpan timeout) => Next<OutcomeResult>(timeout);
+    public ValueTask<RouterAnswer<OutcomeResult>> GetOutcomeAsync(StoreKey key, RequestId requestId, WallTime? firstSent, TimeSpan timeout) =>
+        Next<OutcomeResult>(timeout);
 
     private ValueTask<RouterAnswer<T>> Next<T>(TimeSpan timeout)
         where T : class

@@ -24,7 +24,8 @@ internal sealed class DatacenterConfigurator : ISiloConfigurator
         if (configuration[GatewayListenPort] is { } port)
         {
             // Clients know a silo by the port that it tells, so what stands between has to be there.
-            silo.Configure<EndpointOptions>(endpoint => endpoint.GatewayListeningEndpoint = new IPEndPoint(IPAddress.Loopback, int.Parse(port, CultureInfo.InvariantCulture)));
+            silo.Configure<EndpointOptions>(
+                endpoint => endpoint.GatewayListeningEndpoint = new IPEndPoint(IPAddress.Loopback, int.Parse(port, CultureInfo.InvariantCulture)));
         }
 
         silo.AddOrleansStore(store =>

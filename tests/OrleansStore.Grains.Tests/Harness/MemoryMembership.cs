@@ -53,7 +53,8 @@ internal sealed class MemoryMembership : IMembershipTable
     {
         lock (_gate)
         {
-            return Task.FromResult(new MembershipTableData([.. _rows.Where(isWanted).Select(row => Tuple.Create(Copy(row.Value.Entry), row.Value.Tag))], _version));
+            return Task.FromResult(
+                new MembershipTableData([.. _rows.Where(isWanted).Select(row => Tuple.Create(Copy(row.Value.Entry), row.Value.Tag))], _version));
         }
     }
 

@@ -8,7 +8,8 @@ internal sealed class MessageLog : ILoggerProvider, ILogger
 {
     private readonly ConcurrentQueue<string> _messages = new();
 
-    public MessageLog() => Loggers = LoggerFactory.Create(logging => logging.AddProvider(this).SetMinimumLevel(LogLevel.None).AddFilter("OrleansStore", LogLevel.Information));
+    public MessageLog() =>
+        Loggers = LoggerFactory.Create(logging => logging.AddProvider(this).SetMinimumLevel(LogLevel.None).AddFilter("OrleansStore", LogLevel.Information));
 
     public ILoggerFactory Loggers { get; }
 
@@ -22,7 +23,8 @@ internal sealed class MessageLog : ILoggerProvider, ILogger
 
     public bool IsEnabled(LogLevel logLevel) => true;
 
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) => _messages.Enqueue(formatter(state, exception));
+    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+        _messages.Enqueue(formatter(state, exception));
 
     public void Dispose()
     {

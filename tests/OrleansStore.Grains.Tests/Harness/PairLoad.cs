@@ -5,7 +5,9 @@ using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Grains.Tests.Harness;
 
-/// <summary>Writers, each with a key of its own that it counts up, through several stores in turn. What was acknowledged last is the least that a read may return.</summary>
+/// <summary>
+/// Writers, each with a key of its own that it counts up, through several stores in turn. What was acknowledged last is the least that a read may return.
+/// </summary>
 internal sealed class PairLoad : IAsyncDisposable
 {
     private const int Keys = 8;
@@ -37,7 +39,8 @@ internal sealed class PairLoad : IAsyncDisposable
     public async Task MoreAsync(int writes)
     {
         var goal = Interlocked.Read(ref _writes) + writes;
-        await Until.TrueAsync($"{writes} more writes are acknowledged", () => Interlocked.Read(ref _writes) >= goal || _running.Any(task => task.IsFaulted), seconds: 60);
+        await Until.TrueAsync(
+            $"{writes} more writes are acknowledged", () => Interlocked.Read(ref _writes) >= goal || _running.Any(task => task.IsFaulted), seconds: 60);
         await Task.WhenAll(_running.Where(task => task.IsFaulted));
     }
 
@@ -56,7 +59,9 @@ internal sealed class PairLoad : IAsyncDisposable
             for (var key = 0; key < Keys; key++)
             {
                 var read = Number(await store.GetTextAsync($"{_prefix}{key}"));
-                Assert.True(read >= _acknowledged[key] && read <= _attempted[key], $"{_prefix}{key} is {read}; {_acknowledged[key]} was acknowledged, {_attempted[key]} sent.");
+                Assert.True(
+                    read >= _acknowledged[key] && read <= _attempted[key],
+                    $"{_prefix}{key} is {read}; {_acknowledged[key]} was acknowledged, {_attempted[key]} sent.");
             }
         }
     }
@@ -68,7 +73,9 @@ internal sealed class PairLoad : IAsyncDisposable
         {
             var name = StoreKey.FromText($"{_prefix}{key}");
             await Until.TrueAsync(
-                $"{_prefix}{key} has caught up", async () => Number((await store.GetAsync(name, ReadOptions.Eventual))?.GetText()) >= _acknowledged[key], seconds: 60);
+                $"{_prefix}{key} has caught up",
+                async () => Number((await store.GetAsync(name, ReadOptions.Eventual))?.GetText()) >= _acknowledged[key],
+                seconds: 60);
         }
     }
 

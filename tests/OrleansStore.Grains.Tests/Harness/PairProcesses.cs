@@ -4,7 +4,10 @@ using OrleansStore.Storage.Testing.Postgres;
 
 namespace OrleansStore.Grains.Tests.Harness;
 
-/// <summary>Three datacenters of two silos each, every silo a process, every datacenter with a PostgreSQL server of its own, which also holds Orleans' clustering tables.</summary>
+/// <summary>
+/// Three datacenters of two silos each, every silo a process, every datacenter with a PostgreSQL server of its own, which also holds Orleans' clustering
+/// tables.
+/// </summary>
 internal sealed class PairProcesses : IAsyncDisposable
 {
     public const int Datacenters = 3;
@@ -55,22 +58,29 @@ internal sealed class PairProcesses : IAsyncDisposable
     public PostgresServer Server(int datacenter) => _servers[datacenter];
 
     /// <summary>Runs a statement in the database of a datacenter, as its owner.</summary>
-    public Task ExecuteAsync(int datacenter, string statement) => _servers[datacenter].ExecuteAsync(new NpgsqlConnectionStringBuilder(_databases[datacenter]).Database!, statement);
+    public Task ExecuteAsync(int datacenter, string statement) =>
+        _servers[datacenter].ExecuteAsync(new NpgsqlConnectionStringBuilder(_databases[datacenter]).Database!, statement);
 
     public void Start(int index)
     {
         var datacenter = index / Silos;
-        var remotes = string.Join(',', Enumerable.Range(0, Datacenters * Silos).Where(other => other / Silos != datacenter).Select(other => $"{Name(other / Silos)}=127.0.0.1:{_gatewayPort + other}"));
+        var remotes = string.Join(
+            ',',
+            Enumerable.Range(0, Datacenters * Silos)
+                .Where(other => other / Silos != datacenter)
+                .Select(other => $"{Name(other / Silos)}=127.0.0.1:{_gatewayPort + other}"));
         _runs[index] = new SiloRun(
             _folder.Path,
-            $"--engine orleans --datacenter {Name(datacenter)} --http 127.0.0.1:{_httpPort + index} --silo-port {_siloPort + index} --gateway-port {_gatewayPort + index} "
+            $"--engine orleans --datacenter {Name(datacenter)} --http 127.0.0.1:{_httpPort + index} --silo-port {_siloPort + index} "
+            + $"--gateway-port {_gatewayPort + index} "
             + $"--clustering postgres --storage postgres --remotes {remotes} --buckets 32 --primary dc1",
             ("ORLEANSSTORE__POSTGRES", _databases[datacenter]));
     }
 
     /// <summary>Which silo of a datacenter said last that it holds the links.</summary>
     public int HolderOf(int datacenter) => Enumerable.Range(Index(datacenter, 0), Silos).First(
-        i => _runs[i]!.Errors.Split('\n').LastOrDefault(line => line.Contains("links of its datacenter", StringComparison.Ordinal)) is { } line && line.Contains("holds", StringComparison.Ordinal));
+        i => _runs[i]!.Errors.Split('\n').LastOrDefault(line => line.Contains("links of its datacenter", StringComparison.Ordinal)) is { } line
+            && line.Contains("holds", StringComparison.Ordinal));
 
     public async ValueTask DisposeAsync()
     {

@@ -23,7 +23,8 @@ public sealed class HostedHttpTests
 
         // Registered before the silo on purpose: the order must not matter.
         builder.Services.AddOrleansStoreHttp(http => http.Listen = new IPEndPoint(IPAddress.Loopback, address.Port));
-        builder.UseOrleans(silo => silo.UseLocalhostClustering(port, port + 1).AddOrleansStore(store => (store.DataDirectory, store.BucketCount) = (folder.Path, 2)));
+        builder.UseOrleans(
+            silo => silo.UseLocalhostClustering(port, port + 1).AddOrleansStore(store => (store.DataDirectory, store.BucketCount) = (folder.Path, 2)));
         builder.Services.AddOrleansStoreClient(client => client.Timeout = TimeSpan.FromMinutes(1));
         using var host = builder.Build();
         await host.StartAsync();

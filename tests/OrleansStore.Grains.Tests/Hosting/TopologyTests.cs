@@ -75,10 +75,12 @@ public sealed class TopologyTests
                 store.Remotes[$"dc{other}"] = [new PeerEndpoint("127.0.0.1", gateways[other])];
             }
 
-            return OrleansDatacenter.StartAsync(new OrleansDatacenterOptions { SiloPort = FreePorts.Take(), GatewayPort = gateways[number], Store = store }, NullLoggerFactory.Instance);
+            return OrleansDatacenter.StartAsync(
+                new OrleansDatacenterOptions { SiloPort = FreePorts.Take(), GatewayPort = gateways[number], Store = store }, NullLoggerFactory.Instance);
         }
 
-        Task ReadyAsync() => Until.TrueAsync("all datacenters are ready", () => running.Values.All(static datacenter => datacenter.Store.NotReadyReason is null), seconds: 90);
+        Task ReadyAsync() =>
+            Until.TrueAsync("all datacenters are ready", () => running.Values.All(static datacenter => datacenter.Store.NotReadyReason is null), seconds: 90);
 
         async Task<TopologyStatus> ChangeAsync(DatacenterChange change)
         {
@@ -100,7 +102,9 @@ public sealed class TopologyTests
         }
 
         Task MovedAsync() => Until.TrueAsync(
-            "all buckets have moved", async () => await running[2].Store.GetTopologyAsync() is var status && status.SettledBuckets == status.Buckets, seconds: 90);
+            "all buckets have moved",
+            async () => await running[2].Store.GetTopologyAsync() is var status && status.SettledBuckets == status.Buckets,
+            seconds: 90);
     }
 
     private static Service.RequestContext Context() => new(TimeSpan.FromSeconds(20), new ClaimsPrincipal());

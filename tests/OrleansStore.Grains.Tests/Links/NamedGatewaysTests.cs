@@ -17,7 +17,8 @@ public sealed class NamedGatewaysTests
     [Fact]
     public async Task Gateways_AreThoseWhoseNamesMeanSomething()
     {
-        var gateways = await new NamedGateways([Nowhere, new PeerEndpoint("localhost", 30001), new PeerEndpoint("10.0.0.7", 30002)], TimeSpan.FromSeconds(1), TimeProvider.System).GetGateways();
+        var gateways = await new NamedGateways(
+            [Nowhere, new PeerEndpoint("localhost", 30001), new PeerEndpoint("10.0.0.7", 30002)], TimeSpan.FromSeconds(1), TimeProvider.System).GetGateways();
 
         Assert.Equal([30001, 30002], gateways.Select(gateway => gateway.Port));
         Assert.Equal("10.0.0.7", gateways[1].Host);
@@ -59,6 +60,7 @@ public sealed class NamedGatewaysTests
         gateway.Start();
 
         using var patience = new CancellationTokenSource(TimeSpan.FromMilliseconds(500));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new NamedGateways([Nowhere], TimeSpan.FromMilliseconds(10), TimeProvider.System).WaitAsync(patience.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => new NamedGateways([Nowhere], TimeSpan.FromMilliseconds(10), TimeProvider.System).WaitAsync(patience.Token));
     }
 }

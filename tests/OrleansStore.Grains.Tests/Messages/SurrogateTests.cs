@@ -53,9 +53,13 @@ public sealed class SurrogateTests : IDisposable
 
         var received = RoundTrip(sent);
 
-        Assert.Equal(sent.Guards.Select(guard => $"{Describe(guard)} {guard.Field} {guard.Operator} {guard.Number}"), received.Guards.Select(guard => $"{Describe(guard)} {guard.Field} {guard.Operator} {guard.Number}"));
+        Assert.Equal(
+            sent.Guards.Select(guard => $"{Describe(guard)} {guard.Field} {guard.Operator} {guard.Number}"),
+            received.Guards.Select(guard => $"{Describe(guard)} {guard.Field} {guard.Operator} {guard.Number}"));
         Assert.Equal(sent.Operations.Select(step => (step.Kind, step.Key, step.Limit)), received.Operations.Select(step => (step.Kind, step.Key, step.Limit)));
-        Assert.Equal(sent.Otherwise.Select(step => (step.Kind, step.Key, step.By, step.Min, step.Max)), received.Otherwise.Select(step => (step.Kind, step.Key, step.By, step.Min, step.Max)));
+        Assert.Equal(
+            sent.Otherwise.Select(step => (step.Kind, step.Key, step.By, step.Min, step.Max)),
+            received.Otherwise.Select(step => (step.Kind, step.Key, step.By, step.Min, step.Max)));
         Assert.Equal(answer, RoundTrip(new RouterAnswer<WriteResult> { Result = answer }).Result);
         Assert.True(RoundTrip(new Transaction([Guard.Exists(Key)], [], otherwise: [])).HasOtherwise);
         Assert.False(RoundTrip(new Transaction([Guard.Exists(Key)], [])).HasOtherwise);
@@ -95,7 +99,10 @@ public sealed class SurrogateTests : IDisposable
     [Fact]
     public void OutcomeAnswer_KeepsTheResult()
     {
-        var result = new WriteResult(WriteStatus.PreconditionFailed, new Revision(2)) { FailedGuard = 1, Operations = [OperationOutcome.Missing], DurableCopies = 3, RetryAfter = TimeSpan.FromTicks(5) };
+        var result = new WriteResult(WriteStatus.PreconditionFailed, new Revision(2))
+        {
+            FailedGuard = 1, Operations = [OperationOutcome.Missing], DurableCopies = 3, RetryAfter = TimeSpan.FromTicks(5),
+        };
 
         var received = RoundTrip(new RouterAnswer<OutcomeResult> { Result = new OutcomeResult(OutcomeStatus.Rejected, result) });
 
@@ -108,7 +115,8 @@ public sealed class SurrogateTests : IDisposable
         var one = WatchRequest.ForKey(Key) with { From = "token", IncludeValues = false, IncludePrevious = true };
         Assert.True(RoundTrip(one).IncludePrevious);
         var range = WatchRequest.ForRange(NamespaceId.Default, new byte[] { 1 }, new byte[] { 1, 5 }, default) with { Initial = true };
-        Assert.Equal((one.Range, true, "token", false, false), (RoundTrip(one) is var o ? o.Range : default, o.Range.IsOneKey, o.From, o.Initial, o.IncludeValues));
+        Assert.Equal(
+            (one.Range, true, "token", false, false), (RoundTrip(one) is var o ? o.Range : default, o.Range.IsOneKey, o.From, o.Initial, o.IncludeValues));
         Assert.Equal((range.Range, null, true, true), (RoundTrip(range) is var r ? r.Range : default, r.From, r.Initial, r.IncludeValues));
         Assert.Equal(range.Prefix.ToArray(), r.Prefix.ToArray());
 
@@ -116,10 +124,13 @@ public sealed class SurrogateTests : IDisposable
         {
             Token = "next",
             Bucket = new BucketId(3),
-            Changes = new RevisionChanges(new Revision(9), new WallTime(77), [new RecordChange(RecordChangeKind.Delete, Key, new Revision(9), null) { LacksPrevious = true }]),
+            Changes = new RevisionChanges(
+                new Revision(9), new WallTime(77), [new RecordChange(RecordChangeKind.Delete, Key, new Revision(9), null) { LacksPrevious = true }]),
         };
         var received = RoundTrip(told);
-        Assert.Equal((told.Kind, told.Token, told.Bucket, told.Changes.Revision, told.Changes.Time), (received.Kind, received.Token, received.Bucket, received.Changes!.Revision, received.Changes.Time));
+        Assert.Equal(
+            (told.Kind, told.Token, told.Bucket, told.Changes.Revision, told.Changes.Time),
+            (received.Kind, received.Token, received.Bucket, received.Changes!.Revision, received.Changes.Time));
         Assert.Equal(told.Changes.Changes.AsEnumerable(), received.Changes.Changes.AsEnumerable());
         var end = new WatchEvent(WatchEventKind.Compacted) { Oldest = new Revision(5), Detail = "gone" };
         Assert.Equal(end, RoundTrip(end));
@@ -129,11 +140,18 @@ public sealed class SurrogateTests : IDisposable
     public void Deletion_KeepsWhatItAsksAndItsAnswer()
     {
         var key = new StoreKey(NamespaceId.Default, Key.Bytes);
-        var sent = new PrefixDeletion(key.Namespace, key.Bytes) { Id = "id", Expected = 7, IsDryRun = true, From = "next", Lock = new LockToken(key, new Revision(3), 4) };
+        var sent = new PrefixDeletion(key.Namespace, key.Bytes)
+        {
+            Id = "id", Expected = 7, IsDryRun = true, From = "next", Lock = new LockToken(key, new Revision(3), 4),
+        };
         var received = RoundTrip(sent);
-        Assert.Equal((sent.Namespace, "id", 7L, true, "next", sent.Lock), (received.Namespace, received.Id, received.Expected, received.IsDryRun, received.From, received.Lock));
+        Assert.Equal(
+            (sent.Namespace, "id", 7L, true, "next", sent.Lock),
+            (received.Namespace, received.Id, received.Expected, received.IsDryRun, received.From, received.Lock));
         Assert.Equal(sent.Prefix.ToArray(), received.Prefix.ToArray());
-        Assert.Equal(new PrefixDeletionResult(WriteStatus.Throttled, 5) { Next = "x", RetryAfter = TimeSpan.FromSeconds(1) }, RoundTrip(new PrefixDeletionResult(WriteStatus.Throttled, 5) { Next = "x", RetryAfter = TimeSpan.FromSeconds(1) }));
+        Assert.Equal(
+            new PrefixDeletionResult(WriteStatus.Throttled, 5) { Next = "x", RetryAfter = TimeSpan.FromSeconds(1) },
+            RoundTrip(new PrefixDeletionResult(WriteStatus.Throttled, 5) { Next = "x", RetryAfter = TimeSpan.FromSeconds(1) }));
         Assert.Equal(OperationKind.DeleteRange, Assert.Single(RoundTrip(Transaction.Of(Operation.DeleteRange(key, 9))).Operations).Kind);
     }
 
@@ -174,7 +192,8 @@ public sealed class SurrogateTests : IDisposable
     private static string Describe(Guard guard) => $"{guard.Kind} {guard.Key} {string.Join(',', guard.Revisions)} {Convert.ToHexString(guard.Value.Span)}";
 
     private static string Describe(Operation operation) =>
-        $"{operation.Kind} {operation.Key} {Convert.ToHexString(operation.Value.Span)} {operation.ContentType} {operation.Expiry} {operation.Owner} {operation.Flags}";
+        $"{operation.Kind} {operation.Key} {Convert.ToHexString(operation.Value.Span)} {operation.ContentType} {operation.Expiry} {operation.Owner} "
+        + $"{operation.Flags}";
 
     private T RoundTrip<T>(T value)
     {

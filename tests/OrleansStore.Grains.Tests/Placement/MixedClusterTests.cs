@@ -24,7 +24,8 @@ public sealed class MixedClusterTests
         using var folder = new TestFolder();
         var port = FreePorts.Take(4);
         using var plain = await StartAsync(port, port, static _ => { });
-        using var storing = await StartAsync(port + 2, port, silo => silo.AddOrleansStore(store => (store.DataDirectory, store.BucketCount) = (folder.Path, Buckets)));
+        using var storing = await StartAsync(
+            port + 2, port, silo => silo.AddOrleansStore(store => (store.DataDirectory, store.BucketCount) = (folder.Path, Buckets)));
         using var timeout = new CancellationTokenSource(Timeout);
 
         foreach (var (host, name) in new[] { (storing, "storing"), (plain, "plain") })

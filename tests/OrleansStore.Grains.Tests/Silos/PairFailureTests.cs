@@ -32,7 +32,9 @@ public sealed class PairFailureTests(ITestOutputHelper output)
                 load.ForgetGaps();
                 await (isClean ? pairs.StopSiloAsync(0, victim) : pairs.AbortSiloAsync(0, victim).AsTask());
                 await load.MoreAsync(300);
-                output.WriteLine($"silo {(isClean ? "stopped" : "broken off")}, {(isHolder ? "with" : "without")} the links: longest gap {load.LongestGap.TotalMilliseconds:0} ms");
+                output.WriteLine(
+                    $"silo {(isClean ? "stopped" : "broken off")}, {(isHolder ? "with" : "without")} the links: "
+                    + $"longest gap {load.LongestGap.TotalMilliseconds:0} ms");
                 Assert.True(load.LongestGap < WorstGap, $"A writer waited {load.LongestGap}.");
 
                 await pairs.StartSiloAsync(0, victim);
@@ -88,14 +90,16 @@ public sealed class PairFailureTests(ITestOutputHelper output)
             await pairs.Server(2).StopAsync();
             var serving = pairs.Log.Count("dc1 serves store");
             await pairs.WipeAsync(0);
-            await Until.TrueAsync("both silos of dc1 serve the store that it joins", () => pairs.Log.Count("dc1 serves store") == serving + SiloPairs.Silos, seconds: 60);
+            await Until.TrueAsync(
+                "both silos of dc1 serve the store that it joins", () => pairs.Log.Count("dc1 serves store") == serving + SiloPairs.Silos, seconds: 60);
             await Until.TrueAsync("a silo of dc1 holds the links", () => pairs.HolderOf(0) >= 0, seconds: 60);
             Assert.Equal(joined, pairs.Log.Count("dc1 has joined"));
             victim = isHolder ? pairs.HolderOf(0) : 1 - pairs.HolderOf(0);
             await pairs.AbortSiloAsync(0, victim);
 
             await pairs.Server(2).StartAgainAsync();
-            await Until.TrueAsync($"dc1 has joined without the silo {(isHolder ? "with" : "beside")} the links", () => pairs.Log.Count("dc1 has joined") > joined, seconds: 90);
+            await Until.TrueAsync(
+                $"dc1 has joined without the silo {(isHolder ? "with" : "beside")} the links", () => pairs.Log.Count("dc1 has joined") > joined, seconds: 90);
             Assert.Equal(++joined, pairs.Log.Count("dc1 has joined"));
             if (isHolder)
             {
@@ -208,7 +212,9 @@ public sealed class PairFailureTests(ITestOutputHelper output)
         }
 
         await Until.TrueAsync(
-            "all buckets sleep and their grains are gone", () => SiloPairs.All().All(each => pairs.Activations(each.Datacenter, each.Silo).Count == 0), seconds: 60);
+            "all buckets sleep and their grains are gone",
+            () => SiloPairs.All().All(each => pairs.Activations(each.Datacenter, each.Silo).Count == 0),
+            seconds: 60);
         foreach (var (datacenter, silo) in SiloPairs.All())
         {
             var status = await pairs.Engine(datacenter, silo).Store.GetStatusAsync();
@@ -239,7 +245,8 @@ public sealed class PairFailureTests(ITestOutputHelper output)
             await pairs.AbortSiloAsync(datacenter, 1);
         }
 
-        await Until.TrueAsync("all buckets sleep", () => Enumerable.Range(0, SiloPairs.Datacenters).All(datacenter => !IsAnyAwake(pairs, datacenter)), seconds: 60);
+        await Until.TrueAsync(
+            "all buckets sleep", () => Enumerable.Range(0, SiloPairs.Datacenters).All(datacenter => !IsAnyAwake(pairs, datacenter)), seconds: 60);
         await Until.TrueAsync("a bucket has woken", () => IsAnyAwake(pairs, 0), seconds: 60);
     }
 

@@ -31,7 +31,9 @@ public sealed class PairProcessTests(ITestOutputHelper output)
             load.ForgetGaps();
             await processes[victim].KillAsync();
             await load.MoreAsync(1500);
-            output.WriteLine($"killed one silo of two, {(isHolder ? "with" : "without")} the links: the longest gap of a writer was {load.LongestGap.TotalMilliseconds:0} ms");
+            output.WriteLine(
+                $"killed one silo of two, {(isHolder ? "with" : "without")} the links: "
+                + $"the longest gap of a writer was {load.LongestGap.TotalMilliseconds:0} ms");
             Assert.True(load.LongestGap < WorstGap, $"A writer waited {load.LongestGap}.");
 
             processes.Start(victim);

@@ -44,7 +44,9 @@ public sealed class PairTests(SharedPairs shared)
             var counts = new int[SiloPairs.Silos];
             for (uint bucket = 0; bucket < SiloPairs.Buckets; bucket++)
             {
-                var holders = Enumerable.Range(0, SiloPairs.Silos).Where(silo => Pairs.Engine(datacenter, silo).Datacenter.Buckets.IsActive(new BucketId(bucket))).ToArray();
+                var holders = Enumerable.Range(0, SiloPairs.Silos)
+                    .Where(silo => Pairs.Engine(datacenter, silo).Datacenter.Buckets.IsActive(new BucketId(bucket)))
+                    .ToArray();
                 Assert.True(holders.Length <= 1, $"Bucket {bucket} is in the memory of {holders.Length} silos of dc{datacenter + 1}.");
                 foreach (var silo in holders)
                 {
@@ -64,7 +66,8 @@ public sealed class PairTests(SharedPairs shared)
         foreach (var (datacenter, silo) in SiloPairs.All())
         {
             var store = Pairs.Engine(datacenter, silo).Store;
-            await Until.TrueAsync($"silo {silo} of dc{datacenter + 1} tells that the data are at the newest level", async () => !(await store.GetVersionAsync()).IsPending);
+            await Until.TrueAsync(
+                $"silo {silo} of dc{datacenter + 1} tells that the data are at the newest level", async () => !(await store.GetVersionAsync()).IsPending);
             Assert.False((await store.FinalizeUpgradeAsync(default)).CanGoBack);
         }
     }

@@ -53,7 +53,8 @@ public sealed class PairTlsTests : IDisposable
         if (!_security.TryGetValue(datacenter, out var security))
         {
             var (certificate, key) = _authority.FilesFor(datacenter);
-            _security.Add(datacenter, security = new PeerSecurityOptions { CertificatePath = certificate, KeyPath = key, AuthorityPath = _authority.Authority });
+            _security.Add(
+                datacenter, security = new PeerSecurityOptions { CertificatePath = certificate, KeyPath = key, AuthorityPath = _authority.Authority });
         }
 
         return security;

@@ -24,12 +24,17 @@ public sealed class PairTopologyTests
         var asked = pairs.Engine(2, 1 - pairs.HolderOf(2)).Store;
         KeyspacePolicy[] policies =
         [
-            new() { Synchronous = ["dc1", "dc2"], Witness = "dc3" }, new() { Witness = "", Asynchronous = ["dc3"] }, new() { Asynchronous = [] }, new() { Synchronous = ["dc3"] },
+            new() { Synchronous = ["dc1", "dc2"], Witness = "dc3" },
+            new() { Witness = "", Asynchronous = ["dc3"] },
+            new() { Asynchronous = [] },
+            new() { Synchronous = ["dc3"] },
         ];
         for (var step = 0; step < policies.Length; step++)
         {
             var changed = await asked.PutKeyspaceAsync(new KeyspaceWish("orders") { Buckets = 2, Policy = policies[step] }, CancellationToken.None);
-            await Until.TrueAsync($"the buckets have followed {changed.Policy}", async () => await asked.GetTopologyAsync() is var now && now.Epoch >= changed.Changed && now.SettledBuckets == now.Buckets);
+            await Until.TrueAsync(
+                $"the buckets have followed {changed.Policy}",
+                async () => await asked.GetTopologyAsync() is var now && now.Epoch >= changed.Changed && now.SettledBuckets == now.Buckets);
             var orders = await asked.OpenKeyspaceAsync("orders", CancellationToken.None);
             var counted = await orders.WriteAsync(
                 Transaction.Of(Operation.Increment(StoreKey.FromText("count"), 1)), default, new(TimeSpan.FromSeconds(30), new()), CancellationToken.None);
@@ -45,8 +50,11 @@ public sealed class PairTopologyTests
     {
         await using var pairs = await SiloPairs.StartAsync(new SiloOptions { HibernateAfter = TimeSpan.FromSeconds(1) });
         var asked = pairs.Engine(0, pairs.HolderOf(0)).Store;
-        var changed = await asked.PutKeyspaceAsync(new KeyspaceWish("orders") { Buckets = 2, Policy = new() { Synchronous = ["dc1", "dc2", "dc3"] } }, CancellationToken.None);
-        await Until.TrueAsync("the buckets have followed", async () => await asked.GetTopologyAsync() is var now && now.Epoch >= changed.Changed && now.SettledBuckets == now.Buckets);
+        var changed = await asked.PutKeyspaceAsync(
+            new KeyspaceWish("orders") { Buckets = 2, Policy = new() { Synchronous = ["dc1", "dc2", "dc3"] } }, CancellationToken.None);
+        await Until.TrueAsync(
+            "the buckets have followed",
+            async () => await asked.GetTopologyAsync() is var now && now.Epoch >= changed.Changed && now.SettledBuckets == now.Buckets);
         var buckets = Enumerable.Range(0, SiloPairs.Buckets).Select(static number => new BucketId((uint)number)).ToList();
         var silos = SiloPairs.All().Select(each => pairs.Engine(each.Datacenter, each.Silo).Datacenter.Buckets).ToList();
         await Until.TrueAsync(
@@ -57,7 +65,8 @@ public sealed class PairTopologyTests
 
         await pairs.AbortSiloAsync(1, 1 - staying);
 
-        await Until.TrueAsync("the other silo has seen every bucket", () => Task.FromResult(pairs.Engine(1, staying).Datacenter.Buckets.VotesEverywhere()), seconds: 40);
+        await Until.TrueAsync(
+            "the other silo has seen every bucket", () => Task.FromResult(pairs.Engine(1, staying).Datacenter.Buckets.VotesEverywhere()), seconds: 40);
         await Until.TrueAsync("dc1 may stop", async () => (await asked.AdviseStopAsync()).IsSafe, seconds: 60);
     }
 
@@ -86,7 +95,8 @@ public sealed class PairTopologyTests
             store.Remotes[$"dc{other + 1}"] = pairs.GatewaysOf(other);
         }
 
-        await using var newcomer = await OrleansDatacenter.StartAsync(new OrleansDatacenterOptions { SiloPort = FreePorts.Take(), GatewayPort = gateway, Store = store }, pairs.Log.Loggers);
+        await using var newcomer = await OrleansDatacenter.StartAsync(
+            new OrleansDatacenterOptions { SiloPort = FreePorts.Take(), GatewayPort = gateway, Store = store }, pairs.Log.Loggers);
         await MovedAsync();
         await ChangeAsync(new DatacenterChange(DatacenterChangeKind.Drain, "dc1"));
         await MovedAsync();
@@ -101,11 +111,13 @@ public sealed class PairTopologyTests
 
         for (var silo = 0; silo < SiloPairs.Silos; silo++)
         {
-            var read = await (await OrdersAsync(1 + silo, silo)).ReadAsync(StoreKey.FromText("17"), ReadConsistency.Linearizable, Context(), CancellationToken.None);
+            var read = await (await OrdersAsync(1 + silo, silo))
+                .ReadAsync(StoreKey.FromText("17"), ReadConsistency.Linearizable, Context(), CancellationToken.None);
             Assert.Equal("paid", Encoding.ASCII.GetString(read.Result.Record!.Value.Span));
         }
 
-        ValueTask<IStoreService> OrdersAsync(int datacenter, int silo) => pairs.Engine(datacenter, silo).Store.OpenKeyspaceAsync("orders", CancellationToken.None);
+        ValueTask<IStoreService> OrdersAsync(int datacenter, int silo) =>
+            pairs.Engine(datacenter, silo).Store.OpenKeyspaceAsync("orders", CancellationToken.None);
 
         async Task<TopologyStatus> ChangeAsync(DatacenterChange change)
         {
@@ -130,7 +142,9 @@ public sealed class PairTopologyTests
         }
 
         Task MovedAsync() => Until.TrueAsync(
-            "all buckets have moved", async () => await pairs.Engine(1, asked).Store.GetTopologyAsync() is var status && status.SettledBuckets == status.Buckets, seconds: 90);
+            "all buckets have moved",
+            async () => await pairs.Engine(1, asked).Store.GetTopologyAsync() is var status && status.SettledBuckets == status.Buckets,
+            seconds: 90);
     }
 
     private static Service.RequestContext Context() => new(TimeSpan.FromSeconds(20), new ClaimsPrincipal());
