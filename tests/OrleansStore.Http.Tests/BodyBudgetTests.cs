@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Http.Budgets;
 
 namespace OrleansStore.Http.Tests;
@@ -7,7 +8,7 @@ namespace OrleansStore.Http.Tests;
 [Trait("Category", "Unit")]
 public sealed class BodyBudgetTests
 {
-    private readonly SteppedTime _time = new();
+    private readonly FakeTimeProvider _time = new();
 
     [Fact]
     public void SlowBodies_AreLeftAlone_WhereTheyDoNotMakeEnoughRoom()
@@ -46,17 +47,6 @@ public sealed class BodyBudgetTests
         Assert.True(lease.TryTake(bytes));
         lease.Await(reader ?? new Pipe().Reader, _time.GetTimestamp());
         return lease;
-    }
-
-    private sealed class SteppedTime : TimeProvider
-    {
-        private long _ticks;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => _ticks;
-
-        public void Advance(TimeSpan duration) => _ticks += duration.Ticks;
     }
 
     /// <summary>What is left of a reader whose connection has ended.</summary>

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Http.Listening;
 using OrleansStore.Http.Tests.Support;
 
@@ -117,7 +118,7 @@ public sealed class ConnectionLimitTests
     {
         ConnectionLimit? limit = null;
         await using var host =
-            await TestHost.StartAsync(limit: loggers => limit = new ConnectionLimit("high", 100, new StandingTime(), loggers) { HighestDescriptor = 1 });
+            await TestHost.StartAsync(limit: loggers => limit = new ConnectionLimit("high", 100, new FakeTimeProvider(), loggers) { HighestDescriptor = 1 });
         var served = new List<IDisposable>();
         for (var i = 0; i < ConnectionLimit.AlwaysServed; i++)
         {
@@ -131,11 +132,5 @@ public sealed class ConnectionLimitTests
         Assert.Equal((ConnectionLimit.AlwaysServed, 1), (limit!.Count, limit.Refused));
         served.ForEach(static connection => connection.Dispose());
         limit.Dispose();
-    }
-
-    /// <summary>In which no connection is ever idle for long.</summary>
-    private sealed class StandingTime : TimeProvider
-    {
-        public override long GetTimestamp() => 0;
     }
 }

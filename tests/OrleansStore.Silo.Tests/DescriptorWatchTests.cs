@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Silo.Limits;
 using OrleansStore.Storage.Testing;
 
@@ -9,7 +10,7 @@ public sealed class DescriptorWatchTests
     private const int Limit = 400;
     private const int HighestOfCallers = 350;
 
-    private readonly ManualTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private long? _free = 200;
     private int _madeRoom;
 

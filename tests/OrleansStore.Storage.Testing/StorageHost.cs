@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Storage.Folders;
 
 namespace OrleansStore.Storage.Testing;
@@ -26,7 +27,7 @@ public sealed class StorageHost
 
     private readonly DataFolder _folder;
 
-    private StorageHost(MemoryDisk disk, PumpScheduler pump, ManualTime time, CompletionRecorder recorder, DataFolder folder, FileReplicaStorage storage)
+    private StorageHost(MemoryDisk disk, PumpScheduler pump, FakeTimeProvider time, CompletionRecorder recorder, DataFolder folder, FileReplicaStorage storage)
     {
         Disk = disk;
         Pump = pump;
@@ -43,7 +44,7 @@ public sealed class StorageHost
     public PumpScheduler Pump { get; }
 
     /// <summary>The clock of the storage.</summary>
-    public ManualTime Time { get; }
+    public FakeTimeProvider Time { get; }
 
     /// <summary>What the log reported.</summary>
     public CompletionRecorder Recorder { get; }
@@ -54,7 +55,7 @@ public sealed class StorageHost
     /// <summary>Opens the folder, sets it up if it is empty, and opens the storage.</summary>
     public static StorageHost Open(MemoryDisk disk, StorageOptions? options = null, StoreIdentity? identity = null)
     {
-        var (pump, time, recorder) = (new PumpScheduler(), new ManualTime(), new CompletionRecorder());
+        var (pump, time, recorder) = (new PumpScheduler(), new FakeTimeProvider(), new CompletionRecorder());
         return pump.Run(async () =>
         {
             var folder = await DataFolder.OpenAsync(disk, FolderPath);

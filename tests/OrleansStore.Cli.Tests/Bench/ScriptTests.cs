@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Cli.Bench;
 
 namespace OrleansStore.Cli.Tests.Bench;
@@ -6,7 +7,8 @@ namespace OrleansStore.Cli.Tests.Bench;
 [Trait("Category", "Unit")]
 public sealed class ScriptTests
 {
-    private readonly ManualTime _time = new();
+    // The clock stands at timestamp 0, and its timestamps are ticks.
+    private readonly FakeTimeProvider _time = new(DateTimeOffset.MinValue);
 
     [Fact]
     public void Caller_CountsOnlyWhatBeganInsideTheWindow()
@@ -138,13 +140,5 @@ public sealed class ScriptTests
     {
         var plan = Plans.Of(mix) with { ReadRatio = ratio };
         return new MeasuredScript(plan, new BenchWindow(_time, TimeSpan.FromMilliseconds(warmUp), TimeSpan.FromMilliseconds(duration)), new SplitMix64(1));
-    }
-
-    /// <summary>A clock that stands at 0, with ticks for timestamps.</summary>
-    private sealed class ManualTime : TimeProvider
-    {
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => 0;
     }
 }

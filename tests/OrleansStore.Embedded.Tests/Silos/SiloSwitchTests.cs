@@ -1,5 +1,6 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Consensus.Messages;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Silos;
@@ -24,7 +25,7 @@ public sealed class SiloSwitchTests : IAsyncLifetime
 
     private readonly ScriptedCluster _cluster = new();
     private readonly RecordedPayloads _buckets = new();
-    private readonly ManualTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private SiloSwitch _switch = null!;
 
     public Task InitializeAsync()
