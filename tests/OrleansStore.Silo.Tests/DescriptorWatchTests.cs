@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Silo.Limits;
-using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Silo.Tests;
 
@@ -54,5 +53,12 @@ public sealed class DescriptorWatchTests
 
     private DescriptorWatch Watch() => new(Limit, HighestOfCallers, () => _free, () => _madeRoom++, _time);
 
-    private void Pass(TimeSpan time) => _time.Advance(time);
+    // In steps, so that each check sees its own time.
+    private void Pass(TimeSpan time)
+    {
+        for (var passed = TimeSpan.Zero; passed < time; passed += DescriptorWatch.Interval)
+        {
+            _time.Advance(DescriptorWatch.Interval);
+        }
+    }
 }
