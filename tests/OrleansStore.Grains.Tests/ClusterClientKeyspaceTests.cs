@@ -7,7 +7,7 @@ using OrleansStore.Service.Status;
 namespace OrleansStore.Grains.Tests;
 
 /// <summary>The same as <see cref="ClusterClientTests"/> in a keyspace.</summary>
-[Collection(SharedClustersCollection.Name), Trait("Category", "Integration")]
+[Collection(SharedClustersCollection.Name), Trait("Category", "Slow")]
 public sealed class ClusterClientKeyspaceTests(SharedClusters shared) : SpanningBehaviour
 {
     protected override IStore Store { get; } = ((GrainStore)shared.Clusters.Client(0)).InKeyspace(SharedClusters.Keyspace);

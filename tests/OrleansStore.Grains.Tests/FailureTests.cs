@@ -30,7 +30,7 @@ public sealed class FailureTests
             async () => (await clusters.Client(0).GetAsync(StoreKey.FromText("key-7"), ReadOptions.Eventual))?.GetText() == "2");
     }
 
-    [Fact]
+    [Fact, Trait("Category", "Slow")]
     public async Task Leadership_IsHandedOver_BeforeASiloStopsCleanly()
     {
         await using var clusters = await ThreeClusters.StartAsync();

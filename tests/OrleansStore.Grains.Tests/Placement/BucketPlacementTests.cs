@@ -5,7 +5,7 @@ using OrleansStore.Storage.Testing.Postgres;
 
 namespace OrleansStore.Grains.Tests.Placement;
 
-[Trait("Category", "Integration")]
+[Trait("Category", "Slow")]
 public sealed class BucketPlacementTests
 {
     [PostgresFact]

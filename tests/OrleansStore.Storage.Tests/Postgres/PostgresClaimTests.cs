@@ -169,7 +169,7 @@ public sealed class PostgresClaimTests(PostgresFixture fixture)
     }
 
     // Its locks would keep everybody from finding its claim expired, for as long as the server takes the connection for alive.
-    [PostgresFact, Trait("Category", "Integration")]
+    [PostgresFact, Trait("Category", "Slow")]
     public async Task Bucket_IsTakenOver_WhenAMachineVanishesWhileItOpensIt()
     {
         var connectionString = await fixture.Server.CreateStoreAsync();

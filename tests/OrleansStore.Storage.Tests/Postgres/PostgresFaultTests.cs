@@ -152,7 +152,7 @@ public sealed class PostgresFaultTests(PostgresFixture fixture)
         Assert.Null(process.Storage.Failure);
     }
 
-    [PostgresFact, Trait("Category", "Integration")]
+    [PostgresFact, Trait("Category", "Slow")]
     public async Task Space_IsLowAndHeals_WhenTheServerHasNoRoomForAWhile()
     {
         var database = await fixture.Server.CreateStoreAsync();

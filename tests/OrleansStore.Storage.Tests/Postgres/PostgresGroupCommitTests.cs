@@ -43,6 +43,8 @@ public sealed class PostgresGroupCommitTests(PostgresFixture fixture, ITestOutpu
         logs.ForEach(log => Append(log, 1));
         await process.Completions.WaitAsync((int)(Buckets * rounds));
 
+        // A flush is counted after its completions are delivered.
+        await Polling.UntilAsync(() => process.Storage.Statistics.Appends >= (long)(Buckets * rounds));
         var statistics = process.Storage.Statistics;
         output.WriteLine(
             $"{statistics.Appends / watch.Elapsed.TotalSeconds:0} entries/s of 256 bytes, {statistics.Batches / watch.Elapsed.TotalSeconds:0} commits/s, " +
