@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Threading.Channels;
+using Microsoft.Extensions.Time.Testing;
 using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Client.Tests;
@@ -11,7 +12,7 @@ public sealed class NearCacheTests
 {
     private static readonly StoreKey Key = StoreKey.FromText("a");
 
-    private readonly StillTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private readonly OrderedStore _store = new();
 
     [Fact]
@@ -56,7 +57,7 @@ public sealed class NearCacheTests
         await using var cache = await OpenAsync();
         await cache.GetAsync(Key);
         _store.Value = "new";
-        _time.Seconds = seconds;
+        _time.SetUtcNow(_time.Start.AddSeconds(seconds));
 
         Assert.Equal(expected, (await cache.GetAsync(Key, new ReadOptions { Consistency = consistency }))!.GetText());
     }
@@ -106,15 +107,6 @@ public sealed class NearCacheTests
 
     private ValueTask<NearCache> OpenAsync(long maxBytes = 1 << 20) =>
         NearCache.OpenAsync(_store, new NearCacheOptions { Prefix = "a", Time = _time, MaxBytes = maxBytes });
-
-    private sealed class StillTime : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => Seconds;
-    }
 
     private sealed class OrderedStore : IStore
     {

@@ -9,7 +9,6 @@ using OrleansStore.Placement;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Wire;
-using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Embedded.Tests.Silos;
 
@@ -197,7 +196,9 @@ public sealed class SiloSwitchTests : IAsyncLifetime
         Receive(SiloFrameKind.Report, report);
         Assert.Equal((DatacenterCondition.DiskFull, 2U), (_switch.ConditionOf(Peer), _switch.FeatureLevelOf(Peer)));
         _time.Advance(SiloSwitch.ReportInterval);
-        await UntilAsync(() => _cluster.Batches.Count == 1);
+
+        // The same tick sends the feature level next, in this batch or in a second one.
+        await UntilAsync(() => _cluster.Batches.Count > 0);
         ReadOnlySpan<byte> batch = _cluster.Batches.First().AsSpan(1);
         var frame = SiloFrame.Take(ref batch);
         Assert.Equal(SiloFrameKind.Condition, frame.Kind);

@@ -61,9 +61,12 @@ public sealed class SiloPairs : IAsyncDisposable
 
     /// <summary>Which silo of a datacenter holds its links; -1 for none, as far as its silos know.</summary>
     public int HolderOf(int datacenter) => Enumerable.Range(0, Silos).FirstOrDefault(
-        silo => _silos[Index(datacenter, silo)] is not null && Engine(datacenter, silo).Datacenter.Switch!.Holder == Service<ISiloCluster>(datacenter, silo).Self, -1);
+        silo =>
+            _silos[Index(datacenter, silo)] is not null && Engine(datacenter, silo).Datacenter.Switch!.Holder == Service<ISiloCluster>(datacenter, silo).Self,
+        -1);
 
-    public async Task StartSiloAsync(int datacenter, int silo) => _silos[Index(datacenter, silo)] = await OrleansDatacenter.StartAsync(Options(datacenter, silo), Log.Loggers);
+    public async Task StartSiloAsync(int datacenter, int silo) =>
+        _silos[Index(datacenter, silo)] = await OrleansDatacenter.StartAsync(Options(datacenter, silo), Log.Loggers);
 
     /// <summary>Ends a silo in good order.</summary>
     public Task StopSiloAsync(int datacenter, int silo) => Take(datacenter, silo).StopAsync();
@@ -98,14 +101,17 @@ public sealed class SiloPairs : IAsyncDisposable
         """))!;
 
     /// <summary>The formation record of a datacenter, as text.</summary>
-    public async Task<string> ReadRecordAsync(int datacenter) => (string)(await ExecuteAsync(datacenter, "SELECT encode(record, 'hex') FROM orleansstore.home"))!;
+    public async Task<string> ReadRecordAsync(int datacenter) =>
+        (string)(await ExecuteAsync(datacenter, "SELECT encode(record, 'hex') FROM orleansstore.home"))!;
 
     /// <summary>From now on no formation record can be written; everything else can.</summary>
     /// <param name="datacenter">Whose database refuses them.</param>
     /// <param name="error">The condition that the server names, such as <c>disk_full</c>.</param>
     public async Task RefuseRecordsAsync(int datacenter, string error)
     {
-        await ExecuteAsync(datacenter, $"CREATE FUNCTION public.refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE EXCEPTION 'refused' USING ERRCODE = '{error}'; END $$");
+        await ExecuteAsync(
+            datacenter,
+            $"CREATE FUNCTION public.refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE EXCEPTION 'refused' USING ERRCODE = '{error}'; END $$");
         await ExecuteAsync(datacenter, "CREATE TRIGGER refuse BEFORE INSERT OR UPDATE ON orleansstore.home FOR EACH ROW EXECUTE FUNCTION public.refuse()");
     }
 
@@ -113,13 +119,16 @@ public sealed class SiloPairs : IAsyncDisposable
     public Task TakeRecordsAsync(int datacenter) => ExecuteAsync(datacenter, "DROP TRIGGER refuse ON orleansstore.home");
 
     /// <summary>Acts as a standby that lagged and takes over: it lacks the flushes of the silo without the links, and all connections end.</summary>
-    /// <remarks>One transaction under a lock: a flush on an old connection would cover the gap, and no real change of servers leaves such a connection.</remarks>
+    /// <remarks>
+    /// One transaction under a lock: a flush on an old connection would cover the gap, and no real change of servers leaves such a connection.
+    /// </remarks>
     public Task ForgetFlushesAsync(int datacenter) => ExecuteAsync(datacenter, """
         BEGIN;
         LOCK TABLE orleansstore.replica IN EXCLUSIVE MODE;
         UPDATE orleansstore.replica SET last_flush = 0
         WHERE bucket NOT IN (SELECT bucket FROM orleansstore.holder JOIN orleansstore.link_holder USING (claim_id));
-        SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid() AND backend_type = 'client backend';
+        SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
+        WHERE datname = current_database() AND pid <> pg_backend_pid() AND backend_type = 'client backend';
         COMMIT
         """);
 
@@ -172,7 +181,8 @@ public sealed class SiloPairs : IAsyncDisposable
         },
     };
 
-    private Task<object?> ExecuteAsync(int datacenter, string statement) => _servers[datacenter].ExecuteAsync(new NpgsqlConnectionStringBuilder(_databases[datacenter]).Database!, statement);
+    private Task<object?> ExecuteAsync(int datacenter, string statement) =>
+        _servers[datacenter].ExecuteAsync(new NpgsqlConnectionStringBuilder(_databases[datacenter]).Database!, statement);
 
     internal IReadOnlyList<PeerEndpoint> GatewaysOf(int datacenter) =>
         [.. Enumerable.Range(0, Silos).Select(silo => new PeerEndpoint("127.0.0.1", _gatewayPort + Index(datacenter, silo)))];
