@@ -18,6 +18,9 @@ internal static class IdTypesRule
         // Not ids: how a bug of ours is told, how damaged bytes are told, and where randomness comes from.
         "OrleansStore.Diagnostics.Invariant", "OrleansStore.Diagnostics.InvariantMessage", "OrleansStore.CorruptionException",
         "OrleansStore.IRandomSource", "OrleansStore.RandomSourceExtensions",
+
+        // Pure functions that several projects share: the checksum of stored formats, and the collection of validation errors.
+        "OrleansStore.Castagnoli", "OrleansStore.Diagnostics.Validation",
     ];
 
     /// <summary>Checks the types of the abstractions that an assembly uses.</summary>
