@@ -103,7 +103,8 @@ public sealed class StorageHost
     });
 
     /// <summary>Writes a snapshot.</summary>
-    public SnapshotDescriptor TakeSnapshot(BucketId bucket, Revision revision, Consensus.SnapshotMetadata metadata, ReadOnlyMemory<byte> content) => Pump.Run(async () =>
+    public SnapshotDescriptor TakeSnapshot(BucketId bucket, Revision revision, Consensus.SnapshotMetadata metadata, ReadOnlyMemory<byte> content) =>
+        Pump.Run(async () =>
     {
         await using var writer = await Storage.Snapshots.CreateAsync(bucket, revision, metadata, CancellationToken.None);
         await writer.WriteAsync(content, CancellationToken.None);

@@ -12,7 +12,8 @@ public sealed class ModelTests
     public void State_EqualsTheReference_UnderRandomCommands() => Seeds.ForEach(80, seed => RunAgainstReference(seed, 300));
 
     [Fact, Trait("Category", "Property")]
-    public void State_EqualsTheReference_UnderExtendedTransactions() => Seeds.ForEach(250, seed => RunAgainstReference(seed + 2_000_000, 300, isExtended: true));
+    public void State_EqualsTheReference_UnderExtendedTransactions() =>
+        Seeds.ForEach(250, seed => RunAgainstReference(seed + 2_000_000, 300, isExtended: true));
 
     [Fact, Trait("Category", "Slow")]
     public void State_EqualsTheReference_UnderManyRandomCommands() => Seeds.ForEach(2500, seed => RunAgainstReference(seed + 1_000_000, 500));
@@ -55,7 +56,8 @@ public sealed class ModelTests
             Assert.True(writes.GetValueOrDefault(status) > 50, $"{status}: {writes.GetValueOrDefault(status)}");
         }
 
-        foreach (var status in new[] { OutcomeStatus.Applied, OutcomeStatus.Rejected, OutcomeStatus.NeverApplied, OutcomeStatus.Expired, OutcomeStatus.Throttled })
+        foreach (var status in new[] { OutcomeStatus.Applied, OutcomeStatus.Rejected, OutcomeStatus.NeverApplied, OutcomeStatus.Expired,
+            OutcomeStatus.Throttled })
         {
             Assert.True(outcomes.GetValueOrDefault(status) > 50, $"{status}: {outcomes.GetValueOrDefault(status)}");
         }
@@ -104,7 +106,8 @@ public sealed class ModelTests
         foreach (var command in later)
         {
             var (expected, actual) = (reference.Apply(command), fork.Apply(command));
-            Assert.Equal((expected.Write?.Status, expected.Write?.Revision, expected.Outcome?.Status), (actual.Write?.Status, actual.Write?.Revision, actual.Outcome?.Status));
+            Assert.Equal((expected.Write?.Status, expected.Write?.Revision, expected.Outcome?.Status),
+                (actual.Write?.Status, actual.Write?.Revision, actual.Outcome?.Status));
         }
 
         Assert.Equal(hash, StateHash.Compute(state.TakeView()));

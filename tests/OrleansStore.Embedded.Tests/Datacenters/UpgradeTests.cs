@@ -10,7 +10,8 @@ using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
-/// <summary>Datacenters are upgraded one after the other, go back and are upgraded again while clients write. The old program is this one with a lower level: its replicas stop at what is above.</summary>
+/// <summary>Datacenters are upgraded one after the other, go back and are upgraded again while clients write. The old program is this one with a lower level:
+/// its replicas stop at what is above.</summary>
 [Trait("Category", "Simulation")]
 public sealed class UpgradeTests
 {
@@ -84,7 +85,8 @@ public sealed class UpgradeTests
         store.Upgrade(2, ProgramRelease.Current);
         store.AwaitReady();
         var version = store.Run(1, static (datacenter, _) => datacenter.GetVersionAsync());
-        Assert.Equal((FeatureLevels.Initial, true, "dc3 runs an older release, which supports feature level 1."), (version.Level, version.CanGoBack, version.WaitsFor));
+        Assert.Equal(
+            (FeatureLevels.Initial, true, "dc3 runs an older release, which supports feature level 1."), (version.Level, version.CanGoBack, version.WaitsFor));
         Assert.Equal(ErrorCode.NotUpgraded, TryFinalize(store, 1));
 
         store.Upgrade(3, ProgramRelease.Current);
@@ -187,7 +189,8 @@ public sealed class UpgradeTests
         Assert.Null(store.Failure);
     }
 
-    private static StoreVersion Finalize(VirtualDatacenters store, int number) => store.Run(number, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(default));
+    private static StoreVersion Finalize(VirtualDatacenters store, int number) =>
+        store.Run(number, static (datacenter, _) => datacenter.FinalizeUpgradeAsync(default));
 
     private void WriteToAll(VirtualDatacenters store, int through = 1)
     {
@@ -215,7 +218,8 @@ public sealed class UpgradeTests
     }
 
     // Followers apply a little later what was acknowledged.
-    private static void AwaitLevel(VirtualDatacenters store, ushort level) => store.World.RunUntil(() => LevelsOf(store).Distinct().SequenceEqual([level]), Patience);
+    private static void AwaitLevel(VirtualDatacenters store, ushort level) =>
+        store.World.RunUntil(() => LevelsOf(store).Distinct().SequenceEqual([level]), Patience);
 
     /// <summary>The levels of all buckets that are in memory, in all datacenters that hold anything of them.</summary>
     private static IEnumerable<ushort> LevelsOf(VirtualDatacenters store) =>

@@ -15,7 +15,8 @@ public sealed class WholeDatacenterTests(ITestOutputHelper output)
     // What any ten seeds come upon.
     private static readonly string[] Expected =
     [
-        "answer lost", "broken pair", "bulk connections cut", "clients cut off", "isolation", "kill", "one-way cut", "operation", "pause", "replacement", "request failed", "request late", "slow disk",
+        "answer lost", "broken pair", "bulk connections cut", "clients cut off", "isolation", "kill", "one-way cut", "operation", "pause", "replacement",
+        "request failed", "request late", "slow disk",
         "watch resumed", "write repeated", "write unknown",
     ];
 
@@ -70,7 +71,8 @@ public sealed class WholeDatacenterTests(ITestOutputHelper output)
     {
         using var store = new VirtualDatacenters(3, seed);
         var value = Encoding.UTF8.GetBytes("a piano");
-        var written = store.Run(2, (datacenter, context) => datacenter.WriteAsync(new Transaction([], [Operation.Put(Key, value, contentType: null)]), default, context, default));
+        var written = store.Run(
+            2, (datacenter, context) => datacenter.WriteAsync(new Transaction([], [Operation.Put(Key, value, contentType: null)]), default, context, default));
         Assert.Equal(WriteStatus.Applied, written.Result.Status);
         for (var number = 1; number <= 3; number++)
         {

@@ -138,7 +138,8 @@ public sealed class SiloSwitchTests : IAsyncLifetime
         await UntilAsync(() => _cluster.Batches.Count == 1);
 
         var buffer = new ArrayBufferWriter<byte>();
-        BucketHeartbeat[] both = [new(Bucket, new Term(2), new LogIndex(9), 0, new MonotonicTime(77)), new(other, new Term(3), new LogIndex(8), 0, new MonotonicTime(78))];
+        BucketHeartbeat[] both = [new(Bucket, new Term(2), new LogIndex(9), 0, new MonotonicTime(77)),
+            new(other, new Term(3), new LogIndex(8), 0, new MonotonicTime(78))];
         HeartbeatsCodec.Encode(Epoch, RaftMessageType.Heartbeat, ReplicaId.Create(2, 1), ReplicaId.Create(1, 1), both, buffer);
         _switch.OnPayload(Peer, LinkClass.Control, buffer.WrittenSpan);
 
@@ -208,7 +209,8 @@ public sealed class SiloSwitchTests : IAsyncLifetime
     [Fact]
     public async Task Notice_IsToldToTheHolder_IfThatTakesIt_AndArrivesWhole()
     {
-        var notice = new SiloNotice(true, "it lacks flush 7", [new Founder(new DatacenterId(2), 5), new Founder(new DatacenterId(3), ReplicaId.MaxIncarnation)]);
+        var notice = new SiloNotice(
+            true, "it lacks flush 7", [new Founder(new DatacenterId(2), 5), new Founder(new DatacenterId(3), ReplicaId.MaxIncarnation)]);
         var report = new LinkReport(1, null, [new LinkStatus(Peer, LinkState.Up, null)]).Encode();
         Assert.False(await _switch.TryTellHolderAsync(notice));
 
@@ -279,7 +281,8 @@ public sealed class SiloSwitchTests : IAsyncLifetime
         Assert.True(RaftCodec.TryEncode(
             bucket,
             Epoch,
-            new RaftMessage { Type = RaftMessageType.Vote, From = ReplicaId.Create(2, 1), To = ReplicaId.Create(1, 1), Term = new Term(term), Index = new LogIndex(1), LogTerm = new Term(1) },
+            new RaftMessage { Type = RaftMessageType.Vote, From = ReplicaId.Create(2, 1), To = ReplicaId.Create(1, 1), Term = new Term(term),
+                Index = new LogIndex(1), LogTerm = new Term(1) },
             buffer));
         return buffer.WrittenSpan.ToArray();
     }

@@ -80,7 +80,7 @@ internal sealed class PairProcesses : IAsyncDisposable
     /// <summary>Which silo of a datacenter said last that it holds the links.</summary>
     public int HolderOf(int datacenter) => Enumerable.Range(Index(datacenter, 0), Silos).First(
         i => _runs[i]!.Errors.Split('\n').LastOrDefault(line => line.Contains("links of its datacenter", StringComparison.Ordinal)) is { } line
-            && line.Contains("holds", StringComparison.Ordinal));
+            && !line.Contains("no longer holds", StringComparison.Ordinal));
 
     public async ValueTask DisposeAsync()
     {
