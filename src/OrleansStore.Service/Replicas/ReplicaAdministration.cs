@@ -88,6 +88,13 @@ internal sealed class ReplicaAdministration : IBucketAdministration
         var end = _silo.Now + ((limit.Deadline - _silo.Now) / 2);
         _silo.Wake(_bucket);
         var view = await VisitAsync(limit);
+        if (view.Status.Leader == ReplicaId.None && _silo.ClusterView.FirstToLead(_silo.LeadersOf(_bucket)) is var first && first != DatacenterId.None)
+        {
+            // A request makes that replica campaign at once. The others wait for more than an election timeout.
+            await ProbeAsync(first, limit with { Deadline = end });
+            view = await VisitAsync(limit);
+        }
+
         while (view.Status.Leader == ReplicaId.None && _silo.Now < end)
         {
             await Task.Delay(PollInterval, _silo.Time, limit.Token);
@@ -138,13 +145,12 @@ internal sealed class ReplicaAdministration : IBucketAdministration
     }
 
     /// <summary>The local replica's knowledge may be outdated, so the target must confirm it.</summary>
-    private async Task<bool> IsLeaderAsync(DatacenterId target, View view, Limit limit)
-    {
-        if (view.Status.Leader.Datacenter != target.Value)
-        {
-            return false;
-        }
+    private async Task<bool> IsLeaderAsync(DatacenterId target, View view, Limit limit) =>
+        view.Status.Leader.Datacenter == target.Value && await ProbeAsync(target, limit);
 
+    /// <summary>Returns whether the replica in a datacenter answers a linearizable read.</summary>
+    private async Task<bool> ProbeAsync(DatacenterId target, Limit limit)
+    {
         var probe = new ReadRequest(ProbeKey, ReadConsistency.Linearizable, limit.Deadline);
         var result = await _silo.CallAsync(target, _bucket, probe, new RequestContext(limit.Deadline - _silo.Now, new()), limit.Token);
         return result.Reply.Read?.Status is ReadStatus.Found or ReadStatus.NotFound;

@@ -32,6 +32,17 @@ public sealed class BucketAdministrationTests : IDisposable
         Assert.Equal(1, details.Records);
     }
 
+    [Fact]
+    public void Status_OfAnUnusedBucket_HasThePrimaryElected_WithoutAnElectionTimeout()
+    {
+        Create();
+
+        var time = TimeOf(_store, () => Assert.Equal("dc1", Run(3, new BucketStatusRequest(0)).Leader));
+
+        // The datacenters have just started, so they grant no vote until a leader lease (750 ms) has passed. An election timeout is 1 s or more.
+        Assert.InRange(time, TimeSpan.Zero, TimeSpan.FromMilliseconds(900));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
