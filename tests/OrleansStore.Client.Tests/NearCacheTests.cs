@@ -74,7 +74,12 @@ public sealed class NearCacheTests
         Assert.Equal(("new", 0), ((await cache.GetAsync(Key))!.GetText(), cache.Bytes));
 
         _store.WatchGate.SetResult();
-        await Until.TrueAsync("it watches again", () => cache.WatchFailure is null);
+        await Until.TrueAsync("it watches again", () =>
+        {
+            // The cache pauses before it opens the next watch.
+            _time.Advance(TimeSpan.FromMilliseconds(100));
+            return cache.WatchFailure is null;
+        });
         await cache.GetAsync(Key);
         Assert.NotEqual(0, cache.Bytes);
     }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Contract;
+using ScanAnswer = OrleansStore.Client.Http.Answers.ScanAnswer;
 
 namespace OrleansStore.Client.Tests.Http;
 
