@@ -4,8 +4,10 @@ namespace OrleansStore.Embedded.Tests.Identity;
 
 public sealed class FormationModelTests
 {
-    [Theory, Trait("Category", "Simulation")]
-    [InlineData(0, 0, false, 20_000)]
+    [Fact, Trait("Category", "Simulation")]
+    public void Formation_KeepsItsInvariants_InAllInterleavingsWithoutFaults() => Explore(0, 0, false, 20_000);
+
+    [Theory, Trait("Category", "Slow")]
     [InlineData(1, 1, true, 20_000)]
     [InlineData(2, 2, true, 20_000)]
     public void Formation_KeepsItsInvariants_InAllInterleavingsUpToABound(int maxCrashes, int maxWipes, bool isRunning, int maxStates) =>
@@ -18,7 +20,7 @@ public sealed class FormationModelTests
     public void Formation_KeepsItsInvariants_InAllInterleavingsUpToALargeBound(int maxCrashes, int maxWipes, bool isRunning, int maxStates) =>
         Explore(maxCrashes, maxWipes, isRunning, maxStates);
 
-    [Theory, Trait("Category", "Property")]
+    [Theory, Trait("Category", "Slow")]
     [InlineData(0x5EEDUL, 3000)]
     public void Formation_KeepsItsInvariants_InRandomRunsWithManyFaults(ulong seed, int runs)
     {
