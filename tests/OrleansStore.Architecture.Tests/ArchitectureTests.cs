@@ -64,6 +64,9 @@ public sealed class ArchitectureTests
     [Fact]
     public void Sources_StandInTheFolderOfTheirNamespace() => AssertNone(SourceRules.CheckNamespaces(Files, Products));
 
+    [Fact]
+    public void Folders_HaveNoImportCycles() => AssertNone(ImportCycleRule.Check(Files));
+
     private static void AssertNone(IEnumerable<string> errors)
     {
         var lines = errors.ToList();

@@ -264,6 +264,19 @@ public sealed class RulesCanFailTests
     public void NamespaceRule_FollowsTheRootNamespace() => Assert.Empty(
         SourceRules.CheckNamespaces([File("src/OrleansStore.A/B/C.cs", "namespace OrleansStore.B;")], [Project("A") with { RootNamespace = "OrleansStore" }]));
 
+    [Fact]
+    public void ImportCycleRule_RefusesCyclesOfAnyLength_ButNotSharedImports()
+    {
+        Assert.Equal(
+            ["OrleansStore.A imports OrleansStore.B in A.cs, OrleansStore.B imports OrleansStore.A in B.cs"],
+            ImportCycleRule.Check([Importing("A", "B"), Importing("B", "A")]));
+        Assert.Single(ImportCycleRule.Check([Importing("A", "B"), Importing("B", "C"), Importing("C", "D"), Importing("D", "B")]));
+        Assert.Empty(ImportCycleRule.Check([Importing("A", "B", "C"), Importing("B", "C"), Importing("C", "C")]));
+
+        static RepositoryFile Importing(string name, params string[] imports) =>
+            File($"src/{name}/{name}.cs", $"{string.Concat(imports.Select(import => $"using OrleansStore.{import};\n"))}namespace OrleansStore.{name};");
+    }
+
     private static ProjectNode Project(string name, params string[] references) => new(
         $"OrleansStore.{name}",
         $"src/OrleansStore.{name}/OrleansStore.{name}.csproj",
