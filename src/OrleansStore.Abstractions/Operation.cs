@@ -18,7 +18,7 @@ public sealed partial class Operation
     public OperationKind Kind { get; }
 
     /// <summary>The key that the operation applies to.</summary>
-    public StoreKey Key { get; }
+    public StoreKey Key { get; private set; }
 
     /// <summary>The value of a put; empty for a delete.</summary>
     public ReadOnlyMemory<byte> Value { get; private init; }
@@ -98,6 +98,14 @@ public sealed partial class Operation
 
         var moved = (Operation)MemberwiseClone();
         moved.Keyspace = keyspace;
+        return moved;
+    }
+
+    /// <summary>Returns a copy for another key. The caller ensures that the key suits the kind of operation.</summary>
+    internal Operation WithKey(StoreKey key)
+    {
+        var moved = (Operation)MemberwiseClone();
+        moved.Key = key;
         return moved;
     }
 }

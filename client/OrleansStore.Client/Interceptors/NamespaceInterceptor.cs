@@ -146,20 +146,9 @@ internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) :
         };
     }
 
-    private Operation Qualify(Operation operation)
-    {
-        var key = space.Qualify(operation.Key);
-        return operation.Kind switch
-        {
-            OperationKind.Put => Operation.Put(key, operation.Value, operation.ContentType, operation.Expiry, operation.Owner, operation.Flags),
-            OperationKind.Delete => Operation.Delete(key),
-            OperationKind.Get => Operation.Get(key),
-            OperationKind.GetRange => operation.Limit == 0 ? Operation.CountRange(key) : Operation.GetRange(key, operation.Limit),
-            OperationKind.DeleteRange => Operation.DeleteRange(key, operation.Limit),
-            OperationKind.Increment => Operation.Increment(key, operation.By, operation.Min, operation.Max),
-            _ => throw new ArgumentException($"An operation of kind {operation.Kind} cannot be used in a namespace.", nameof(operation)),
-        };
-    }
+    private Operation Qualify(Operation operation) => operation.Kind == OperationKind.Lock
+        ? throw new ArgumentException($"An operation of kind {operation.Kind} cannot be used in a namespace.", nameof(operation))
+        : operation.WithKey(space.Qualify(operation.Key)).In(null);
 
     private byte[] Bound(ReadOnlyMemory<byte> bytes, int maxBytes)
     {
