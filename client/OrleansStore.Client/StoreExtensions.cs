@@ -40,7 +40,9 @@ public static class StoreExtensions
     /// <param name="by">The amount to add.</param>
     /// <param name="min">The lowest sum allowed.</param>
     /// <param name="max">The highest sum allowed.</param>
-    /// <param name="options">Request id and deadline; null for a new id and the default deadline.</param>
+    /// <param name="options">
+    /// Request id and deadline; null for a new id and the default deadline. <see cref="WriteOptions.TimeToLive"/> applies if the increment creates the record.
+    /// </param>
     /// <param name="cancellationToken">Stops waiting for the result. The write may still take effect.</param>
     /// <returns>
     /// As for <see cref="IStore.CommitAsync"/>. If the sum would be out of bounds, <see cref="WriteOutcome.PreconditionFailed"/> with
@@ -55,7 +57,10 @@ public static class StoreExtensions
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(store);
-        return store.CommitAsync(Transaction.Of(Operation.Increment(key, by, min, max)), options, cancellationToken);
+        var increment = Operation.Increment(key, by, min, max);
+        return options?.TimeToLive is { } time
+            ? store.CommitAsync(Transaction.Of(increment.WithInitialExpiry(Expiry.After(time))), options with { TimeToLive = null }, cancellationToken)
+            : store.CommitAsync(Transaction.Of(increment), options, cancellationToken);
     }
 
     /// <inheritdoc cref="IncrementAsync(IStore, StoreKey, long, long, long, WriteOptions?, CancellationToken)"/>

@@ -26,7 +26,7 @@ public sealed partial class Operation
     /// <summary>The content type of a put; empty if none was given.</summary>
     public string ContentType { get; private init; } = string.Empty;
 
-    /// <summary>The expiry of a put.</summary>
+    /// <summary>The expiry of a put, or of the record that an increment creates.</summary>
     public Expiry Expiry { get; private init; }
 
     /// <summary>The lease or intent that the record of a put belongs to; null for none.</summary>

@@ -74,5 +74,8 @@ internal sealed record GetBody(StoreKey? Key = null, StoreKey? Prefix = null, in
 /// <param name="By">The amount to add; 1 by default.</param>
 /// <param name="Min">The lowest result allowed.</param>
 /// <param name="Max">The highest result allowed.</param>
+/// <param name="Ttl">The time to live of the record if the increment creates it. An existing record keeps its expiry.</param>
+/// <param name="Expires">When the record expires if the increment creates it, in place of <c>ttl</c>.</param>
 /// <param name="Keyspace">The keyspace of the key, if it is not that of the request.</param>
-internal sealed record IncrementBody(StoreKey Key, long? By = null, long? Min = null, long? Max = null, string? Keyspace = null);
+internal sealed record IncrementBody(
+    StoreKey Key, long? By = null, long? Min = null, long? Max = null, string? Ttl = null, WallTime? Expires = null, string? Keyspace = null);

@@ -138,7 +138,9 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
                 (true, var limit, not true) => Operation.GetRange(key, limit ?? DefaultLimit),
                 _ => throw json.Error("'limit' and 'count' need a prefix, and cannot be combined."),
             },
-            _ => members.Min <= members.Max ? Operation.Increment(key, members.By, members.Min, members.Max) : throw json.Error("'min' is above 'max'."),
+            _ => members.Min <= members.Max
+                ? Operation.Increment(key, members.By, members.Min, members.Max).WithInitialExpiry(members.Expiry ?? Expiry.Never)
+                : throw json.Error("'min' is above 'max'."),
         };
         return operation.In(members.Keyspace);
     }

@@ -112,6 +112,7 @@ internal static class TransactionWriter
                 json.WriteNumber("by"u8, step.By);
                 json.WriteNumber("min"u8, step.Min);
                 json.WriteNumber("max"u8, step.Max);
+                WriteExpiry(json, step.Expiry);
                 break;
             case OperationKind.GetRange when step.Limit > 0:
                 json.WriteNumber("limit"u8, step.Limit);

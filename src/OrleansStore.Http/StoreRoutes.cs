@@ -49,6 +49,7 @@ internal static class StoreRoutes
             .WithDescription("A missing record counts as 0. The record keeps its content type.")
             .With(Key, Number("increment", "The amount to add.") with { IsRequired = true })
             .With(Number("min", "The lowest result allowed."), Number("max", "The highest result allowed."))
+            .With(TimeToLive with { Description = "The time to live of the record if the increment creates it. An existing record keeps its expiry." })
             .With([HeldLocks, .. Preconditions, .. Idempotency, ETag, BucketHeader, PositionHeader])
             .Returns<IncrementAnswer>().Fails(NotANumber, OutOfRange, QuotaExceeded);
         api.Delete("/v1/kv/{**key}", "deleteKey", WriteHandler.DeleteAsync, "Deletes a record.")

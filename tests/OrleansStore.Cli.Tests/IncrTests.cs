@@ -23,6 +23,15 @@ public sealed class IncrTests(RealStore real)
     }
 
     [Fact]
+    public async Task Incr_GivesANewRecordItsTimeToLive()
+    {
+        (await _ostore.RunAsync("incr", "i4", "--ttl", "1h")).Ends(ExitCode.Ok);
+
+        Assert.NotNull((await _ostore.RunAsync("get", "i4", "--output", "json")).Ends(ExitCode.Ok).Json.GetProperty("expires").GetString());
+        (await _ostore.RunAsync("incr", "i4", "--ttl", "soon")).Ends(ExitCode.Usage);
+    }
+
+    [Fact]
     public async Task Transaction_TakesTheElse_AndTellsWhatItRead()
     {
         var json = Encoding.UTF8.GetBytes("""

@@ -73,6 +73,19 @@ public abstract partial class StoreBehaviour
     }
 
     [ContractFact]
+    public async Task Increment_SetsItsTimeToLive_OnlyWhenItCreatesTheRecord()
+    {
+        await Store.IncrementAsync(Key("window"), options: new WriteOptions { TimeToLive = TimeSpan.FromHours(1) }).ThrowIfNotApplied();
+        var created = await Store.GetAsync(Key("window"));
+
+        await Store.IncrementAsync(Key("window"), options: new WriteOptions { TimeToLive = TimeSpan.FromDays(9) }).ThrowIfNotApplied();
+
+        var counted = await Store.GetAsync(Key("window"));
+        Assert.NotNull(created!.ExpiresAt);
+        Assert.Equal(("2", created.ExpiresAt), (counted!.GetText(), counted.ExpiresAt));
+    }
+
+    [ContractFact]
     public async Task Outcome_OfARejectedIncrement_NamesTheReason()
     {
         await Store.PutAsync(Key("text"), "no number"u8.ToArray()).ThrowIfNotApplied();

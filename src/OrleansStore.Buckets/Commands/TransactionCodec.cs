@@ -18,6 +18,7 @@ namespace OrleansStore.Buckets.Commands;
 ///               | owner kind 1, 0 for none | owner id 16 unless none | content type length 1, bytes | value length 4, bytes
 /// lock          as a put, without owner and content type; the key is the requested queue entry (LockToken)
 /// delete        kind 1 | key
+/// increment     kind 1 | key | StepCodec; with an expiry: 132 | key | StepCodec | expiry as in a put, not Never
 /// others        StepCodec
 /// </code>
 /// </remarks>
@@ -28,6 +29,9 @@ public static class TransactionCodec
 
     // No transaction has so many guards.
     private const byte ExtendedFlag = 255;
+
+    // The kind of an increment with an expiry. Release 0.2 refuses it as unknown.
+    private const byte ExpiringIncrement = 0x80 | (byte)OperationKind.Increment;
 
     /// <summary>The length of the encoding in bytes.</summary>
     public static int Measure(Transaction transaction)
@@ -48,7 +52,8 @@ public static class TransactionCodec
         foreach (var operation in transaction.AllOperations)
         {
             bytes += 1 + KeyOverheadBytes + operation.Key.Bytes.Length
-                + (operation.Kind is OperationKind.Put or OperationKind.Lock ? MeasurePut(operation) : StepCodec.Measure(operation));
+                + (operation.Kind is OperationKind.Put or OperationKind.Lock ? MeasurePut(operation) : StepCodec.Measure(operation))
+                + (IsExpiringIncrement(operation) ? 1 + sizeof(long) : 0);
         }
 
         return bytes;
@@ -133,6 +138,11 @@ public static class TransactionCodec
         }
     }
 
+    /// <summary>Whether the transaction has an increment with an expiry, which needs feature level 3.</summary>
+    internal static bool HasExpiringIncrement(Transaction transaction) => transaction.IsExtended && transaction.AllOperations.Any(IsExpiringIncrement);
+
+    private static bool IsExpiringIncrement(Operation operation) => operation is { Kind: OperationKind.Increment, Expiry.Kind: not ExpiryKind.Never };
+
     private static int MeasurePut(Operation put) =>
         sizeof(uint) +
         1 + (put.Expiry.Kind == ExpiryKind.Never ? 0 : sizeof(long)) +
@@ -172,21 +182,21 @@ public static class TransactionCodec
 
     private static void WriteOperation(ref SpanWriter writer, Operation operation)
     {
-        writer.Write((byte)operation.Kind);
+        writer.Write(IsExpiringIncrement(operation) ? ExpiringIncrement : (byte)operation.Kind);
         WriteKey(ref writer, operation.Key);
         if (operation.Kind is not (OperationKind.Put or OperationKind.Lock))
         {
             StepCodec.Write(ref writer, operation);
+            if (IsExpiringIncrement(operation))
+            {
+                WriteExpiry(ref writer, operation.Expiry);
+            }
+
             return;
         }
 
         writer.Write(operation.Flags);
-        writer.Write((byte)operation.Expiry.Kind);
-        if (operation.Expiry.Kind != ExpiryKind.Never)
-        {
-            writer.Write((ulong)operation.Expiry.Milliseconds);
-        }
-
+        WriteExpiry(ref writer, operation.Expiry);
         writer.Write((byte)(operation.Owner?.Kind ?? 0));
         if (operation.Owner is { } owner)
         {
@@ -197,6 +207,15 @@ public static class TransactionCodec
         Encoding.ASCII.GetBytes(operation.ContentType, writer.Next(operation.ContentType.Length));
         writer.Write((uint)operation.Value.Length);
         writer.Write(operation.Value.Span);
+    }
+
+    private static void WriteExpiry(ref SpanWriter writer, Expiry expiry)
+    {
+        writer.Write((byte)expiry.Kind);
+        if (expiry.Kind != ExpiryKind.Never)
+        {
+            writer.Write((ulong)expiry.Milliseconds);
+        }
     }
 
     private static ImmutableArray<Operation> ReadOperations(ref SpanReader reader, ReadOnlyMemory<byte> bytes, int count)
@@ -264,6 +283,13 @@ public static class TransactionCodec
     {
         var kind = (OperationKind)reader.ReadByte("operation kind");
         reader.Require(kind != default, "operation kind", 0);
+        if ((byte)kind == ExpiringIncrement)
+        {
+            var increment = StepCodec.ReadOperation(ref reader, OperationKind.Increment, ReadKey(ref reader, bytes)).WithInitialExpiry(ReadExpiry(ref reader));
+            reader.Require(IsExpiringIncrement(increment), "expiry kind of an increment", (long)increment.Expiry.Kind);
+            return increment;
+        }
+
         if (kind > OperationKind.DeleteRange)
         {
             throw new UnknownCommandException($"This release does not support operations of kind {(byte)kind}.");

@@ -116,7 +116,7 @@ public sealed partial class BucketReplica
             ? IsBeingRelieved() ? WriteStatus.Throttled : status
 
         // Check the store-wide floor, not just this bucket's level, because the other participants must also support the protocol.
-        : FeatureFloor < FeatureLevels.Coordination && _state.FeatureLevel < FeatureLevels.Coordination ? WriteStatus.NotUpgraded
+        : LevelOfProposals < LevelOf(transaction) ? WriteStatus.NotUpgraded
         : _state.HasTooLargeRange(transaction) ? WriteStatus.RangeTooLarge
         : null;
 

@@ -159,12 +159,15 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Returns the reason a transaction that uses features of level 2 cannot be proposed, or null if it can.</summary>
+    /// <summary>Returns the reason a transaction that uses features beyond level 1 cannot be proposed, or null if it can.</summary>
     private WriteStatus? FindObstacle(Transaction transaction) =>
         !transaction.NeedsCoordination ? null
-        : LevelOfProposals < FeatureLevels.Coordination ? WriteStatus.NotUpgraded
+        : LevelOfProposals < LevelOf(transaction) ? WriteStatus.NotUpgraded
         : _state.HasTooLargeRange(transaction) ? WriteStatus.RangeTooLarge
         : null;
+
+    private static ushort LevelOf(Transaction transaction) =>
+        TransactionCodec.HasExpiringIncrement(transaction) ? FeatureLevels.Restore : FeatureLevels.Coordination;
 
     /// <summary>Whether another replica that takes writes is about to lead.</summary>
     private bool IsBeingRelieved()

@@ -181,7 +181,7 @@ public sealed partial class BucketState
         var value = DecimalNumber.Format(result.Number!.Value);
         PutRecord(Records.TryGet(operation.Key, out var record)
             ? Operation.Put(operation.Key, value, Encoding.ASCII.GetString(record.ContentType), KeepExpiry(record), record.Owner, record.Flags)
-            : Operation.Put(operation.Key, value, NumberContentType));
+            : Operation.Put(operation.Key, value, NumberContentType, operation.Expiry));
         return OperationOutcome.Incremented;
     }
 

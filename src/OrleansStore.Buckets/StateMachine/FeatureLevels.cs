@@ -9,7 +9,9 @@ public static class FeatureLevels
     /// <summary>The level from which on a bucket knows leases, locks, and transactions with two branches.</summary>
     public const ushort Coordination = 2;
 
-    /// <summary>The level of release 0.3. From here on a bucket can advance its revision, and stores permanent records without an expiry.</summary>
+    /// <summary>
+    /// The level of release 0.3. From here on a bucket can advance its revision, stores permanent records without an expiry, and knows increments with one.
+    /// </summary>
     public const ushort Restore = 3;
 
     /// <summary>The highest level that this version knows; what a member announces.</summary>

@@ -4,6 +4,9 @@ namespace OrleansStore.Grains.Abstractions.Surrogates;
 [RegisterConverter]
 internal sealed class OperationConverter : IConverter<Operation, OperationSurrogate>
 {
+    // The kind of an increment with an expiry. A silo of release 0.2 refuses it, where it would otherwise ignore the expiry.
+    private const OperationKind ExpiringIncrement = (OperationKind)(0x80 | (int)OperationKind.Increment);
+
     public Operation ConvertFromSurrogate(in OperationSurrogate surrogate) =>
         surrogate.Kind switch
         {
@@ -13,13 +16,14 @@ internal sealed class OperationConverter : IConverter<Operation, OperationSurrog
             OperationKind.Get => Operation.Get(surrogate.Key),
             OperationKind.GetRange => surrogate.Limit == 0 ? Operation.CountRange(surrogate.Key) : Operation.GetRange(surrogate.Key, surrogate.Limit),
             OperationKind.DeleteRange => Operation.DeleteRange(surrogate.Key, surrogate.Limit),
-            OperationKind.Increment => Operation.Increment(surrogate.Key, surrogate.By, surrogate.Min, surrogate.Max),
+            OperationKind.Increment or ExpiringIncrement =>
+                Operation.Increment(surrogate.Key, surrogate.By, surrogate.Min, surrogate.Max).WithInitialExpiry(ExpiryOf(surrogate)),
             _ => throw new CorruptionException($"a message has an operation of kind {(byte)surrogate.Kind}"),
         };
 
     public OperationSurrogate ConvertToSurrogate(in Operation value) => new()
     {
-        Kind = value.Kind,
+        Kind = value is { Kind: OperationKind.Increment, Expiry.Kind: not ExpiryKind.Never } ? ExpiringIncrement : value.Kind,
         Key = value.Key,
         Value = value.Value.AsArray(),
         ContentType = value.ContentType,

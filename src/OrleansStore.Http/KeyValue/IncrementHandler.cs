@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Contract;
 using OrleansStore.Http.Conditions;
 using OrleansStore.Http.Locks;
 using OrleansStore.Http.Problems;
@@ -14,7 +15,7 @@ namespace OrleansStore.Http.KeyValue;
 /// <summary>PATCH of a key: adds to the number that its record holds.</summary>
 internal static class IncrementHandler
 {
-    private static readonly string[] Names = [KeyRequest.Base64Parameter, "increment", "min", "max", LockTarget.TokenParameter];
+    private static readonly string[] Names = [KeyRequest.Base64Parameter, "increment", "min", "max", LockTarget.TokenParameter, "ttl"];
 
     public static async Task HandleAsync(Exchange exchange)
     {
@@ -58,6 +59,7 @@ internal static class IncrementHandler
             return false;
         }
 
+        var expiry = Expiry.Never;
         if (parameters[1] is null)
         {
             problem = Problem.BadRequest("A PATCH needs increment=N, the number to add to the record.");
@@ -72,13 +74,17 @@ internal static class IncrementHandler
         {
             problem = lockProblem;
         }
+        else if (parameters[5] is { } timeToLive && !DurationText.TryReadTimeToLive(timeToLive, out expiry))
+        {
+            problem = Problem.BadRequest("ttl must be never, or a duration of at least 1ms, such as 500ms, 30s or 10m.");
+        }
         else if (min > max)
         {
             problem = Problem.BadRequest($"min ({min}) must not be greater than max ({max}).");
         }
         else
         {
-            increment = Operation.Increment(key, by, min, max);
+            increment = Operation.Increment(key, by, min, max).WithInitialExpiry(expiry);
         }
 
         return increment is not null;

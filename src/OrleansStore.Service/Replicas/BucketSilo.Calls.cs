@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Engine;
@@ -23,6 +24,9 @@ public sealed partial class BucketSilo
     // The first feature level that supports history reads.
     private const uint HistoryLevel = 3;
 
+    // The first feature level that supports increments with an expiry.
+    private const uint ExpiringIncrementLevel = 4;
+
     // Calls that wait for an answer, by correlation id.
     private readonly ConcurrentDictionary<ulong, PendingCall> _calls = new();
     private readonly ActorCalls? _actorCalls;
@@ -34,7 +38,7 @@ public sealed partial class BucketSilo
         DatacenterId datacenter, BucketId bucket, BucketRequest request, RequestContext context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (NeedsCoordination(request) && datacenter != Local && IsReachable(datacenter) && _environment.Links.FeatureLevelOf(datacenter) < CoordinationLevel)
+        if (NeedsCoordination(request) && datacenter != Local && IsReachable(datacenter) && !CanRead(datacenter, request))
         {
             // No member of the bucket supports these requests until all members do.
             var refusal = new WriteResult(WriteStatus.NotUpgraded, Revision.None);
@@ -172,6 +176,8 @@ public sealed partial class BucketSilo
     // Older releases treat a payload with an unknown kind or consistency as corrupt.
     private bool CanRead(DatacenterId to, BucketRequest request) => to == Local || _environment.Links.FeatureLevelOf(to) >= request switch
     {
+        WriteRequest write when TransactionCodec.HasExpiringIncrement(write.Transaction) => ExpiringIncrementLevel,
+        PartRequest { Command: PrepareCommand prepare } when TransactionCodec.HasExpiringIncrement(prepare.Part.Transaction) => ExpiringIncrementLevel,
         WriteRequest or PartRequest or QueryRequest when NeedsCoordination(request) => CoordinationLevel,
         { After.Value: > 0 } => CoordinationLevel,
         HistoryRequest or PageRequest { Scan.Moment.IsNow: false } => HistoryLevel,

@@ -43,6 +43,8 @@ public sealed class GoldenCommandTests
             "04 00000000 0100 65 FFFFFFFFFFFFFFFF 0000000000000000 6400000000000000" +
             "05 00000000 0200 6B2F 0000" +
             "02 00000000 0100 66" },
+        { "increment with an expiry", "01 05 0605040302010000 01 FF 00 01 00" +
+            "84 00000000 0100 65 0200000000000000 0000000000000000 6400000000000000 02 E803000000000000" },
         { "empty second branch", "01 05 0605040302010000 01 FF 01 01 01 01 00000000 0100 61 02 00000000 0100 61" },
         { "prepare",
             "01 06 0605040302010000 0807060504030000 19181716151413121110000000000000 F4010000 01 0300000002000000 0900000000000000 03 01 6B 00 01 02 " +
@@ -99,6 +101,8 @@ public sealed class GoldenCommandTests
             ],
             [Operation.Get(Make.Key("d")), Operation.GetRange(Make.Key("k/"), 10), Operation.Increment(Make.Key("e"), -1, 0, 100)],
             otherwise: [Operation.CountRange(Make.Key("k/")), Operation.Delete(Make.Key("f"))])),
+        "increment with an expiry" => new TransactionCommand(
+            Stamp, default, Transaction.Of(Operation.Increment(Make.Key("e"), 2, 0, 100).WithInitialExpiry(Expiry.After(TimeSpan.FromSeconds(1))))),
         "prepare" => new PrepareCommand(Stamp, new TransactionPart(
             Part, [new Participant(new BucketId(3, 2), new WallTime(9))], TimeSpan.FromMilliseconds(500), new RequestIdentity(RequestId.ForKey("k")),
             Transaction.Of(Operation.Delete(Make.Key("a"))))),

@@ -28,10 +28,16 @@ internal sealed partial class CommandGenerator
         0 => Operation.Get(NextKey()),
         1 => Operation.GetRange(NextPrefix(), 1 + random.Below(4)),
         2 => Operation.CountRange(NextPrefix()),
-        3 => Operation.Increment(NextKey(), random.Below(7) - 3, min: random.Chance(50) ? 0 : long.MinValue),
+        3 => NextIncrement(),
         4 => Operation.Put(NextKey(), Make.Value(random.Below(20).ToString(CultureInfo.InvariantCulture))),
         _ => NextOperation(),
     };
+
+    private Operation NextIncrement()
+    {
+        var increment = Operation.Increment(NextKey(), random.Below(7) - 3, min: random.Chance(50) ? 0 : long.MinValue);
+        return increment.By > 1 ? increment.WithInitialExpiry(Expiry.After(TimeSpan.FromMilliseconds(increment.By * 300))) : increment;
+    }
 
     private StoreKey NextPrefix() => Make.Key(random.Chance(50) ? "k" : "k1", (uint)random.Below(2));
 

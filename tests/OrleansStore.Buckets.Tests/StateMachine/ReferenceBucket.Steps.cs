@@ -99,7 +99,7 @@ internal sealed partial class ReferenceBucket
         var value = Encoding.ASCII.GetBytes(Sum(operation, before, out _)!.Value.ToString(CultureInfo.InvariantCulture));
         var old = before.Find(row => row.Key == operation.Key);
         Perform(old is null
-            ? Operation.Put(operation.Key, value, "text/plain; charset=utf-8")
+            ? Operation.Put(operation.Key, value, "text/plain; charset=utf-8", operation.Expiry)
             : Operation.Put(operation.Key, value, old.Put.ContentType, old.Ends is { } end ? Expiry.At(end) : Expiry.Never, old.Put.Owner, old.Put.Flags));
         return OperationOutcome.Incremented;
     }
