@@ -3,6 +3,7 @@ using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Diagnostics;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
+using OrleansStore.Service.Routing.Access;
 using OrleansStore.Storage;
 using OrleansStore.Storage.Postgres;
 
@@ -57,6 +58,9 @@ public sealed class DatacenterOptions
 
     /// <summary>The timeouts and limits of the router.</summary>
     public RouterOptions Router { get; init; } = new();
+
+    /// <summary>Decides what callers may do. By default, everything is allowed.</summary>
+    internal IAuthorizer Authorizer { get; init; } = new AllowAllAuthorizer();
 
     /// <summary>The addresses that the settings give for datacenters, by name. They are only reported and compared; the transport has its own.</summary>
     internal IReadOnlyDictionary<string, IReadOnlyList<PeerEndpoint>> Addresses { get; set; } = new Dictionary<string, IReadOnlyList<PeerEndpoint>>();

@@ -10,7 +10,6 @@ using OrleansStore.Service;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
-using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage;
 
@@ -83,7 +82,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
             options.Buckets);
         _topology = new FollowedTopology(topology);
         var status = new DatacenterStatus(_silo, uplink, options, environment.Time);
-        _router = new StoreRouter(_silo, _topology, new AllowAllAuthorizer(), status, environment.Time, environment.Random, options.Router);
+        _router = new StoreRouter(_silo, _topology, options.Authorizer, status, environment.Time, environment.Random, options.Router);
     }
 
     /// <summary>The store, through this datacenter.</summary>

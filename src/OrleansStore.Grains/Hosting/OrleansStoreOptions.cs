@@ -2,6 +2,7 @@ using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
+using OrleansStore.Service.Routing.Access;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Grains.Hosting;
@@ -66,6 +67,9 @@ public sealed class OrleansStoreOptions
     /// <summary>The timeouts and limits of the router.</summary>
     public RouterOptions Router { get; set; } = new();
 
+    /// <inheritdoc cref="DatacenterOptions.Authorizer"/>
+    internal IAuthorizer Authorizer { get; set; } = new AllowAllAuthorizer();
+
     /// <summary>Whether the silo is known to be the only one in its cluster. If so, it claims its database exclusively.</summary>
     internal bool IsOnlySilo { get; set; }
 
@@ -110,5 +114,6 @@ public sealed class OrleansStoreOptions
         Storage = Storage,
         Buckets = Buckets,
         Router = Router,
+        Authorizer = Authorizer,
     };
 }
