@@ -44,7 +44,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
     public ValueTask<RouterAnswer<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, TimeSpan timeout) =>
         FindTooLarge(transaction) is { } refusal
             ? new(refusal)
-            : RunAsync(new WriteRequest(transaction, callersId), timeout, Tracked, static reply => reply, NoWrite);
+            : RunAsync(new CommitRequest(transaction, callersId), timeout, Tracked, static reply => reply, NoWrite);
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, TimeSpan timeout) =>
         RunAsync(new ScanPageRequest(request), timeout, terms: null, PageOf, NoPage);
@@ -67,7 +67,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
         new TimeSpan?[leases.Length]);
 
     public ValueTask<RouterAnswer<OutcomeResult>> GetOutcomeAsync(StoreKey key, RequestId requestId, WallTime? firstSent, TimeSpan timeout) =>
-        RunAsync(new OutcomeRequest(key, requestId, firstSent), timeout, Tracked, static reply => reply, NoOutcome);
+        RunAsync(new GetOutcomeRequest(key, requestId, firstSent), timeout, Tracked, static reply => reply, NoOutcome);
 
     public async ValueTask<RouterAnswer<TResult>> ExecuteAsync<TResult>(RouterRequest<TResult> request, TimeSpan timeout)
         where TResult : class

@@ -61,7 +61,7 @@ internal static class WriteHandler
         var facade = exchange.Facade;
         ImmutableArray<Guard> guards = held.IsEmpty ? conditions.ToGuards(key) : [.. held.Select(Guard.HoldsLock), .. conditions.ToGuards(key)];
         var transaction = new Transaction(guards, [operation], facade.Options.MaxValueBytes);
-        var reply = await exchange.ExecuteAsync(new WriteRequest(transaction, exchange.Identity), isWrite: true);
+        var reply = await exchange.ExecuteAsync(new CommitRequest(transaction, exchange.Identity), isWrite: true);
         exchange.Identify(reply.Bucket, reply.RequestId);
         if (reply.Result.Status != WriteStatus.Applied)
         {

@@ -16,7 +16,7 @@ internal static class OutcomeHandler
         var requestId = IdOf(query.RequestId);
 
         // The query is safe to repeat, so a lost response to it does not count as a write with an unknown outcome.
-        var (bucket, _, outcome) = await exchange.ExecuteAsync(new OutcomeRequest(query.Key, requestId, query.FirstSent), isWrite: false);
+        var (bucket, _, outcome) = await exchange.ExecuteAsync(new GetOutcomeRequest(query.Key, requestId, query.FirstSent), isWrite: false);
         exchange.Identify(bucket, requestId);
         var write = outcome.Result;
         await (ProblemTypes.Of(outcome.Status) is null

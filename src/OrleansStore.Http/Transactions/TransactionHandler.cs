@@ -16,7 +16,7 @@ internal static class TransactionHandler
         var body = await exchange.ReadBodyAsync(options.MaxJsonBodyBytes, hasIdentity: true);
         var parsed = new TransactionReader(options.MaxValueBytes, ValueText.ParseKey, ValueText.ParseTimeToLive).Read(body);
         var reply = exchange.Remaining > TimeSpan.Zero
-            ? await exchange.ExecuteAsync(new WriteRequest(parsed.Transaction, exchange.Identity), isWrite: true)
+            ? await exchange.ExecuteAsync(new CommitRequest(parsed.Transaction, exchange.Identity), isWrite: true)
             : throw new ProblemException(BodyReader.TooSlow);
         exchange.Identify(reply.Bucket, reply.RequestId);
 

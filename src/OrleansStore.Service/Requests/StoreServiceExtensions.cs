@@ -30,10 +30,10 @@ internal static class StoreServiceExtensions
         {
             CompositeRequest<TResult> composite => composite.RunAsync(store, context, token),
             GetRequest get => store.ReadAsync(get.Key, get.Consistency, context, token),
-            WriteRequest write => store.WriteAsync(write.Transaction, write.Identity, context, token),
+            CommitRequest write => store.WriteAsync(write.Transaction, write.Identity, context, token),
             ScanPageRequest page => store.ScanAsync(page.Scan, context, token),
             DeletePrefixRequest delete => store.DeletePrefixAsync(delete.Deletion, context, token),
-            OutcomeRequest outcome => store.GetOutcomeAsync(outcome.Key, outcome.RequestId, outcome.FirstSent, context, token),
+            GetOutcomeRequest outcome => store.GetOutcomeAsync(outcome.Key, outcome.RequestId, outcome.FirstSent, context, token),
             KeepLeasesRequest keep => store.KeepLeasesAsync(keep.Leases, context, token),
             EndpointsRequest => store.GetEndpointsAsync(context, token),
             StatusRequest => store.GetStatusAsync(),

@@ -85,7 +85,7 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
     /// <inheritdoc/>
     public ValueTask<StoreReply<WriteResult>> WriteAsync(
         Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken) =>
-        _pipeline.ExecuteAsync(new WriteRequest(transaction, callersId), context, cancellationToken);
+        _pipeline.ExecuteAsync(new CommitRequest(transaction, callersId), context, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<ScanReply> ScanAsync(ScanRequest request, RequestContext context, CancellationToken cancellationToken) =>
@@ -102,7 +102,7 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
     /// <inheritdoc/>
     public ValueTask<StoreReply<OutcomeResult>> GetOutcomeAsync(
         StoreKey key, RequestId requestId, WallTime? firstSent, RequestContext context, CancellationToken cancellationToken) =>
-        _pipeline.ExecuteAsync(new OutcomeRequest(key, requestId, firstSent), context, cancellationToken);
+        _pipeline.ExecuteAsync(new GetOutcomeRequest(key, requestId, firstSent), context, cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, ClaimsPrincipal principal, CancellationToken cancellationToken) =>

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Contract;
-using ScanAnswer = OrleansStore.Client.Http.Answers.ScanAnswer;
+using ScannedPage = OrleansStore.Client.Http.Answers.ScannedPage;
 
 namespace OrleansStore.Client.Tests.Http;
 
@@ -15,7 +15,7 @@ public sealed class AnswerTests
     [Fact]
     public void Answers_SkipMembersOfLaterReleases()
     {
-        var page = ScanAnswer.Read(
+        var page = ScannedPage.Read(
             Utf8("""{"later":[{"a":[1]}],"items":[{"later":{"b":null},"key":"a","revision":1,"size":2,"contentType":"x/y","value":"AQI="}],"next":null}"""),
             includesValues: true);
         var written = Utf8("""{"later":{},"revision":18446744073709551615,"durability":2,"operations":["deleted"]}""");
@@ -40,7 +40,7 @@ public sealed class AnswerTests
     [InlineData("""{"items":[{"key":"a","revision":1,"size":3}],"next":null}""")]
     [InlineData("""{"items":[{"key":"a","revision":1,"size":0,"value":"*"}],"next":null}""")]
     [InlineData("""{"items":[{"key":"%4","revision":1,"size":0,"value":""}],"next":null}""")]
-    public void Page_IsRefused_WhenItLacksWhatAPageHas(string json) => AssertRefused(json, body => ScanAnswer.Read(body, includesValues: true));
+    public void Page_IsRefused_WhenItLacksWhatAPageHas(string json) => AssertRefused(json, body => ScannedPage.Read(body, includesValues: true));
 
     [Fact]
     public void Answers_AreRefused_WhereverTheyEndEarly()
@@ -50,7 +50,7 @@ public sealed class AnswerTests
         const string problem = """{"code":"throttled"}""";
         for (var length = 0; length < page.Length; length++)
         {
-            AssertRefused(page[..length], body => ScanAnswer.Read(body, includesValues: true));
+            AssertRefused(page[..length], body => ScannedPage.Read(body, includesValues: true));
         }
 
         for (var length = 0; length < write.Length; length++)

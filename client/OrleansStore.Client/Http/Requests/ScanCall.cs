@@ -4,14 +4,13 @@ using System.Text;
 using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Endpoints;
 using OrleansStore.Contract;
-using ScanAnswer = OrleansStore.Client.Http.Answers.ScanAnswer;
 
 namespace OrleansStore.Client.Http.Requests;
 
 /// <summary>Reads one page of a scan.</summary>
 /// <param name="options">The range.</param>
 /// <param name="cursor">The cursor from the previous page; null for the first page.</param>
-internal sealed class ScanCall(ScanOptions options, string? cursor) : ReadCall<ScanAnswer>
+internal sealed class ScanCall(ScanOptions options, string? cursor) : ReadCall<ScannedPage>
 {
     private readonly string _target = Target(options, cursor);
 
@@ -21,10 +20,10 @@ internal sealed class ScanCall(ScanOptions options, string? cursor) : ReadCall<S
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;
 
-    protected override async ValueTask<ScanAnswer?> ReadAnswerAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    protected override async ValueTask<ScannedPage?> ReadAnswerAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         using var body = await AnswerBody.ReadPooledAsync(response.Content, MaxAnswerBytes, cancellationToken).ConfigureAwait(false);
-        return ScanAnswer.Read(body.Span, options.IncludeValues);
+        return ScannedPage.Read(body.Span, options.IncludeValues);
     }
 
     private static string Target(ScanOptions options, string? cursor)

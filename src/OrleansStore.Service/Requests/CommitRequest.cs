@@ -7,7 +7,7 @@ namespace OrleansStore.Service.Requests;
 /// <summary>Performs a transaction. A put, a delete and an increment are transactions of one step.</summary>
 /// <param name="transaction">The transaction.</param>
 /// <param name="identity">The caller's id for all attempts, or the default value to have an id assigned.</param>
-internal sealed class WriteRequest(Transaction transaction, RequestIdentity identity) : DataRequest<StoreReply<WriteResult>>
+internal sealed class CommitRequest(Transaction transaction, RequestIdentity identity) : DataRequest<StoreReply<WriteResult>>
 {
     private WritePlan _plan;
 

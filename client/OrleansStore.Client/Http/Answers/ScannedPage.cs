@@ -6,7 +6,7 @@ namespace OrleansStore.Client.Http.Answers;
 /// <param name="Items">The records in the order of their keys.</param>
 /// <param name="Next">The cursor of the next page; null on the last page.</param>
 /// <param name="LostBuckets">The number of buckets that the page lacks because none of their datacenters is reachable.</param>
-internal sealed record ScanAnswer(IReadOnlyList<StoreItem> Items, string? Next, int LostBuckets = 0)
+internal sealed record ScannedPage(IReadOnlyList<StoreItem> Items, string? Next, int LostBuckets = 0)
 {
     /// <summary>The history that a scan of deleted records could not read; null if it read all of it.</summary>
     public HistoryGap? Gap { get; init; }
@@ -16,7 +16,7 @@ internal sealed record ScanAnswer(IReadOnlyList<StoreItem> Items, string? Next, 
     /// <param name="includesValues">Whether every item must have its value.</param>
     /// <exception cref="FormatException">The response has the wrong format.</exception>
     /// <exception cref="JsonException">It is not JSON.</exception>
-    public static ScanAnswer Read(ReadOnlySpan<byte> body, bool includesValues)
+    public static ScannedPage Read(ReadOnlySpan<byte> body, bool includesValues)
     {
         List<StoreItem>? items = null;
         string? next = null;
@@ -56,7 +56,7 @@ internal sealed record ScanAnswer(IReadOnlyList<StoreItem> Items, string? Next, 
 
         // A page that does not say whether it is the last one would end a scan too early.
         return items is not null && hasNext
-            ? new ScanAnswer(items, next, lostBuckets) { Gap = gap }
+            ? new ScannedPage(items, next, lostBuckets) { Gap = gap }
             : throw new FormatException("The page has no 'items' or no 'next'.");
     }
 

@@ -5,7 +5,7 @@ using OrleansStore.Service.Routing.Keyspaces;
 namespace OrleansStore.Service.Requests;
 
 /// <summary>Determines the outcome of a write, and makes it final. The parameters are those of <see cref="IStoreService.GetOutcomeAsync"/>.</summary>
-internal sealed class OutcomeRequest(StoreKey key, RequestId requestId, WallTime? firstSent) : DataRequest<StoreReply<OutcomeResult>>
+internal sealed class GetOutcomeRequest(StoreKey key, RequestId requestId, WallTime? firstSent) : DataRequest<StoreReply<OutcomeResult>>
 {
     public StoreKey Key => key;
 
