@@ -25,6 +25,10 @@ public sealed class ArchitectureTests
         AssertNone(BuiltAssembly.Find(Products).SelectMany(assembly => DependencyRule.CheckAssembly(assembly.Name, assembly.References)));
 
     [Fact]
+    public void Fronts_ReachTheStoreOnlyThroughThePipeline() => AssertNone(
+        BuiltAssembly.Find(Products).Where(assembly => FrontRule.Fronts.Contains(assembly.Name)).SelectMany(assembly => FrontRule.Check(assembly.FilePath)));
+
+    [Fact]
     public void PureAssemblies_UseOnlyIdTypesOfTheAbstractions() =>
         AssertNone(BuiltAssembly.Find(Products).SelectMany(assembly => IdTypesRule.Check(assembly.Name, assembly.Types[IdTypesRule.Abstractions])));
 

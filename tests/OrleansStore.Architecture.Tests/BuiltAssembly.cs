@@ -9,6 +9,9 @@ namespace OrleansStore.Architecture.Tests;
 /// <param name="Types">Full names of the types of other assemblies it uses, by assembly; nested ones by their outer type.</param>
 internal sealed record BuiltAssembly(string Name, IReadOnlyList<string> References, ILookup<string, string> Types)
 {
+    /// <summary>The path of the assembly.</summary>
+    public string FilePath { get; init; } = "";
+
     /// <summary>The assemblies of the projects that were built, in the configuration that these tests were built in.</summary>
     public static IEnumerable<BuiltAssembly> Find(IEnumerable<ProjectNode> projects)
     {
@@ -22,7 +25,7 @@ internal sealed record BuiltAssembly(string Name, IReadOnlyList<string> Referenc
             var file = Path.Combine(folder, "bin", configuration, framework, project.AssemblyName + ".dll");
             if (File.Exists(file))
             {
-                yield return Read(file) with { Name = project.Name };
+                yield return Read(file) with { Name = project.Name, FilePath = file };
             }
         }
     }

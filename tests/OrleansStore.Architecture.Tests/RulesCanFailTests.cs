@@ -77,6 +77,15 @@ public sealed class RulesCanFailTests
         Assert.Equal("Other", node.RootNamespace);
     }
 
+    // A datacenter is no front: it creates the router.
+    [Fact]
+    public void FrontRule_ReportsAnAssemblyThatUsesTheRouterDirectly()
+    {
+        var projects = ProjectNode.ParseAll(Repository.Files.Where(file => file.IsIn("src/OrleansStore.Datacenters")));
+
+        Assert.All(BuiltAssembly.Find(projects), assembly => Assert.Contains(FrontRule.Check(assembly.FilePath), error => error.Contains("uses StoreRouter")));
+    }
+
     [Fact]
     public void BuiltAssembly_ReadsWhatTheCodeUses()
     {
