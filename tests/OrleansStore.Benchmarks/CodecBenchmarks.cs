@@ -15,7 +15,12 @@ public class CodecBenchmarks
 
     private static readonly RaftMessage Heartbeat = new()
     {
-        Type = RaftMessageType.Heartbeat, From = ReplicaId.Create(1, 5), To = ReplicaId.Create(2, 6), Term = new Term(4), Commit = new LogIndex(300), SentAt = new MonotonicTime(1_000),
+        Type = RaftMessageType.Heartbeat,
+        From = ReplicaId.Create(1, 5),
+        To = ReplicaId.Create(2, 6),
+        Term = new Term(4),
+        Commit = new LogIndex(300),
+        SentAt = new MonotonicTime(1_000),
     };
 
     private readonly ArrayBufferWriter<byte> _output = new(256 << 10);

@@ -1,4 +1,5 @@
-// Measures linearizable gets of an application's grains from the store in their own silo, which leads all buckets; two more datacenters are silos of this process.
+// Measures linearizable gets of an application's grains from the store in their own silo, which leads all buckets; two more datacenters are silos of this
+// process.
 // Arguments: seconds, grains that read at a time, keys, first port. Default: 5, 64, 10000, 21111. Prints the gets per second of three rounds.
 using System.Diagnostics;
 using System.Globalization;

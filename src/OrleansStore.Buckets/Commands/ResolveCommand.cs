@@ -34,6 +34,6 @@ public sealed class ResolveCommand : BucketCommand
     /// <summary>The decision or query.</summary>
     public PartVerdict Verdict { get; }
 
-    /// <summary>Other attempts that can be forgotten when their time is over.</summary>
+    /// <summary>Earlier attempts that all participants have finished. The bucket may drop them once their retention time has passed.</summary>
     public ImmutableArray<PartId> Finished { get; }
 }

@@ -21,7 +21,7 @@ public sealed partial class BucketReplica
     /// <summary>Whether the response to a write waits until the write is durable on every voter that is reachable and not lagging.</summary>
     public bool AwaitsAllVoters { get; set; }
 
-    // An empty policy is written only if the state has a different one, or unapplied entries may contain one.
+    // Whether the leader still has to put the keyspace's policy into the log. It skips an empty policy if the bucket cannot have another one.
     private bool IsPolicyMissing => Policy.Epoch > _state.Policy.Epoch && _proposedPolicy != (_core.Term, Policy.Epoch)
         && !(Policy.IsEmpty && _state.Policy.IsEmpty && _proposedPolicy == default && _appliedTerm == _core.Term);
 

@@ -1,5 +1,3 @@
-using Orleans.Concurrency;
-
 namespace OrleansStore.Grains.Buckets;
 
 /// <summary>The operations on the replica that a <see cref="BucketGrain"/> owns. Only the silos of its cluster call them.</summary>

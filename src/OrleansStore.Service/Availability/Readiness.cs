@@ -9,7 +9,7 @@ public sealed record Readiness(ImmutableArray<ReadinessReason> Reasons)
     /// <summary>Ready, without warnings.</summary>
     public static readonly Readiness Ready = new(ImmutableArray<ReadinessReason>.Empty);
 
-    /// <summary>Whether no reason blocks.</summary>
+    /// <summary>Whether the datacenter should get requests. Warnings do not count.</summary>
     public bool IsReady => !Reasons.Any(static reason => reason.IsBlocking);
 
     /// <summary>The text of the first blocking reason; null if there is none.</summary>

@@ -1,5 +1,4 @@
 using System.Security.Claims;
-using OrleansStore.Service.Availability;
 using OrleansStore.Service.Pipeline;
 
 namespace OrleansStore.Service.Requests;

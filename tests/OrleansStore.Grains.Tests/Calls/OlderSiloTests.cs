@@ -44,7 +44,8 @@ public sealed class OlderSiloTests
         var router = Fake<IRouterGrain>((_, arguments) =>
         {
             keysRead.Add(arguments[0]);
-            return ValueTask.FromResult(new RouterAnswer<ReadResult> { Result = new ReadResult(ReadStatus.NotFound, null, Revision.None, LogIndex.None) });
+            var notFound = new ReadResult(ReadStatus.NotFound, null, Revision.None, LogIndex.None);
+            return new ValueTask<RouterAnswer<ReadResult>>(new RouterAnswer<ReadResult> { Result = notFound });
         });
         var envelope = Fake<IEnvelopeGrain>((_, _) => throw new TypeLoadException("Unable to parse or load type."));
         var grains = Fake<IGrainFactory>((getGrain, _) => getGrain.ReturnType == typeof(IRouterGrain) ? router

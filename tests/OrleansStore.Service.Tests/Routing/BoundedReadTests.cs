@@ -105,10 +105,13 @@ public sealed class BoundedReadTests : IDisposable
     public void Dispose() => _fixture.Dispose();
 
     private ReadStatus Read(TimeSpan maxStaleness, StoreKey? key = null, StorePosition? seen = null) =>
-        _fixture.Time.Run(() => _fixture.Router.ReadAsync(key ?? _key, ReadConsistency.Bounded, Context(maxStaleness) with { Seen = seen }, default).AsTask()).Result.Status;
+        _fixture.Time.Run(
+            () => _fixture.Router.ReadAsync(key ?? _key, ReadConsistency.Bounded, Context(maxStaleness) with { Seen = seen }, default).AsTask()).Result.Status;
 
     private ReadStatus Scan() =>
-        _fixture.Time.Run(() => _fixture.Router.ScanAsync(new ScanRequest(NamespaceId.Default, consistency: ReadConsistency.Bounded), Context(10 * Second), default).AsTask()).Status;
+        _fixture.Time.Run(
+            () => _fixture.Router.ScanAsync(new ScanRequest(NamespaceId.Default, consistency: ReadConsistency.Bounded), Context(10 * Second), default)
+                .AsTask()).Status;
 
     private void Wait(TimeSpan time) => _fixture.Time.Run(async () =>
     {

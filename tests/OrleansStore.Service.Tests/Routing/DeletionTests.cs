@@ -116,7 +116,10 @@ public sealed class DeletionTests
             _cluster = new FaultyCluster(Time, _map, _random.Fork(), BucketLimits.Default) { FaultPercent = faultPercent };
             for (var i = 1; i <= 3; i++)
             {
-                _routers.Add(new StoreRouter(_cluster.ClientOf(i), new FixedTopologySource(topology), new AllowAllAuthorizer(), new NoStatus(), Time, _random.Fork(), new RouterOptions()));
+                _routers.Add(
+                    new StoreRouter(
+                        _cluster.ClientOf(i), new FixedTopologySource(topology), new AllowAllAuthorizer(), new NoStatus(), Time, _random.Fork(),
+                        new RouterOptions()));
             }
         }
 
@@ -129,7 +132,9 @@ public sealed class DeletionTests
             for (var i = 0; i < count; i++)
             {
                 var key = StoreKey.FromText($"{prefix}{i:D4}");
-                _cluster.Commit(_map.BucketOf(key.Namespace, key.Bytes.Span), new Buckets.Commands.TransactionCommand(Time.Wall, default, Transaction.Of(Operation.Put(key, "v"u8.ToArray()))));
+                _cluster.Commit(
+                    _map.BucketOf(key.Namespace, key.Bytes.Span),
+                    new Buckets.Commands.TransactionCommand(Time.Wall, default, Transaction.Of(Operation.Put(key, "v"u8.ToArray()))));
             }
 
             return count;
@@ -156,7 +161,8 @@ public sealed class DeletionTests
             for (var (count, requests) = (0L, 1); ;)
             {
                 var timeout = TimeSpan.FromMilliseconds(50 + _random.Next(3000));
-                var answer = Time.Run(() => _routers[_random.Next(3)].DeletePrefixAsync(request, new RequestContext(timeout, new ClaimsPrincipal()), default).AsTask());
+                var answer = Time.Run(
+                    () => _routers[_random.Next(3)].DeletePrefixAsync(request, new RequestContext(timeout, new ClaimsPrincipal()), default).AsTask());
                 Assert.NotEqual(WriteStatus.PreconditionFailed, answer.Status);
                 if (answer.Status != WriteStatus.Applied || _random.Next(4) == 0)
                 {

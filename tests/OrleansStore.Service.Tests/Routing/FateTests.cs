@@ -9,8 +9,8 @@ namespace OrleansStore.Service.Tests.Routing;
 [Trait("Category", "Unit")]
 public sealed class FateTests
 {
-    // How copies end, in order; the last end repeats. "Lost" and "NotSent" are ends of the call, "Rejected" is a PreconditionFailed that went through the log, the rest are
-    // statuses of the answer.
+    // How copies end, in order; the last end repeats. "Lost" and "NotSent" are ends of the call, "Rejected" is a PreconditionFailed that went through the log,
+    // the rest are statuses of the answer.
     [Theory]
     [InlineData("Applied", WriteStatus.Applied)]
     [InlineData("NotFound", WriteStatus.NotFound)]
@@ -73,7 +73,10 @@ public sealed class FateTests
         using var fixture = new RouterFixture();
         Script(fixture, ends);
 
-        Assert.Equal(expected, fixture.Time.Run(() => fixture.Router.WriteAsync(Transaction.Of(Operation.Delete(fixture.KeyWith(1))), default, For(5), default).AsTask()).Result.Status);
+        Assert.Equal(
+            expected,
+            fixture.Time.Run(
+                () => fixture.Router.WriteAsync(Transaction.Of(Operation.Delete(fixture.KeyWith(1))), default, For(5), default).AsTask()).Result.Status);
     }
 
     // A caller's own id is never exchanged for another, and what is said of it is the caller's business.
@@ -115,7 +118,8 @@ public sealed class FateTests
         var reply = fixture.Write(fixture.KeyWith(1), callersId: identity);
 
         Assert.Equal((expected, identity.Id), (reply.Result.Status, reply.RequestId));
-        Assert.All(fixture.Copies, copy => Assert.Equal((identity, true), (((WriteRequest)copy.Request).Identity, ((WriteRequest)copy.Request).RemembersRejection)));
+        Assert.All(
+            fixture.Copies, copy => Assert.Equal((identity, true), (((WriteRequest)copy.Request).Identity, ((WriteRequest)copy.Request).RemembersRejection)));
     }
 
     [Theory]
@@ -366,7 +370,8 @@ public sealed class FateTests
         Assert.Equal(WriteStatus.Applied, fixture.WriteStatusOf(key));
     }
 
-    private static void Script(RouterFixture fixture, string ends) => fixture.Client.Script([.. ends.Split(' ').Select<string, Func<SentCopy, CallResult>>(end => copy => end switch
+    private static void Script(RouterFixture fixture, string ends) =>
+        fixture.Client.Script([.. ends.Split(' ').Select<string, Func<SentCopy, CallResult>>(end => copy => end switch
     {
         "NotSent" => SentCopy.NotSent,
         "Lost" => SentCopy.Lost,

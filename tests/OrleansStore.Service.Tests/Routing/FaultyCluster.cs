@@ -7,7 +7,10 @@ using OrleansStore.Service.Engine;
 
 namespace OrleansStore.Service.Tests.Routing;
 
-/// <summary>A store whose buckets are real state machines behind an unreliable world: calls get lost, late, twice; leaders move; proposals vanish or commit when nobody waits any more.</summary>
+/// <summary>
+/// A store whose buckets are real state machines behind an unreliable world: calls get lost, late, twice; leaders move; proposals vanish or commit when nobody
+/// waits any more.
+/// </summary>
 /// <remarks>It keeps exactly the promises of <see cref="IBucketClient"/> and of a replica, and uses every freedom that they leave.</remarks>
 internal sealed class FaultyCluster(VirtualTime time, PlacementMap map, SplitMix64 random, BucketLimits limits)
 {
@@ -242,11 +245,16 @@ internal sealed class FaultyCluster(VirtualTime time, PlacementMap map, SplitMix
         var page = new List<PackedRecord>();
         var read = state.ReadPage(request.Scan, page);
         return new CallResult(CallStatus.Answered, new BucketReply(0, Page: new ScanPage(
-            read.Status, [.. page.Select(record => record.ToRecord(request.Scan.IncludeValues))], read.Next, read.Revision, LogIndex.None) { Oldest = read.Oldest }));
+            read.Status,
+            [.. page.Select(record => record.ToRecord(request.Scan.IncludeValues))],
+            read.Next,
+            read.Revision,
+            LogIndex.None) { Oldest = read.Oldest }));
     }
 
     private static CallResult Refused(BucketRequest request, string status, DatacenterId leader) =>
-        new SentCopy(default, default, default, default, request, default).Answer(status, leader.Value, status == "Throttled" ? TimeSpan.FromMilliseconds(20) : null);
+        new SentCopy(default, default, default, default, request, default)
+            .Answer(status, leader.Value, status == "Throttled" ? TimeSpan.FromMilliseconds(20) : null);
 
     private sealed class Bucket
     {

@@ -7,7 +7,10 @@ using OrleansStore.Service.Routing.Access;
 
 namespace OrleansStore.Service.Tests.Routing;
 
-/// <summary>Three routers over a store in which much goes wrong: every answer that a caller gets is true in the end (invariants "exactly once" and "unknown is not failed").</summary>
+/// <summary>
+/// Three routers over a store in which much goes wrong: every answer that a caller gets is true in the end (invariants "exactly once" and "unknown is not
+/// failed").
+/// </summary>
 public sealed class ModelTests
 {
     [Fact, Trait("Category", "Simulation")]
@@ -158,7 +161,8 @@ public sealed class ModelTests
             try
             {
                 var context = new RequestContext(timeout, new ClaimsPrincipal());
-                var reply = await router.WriteAsync(transaction, _random.Next(4) == 0 ? RouterFixture.KeyId($"key of {value}") : default, context, cancellation.Token);
+                var reply = await router.WriteAsync(
+                    transaction, _random.Next(4) == 0 ? RouterFixture.KeyId($"key of {value}") : default, context, cancellation.Token);
                 Assert.True(_time.Now - start <= timeout, $"{value} was answered after {_time.Now - start}, not within {timeout}");
                 OutcomeStatus? outcome = reply.Result.Status == WriteStatus.OutcomeUnknown && _random.Next(4) > 0
                     ? await SettleAsync(router, key, reply.RequestId)

@@ -140,7 +140,11 @@ public sealed class RoutingTests
         using var fixture = new RouterFixture();
         var start = fixture.Time.Now;
         fixture.Client.Script(
-            copy => copy.Answer("NotLeader"), copy => copy.Answer("Unavailable"), _ => SentCopy.NotSent, copy => copy.Answer("NotLeader"), copy => copy.Answer("Applied"));
+            copy => copy.Answer("NotLeader"),
+            copy => copy.Answer("Unavailable"),
+            _ => SentCopy.NotSent,
+            copy => copy.Answer("NotLeader"),
+            copy => copy.Answer("Applied"));
 
         Assert.Equal(WriteStatus.Applied, fixture.WriteStatusOf(fixture.KeyWith(3, 2, 1)));
 

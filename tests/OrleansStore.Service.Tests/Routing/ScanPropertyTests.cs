@@ -192,7 +192,8 @@ public sealed class ScanPropertyTests
             var limit = 1 + _random.Next(_random.Next(2) == 0 ? 10 : ScanRequest.MaxLimit);
             var bytes = 1 + _random.Next(_random.Next(2) == 0 ? 5000 : ScanRequest.MaxPageBytes);
             return new ScanRequest(
-                NamespaceId.Default, Encoding.ASCII.GetBytes(prefix), Encoding.ASCII.GetBytes(start), Encoding.ASCII.GetBytes(end), limit, bytes, _random.Next(3) > 0);
+                NamespaceId.Default, Encoding.ASCII.GetBytes(prefix), Encoding.ASCII.GetBytes(start), Encoding.ASCII.GetBytes(end), limit, bytes,
+                _random.Next(3) > 0);
         }
 
         public ImmutableArray<StoreRecord> AllIn(ScanRequest request)
@@ -244,7 +245,8 @@ public sealed class ScanPropertyTests
             return StoreKey.FromText($"{beginnings[_random.Next(beginnings.Length)]}{_random.Next(80)}{kind}");
         }
 
-        private void Put(StoreKey key) => Commit(key, Operation.Put(key, new byte[_random.Next(_random.Next(5) == 0 ? 3000 : 50)], _random.Next(2) == 0 ? "text/plain" : null));
+        private void Put(StoreKey key) =>
+            Commit(key, Operation.Put(key, new byte[_random.Next(_random.Next(5) == 0 ? 3000 : 50)], _random.Next(2) == 0 ? "text/plain" : null));
 
         private void Commit(StoreKey key, Operation operation) =>
             _cluster.Commit(BucketOf(key), new TransactionCommand(Time.Wall, default, Transaction.Of(operation)));

@@ -124,7 +124,8 @@ public sealed class ScanTests
         using var fixture = new RouterFixture(buckets: 64, datacenters: 5);
         fixture.Client.Unreachable.UnionWith([2, 3, 4]);
         fixture.Client.Respond = copy => Task.FromResult(copy.Answer("Found"));
-        var lost = Enumerable.Range(0, 64).Count(bucket => fixture.Map.DatacentersOf(new BucketId((uint)bucket)).ToArray().All(datacenter => datacenter.Value is 2 or 3 or 4));
+        var lost = Enumerable.Range(0, 64)
+            .Count(bucket => fixture.Map.DatacentersOf(new BucketId((uint)bucket)).ToArray().All(datacenter => datacenter.Value is 2 or 3 or 4));
 
         var rescued = fixture.Scan(new ScanRequest(NamespaceId.Default, consistency: ReadConsistency.Uncommitted));
 
@@ -187,7 +188,8 @@ public sealed class ScanTests
         int MostOf(int scans) => fixture.Time.Run(async () =>
         {
             most = 0;
-            await Task.WhenAll(Enumerable.Range(0, scans).Select(_ => fixture.Router.ScanAsync(new ScanRequest(NamespaceId.Default), For(5), default).AsTask()));
+            await Task.WhenAll(
+                Enumerable.Range(0, scans).Select(_ => fixture.Router.ScanAsync(new ScanRequest(NamespaceId.Default), For(5), default).AsTask()));
             return most;
         });
 

@@ -67,7 +67,8 @@ public sealed class SeenTests : IDisposable
         Write(_key);
         _fixture.Copies.Clear();
         _fixture.Client.Respond = copy => Task.FromResult(copy.Answer("Found"));
-        var reply = _fixture.Time.Run(() => _fixture.Router.ScanAsync(new ScanRequest(NamespaceId.Default, consistency: ReadConsistency.Eventual), Context, default).AsTask());
+        var reply = _fixture.Time.Run(
+            () => _fixture.Router.ScanAsync(new ScanRequest(NamespaceId.Default, consistency: ReadConsistency.Eventual), Context, default).AsTask());
         Assert.Equal(ReadStatus.Found, reply.Status);
         Assert.Equal(new LogIndex(20), Assert.Single(_fixture.Copies, copy => copy.Request.After != LogIndex.None).Request.After);
         Assert.Equal(new LogIndex(9), _seen.Find(new BucketId(0)));
@@ -85,7 +86,8 @@ public sealed class SeenTests : IDisposable
 
     private RequestContext Context => new(TimeSpan.FromSeconds(5), new ClaimsPrincipal()) { Seen = _seen };
 
-    private static CallResult Applied(SentCopy copy, ulong index) => copy.Answer("Applied") is var answer ? answer with { Reply = answer.Reply with { Applied = new LogIndex(index) } } : default;
+    private static CallResult Applied(SentCopy copy, ulong index) =>
+        copy.Answer("Applied") is var answer ? answer with { Reply = answer.Reply with { Applied = new LogIndex(index) } } : default;
 
     private void Write(StoreKey key) => _fixture.Time.Run(() => _fixture.Router.WriteAsync(RouterFixture.Put(key), default, Context, default).AsTask());
 

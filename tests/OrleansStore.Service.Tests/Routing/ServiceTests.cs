@@ -16,7 +16,8 @@ public sealed class ServiceTests
     public void Transaction_IsSent_WhenItsKeysShareAPartitionKey()
     {
         using var fixture = new RouterFixture();
-        var transaction = new Transaction([Guard.Exists(StoreKey.FromText("a/{x}"))], [Operation.Delete(StoreKey.FromText("b/{x}")), Operation.Delete(StoreKey.FromText("x"))]);
+        var transaction = new Transaction(
+            [Guard.Exists(StoreKey.FromText("a/{x}"))], [Operation.Delete(StoreKey.FromText("b/{x}")), Operation.Delete(StoreKey.FromText("x"))]);
 
         var reply = fixture.Time.Run(() => fixture.Router.WriteAsync(transaction, default, For(1), default).AsTask());
 

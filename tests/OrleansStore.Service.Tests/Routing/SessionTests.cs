@@ -173,7 +173,8 @@ public sealed class SessionTests
         using var fixture = new RouterFixture();
         var key = fixture.KeyWith(1);
         var refused = fixture.Options.MaxSessionRenewals + 1;
-        fixture.Client.Respond = copy => Task.FromResult(copy.Id.Form == RequestIdForm.Session ? copy.Answer("RequestExpired") : copy.Answer("Applied", copies: 2));
+        fixture.Client.Respond = copy =>
+            Task.FromResult(copy.Id.Form == RequestIdForm.Session ? copy.Answer("RequestExpired") : copy.Answer("Applied", copies: 2));
 
         Assert.Equal(WriteStatus.Applied, fixture.WriteStatusOf(key));
         Assert.Equal(refused, fixture.Copies.Select(copy => copy.Id).Where(id => id.Form == RequestIdForm.Session).Select(id => id.Session).Distinct().Count());

@@ -37,7 +37,8 @@ public sealed class TransactionTests : IDisposable
         var reply = Write(new Transaction([Guard.NotExists(_keys[2])], [Put(2, "c"), Operation.Get(_keys[0]), Put(1, "b"), Operation.Delete(_keys[0])]));
 
         Assert.Equal((WriteStatus.Applied, Revision.None), (reply.Result.Status, reply.Result.Revision));
-        Assert.Equal([OperationOutcome.Created, OperationOutcome.Read, OperationOutcome.Created, OperationOutcome.Missing], reply.Result.Operations.AsEnumerable());
+        Assert.Equal(
+            [OperationOutcome.Created, OperationOutcome.Read, OperationOutcome.Created, OperationOutcome.Missing], reply.Result.Operations.AsEnumerable());
         Settle();
         Assert.Equal((null, "b", "c"), (ValueOf(0), ValueOf(1), ValueOf(2)));
         Assert.All(_buckets.Values, bucket => Assert.Equal(0, bucket.PreparedCount));
@@ -172,7 +173,8 @@ public sealed class TransactionTests : IDisposable
         Assert.All(_fixture.Copies, static copy => Assert.IsType<QueryRequest>(copy.Request));
     }
 
-    // x missing, y old. Reader: x missing. Put x, put y. Reader: y new. Delete x. "x missing, y new" never was, though x is missing at the second look as at the first.
+    // x missing, y old. Reader: x missing. Put x, put y. Reader: y new. Delete x. "x missing, y new" never was, though x is missing at the second look as at
+    // the first.
     [Fact]
     public void Reading_ShowsOneInstant_WhereWhatWasTouchedIsAsBefore()
     {
@@ -244,16 +246,20 @@ public sealed class TransactionTests : IDisposable
     });
 
     private string? ValueOf(int key) =>
-        _buckets.TryGetValue(BucketOf(_keys[key]), out var bucket) && bucket.Records.TryGet(_keys[key], out var record) ? System.Text.Encoding.ASCII.GetString(record.Value.Span) : null;
+        _buckets.TryGetValue(BucketOf(_keys[key]), out var bucket) && bucket.Records.TryGet(_keys[key], out var record)
+            ? System.Text.Encoding.ASCII.GetString(record.Value.Span)
+            : null;
 
     private string Read()
     {
         var result = Write(new Transaction([], [Operation.Get(_keys[0]), Operation.Get(_keys[1])])).Result;
         Assert.Equal(WriteStatus.Applied, result.Status);
-        return string.Join(' ', result.Steps.Select(static step => step.Records.IsEmpty ? "-" : System.Text.Encoding.ASCII.GetString(step.Records[0].Value.Span)));
+        return string.Join(
+            ' ', result.Steps.Select(static step => step.Records.IsEmpty ? "-" : System.Text.Encoding.ASCII.GetString(step.Records[0].Value.Span)));
     }
 
-    private void Change(int key, Operation operation) => Of(BucketOf(_keys[key])).Apply(CommandCodec.Encode(new TransactionCommand(_fixture.Time.Wall, default, Transaction.Of(operation))));
+    private void Change(int key, Operation operation) =>
+        Of(BucketOf(_keys[key])).Apply(CommandCodec.Encode(new TransactionCommand(_fixture.Time.Wall, default, Transaction.Of(operation))));
 
     private CallResult Respond(SentCopy copy)
     {

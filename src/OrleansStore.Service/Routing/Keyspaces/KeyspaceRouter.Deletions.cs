@@ -111,7 +111,8 @@ internal sealed partial class KeyspaceRouter
             : isExpected ? counted
             : CountDiffers(counted);
 
-        // No record reaches such a version, so the guard always holds. Its operand encodes the expected count and the decision.
+        // This transaction changes nothing: no record reaches such a version, so its guard always holds. Its content differs for each count and decision,
+        // so the bucket refuses the opposite decision under the same request id.
         Transaction DecisionOf(bool isExpected) => new(
             [
                 Guard.Compare(

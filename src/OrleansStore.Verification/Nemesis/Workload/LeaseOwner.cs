@@ -20,7 +20,9 @@ internal sealed class LeaseOwner(HttpStore store, string prefix, SplitMix64 rand
     /// <summary>One sentence for each incorrect response.</summary>
     public List<string> Violations { get; } = [];
 
+#pragma warning disable CA1859 // The store implements the interface through default methods, which its class does not expose.
     private ILeaseSource Source => store;
+#pragma warning restore CA1859
 
     public Task RunAsync(CancellationToken stop) => HolderTerms.RepeatAsync(OwnAsync, clock, stop);
 

@@ -16,7 +16,9 @@ internal sealed class LockUser(HttpStore store, IReadOnlyList<StoreKey> names, S
     /// <summary>One sentence for each incorrect response.</summary>
     public List<string> Violations { get; } = [];
 
+#pragma warning disable CA1859 // The store implements the interface through default methods, which its class does not expose.
     private ILockSource Locks => store;
+#pragma warning restore CA1859
 
     public Task RunAsync(CancellationToken stop) => HolderTerms.RepeatAsync(UseAsync, clock, stop);
 
