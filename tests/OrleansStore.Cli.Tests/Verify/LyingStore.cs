@@ -99,7 +99,8 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
             return earlier.Result.Record?.ModifyRevision != reply.Result.Record?.ModifyRevision && IsTime() ? earlier : reply;
         }
 
-        if (lie == Lie.FlippedByte && reply.Result.Record is { } record && IsTime())
+        // After a failed condition, the facade reads the record with a short timeout, only for its ETag. No caller would see a lie in that value.
+        if (lie == Lie.FlippedByte && reply.Result.Record is { } record && context.Timeout > TimeSpan.FromMilliseconds(500) && IsTime())
         {
             var value = record.Value.ToArray();
             value[^1] ^= 1;
