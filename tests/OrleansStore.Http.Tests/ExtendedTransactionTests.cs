@@ -155,7 +155,7 @@ public sealed class ExtendedTransactionTests : IAsyncLifetime
     [InlineData("?increment=1&min=")]
     [InlineData("?increment=1&min=2&max=1")]
     [InlineData("?increment=9223372036854775808")]
-    [InlineData("?increment=1&ttl=1s")]
+    [InlineData("?increment=1&ttl=soon")]
     public async Task Increment_IsRefused_WhereItIsNotExactlyRight(string query) =>
         (await _host.SendAsync("PATCH", "/v1/kv/n" + query)).AssertProblem(400, "bad-request");
 

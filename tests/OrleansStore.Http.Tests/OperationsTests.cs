@@ -99,7 +99,7 @@ public sealed class OperationsTests
         Assert.Equal(
             """{"datacenter":"dc1","formatLevel":1,"newestLevel":2,"canGoBack":true"""
             + ""","risesAt":"2026-03-02T12:00:00.000Z","waitsFor":"dc2 runs an older release"""
-            + """, which knows feature level 1.","datacenters":[{"name":"dc1","release":"1.0","knownLevel":2,"dataLevel":1}"""
+            + """, which supports feature level 1.","datacenters":[{"name":"dc1","release":"1.0","knownLevel":2,"dataLevel":1}"""
             + """,{"name":"dc2","release":null,"knownLevel":1,"dataLevel":1}]}""",
             (await host.GetAsync("/v1/version")).Text.TrimEnd());
         (await host.SendAsync("POST", "/v1/version/finalize")).AssertProblem(503, "not-upgraded");

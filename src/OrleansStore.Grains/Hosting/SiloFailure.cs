@@ -18,6 +18,6 @@ internal sealed class SiloFailure(string datacenter) : IFatalErrorHandler
     /// <inheritdoc/>
     public void OnFatalException(object? sender = null, string? context = null, Exception? exception = null) =>
         _failed.TrySetException(new StoreException(
-            ErrorCode.Unavailable, $"The silo of {datacenter} cannot go on and has to be started again: {context ?? exception?.Message}",
+            ErrorCode.Unavailable, $"The silo of {datacenter} cannot continue and must be restarted: {context ?? exception?.Message}",
             isTransient: true, exception));
 }

@@ -107,7 +107,7 @@ internal sealed class PairProcesses : IAsyncDisposable
     {
         for (var i = 0; i < _runs.Length; i++)
         {
-            if (this[i].Errors.Contains("cannot go on and has to be started again", StringComparison.Ordinal))
+            if (this[i].Errors.Contains("cannot continue and must be restarted", StringComparison.Ordinal))
             {
                 await this[i].DisposeAsync();
                 Start(i);
