@@ -6,14 +6,11 @@ namespace OrleansStore.Client.Tests.Http;
 
 /// <summary>An endpoint accepts connections and resets them before the client has used them, as a balancer without a backend does.</summary>
 [Trait("Category", "Integration")]
-public sealed class EarlyResetTests : IDisposable
+public sealed class EarlyResetTests
 {
-    private readonly TcpListener _balancer = new(IPAddress.Loopback, 0);
     private int _resets;
 
-    public EarlyResetTests() => _balancer.Start();
-
-    private Uri Balancer => new($"http://{_balancer.LocalEndpoint}");
+    private Uri Balancer { get; } = Scripted.Nobody();
 
     [Fact]
     public async Task Write_GoesToTheNextEndpoint()
@@ -83,8 +80,6 @@ public sealed class EarlyResetTests : IDisposable
         Assert.NotEmpty(server.Requests);
     }
 
-    public void Dispose() => _balancer.Dispose();
-
     private static async Task AssertUnavailableAsync(Func<Task> call)
     {
         var failure = await Assert.ThrowsAsync<StoreException>(call);
@@ -101,19 +96,24 @@ public sealed class EarlyResetTests : IDisposable
     private async ValueTask<Stream> DialAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        await socket.ConnectAsync(IPAddress.Loopback, context.DnsEndPoint.Port, cancellationToken);
-        var stream = new NetworkStream(socket, ownsSocket: true);
-        if (context.DnsEndPoint.Port == Balancer.Port)
+        if (context.DnsEndPoint.Port != Balancer.Port)
         {
-            using (var accepted = await _balancer.AcceptSocketAsync(cancellationToken))
-            {
-                accepted.LingerState = new LingerOption(enable: true, seconds: 0);
-            }
-
-            await Until.TrueAsync("the reset has arrived", () => socket.Poll(0, SelectMode.SelectRead));
-            Interlocked.Increment(ref _resets);
+            await socket.ConnectAsync(IPAddress.Loopback, context.DnsEndPoint.Port, cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
         }
 
+        // Each connection has its own listener. With a shared one, a cancelled dial would leave its connection for the next dial to accept.
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        await socket.ConnectAsync(listener.LocalEndpoint, cancellationToken);
+        var stream = new NetworkStream(socket, ownsSocket: true);
+        using (var accepted = await listener.AcceptSocketAsync(cancellationToken))
+        {
+            accepted.LingerState = new LingerOption(enable: true, seconds: 0);
+        }
+
+        await Until.TrueAsync("the reset has arrived", () => socket.Poll(0, SelectMode.SelectRead));
+        Interlocked.Increment(ref _resets);
         return stream;
     }
 
