@@ -139,7 +139,23 @@ internal static class Reply
             headers.Allow = problem.Allow;
         }
 
-        await JsonAsync(exchange, problem.ToAnswer(exchange.RequestId), problem.Type.Status, Texts.ProblemJson);
+        await (problem.Type == ProblemTypes.NotFound
+            ? JsonAsync(exchange, problem.Type.Status, (problem, exchange.RequestId), WriteNotFound, Texts.ProblemJson)
+            : JsonAsync(exchange, problem.ToAnswer(exchange.RequestId), problem.Type.Status, Texts.ProblemJson));
+    }
+
+    // A get of a missing key is a hot path, so its body does not go through the serializer. This problem has no further members.
+    private static void WriteNotFound(JsonReply json, (Problem Problem, string RequestId) content)
+    {
+        var (writer, type) = (json.Writer, content.Problem.Type);
+        writer.WriteStartObject();
+        writer.WriteString("type"u8, type.Uri);
+        writer.WriteString("title"u8, type.Title);
+        writer.WriteNumber("status"u8, type.Status);
+        writer.WriteString("detail"u8, content.Problem.Detail);
+        writer.WriteString("code"u8, type.Code);
+        writer.WriteString("requestId"u8, content.RequestId);
+        writer.WriteEndObject();
     }
 
     private static string RetrySeconds(TimeSpan delay) =>
