@@ -1,6 +1,6 @@
 namespace OrleansStore;
 
-/// <summary>Turns scans of the system records into pages of locks and leases. The HTTP facade and the Orleans client share it.</summary>
+/// <summary>Turns scans of the system records into pages of locks and leases.</summary>
 /// <remarks>A position is the system key at which the next scan starts. A page may be short, or empty, and still have a next position.</remarks>
 internal static class CoordinationListing
 {

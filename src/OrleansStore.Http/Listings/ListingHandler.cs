@@ -17,7 +17,7 @@ internal static class ListingHandler
     public static async Task ListLocksAsync(Exchange exchange)
     {
         var query = exchange.ReadQuery("limit", "cursor", Route.PrefixParameter);
-        var (limit, position) = (ReadLimit(query[0]), ReadCursor(query[1], CoordinationListing.LockPrefix));
+        var (limit, position) = (ReadLimit(query[0]), ReadCursor(query[1], ListLocksRequest.IsPosition));
         ProblemException.ThrowIfAny(KeyText.TryReadBytes(query[2], Route.PrefixParameter, StoreLimits.MaxLockNameBytes, out var prefix));
         var page = await exchange.ExecuteAsync(new ListLocksRequest(prefix, position, limit, exchange.Facade.Time), isWrite: false);
         await AnswerAsync(exchange, page, HeldLockHandler.ToAnswer);
@@ -26,7 +26,7 @@ internal static class ListingHandler
     public static async Task ListLeasesAsync(Exchange exchange)
     {
         var query = exchange.ReadQuery("limit", "cursor");
-        var (limit, position) = (ReadLimit(query[0]), ReadCursor(query[1], CoordinationListing.LeasePrefix));
+        var (limit, position) = (ReadLimit(query[0]), ReadCursor(query[1], ListLeasesRequest.IsPosition));
         var page = await exchange.ExecuteAsync(new ListLeasesRequest(position, limit), isWrite: false);
         await AnswerAsync(exchange, page, static lease => new LeaseAnswer(lease.Id, lease.TimeToLive));
     }
@@ -41,10 +41,10 @@ internal static class ListingHandler
         : throw ProblemException.BadRequest($"limit must be a whole number from 1 to {ScanRequest.MaxLimit}.");
 
     /// <summary>Returns the position at which the page starts; empty for the first page.</summary>
-    private static byte[] ReadCursor(string? text, ReadOnlyMemory<byte> keyPrefix)
+    private static byte[] ReadCursor(string? text, Predicate<byte[]> isPosition)
     {
         var position = text is not null && Base64Url.IsValid(text, out var length) && length <= StoreLimits.MaxKeyBytes ? Base64Url.DecodeFromChars(text) : [];
-        return string.IsNullOrEmpty(text) || position.AsSpan().StartsWith(keyPrefix.Span)
+        return string.IsNullOrEmpty(text) || isPosition(position)
             ? position
             : throw ProblemException.BadRequest("The cursor does not belong to this listing. Send the value of next from the previous page.");
     }

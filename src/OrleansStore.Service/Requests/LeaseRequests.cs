@@ -86,6 +86,9 @@ internal sealed class RevokeLeaseRequest(LeaseId lease, RequestIdentity identity
 /// <summary>Lists a page of leases. The position is the next position of the previous page, or empty for the first page.</summary>
 internal sealed class ListLeasesRequest(ReadOnlyMemory<byte> position, int limit) : CompositeRequest<CoordinationPage<(LeaseId Id, TimeSpan TimeToLive)>>
 {
+    /// <summary>Whether the bytes can be a next position that this listing returned.</summary>
+    public static bool IsPosition(byte[] position) => position.AsSpan().StartsWith(CoordinationListing.LeasePrefix.Span);
+
     public override void RequireAccess(AccessCheck access) => access.ListLeases();
 
     public override async ValueTask<CoordinationPage<(LeaseId Id, TimeSpan TimeToLive)>> RunAsync(

@@ -72,6 +72,9 @@ internal sealed class ListLocksRequest(ReadOnlyMemory<byte> prefix, ReadOnlyMemo
 {
     private const int ConcurrentReads = 16;
 
+    /// <summary>Whether the bytes can be a next position that this listing returned.</summary>
+    public static bool IsPosition(byte[] position) => position.AsSpan().StartsWith(CoordinationListing.LockPrefix.Span);
+
     public override void RequireAccess(AccessCheck access) => access.ListLocks(prefix);
 
     public override async ValueTask<CoordinationPage<LockState>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
