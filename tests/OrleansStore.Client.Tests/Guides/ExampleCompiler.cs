@@ -7,7 +7,7 @@ namespace OrleansStore.Client.Tests.Guides;
 /// <remarks>It calls the compiler of the SDK directly, which takes a fraction of the time of a restore and a build.</remarks>
 internal static class ExampleCompiler
 {
-    private static readonly string[] Libraries = ["OrleansStore.Abstractions.dll", "OrleansStore.Client.dll"];
+    private static readonly string[] Libraries = ["OrleansStore.Abstractions.dll", "OrleansStore.Client.dll", "OrleansStore.Contract.dll"];
     private static readonly string[] ImplicitUsings = ["System", "System.Collections.Generic", "System.Linq", "System.Threading", "System.Threading.Tasks"];
 
     /// <summary>Returns the path of the program.</summary>
