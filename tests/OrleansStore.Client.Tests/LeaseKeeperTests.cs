@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Microsoft.Extensions.Time.Testing;
 
 namespace OrleansStore.Client.Tests;
 
@@ -12,11 +13,11 @@ public sealed class LeaseKeeperTests
         var source = new CountingSource(static leases => [.. leases.Select(static lease => lease.Value == 5 ? null : (bool?)(lease.Value != 3))]);
         var keeper = new LeaseKeeper(source);
         var kept = Enumerable.Range(0, 2500).Select(id => KeepAsync(keeper, id)).ToArray();
-        await Task.WhenAll(kept);
+        await source.SendBatchAsync(kept);
 
         Assert.Equal([500, 1000, 1000], source.Sizes.Order());
         Assert.Equal((true, false, null), (await kept[0], await kept[3], await kept[5]));
-        await KeepAsync(keeper, 7);
+        await source.SendBatchAsync(KeepAsync(keeper, 7));
         Assert.Equal(1, source.Singles);
     }
 
@@ -27,21 +28,22 @@ public sealed class LeaseKeeperTests
         var source = new CountingSource(leases => faults-- > 0 ? throw new StoreException(ErrorCode.Unavailable, "not now", isTransient: true)
             : [.. leases.Select(static _ => (bool?)true)]);
         var keeper = new LeaseKeeper(source);
-        Assert.All(await Task.WhenAll(KeepAsync(keeper, 1), KeepAsync(keeper, 2)), static kept => Assert.Null(kept));
-        Assert.All(await Task.WhenAll(KeepAsync(keeper, 1), KeepAsync(keeper, 2)), static kept => Assert.True(kept));
+        Assert.All(await source.SendBatchAsync(KeepAsync(keeper, 1), KeepAsync(keeper, 2)), static kept => Assert.Null(kept));
+        Assert.All(await source.SendBatchAsync(KeepAsync(keeper, 1), KeepAsync(keeper, 2)), static kept => Assert.True(kept));
     }
 
     // The first caller sends for all.
     [Fact]
     public async Task KeepAlives_OfOthersGoOn_WhenTheFirstCallerGivesUp()
     {
-        var keeper = new LeaseKeeper(new CountingSource(static leases => [.. leases.Select(static _ => (bool?)true)]));
+        var source = new CountingSource(static leases => [.. leases.Select(static _ => (bool?)true)]);
+        var keeper = new LeaseKeeper(source);
         using var end = new CancellationTokenSource();
         var first = keeper.KeepAsync(new LeaseId(1), TimeSpan.FromSeconds(5), end.Token).AsTask();
         var (second, third) = (KeepAsync(keeper, 2), KeepAsync(keeper, 3));
         await end.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
-        Assert.Equal((true, true), (await second, await third));
+        Assert.Equal(new bool?[] { true, true }, await source.SendBatchAsync(second, third));
     }
 
     /// <returns>Null where nobody could say.</returns>
@@ -60,12 +62,20 @@ public sealed class LeaseKeeperTests
     private sealed class CountingSource(Func<ImmutableArray<LeaseId>, ImmutableArray<bool?>> answer) : ILeaseSource
     {
         private readonly List<int> _sizes = [];
+        private readonly FakeTimeProvider _time = new();
 
-        public TimeProvider LeaseClock => TimeProvider.System;
+        public TimeProvider LeaseClock => _time;
 
         public int Singles { get; private set; }
 
         public IReadOnlyList<int> Sizes => _sizes;
+
+        /// <summary>Ends the delay of the batch, and waits for the keep-alives in it.</summary>
+        public Task<bool?[]> SendBatchAsync(params Task<bool?>[] keepAlives)
+        {
+            _time.Advance(TimeSpan.FromSeconds(1));
+            return Task.WhenAll(keepAlives);
+        }
 
         public async ValueTask<ImmutableArray<bool?>> KeepLeasesAsync(ImmutableArray<LeaseId> leases, TimeSpan? timeout, CancellationToken cancellationToken)
         {
