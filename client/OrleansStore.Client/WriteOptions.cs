@@ -9,8 +9,8 @@ public sealed record WriteOptions : CallOptions
     /// <see cref="System.Threading.Timeout.InfiniteTimeSpan"/> means no expiry in any keyspace.
     /// </summary>
     /// <remarks>
-    /// Each put replaces the expiry of its record. <see cref="IStore.CommitAsync"/> rejects this option, because each operation of a transaction has its own
-    /// <see cref="Operation.Expiry"/>.
+    /// Each put replaces the expiry of its record. An increment uses this option only if it creates the record. <see cref="IStore.CommitAsync"/> rejects it,
+    /// because each operation of a transaction has its own <see cref="Operation.Expiry"/>.
     /// </remarks>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public TimeSpan? TimeToLive
@@ -72,6 +72,8 @@ public sealed record WriteOptions : CallOptions
 
     /// <exception cref="ArgumentException">The options are those of a put.</exception>
     internal static WriteOptions? CheckForCommit(WriteOptions? options) => options is { TimeToLive: not null } or { Lease: not null }
-        ? throw new ArgumentException("TimeToLive and Lease apply only to PutAsync. In a transaction, set them on each put.", nameof(options))
+        ? throw new ArgumentException(
+            "TimeToLive applies only to PutAsync and IncrementAsync, and Lease only to PutAsync. In a transaction, set them on each operation.",
+            nameof(options))
         : options;
 }

@@ -328,8 +328,8 @@ internal sealed class SimNemesis(SimCluster cluster)
             && (_damaged is null || (cluster.Edition >= SimEdition.Past ? _damaged.IsReady : _damaged.Silo!.VotesEverywhere()))
         && Datacenters.All(VotesInLateKeyspaces);
 
-    // "Ready" cannot speak for a keyspace that comes out only afterwards, with the lost folder among its founders. Whoever asks before a stop is told; a loss
-    // asks nobody.
+    // Readiness does not cover a keyspace that appears later and has the lost folder among its first members. An ok-to-stop check reports that case, but
+    // an unplanned loss makes no such check.
     private bool VotesInLateKeyspaces(SimDatacenter datacenter) =>
         cluster.Placement.Topology.Keyspaces.All(
             keyspace => cluster.FirstPlacement.Topology.LastKeyspace == keyspace.Id || keyspace.FounderOf(datacenter.Id) == datacenter.Replica)

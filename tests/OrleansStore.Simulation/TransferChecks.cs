@@ -3,7 +3,7 @@ using OrleansStore.Verification;
 namespace OrleansStore.Simulation;
 
 /// <summary>
-/// What must hold whenever all accounts are read at one instant: nothing is lost between them, and what was told before the read began is in it.
+/// Checks each atomic read of all accounts: the total is unchanged, and it includes every transfer that was acknowledged before the read began.
 /// </summary>
 internal sealed class TransferChecks(Action<Violation> report)
 {

@@ -12,8 +12,11 @@ using OrleansStore.Service.Status;
 
 namespace OrleansStore.Service.Routing;
 
-/// <summary>The store service of one datacenter. Each method sends a request through the pipeline, which routes it to a replica in any datacenter.</summary>
-/// <remarks>It does no IO of its own and starts no threads; it runs in the continuations of its ports. Safe for concurrent use.</remarks>
+/// <summary>The store service of one datacenter. Requests of callers pass the pipeline, which routes them to a replica in any datacenter.</summary>
+/// <remarks>
+/// Opening a keyspace, announcing the address, preparing to stop, and the calls between buckets go straight to the router. It does no IO of its own and starts
+/// no threads; it runs in the continuations of its ports. Safe for concurrent use.
+/// </remarks>
 public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrier, ITopologyObserver, IDisposable
 {
     // The context of the methods without a principal, which only the host process can call. Their requests have no deadline.

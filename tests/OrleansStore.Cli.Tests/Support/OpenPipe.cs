@@ -1,8 +1,7 @@
 namespace OrleansStore.Cli.Tests.Support;
 
 /// <summary>
-/// Standard input from somebody who has written something, writes no more and does not close it. As on a console, a read that has begun does not look at
-/// its token.
+/// Standard input whose writer has sent some bytes and then keeps it open. As on a console, a pending read ignores its cancellation token.
 /// </summary>
 internal sealed class OpenPipe(byte[] written) : MemoryStream(written)
 {

@@ -5,8 +5,9 @@ using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Embedded.Tests.Datacenters;
 
-/// <summary>A copy of a disk that was taken while its process ran, and put back before the next mark: only the leader knows that something was acknowledged
-/// since.</summary>
+/// <summary>
+/// A disk is copied while its process runs, and restored before the next restore marker. Only the leader knows that writes were acknowledged after the copy.
+/// </summary>
 [Trait("Category", "Simulation")]
 public sealed class LeadersMemoryTests
 {

@@ -6,8 +6,8 @@ using System.Net;
 namespace OrleansStore.Integration.Harness;
 
 /// <summary>
-/// Writers, each with a key of its own that it counts up, and readers of these keys. A write whose fate is unknown is sent again under its idempotency key, at
-/// another datacenter, until it is answered; so the value acknowledged last is the newest there is, and what a read may return is known.
+/// Writers that each count up their own key, and readers of those keys. A write with an unknown outcome is repeated at another datacenter, under the same
+/// idempotency key, until it is answered. The last acknowledged value is therefore the newest, which determines the values that a read may return.
 /// </summary>
 internal sealed class Load
 {

@@ -32,8 +32,9 @@ internal sealed class CuttingProxy : IAsyncDisposable
     /// <summary>Cuts the next connection that sends these bytes, after the server has answered and before the answer arrives.</summary>
     public void CutAnswerTo(byte[] marker) => Volatile.Write(ref _marker, marker);
 
-    /// <summary>From the next time on that somebody sends these bytes and the server has answered, nothing passes any more and no connection ends: the machine
-    /// at the other end has vanished.</summary>
+    /// <summary>
+    /// Simulates a server that has vanished. After it has answered the next message with these bytes, the proxy forwards nothing and closes no connection.
+    /// </summary>
     public void FreezeAfter(byte[] marker)
     {
         _isFreezing = true;
