@@ -9,6 +9,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Http;
 using OrleansStore.Http.Hosting;
+using OrleansStore.Http.Listening;
 using OrleansStore.Service;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Silo.Engines;
@@ -22,13 +23,15 @@ internal sealed class DatacenterHost : IAsyncDisposable
 {
     private readonly IDatacenterEngine _engine;
     private readonly WebApplication _application;
+    private readonly ServerTls? _tls;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _announcing;
 
-    private DatacenterHost(IDatacenterEngine engine, WebApplication application, DatacenterSettings settings, TimeProvider time)
+    private DatacenterHost(IDatacenterEngine engine, WebApplication application, ServerTls? tls, DatacenterSettings settings, TimeProvider time)
     {
         _engine = engine;
         _application = application;
+        _tls = tls;
         var address = AddressAnnouncement.Choose(settings.PublicHttp, settings.Http.Address, Address);
         _announcing = AddressAnnouncement.RunAsync(Store, address, time, _stopping.Token);
     }
@@ -58,13 +61,29 @@ internal sealed class DatacenterHost : IAsyncDisposable
     public static async Task<DatacenterHost> StartAsync(
         DatacenterSettings settings, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers, TimeProvider time)
     {
+        // Unusable certificate files stop the start before it creates or opens any data.
+        var tls = settings.Tls?.Load(settings.Datacenter, loggers, time);
+        try
+        {
+            return await OpenAsync(settings, tls, shutdown, callers, loggers, time);
+        }
+        catch
+        {
+            tls?.Dispose();
+            throw;
+        }
+    }
+
+    private static async Task<DatacenterHost> OpenAsync(
+        DatacenterSettings settings, ServerTls? tls, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers, TimeProvider time)
+    {
         var engine = await EngineStart.RunAsync(settings, callers, loggers, time);
-        var application = Build(settings.Http, shutdown, callers, loggers);
+        var application = Build(settings.Http, tls, shutdown, callers, loggers);
         try
         {
             application.MapOrleansStore(engine.Store, callers.Facade with { Engine = settings.EngineName }, time);
             await application.StartAsync();
-            return new DatacenterHost(engine, application, settings, time);
+            return new DatacenterHost(engine, application, tls, settings, time);
         }
         catch (Exception exception)
         {
@@ -100,16 +119,17 @@ internal sealed class DatacenterHost : IAsyncDisposable
         await _announcing;
         await _application.DisposeAsync();
         await _engine.DisposeAsync();
+        _tls?.Dispose();
         _stopping.Dispose();
     }
 
-    private static WebApplication Build(IPEndPoint http, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers)
+    private static WebApplication Build(IPEndPoint http, ServerTls? tls, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers)
     {
         var builder = StoreHttpServer.CreateBuilder(loggers);
         builder.WebHost.ConfigureKestrel(server =>
         {
             server.ConfigureOrleansStore(callers.Http);
-            server.Listen(http);
+            server.Listen(http, endpoint => tls?.Protect(endpoint));
         });
 
         // Kestrel tries the factory that was registered last first.

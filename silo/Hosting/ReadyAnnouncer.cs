@@ -55,9 +55,11 @@ internal sealed partial class ReadyAnnouncer(TextWriter output, ILoggerFactory l
         await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"ready: {host.Name} {host.Address} after {seconds:0.0} s"));
         if (Interlocked.Increment(ref _announcedCount) == count)
         {
+            var address = _announced.Keys.MinBy(static each => each.Name, StringComparer.Ordinal)!.Address;
+            var trust = address.StartsWith("https:", StringComparison.Ordinal) ? "--cacert AUTHORITY_FILE " : string.Empty;
             await output.WriteLineAsync(
                 $"{(dataDirectory is null ? string.Empty : $"Data in {Path.GetFullPath(dataDirectory)}. ")}Try: " +
-                $"curl -X PUT {_announced.Keys.MinBy(static each => each.Name, StringComparer.Ordinal)!.Address}/v1/kv/greeting -d hello");
+                $"curl {trust}-X PUT {address}/v1/kv/greeting -d hello");
         }
     }
 

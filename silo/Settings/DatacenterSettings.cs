@@ -1,4 +1,5 @@
 using System.Net;
+using OrleansStore.Http.Hosting;
 
 namespace OrleansStore.Silo.Settings;
 
@@ -9,6 +10,9 @@ internal abstract record DatacenterSettings(string Datacenter, IPEndPoint Http)
 {
     /// <summary>The address at which clients reach it. Null means <see cref="Http"/>, unless that is a wildcard address.</summary>
     public Uri? PublicHttp { get; init; }
+
+    /// <summary>The certificate files for HTTPS, or null for plain HTTP.</summary>
+    public HttpTlsOptions? Tls { get; init; }
 
     /// <summary>The engine's name, as <c>--engine</c> takes it.</summary>
     public abstract string EngineName { get; }

@@ -17,6 +17,11 @@ internal static class SettingDefinitions
         "PublicHttp",
         "URL",
         "With --datacenter: the URL that is advertised to clients, such as https://dc1.example.com. Default: --http, unless that is a wildcard address.");
+    public static readonly SettingDefinition HttpCertificate = new(
+        "HttpCertificate", "FILE", "Serve HTTPS with this certificate (PEM), followed by its intermediate certificates. It is reloaded when it changes.");
+    public static readonly SettingDefinition HttpKey = new("HttpKey", "FILE", "The private key of that certificate (PEM).");
+    public static readonly SettingDefinition HttpClientAuthority = new(
+        "HttpClientAuthority", "FILE", "The root authorities (PEM) that sign client certificates. Clients may then use a certificate instead of a token.");
     public static readonly SettingDefinition Peer = new(
         "Peer", "HOST:PORT", "With --datacenter: the address to listen on for other datacenters. Default: its own entry in --peers.");
     public static readonly SettingDefinition Peers = new(
@@ -80,7 +85,8 @@ internal static class SettingDefinitions
     /// <summary>All of them.</summary>
     public static readonly IReadOnlyList<SettingDefinition> All =
     [
-        Data, HttpPort, PeerPort, Datacenter, Http, PublicHttp, Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
+        Data, HttpPort, PeerPort, Datacenter, Http, PublicHttp, HttpCertificate, HttpKey, HttpClientAuthority,
+        Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
         Advertise, Remotes, Clustering, Storage, Postgres, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, LogLevel, LogFormat, Config,
     ];

@@ -68,6 +68,11 @@ internal sealed class SettingsBinder
             isOrleans ? OnlyForEmbedded : OnlyForOrleans,
             $"applies only to the {(isOrleans ? "embedded" : "Orleans")} engine, but the engine is {(isOrleans ? "orleans" : "embedded")}");
         var datacenters = _raw.Find(SettingDefinitions.Datacenter) is { } name ? BindOne(name, isOrleans) : BindThree(isOrleans);
+        if (HttpTlsBinder.Bind(_raw) is { } tls)
+        {
+            datacenters = [.. datacenters.Select(datacenter => datacenter with { Tls = tls })];
+        }
+
         if (datacenters[0] is EmbeddedSettings embedded)
         {
             CheckTogether(embedded.Engine);

@@ -23,6 +23,9 @@ public sealed class MistakeTests
     [InlineData("--disk-reserve 9999999999TB", "--disk-reserve 9999999999TB is not valid")]
     [InlineData("--log-level loud", "--log-level loud")]
     [InlineData("--log-level 3", "--log-level 3")]
+    [InlineData("--http-certificate a.pem", "--http-certificate a.pem needs --http-key FILE")]
+    [InlineData("--http-key a.key", "--http-key a.key needs --http-certificate FILE")]
+    [InlineData("--http-client-authority ca.pem", "--http-client-authority ca.pem needs --http-certificate FILE")]
     [InlineData("--insecure-peers=maybe", "--insecure-peers maybe")]
     [InlineData("--datacenter dc1 --engine orleans --http 127.0.0.1:1 --clustering postgres", "--clustering postgres needs --storage postgres")]
     [InlineData(

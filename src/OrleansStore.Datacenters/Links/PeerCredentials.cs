@@ -1,6 +1,8 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Logging;
+using OrleansStore.Service.Certificates;
 
 namespace OrleansStore.Datacenters.Links;
 
@@ -12,13 +14,11 @@ namespace OrleansStore.Datacenters.Links;
 /// check and would take itself down. To revoke access, use short-lived certificates or a new authority.</para> <para>Credentials from files are reloaded when
 /// the files change, so a certificate can be replaced while the process runs. Unreadable or invalid files leave the current credentials in place.</para>
 /// </remarks>
-public sealed partial class PeerCredentials : IDisposable
+public sealed class PeerCredentials : IDisposable
 {
-    private const string ServerRole = "1.3.6.1.5.5.7.3.1";
-    private const string ClientRole = "1.3.6.1.5.5.7.3.2";
+    private static readonly CertificateUse Use = new("peer", LinkMetrics.MeterName, "orleansstore.links.certificate_left", TimeSpan.FromMinutes(10));
 
-    private readonly string _datacenter;
-    private volatile Material _material;
+    private readonly RenewableCertificate _certificate;
 
     /// <summary>Creates the credentials.</summary>
     /// <param name="datacenter">The name of this datacenter.</param>
@@ -32,12 +32,15 @@ public sealed partial class PeerCredentials : IDisposable
         ArgumentException.ThrowIfNullOrEmpty(datacenter);
         ArgumentNullException.ThrowIfNull(certificate);
         ArgumentNullException.ThrowIfNull(authorities);
-        _datacenter = datacenter;
-        _material = Material.Create(datacenter, certificate, intermediates, authorities);
+        _certificate = new RenewableCertificate(
+            datacenter, Use, new CertificateSet(certificate, intermediates, authorities), loaded => Validate(loaded, datacenter));
     }
 
+    internal PeerCredentials(string datacenter, CertificateFiles files) =>
+        _certificate = new RenewableCertificate(datacenter, Use, files, loaded => Validate(loaded, datacenter));
+
     /// <summary>This datacenter's certificate, with its private key. Owned by the credentials.</summary>
-    public X509Certificate2 Certificate => _material.Certificate;
+    public X509Certificate2 Certificate => _certificate.Current.Certificate;
 
     /// <summary>Checks whether a certificate is valid for a datacenter name.</summary>
     /// <param name="certificate">The peer's certificate.</param>
@@ -53,40 +56,49 @@ public sealed partial class PeerCredentials : IDisposable
     }
 
     /// <summary>Returns the TLS options for the accepting side of a connection.</summary>
-    public SslServerAuthenticationOptions ForServer() => ForServer(ReadAgain());
+    public SslServerAuthenticationOptions ForServer() => ForServer(_certificate.Reload());
 
     /// <summary>Returns the TLS options for the dialling side of a connection.</summary>
     /// <param name="datacenter">The datacenter being dialled.</param>
-    public SslClientAuthenticationOptions ForClient(string datacenter) => ForClient(ReadAgain(), datacenter);
+    public SslClientAuthenticationOptions ForClient(string datacenter) => ForClient(_certificate.Reload(), datacenter);
 
-    private static SslServerAuthenticationOptions ForServer(Material material) => new()
+    /// <summary>
+    /// Publishes the remaining validity of the certificate as a metric, and warns when less than a fifth of its lifetime is left. Runs until
+    /// <see cref="Dispose"/>.
+    /// </summary>
+    /// <param name="logger">Receives the warnings about expiry and about unusable files.</param>
+    /// <param name="time">The clock.</param>
+    public void Watch(ILogger logger, TimeProvider time)
     {
-        ServerCertificateContext = material.Context,
-        ClientCertificateRequired = true,
-        EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-        CertificateChainPolicy = Policy(material, ClientRole),
-        CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-        RemoteCertificateValidationCallback = (_, certificate, _, errors) => certificate is not null && IsAcceptable(errors),
-        AllowRenegotiation = false,
-    };
-
-    private static SslClientAuthenticationOptions ForClient(Material material, string datacenter) => new()
-    {
-        TargetHost = datacenter,
-        ClientCertificateContext = material.Context,
-        EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-        CertificateChainPolicy = Policy(material, ServerRole),
-        CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-        RemoteCertificateValidationCallback = (_, certificate, _, errors) => certificate is not null && IsAcceptable(errors),
-        AllowRenegotiation = false,
-    };
+        ArgumentNullException.ThrowIfNull(logger);
+        ArgumentNullException.ThrowIfNull(time);
+        _certificate.Watch(logger, time);
+    }
 
     /// <summary>Disposes of the certificate. Established connections are not affected.</summary>
-    public void Dispose()
+    public void Dispose() => _certificate.Dispose();
+
+    private static SslServerAuthenticationOptions ForServer(CertificateSet certificates) => new()
     {
-        EndWatch();
-        _material.Certificate.Dispose();
-    }
+        ServerCertificateContext = certificates.Context,
+        ClientCertificateRequired = true,
+        EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+        CertificateChainPolicy = certificates.CreatePolicy(CertificateSet.ClientRole),
+        CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+        RemoteCertificateValidationCallback = (_, certificate, _, errors) => certificate is not null && IsAcceptable(errors),
+        AllowRenegotiation = false,
+    };
+
+    private static SslClientAuthenticationOptions ForClient(CertificateSet certificates, string datacenter) => new()
+    {
+        TargetHost = datacenter,
+        ClientCertificateContext = certificates.Context,
+        EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+        CertificateChainPolicy = certificates.CreatePolicy(CertificateSet.ServerRole),
+        CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+        RemoteCertificateValidationCallback = (_, certificate, _, errors) => certificate is not null && IsAcceptable(errors),
+        AllowRenegotiation = false,
+    };
 
     // The dialled host name is only an address and is ignored. The name in the certificate is compared with the hello instead.
     private static bool IsAcceptable(SslPolicyErrors errors) => (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
@@ -95,51 +107,16 @@ public sealed partial class PeerCredentials : IDisposable
     private static bool Names(string dnsName, string datacenter) =>
         dnsName.Equals(datacenter, StringComparison.OrdinalIgnoreCase) || dnsName.StartsWith(datacenter + ".", StringComparison.OrdinalIgnoreCase);
 
-    private static X509ChainPolicy Policy(Material material, string role)
+    private static void Validate(CertificateSet certificates, string datacenter)
     {
-        var policy = new X509ChainPolicy
+        if (!certificates.HasAuthorities)
         {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-            DisableCertificateDownloads = true,
-        };
-        policy.CustomTrustStore.AddRange(material.Authorities);
-        policy.ApplicationPolicy.Add(new System.Security.Cryptography.Oid(role));
-        return policy;
-    }
+            throw new ArgumentException($"The certificate {certificates.Certificate.Subject} needs at least one trusted authority.");
+        }
 
-    /// <summary>The certificates that new connections use.</summary>
-    private sealed record Material(X509Certificate2 Certificate, X509Certificate2Collection Authorities, SslStreamCertificateContext Context)
-    {
-        // Read eagerly, because the certificate may be disposed of while another thread checks its validity.
-        public DateTime ValidFrom { get; } = Certificate.NotBefore.ToUniversalTime();
-
-        public DateTime ValidUntil { get; } = Certificate.NotAfter.ToUniversalTime();
-
-        /// <exception cref="ArgumentException">The certificate or the authorities are unusable.</exception>
-        public static Material Create(
-            string datacenter, X509Certificate2 certificate, X509Certificate2Collection intermediates, X509Certificate2Collection authorities)
+        if (FindNameMismatch(certificates.Certificate, datacenter) is { } mismatch)
         {
-            if (!certificate.HasPrivateKey || authorities.Count == 0)
-            {
-                throw new ArgumentException(
-                    $"The certificate {certificate.Subject} needs its private key and at least one trusted authority ({authorities.Count} given).");
-            }
-
-            if (FindNameMismatch(certificate, datacenter) is { } mismatch)
-            {
-                throw new ArgumentException($"Peers would not accept this datacenter: {mismatch}.");
-            }
-
-            if (!authorities.Any(static authority => authority.SubjectName.RawData.AsSpan().SequenceEqual(authority.IssuerName.RawData)))
-            {
-                // A chain is trusted only if it ends at a self-signed certificate.
-                throw new ArgumentException(
-                    $"The authority {authorities[0].Subject} is an intermediate one, signed by {authorities[0].Issuer}, so it cannot validate any peer. " +
-                    $"Specify the root authority, and append intermediate certificates to the datacenter's certificate file.");
-            }
-
-            return new Material(certificate, authorities, SslStreamCertificateContext.Create(certificate, intermediates, offline: true));
+            throw new ArgumentException($"Peers would not accept this datacenter: {mismatch}.");
         }
     }
 }

@@ -1,3 +1,5 @@
+using OrleansStore.Service.Certificates;
+
 namespace OrleansStore.Datacenters.Links;
 
 /// <summary>The options for authenticating peers.</summary>
@@ -57,6 +59,6 @@ public sealed class PeerSecurityOptions
             return null;
         }
 
-        return new PeerCredentials(datacenter, new PeerCertificateFiles(CertificatePath!, KeyPath!, AuthorityPath!));
+        return new PeerCredentials(datacenter, new CertificateFiles(CertificatePath!, KeyPath!, AuthorityPath!));
     }
 }

@@ -9,6 +9,9 @@ public sealed class StoreHttpOptions
     /// <remarks>The API has no authentication. Use an address other than loopback only in a trusted network.</remarks>
     public IPEndPoint Listen { get; set; } = new(IPAddress.Loopback, 5101);
 
+    /// <summary>The certificate files for HTTPS. The default is null, for plain HTTP. The start fails if the files cannot be used.</summary>
+    public HttpTlsOptions? Tls { get; set; }
+
     /// <summary>The address that clients discover for this datacenter. Null means <see cref="Listen"/>, unless that is a wildcard address.</summary>
     public Uri? PublicAddress { get; set; }
 

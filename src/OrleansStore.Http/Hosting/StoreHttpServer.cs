@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using OrleansStore.Http.Listening;
 using OrleansStore.Service;
 
 namespace OrleansStore.Http.Hosting;
@@ -15,6 +16,7 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
 {
     private WebApplication? _application;
     private IStoreService? _store;
+    private ServerTls? _tls;
     private Task _announcing = Task.CompletedTask;
 
     /// <summary>Returns a builder that no configuration file, environment variable or signal can reach.</summary>
@@ -38,11 +40,12 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
         var settings = options.Value;
         _store = services.GetService<IStoreService>()
             ?? throw new InvalidOperationException("AddOrleansStoreHttp needs a store in this process. Call AddOrleansStore on the silo builder.");
+        _tls = settings.Tls?.Load(_store.Datacenter, loggers, services.GetService<TimeProvider>() ?? TimeProvider.System);
         var builder = CreateBuilder(loggers);
         builder.WebHost.ConfigureKestrel(server =>
         {
             server.ConfigureOrleansStore();
-            server.Listen(settings.Listen);
+            server.Listen(settings.Listen, endpoint => _tls?.Protect(endpoint));
         });
         _application = builder.Build();
         _application.MapOrleansStore(_store, settings.Facade, TimeProvider.System);
@@ -69,7 +72,15 @@ internal sealed class StoreHttpServer(IOptions<StoreHttpOptions> options, IServi
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public ValueTask DisposeAsync() => _application?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public async ValueTask DisposeAsync()
+    {
+        await (_application?.DisposeAsync() ?? ValueTask.CompletedTask);
+        _tls?.Dispose();
+    }
 
-    public void Dispose() => ((IDisposable?)_application)?.Dispose();
+    public void Dispose()
+    {
+        ((IDisposable?)_application)?.Dispose();
+        _tls?.Dispose();
+    }
 }
