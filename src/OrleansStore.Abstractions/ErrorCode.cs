@@ -93,6 +93,12 @@ public enum ErrorCode
     /// <summary>The keyspace has used up its quota of bytes.</summary>
     QuotaExceeded = 29,
 
+    /// <summary>The request has no credential, or one that is unknown, expired or revoked. REST: <c>unauthenticated</c>.</summary>
+    Unauthenticated = 30,
+
+    /// <summary>The datacenter cannot confirm that its users and roles are current; nothing was proposed. REST: <c>access-stale</c>.</summary>
+    AccessStale = 31,
+
     /// <summary>A write or fsync of the store's own files failed. The storage accepts nothing until the process is restarted.</summary>
     StorageFailed = 100,
 

@@ -14,6 +14,7 @@ internal static class ProblemTypes
     public static readonly ProblemType CrossBucket = new("cross-bucket", 400, "The keys do not share a bucket.");
     public static readonly ProblemType RangeTooLarge = new("range-too-large", 400, "The range has too many records; nothing was proposed.");
     public static readonly ProblemType KeyTooLarge = new("key-too-large", 400, "The key is too long.");
+    public static readonly ProblemType Unauthenticated = new("unauthenticated", 401, "The request needs a valid credential.");
     public static readonly ProblemType Forbidden = new("forbidden", 403, "The caller is not allowed to do this.");
     public static readonly ProblemType NotFound = new("not-found", 404, "The resource does not exist.");
     public static readonly ProblemType MethodNotAllowed = new("method-not-allowed", 405, "The resource does not have this method.");
@@ -41,14 +42,15 @@ internal static class ProblemTypes
     public static readonly ProblemType DiskFull = new("disk-full", 503, "The disk reserve is used up; nothing was proposed.");
     public static readonly ProblemType MemoryFull = new("memory-full", 503, "The memory for records is used up; nothing was proposed.");
     public static readonly ProblemType NotUpgraded = new("not-upgraded", 503, "Not all datacenters support this yet; nothing was proposed.");
+    public static readonly ProblemType AccessStale = new("access-stale", 503, "The caller's rights cannot be confirmed now; nothing was proposed.");
     public static readonly ProblemType OutcomeUnknown = new("outcome-unknown", 504, "The request may or may not have taken effect.");
 
     public static readonly ImmutableArray<ProblemType> All =
     [
-        BadRequest, CrossBucket, RangeTooLarge, KeyTooLarge, Forbidden, NotFound, MethodNotAllowed, LockHeld, LeaseLimit, NotANumber, Unsafe,
+        BadRequest, CrossBucket, RangeTooLarge, KeyTooLarge, Unauthenticated, Forbidden, NotFound, MethodNotAllowed, LockHeld, LeaseLimit, NotANumber, Unsafe,
         RequestExpired, Compacted, PreconditionFailed, CountDiffers, LockLost, LeaseEnded, OutOfRange,
         KeyspaceNotFound, KeyspaceDiffers, KeyspaceDeleting, QuotaExceeded, ValueTooLarge, UnsupportedEncoding, IdempotencyMismatch,
-        Internal, Unavailable, Throttled, DiskFull, MemoryFull, NotUpgraded, OutcomeUnknown,
+        Internal, Unavailable, Throttled, DiskFull, MemoryFull, NotUpgraded, AccessStale, OutcomeUnknown,
     ];
 
     /// <summary>

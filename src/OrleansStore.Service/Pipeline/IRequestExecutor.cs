@@ -1,10 +1,14 @@
 using System.Security.Claims;
+using OrleansStore.Service.Access;
 
 namespace OrleansStore.Service.Pipeline;
 
 /// <summary>The entrance of a keyspace for all fronts.</summary>
 internal interface IRequestExecutor
 {
+    /// <summary>The access control of this process, with which fronts authenticate their callers; null if the executor has none.</summary>
+    AccessControl? Access => null;
+
     /// <summary>Executes a request.</summary>
     /// <exception cref="ArgumentException">An argument of the request or the context is invalid.</exception>
     /// <exception cref="StoreException">The request was refused, for example with <see cref="ErrorCode.Forbidden"/>.</exception>

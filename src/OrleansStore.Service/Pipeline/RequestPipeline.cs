@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Security.Claims;
+using OrleansStore.Service.Access;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Keyspaces;
@@ -10,6 +11,8 @@ namespace OrleansStore.Service.Pipeline;
 /// <remarks>Safe for concurrent use.</remarks>
 internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy policy) : IRequestExecutor
 {
+    public AccessControl Access => router.Access;
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<TResult> ExecuteAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken)
     {
@@ -64,5 +67,5 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
         }
     }
 
-    private AccessCheck AccessOf(ClaimsPrincipal principal) => new(policy, principal, router.Map.Keyspace);
+    private AccessCheck AccessOf(ClaimsPrincipal principal) => new(policy, router.Access, principal, router.Map.Keyspace);
 }

@@ -12,6 +12,9 @@ internal abstract class StoreRequest<TResult>
     /// <summary>The value of the label <c>operation</c> in metrics; null if the steps of the request are counted instead.</summary>
     public abstract string? OperationName { get; }
 
+    /// <summary>Describes an administrative change for the audit log, without values or secrets; null for other requests. Read when it has ended.</summary>
+    public virtual string? ChangeDescription => null;
+
     /// <summary>Whether the work goes on, and keeps its slot, after the caller has stopped waiting.</summary>
     public virtual bool OutlivesCaller => false;
 

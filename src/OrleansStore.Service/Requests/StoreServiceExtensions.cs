@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using OrleansStore.Service.Access;
 using OrleansStore.Service.Pipeline;
 
 namespace OrleansStore.Service.Requests;
@@ -6,6 +7,9 @@ namespace OrleansStore.Service.Requests;
 /// <summary>Executes requests on a store service. This is all that a front does with one, besides opening a keyspace and reading its properties.</summary>
 internal static class StoreServiceExtensions
 {
+    /// <summary>Returns the access control of the process; null for a service that an application implemented.</summary>
+    public static AccessControl? FindAccessControl(this IStoreService store) => (store as IRequestExecutor)?.Access;
+
     /// <inheritdoc cref="IRequestExecutor.ExecuteAsync"/>
     public static ValueTask<TResult> ExecuteAsync<TResult>(
         this IStoreService store, StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken) =>

@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Service.Access;
 
 namespace OrleansStore.Service.Routing;
 
@@ -74,6 +75,9 @@ public sealed record RouterOptions
 
     /// <summary>The limits that the store's buckets were created with.</summary>
     public BucketLimits Limits { get; init; } = BucketLimits.Default;
+
+    /// <summary>The settings of access control.</summary>
+    internal AccessOptions Access { get; init; } = new();
 
     /// <summary>
     /// The idle time after which the router retires a session. It is half of the buckets' limit, because their clocks may differ and a request may be in flight

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Claims;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Placement;
+using OrleansStore.Service.Access;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Pipeline;
@@ -79,6 +80,8 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
 
     /// <inheritdoc/>
     public string? Shortage => _router.Status.Shortage;
+
+    AccessControl? IRequestExecutor.Access => _router.Access;
 
     /// <inheritdoc/>
     public ValueTask<StoreReply<ReadResult>> ReadAsync(

@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Security.Claims;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
+using OrleansStore.Service.Requests.Access;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Status;
@@ -27,7 +28,8 @@ public sealed class PipelineTests
         new DatacenterChange(DatacenterChangeKind.Drain, "dc2"),
     ];
 
-    public static TheoryData<string> RequestTypes => [.. typeof(StoreRouter).Assembly.GetTypes().Where(IsRequest).Select(type => type.FullName!)];
+    public static TheoryData<string> RequestTypes => [.. typeof(StoreRouter).Assembly.GetTypes()
+        .Where(type => IsRequest(type) && type.Namespace != typeof(WhoAmIRequest).Namespace).Select(type => type.FullName!)];
 
     [Theory]
     [MemberData(nameof(RequestTypes))]

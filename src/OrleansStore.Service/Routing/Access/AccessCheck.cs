@@ -1,12 +1,13 @@
 using System.Security.Claims;
+using OrleansStore.Service.Access;
 
 namespace OrleansStore.Service.Routing.Access;
 
 /// <summary>Checks the access that a request declares. Each method throws <see cref="ErrorCode.Forbidden"/> if the caller lacks it.</summary>
-internal readonly struct AccessCheck(IAccessPolicy policy, ClaimsPrincipal principal, KeyspaceId keyspace)
+internal readonly struct AccessCheck(IAccessPolicy policy, AccessControl control, ClaimsPrincipal principal, KeyspaceId keyspace)
 {
     /// <summary>Returns the check for the same caller in another keyspace.</summary>
-    public AccessCheck In(KeyspaceId other) => new(policy, principal, other);
+    public AccessCheck In(KeyspaceId other) => new(policy, control, principal, other);
 
     public void Records(StoreAction action, StoreKey key) => Require(AccessScope.Records, action, key.Namespace, key.Bytes);
 
@@ -25,6 +26,15 @@ internal readonly struct AccessCheck(IAccessPolicy policy, ClaimsPrincipal princ
 
     /// <summary>Requires the right to change datacenters, keyspaces, buckets and the feature level.</summary>
     public void Operate() => Require(AccessScope.Store, StoreAction.Write, NamespaceId.Default, default);
+
+    /// <summary>Requires a credential with the right <c>admin</c>, in every mode.</summary>
+    public void Administer() => control.RequireAdministrator(principal);
+
+    /// <summary>Requires a valid credential, in every mode.</summary>
+    public void Authenticate() => control.RequireAuthenticated(principal);
+
+    /// <summary>Requires that the credential is valid if the caller presented one, in every mode.</summary>
+    public void Identify() => control.RequireAccepted(principal);
 
     private void Require(AccessScope scope, StoreAction action, NamespaceId space, ReadOnlyMemory<byte> key)
     {

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using OrleansStore.Placement;
+using OrleansStore.Service.Access;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Scans;
@@ -72,6 +73,7 @@ internal sealed partial class KeyspaceRouter : ITopologyObserver, IDisposable
         _hints = new LeaderHints(count);
         _sessions = new SessionPools(count, options, shared, _metrics);
         _caller = new BucketCaller(client, time, shared, options, _metrics);
+        Access = new AccessControl(options.Access, new RoutedAccessRecords(this), time, () => client.Now, () => client.Wall);
         _subscription = topology.Subscribe(this);
         client.UseCarrier(this);
 
@@ -79,6 +81,7 @@ internal sealed partial class KeyspaceRouter : ITopologyObserver, IDisposable
 
         // The subscription reports only later changes, and the topology may have changed since it was read above.
         OnTopologyChanged(topology.Current);
+        Access.SetStoredMode(AccessMode.Off);
     }
 
     public string Datacenter { get; }
@@ -94,6 +97,9 @@ internal sealed partial class KeyspaceRouter : ITopologyObserver, IDisposable
 
     /// <summary>The status and administration of this datacenter, which the engine provides.</summary>
     public IStoreStatusSource Status => _status;
+
+    /// <summary>The access control of this process, which all keyspaces share.</summary>
+    public AccessControl Access { get; }
 
     public RouterOptions Options => _options;
 
@@ -197,6 +203,7 @@ internal sealed partial class KeyspaceRouter : ITopologyObserver, IDisposable
 
         _subscription.Dispose();
         _metrics.Dispose();
+        Access.Dispose();
     }
 
     private bool IsAnyReachable(ReadOnlySpan<DatacenterId> datacenters)

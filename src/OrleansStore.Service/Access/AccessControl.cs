@@ -1,0 +1,112 @@
+using System.Security.Claims;
+using OrleansStore.Service.Access.Tables;
+
+namespace OrleansStore.Service.Access;
+
+/// <summary>The state of access control in one process: the mode, the table of users, roles and credentials, and the age of that table.</summary>
+/// <remarks>In mode <see cref="AccessMode.Off"/> it sends nothing unless a request needs the table. Safe for concurrent use.</remarks>
+internal sealed class AccessControl : IDisposable
+{
+    /// <summary>The longest time for which a datacenter can miss a revocation, except in the grace period.</summary>
+    public static readonly TimeSpan MaxTableAge = TimeSpan.FromSeconds(10);
+
+    private readonly TableFollower _follower;
+    private readonly Func<MonotonicTime> _now;
+    private readonly Lock _modeLock = new();
+    private volatile AccessMode _mode = AccessMode.Off;
+
+    public AccessControl(AccessOptions options, IAccessRecordStore records, TimeProvider time, Func<MonotonicTime> now, Func<WallTime> wall)
+    {
+        (Options, Records, _now, Wall) = (options, records, now, wall);
+        _follower = new TableFollower(records, time, now, OnRefreshed);
+        RootLogins = new RootLogins(options.RootToken);
+        Authenticator = new Authenticator(_follower, RootLogins, wall);
+    }
+
+    /// <summary>Raised after the mode or the table has changed. Handlers must not wait.</summary>
+    public event Action? Changed;
+
+    public AccessOptions Options { get; }
+
+    public Authenticator Authenticator { get; }
+
+    public RootLogins RootLogins { get; }
+
+    public IAccessRecordStore Records { get; }
+
+    public Func<WallTime> Wall { get; }
+
+    /// <summary>The mode that this process obeys: the stricter of its own setting and the mode of the store.</summary>
+    public AccessMode Mode => _mode;
+
+    public AccessTable Table => _follower.Current.Table;
+
+    /// <summary>The time since the table was last confirmed, on the monotonic clock; null if it never was.</summary>
+    public TimeSpan? TableAge => _follower.Current.ConfirmedAt is { } confirmed ? _now() - confirmed : null;
+
+    public TableFreshness Freshness => TableAge is not { } age ? TableFreshness.Stale
+        : age <= MaxTableAge ? TableFreshness.Fresh
+        : age <= MaxTableAge + Options.Grace ? TableFreshness.InGrace
+        : TableFreshness.Stale;
+
+    /// <summary>Applies the mode of the store. The owner calls this once at the start, and after every change.</summary>
+    public void SetStoredMode(AccessMode stored)
+    {
+        lock (_modeLock)
+        {
+            var mode = stored > Options.Mode ? stored : Options.Mode;
+            if (mode == _mode)
+            {
+                return;
+            }
+
+            _mode = mode;
+            _follower.SetPolling(mode != AccessMode.Off);
+        }
+
+        Changed?.Invoke();
+    }
+
+    /// <inheritdoc cref="TableFollower.RefreshAsync"/>
+    /// <remarks>Only a request that is already authorized may be urgent.</remarks>
+    public Task<bool> RefreshAsync(bool isUrgent = false) => _follower.RefreshAsync(isUrgent);
+
+    /// <summary>Returns a table that includes every change that was acknowledged before the call. Only authorized requests may call this.</summary>
+    /// <exception cref="StoreException">The bucket of the table did not respond.</exception>
+    public async ValueTask<AccessTable> GetCurrentTableAsync(CancellationToken cancellationToken) =>
+        await RefreshAsync(isUrgent: true).WaitAsync(cancellationToken)
+            ? Table
+            : throw new StoreException(
+                ErrorCode.Unavailable, "The bucket that stores users and roles did not respond. It needs a majority of its datacenters.", isTransient: true);
+
+    /// <summary>Returns the current state of a caller that is anonymous or has a valid credential. The mode does not matter.</summary>
+    /// <exception cref="StoreException">The credential is not accepted.</exception>
+    public Caller RequireAccepted(ClaimsPrincipal principal) => Authenticator.Revalidate(principal) switch
+    {
+        { Kind: CallerKind.Rejected } caller => throw new StoreException(ErrorCode.Unauthenticated, caller.Rejection!),
+        { Kind: CallerKind.Unverified } caller => throw new StoreException(ErrorCode.AccessStale, caller.Rejection!, isTransient: true),
+        var caller => caller,
+    };
+
+    /// <summary>Returns the current state of a caller that has a valid credential. The mode does not matter.</summary>
+    /// <exception cref="StoreException">The caller has no valid credential.</exception>
+    public Caller RequireAuthenticated(ClaimsPrincipal principal) => RequireAccepted(principal) is { Kind: not CallerKind.Anonymous } caller
+        ? caller
+        : throw new StoreException(ErrorCode.Unauthenticated, "This request needs a credential. Send a token.");
+
+    /// <summary>Returns the current state of a caller that has a credential with the right <c>admin</c>. The mode does not matter.</summary>
+    /// <exception cref="StoreException">The caller has no valid credential, or lacks the right.</exception>
+    public Caller RequireAdministrator(ClaimsPrincipal principal) => RequireAuthenticated(principal) is var caller && caller.Grants.Has(StoreRights.Admin)
+        ? caller
+        : throw new StoreException(ErrorCode.Forbidden, $"The user '{caller.Name}' needs the right admin.");
+
+    public void Dispose() => _follower.Dispose();
+
+    private void OnRefreshed(bool hasChanged)
+    {
+        if (hasChanged)
+        {
+            Changed?.Invoke();
+        }
+    }
+}

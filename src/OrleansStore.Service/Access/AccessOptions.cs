@@ -1,0 +1,19 @@
+using OrleansStore.Service.Access.Audit;
+
+namespace OrleansStore.Service.Access;
+
+/// <summary>The access control settings of a process.</summary>
+internal sealed record AccessOptions
+{
+    /// <summary>The least strict mode that the process obeys, whatever mode the store has.</summary>
+    public AccessMode Mode { get; init; } = AccessMode.Off;
+
+    /// <summary>How long a process with an outdated table still serves requests that need no other datacenter. Zero fails closed.</summary>
+    public TimeSpan Grace { get; init; } = TimeSpan.FromHours(1);
+
+    /// <summary>The root token; null if the process can have none.</summary>
+    public IRootTokenSource? RootToken { get; init; }
+
+    /// <summary>The audit log; null for none.</summary>
+    public IAuditLog? AuditLog { get; init; }
+}

@@ -1,0 +1,158 @@
+using System.Collections.Concurrent;
+using System.Security.Claims;
+using OrleansStore.Service.Access.Tables;
+
+namespace OrleansStore.Service.Access;
+
+/// <summary>Finds the caller to which a credential belongs.</summary>
+/// <remarks>
+/// It refuses no request: a bad credential gives a caller of the kind <see cref="CallerKind.Rejected"/>, and the mode decides what that caller may do. A known
+/// credential is found without waiting. Safe for concurrent use.
+/// </remarks>
+internal sealed class Authenticator(TableFollower follower, RootLogins root, Func<WallTime> wall)
+{
+    private static readonly Caller Malformed = Caller.Rejected(
+        $"The token is malformed. A token of this store starts with {AccessTokens.Prefix} and has {AccessTokens.Length} characters.");
+
+    private volatile CallerCache _cache = new(AccessTable.Empty);
+
+    /// <summary>The caller without a credential.</summary>
+    public Caller Anonymous => Cache.Anonymous;
+
+    private CallerCache Cache
+    {
+        get
+        {
+            var (cache, table) = (_cache, follower.Current.Table);
+            return cache.Table == table ? cache : _cache = new CallerCache(table);
+        }
+    }
+
+    /// <summary>Authenticates a token that the store issued, or the root token.</summary>
+    public ValueTask<Caller> AuthenticateTokenAsync(ReadOnlySpan<char> token, CancellationToken cancellationToken)
+    {
+        if (!AccessTokens.IsToken(token))
+        {
+            return new(Malformed);
+        }
+
+        var hash = TokenHash.Of(token);
+        return FindToken(hash) is { } known ? new(known) : AuthenticateUnknownAsync(hash, cancellationToken);
+    }
+
+    /// <summary>Finds the user of an OpenID subject or a certificate name that the front has verified.</summary>
+    /// <param name="kind">The kind of the credential; not a token.</param>
+    /// <param name="subject">The subject or name.</param>
+    /// <param name="expiresAt">The end of the validity of the OpenID token or the certificate.</param>
+    /// <param name="cancellationToken">Cancels the wait for a refresh.</param>
+    public async ValueTask<Caller> AuthenticateSubjectAsync(CredentialKind kind, string subject, WallTime? expiresAt, CancellationToken cancellationToken)
+    {
+        var noun = kind == CredentialKind.OpenId ? "OpenID subject" : "certificate name";
+        if (subject.Length > AccessLimits.MaxTextLength)
+        {
+            return Caller.Rejected($"The {noun} has more than {AccessLimits.MaxTextLength} characters.");
+        }
+
+        return Find() ?? await FindAfterRefreshAsync(Find, $"No user has the {noun} '{subject}'. An administrator must add it.", cancellationToken);
+
+        Caller? Find() => Cache is var cache && cache.Table.FindSubject(kind, subject) is { } found ? CallerOf(cache, found, expiresAt) : null;
+    }
+
+    /// <summary>Returns the caller for a user on whose behalf another caller acts.</summary>
+    /// <returns>The user; the caller itself if it lacks the right <see cref="StoreRights.Impersonate"/>.</returns>
+    public async ValueTask<Caller> ImpersonateAsync(Caller caller, string user, CancellationToken cancellationToken)
+    {
+        if (!caller.Grants.Has(StoreRights.Impersonate))
+        {
+            return caller;
+        }
+
+        return Find() ?? await FindAfterRefreshAsync(Find, "The user on whose behalf the call is made does not exist.", cancellationToken);
+
+        Caller? Find() => follower.Current.Table is var table && table.FindUser(user) is { Id: not 0 } found
+            ? Caller.Of(table, found, caller.Credential, caller.ExpiresAt, caller)
+            : null;
+    }
+
+    /// <summary>Returns the caller as it is now, by the current table, root token and time. It returns the same object if nothing has changed.</summary>
+    public Caller Revalidate(ClaimsPrincipal principal)
+    {
+        if (principal is not Caller { Kind: not CallerKind.Anonymous } caller)
+        {
+            return Anonymous;
+        }
+
+        if (caller.Kind == CallerKind.Root)
+        {
+            return root.Find(caller.RootHash, wall()) is null ? Caller.Rejected("The root token was removed or replaced, or the login has ended.") : caller;
+        }
+
+        if (caller.Kind != CallerKind.User)
+        {
+            return caller;
+        }
+
+        var cache = Cache;
+        if (caller.Impersonator is { } impersonator)
+        {
+            return RevalidateImpersonation(cache.Table, caller, Revalidate(impersonator));
+        }
+
+        return caller.Table == cache.Table && !(caller.ExpiresAt is { } end && end <= wall()) ? caller
+            : cache.Table.FindCredential(caller.Credential!.Id) is { } credential ? CallerOf(cache, credential, caller.ExpiresAt)
+            : Caller.Rejected("The credential was revoked.", caller.Credential);
+    }
+
+    private static Caller RevalidateImpersonation(AccessTable table, Caller caller, Caller impersonator) =>
+        impersonator.Rejection is not null ? impersonator
+        : !impersonator.Grants.Has(StoreRights.Impersonate) ? Caller.Rejected("The right to act on behalf of other users was revoked.", caller.Credential)
+        : caller.Table == table ? caller
+        : table.FindUser(caller.UserId) is { } user ? Caller.Of(table, user, caller.Credential, caller.ExpiresAt, impersonator)
+        : Caller.Rejected("The user on whose behalf the call is made was deleted.", caller.Credential);
+
+    private Caller? FindToken(TokenHash hash)
+    {
+        var cache = Cache;
+        return cache.Table.FindToken(hash) is { } credential ? CallerOf(cache, credential, expiresAt: null) : root.Find(hash, wall());
+    }
+
+    private async ValueTask<Caller> AuthenticateUnknownAsync(TokenHash hash, CancellationToken cancellationToken)
+    {
+        // The root token must not wait for the table, because it has to work without a majority.
+        root.Reload();
+        return root.Find(hash, wall()) ?? await FindAfterRefreshAsync(() => FindToken(hash), "The token is unknown or was revoked.", cancellationToken);
+    }
+
+    // Another datacenter may have created the credential a moment ago.
+    private async ValueTask<Caller> FindAfterRefreshAsync(Func<Caller?> find, string rejection, CancellationToken cancellationToken)
+    {
+        var isCurrent = await follower.RefreshAsync(isUrgent: false).WaitAsync(cancellationToken);
+        return find() ?? (isCurrent ? Caller.Rejected(rejection) : Caller.Unverified());
+    }
+
+    private Caller CallerOf(CallerCache cache, StoredCredential credential, WallTime? expiresAt)
+    {
+        var info = credential.Info;
+        var end = expiresAt is null || info.ExpiresAt < expiresAt ? info.ExpiresAt : expiresAt;
+        if (end is { } time && time <= wall())
+        {
+            return Caller.Rejected($"The credential expired at {time}.", info);
+        }
+
+        return end == info.ExpiresAt ? cache.Of(credential) : Caller.Of(cache.Table, cache.Table.FindUser(credential.UserId)!, info, end);
+    }
+
+    /// <summary>The callers of one table, so that a request with a known token allocates none.</summary>
+    private sealed class CallerCache(AccessTable table)
+    {
+        private readonly ConcurrentDictionary<string, Caller> _byCredential = new(StringComparer.Ordinal);
+
+        public AccessTable Table => table;
+
+        public Caller Anonymous { get; } = Caller.Anonymous(table);
+
+        public Caller Of(StoredCredential credential) => _byCredential.TryGetValue(credential.Info.Id, out var caller)
+            ? caller
+            : _byCredential[credential.Info.Id] = Caller.Of(table, table.FindUser(credential.UserId)!, credential.Info, credential.Info.ExpiresAt);
+    }
+}

@@ -1,0 +1,88 @@
+using OrleansStore.Service.Access.Tables;
+using static OrleansStore.Service.Access.Changes.AccessValidation;
+
+namespace OrleansStore.Service.Access.Changes;
+
+/// <summary>Plans the changes of credentials and logins.</summary>
+internal static class CredentialChanges
+{
+    /// <summary>Creates a credential, and deletes the expired credentials of the same user.</summary>
+    public static TableChange<IssuedCredential> Create(AccessTable table, CredentialSpec spec, WallTime now)
+    {
+        Check(spec);
+        var user = UserChanges.Find(table, spec.User);
+        if (user.Id == 0)
+        {
+            throw Invalid($"The user '{user.Name}' stands for callers without a credential, so it cannot have one.");
+        }
+
+        var expired = table.Credentials.Where(each => each.UserId == user.Id && each.IsExpired(now)).ToList();
+        if (spec.Subject is { } subject && table.FindSubject(spec.Kind, subject) is { } other && !expired.Contains(other))
+        {
+            throw new StoreException(
+                ErrorCode.PreconditionFailed, $"'{subject}' already belongs to the user '{other.Info.User}', as credential {other.Info.Id}. Nothing changed.");
+        }
+
+        var kept = table.Credentials.Where(static each => !each.IsLogin).Except(expired).ToList();
+        CheckCount(kept.Count + 1, AccessLimits.MaxCredentials, "credentials");
+        CheckCount(kept.Count(each => each.UserId == user.Id) + 1, AccessLimits.MaxCredentialsPerUser, "credentials of a user");
+        var info = new AccessCredential(RandomIds.NewCredentialId(), user.Name, spec.Kind)
+        {
+            Subject = spec.Subject,
+            Description = spec.Description,
+            CreatedAt = now,
+            ExpiresAt = now + spec.TimeToLive,
+        };
+        return Issue(info, user.Id, expired);
+    }
+
+    /// <summary>Creates the token of a login, and ends the user's expired and excess logins.</summary>
+    public static TableChange<IssuedCredential> Login(AccessTable table, Caller caller, WallTime now)
+    {
+        var parent = Find(table, caller.Credential!.Id);
+        var logins = table.Credentials.Where(each => each.UserId == parent.UserId && each.IsLogin).ToList();
+        var kept = logins.Where(each => !each.IsExpired(now)).OrderBy(static each => each.Info.CreatedAt).TakeLast(AccessLimits.MaxLoginsPerUser - 1);
+        var end = now + AccessLimits.LoginDuration;
+        var info = new AccessCredential(RandomIds.NewCredentialId(), parent.Info.User, CredentialKind.Token)
+        {
+            CreatedAt = now,
+            ExpiresAt = caller.ExpiresAt < end ? caller.ExpiresAt : end,
+            ParentId = parent.Info.Id,
+        };
+        return Issue(info, parent.UserId, logins.Except(kept));
+    }
+
+    /// <summary>Deletes a credential and the logins that were made with it.</summary>
+    public static TableChange<bool> Delete(AccessTable table, string id) =>
+        new(true, [AccessRecords.Delete(Find(table, id)), .. table.Credentials.Where(each => each.Info.ParentId == id).Select(AccessRecords.Delete)]);
+
+    // The messages do not repeat a malformed id, because an administrator may have passed the token itself.
+    public static StoredCredential Find(AccessTable table, string id) => !IsId(id)
+        ? throw Invalid("The id of a credential has 16 hexadecimal digits. It is not the token itself; list the credentials to find it.")
+        : table.FindCredential(id) ?? throw new StoreException(ErrorCode.NotFound, $"The store has no credential {id}.");
+
+    public static bool IsId(string id) => id.Length == 16 && id.All(char.IsAsciiHexDigitLower);
+
+    private static TableChange<IssuedCredential> Issue(AccessCredential info, ulong userId, IEnumerable<StoredCredential> ended)
+    {
+        var token = info.Kind == CredentialKind.Token ? AccessTokens.Create() : null;
+        var stored = new StoredCredential(info, userId, token is null ? null : TokenHash.Of(token));
+        return new(new IssuedCredential(info, token), [.. ended.Select(AccessRecords.Delete), AccessRecords.Put(stored)]);
+    }
+
+    private static void Check(CredentialSpec spec)
+    {
+        if (!Enum.IsDefined(spec.Kind) || (spec.Kind == CredentialKind.Token) != (spec.Subject is null))
+        {
+            throw Invalid("An OpenID or certificate credential needs a subject, and a token must not have one.");
+        }
+
+        if (spec.TimeToLive < TimeSpan.FromSeconds(1) || spec.TimeToLive > StoreLimits.MaxTimeToLive)
+        {
+            throw Invalid($"The time to live of a credential must be from one second to {StoreLimits.MaxTimeToLive.TotalDays} days.");
+        }
+
+        CheckText("subject", spec.Subject);
+        CheckText("description", spec.Description);
+    }
+}

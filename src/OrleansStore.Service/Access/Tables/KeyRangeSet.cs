@@ -1,0 +1,59 @@
+namespace OrleansStore.Service.Access.Tables;
+
+/// <summary>The keys that a set of prefixes covers, as sorted ranges that neither overlap nor touch. Immutable.</summary>
+internal sealed class KeyRangeSet
+{
+    // An empty end means that the range has no upper bound.
+    private readonly List<(ReadOnlyMemory<byte> Start, ReadOnlyMemory<byte> End)> _ranges = [];
+
+    public KeyRangeSet(IEnumerable<ReadOnlyMemory<byte>> prefixes)
+    {
+        var byBytes = Comparer<ReadOnlyMemory<byte>>.Create(static (left, right) => left.Span.SequenceCompareTo(right.Span));
+        foreach (var prefix in prefixes.Order(byBytes))
+        {
+            var end = KeyRange.Of(NamespaceId.Default, prefix).End;
+            if (_ranges.Count == 0 || !Reaches(_ranges[^1].End.Span, prefix.Span))
+            {
+                _ranges.Add((prefix, end));
+            }
+            else if (end.IsEmpty || !Reaches(_ranges[^1].End.Span, end.Span))
+            {
+                _ranges[^1] = (_ranges[^1].Start, end);
+            }
+        }
+    }
+
+    public bool IsEmpty => _ranges.Count == 0;
+
+    public bool Contains(ReadOnlySpan<byte> key) => IndexOf(key) >= 0;
+
+    /// <summary>Whether the set contains the start and all keys before the end. An empty end means no bound.</summary>
+    public bool Contains(ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
+        IndexOf(start) is >= 0 and var index && (end.IsEmpty ? _ranges[index].End.IsEmpty : Reaches(_ranges[index].End.Span, end));
+
+    private static bool Reaches(ReadOnlySpan<byte> end, ReadOnlySpan<byte> key) => end.IsEmpty || end.SequenceCompareTo(key) >= 0;
+
+    private int IndexOf(ReadOnlySpan<byte> key)
+    {
+        var (low, high) = (0, _ranges.Count - 1);
+        while (low <= high)
+        {
+            var middle = (low + high) / 2;
+            var (start, end) = _ranges[middle];
+            if (key.SequenceCompareTo(start.Span) < 0)
+            {
+                high = middle - 1;
+            }
+            else if (end.IsEmpty || key.SequenceCompareTo(end.Span) < 0)
+            {
+                return middle;
+            }
+            else
+            {
+                low = middle + 1;
+            }
+        }
+
+        return -1;
+    }
+}
