@@ -82,7 +82,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
             options.Buckets);
         _topology = new FollowedTopology(topology);
         var status = new DatacenterStatus(_silo, uplink, options, environment.Time);
-        _router = new StoreRouter(_silo, _topology, options.Authorizer, status, environment.Time, environment.Random, options.Router);
+        var routing = options.Router with { Access = options.Router.Access with { Environment = new(environment.Scheduler, environment.Logger) } };
+        _router = new StoreRouter(_silo, _topology, options.Authorizer, status, environment.Time, environment.Random, routing);
     }
 
     /// <summary>The store, through this datacenter.</summary>

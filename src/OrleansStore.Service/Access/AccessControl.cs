@@ -18,7 +18,7 @@ internal sealed class AccessControl : IDisposable
     public AccessControl(AccessOptions options, IAccessRecordStore records, TimeProvider time, Func<MonotonicTime> now, Func<WallTime> wall)
     {
         (Options, Records, _now, Wall) = (options, records, now, wall);
-        _follower = new TableFollower(records, time, now, OnRefreshed);
+        _follower = new TableFollower(records, options.Environment, time, now, OnRefreshed);
         RootLogins = new RootLogins(options.RootToken);
         Authenticator = new Authenticator(_follower, RootLogins, wall);
     }

@@ -1,4 +1,6 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Service.Access.Audit;
+using OrleansStore.Service.Access.Tables;
 
 namespace OrleansStore.Service.Access;
 
@@ -16,4 +18,7 @@ internal sealed record AccessOptions
 
     /// <summary>The audit log; null for none.</summary>
     public IAuditLog? AuditLog { get; init; }
+
+    /// <summary>The scheduler and logger of the datacenter, which sets them itself.</summary>
+    public FollowerEnvironment Environment { get; init; } = new(Scheduler: null, NullLogger.Instance);
 }

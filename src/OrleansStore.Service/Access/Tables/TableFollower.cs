@@ -1,12 +1,16 @@
+using Microsoft.Extensions.Logging;
+
 namespace OrleansStore.Service.Access.Tables;
 
 /// <summary>Keeps the table of a process current. It reads the version of the stored table, and loads the table if the version has changed.</summary>
 /// <remarks>At most one refresh runs at a time, and all callers that wait for the next one share it. Safe for concurrent use.</remarks>
 /// <param name="records">The stored table.</param>
+/// <param name="environment">The scheduler and the logger.</param>
 /// <param name="time">The timers.</param>
 /// <param name="now">The monotonic clock.</param>
 /// <param name="onRefreshed">Called after each successful refresh, and told whether the table has changed.</param>
-internal sealed class TableFollower(IAccessRecordStore records, TimeProvider time, Func<MonotonicTime> now, Action<bool> onRefreshed) : IDisposable
+internal sealed partial class TableFollower(
+    IAccessRecordStore records, FollowerEnvironment environment, TimeProvider time, Func<MonotonicTime> now, Action<bool> onRefreshed) : IDisposable
 {
     public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
@@ -67,6 +71,9 @@ internal sealed class TableFollower(IAccessRecordStore records, TimeProvider tim
         }
     }
 
+    [LoggerMessage(Level = LogLevel.Error, Message = "The users, roles and credentials could not be refreshed.")]
+    private static partial void LogFailure(ILogger logger, Exception failure);
+
     private void Schedule()
     {
         if (_isRunning || _isDisposed || (_next is null && !_isPolling))
@@ -84,8 +91,12 @@ internal sealed class TableFollower(IAccessRecordStore records, TimeProvider tim
     private ITimer CreateTimer()
     {
         using var suppressed = ExecutionContext.SuppressFlow();
-        return time.CreateTimer(static self => _ = ((TableFollower)self!).RunAsync(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        return time.CreateTimer(_ => Start(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
+
+    private void Start() => _ = environment.Scheduler is { } scheduler
+        ? Task.Factory.StartNew(RunAsync, CancellationToken.None, TaskCreationOptions.None, scheduler)
+        : RunAsync();
 
     private async Task RunAsync()
     {
@@ -114,9 +125,11 @@ internal sealed class TableFollower(IAccessRecordStore records, TimeProvider tim
 
             waiting?.SetResult(table is not null);
         }
-        catch (Exception failure) when (waiting is not null)
+        catch (Exception failure)
         {
-            waiting.SetException(failure);
+            // The table ages, so requests are refused if the failure persists.
+            LogFailure(environment.Logger, failure);
+            waiting?.TrySetResult(false);
         }
         finally
         {

@@ -113,7 +113,7 @@ internal sealed partial class KeyspaceRouter : ITopologyObserver, IDisposable
     /// <summary>Limits the concurrent requests of the datacenter that visit all buckets.</summary>
     public InFlightLimit ScanSlots { get; }
 
-    private int ScanParallelism => Math.Max(_options.SharedScanParallelism, _options.ScanParallelism / ScanSlots.Count);
+    private int ScanParallelism => Math.Max(_options.SharedScanParallelism, _options.ScanParallelism / Math.Max(1, ScanSlots.Count));
 
     /// <summary>Returns the administration operations for the local replica of a bucket of this keyspace.</summary>
     public IBucketAdministration AdministrationOf(uint number) => _client.AdministrationOf(new BucketId(number) { Keyspace = _map.Keyspace });

@@ -1,0 +1,8 @@
+using Microsoft.Extensions.Logging;
+
+namespace OrleansStore.Service.Access.Tables;
+
+/// <summary>The environment in which the table is refreshed.</summary>
+/// <param name="Scheduler">Runs the refreshes; null to start them in the callback of the timer.</param>
+/// <param name="Logger">Receives the unexpected failures of refreshes.</param>
+internal sealed record FollowerEnvironment(TaskScheduler? Scheduler, ILogger Logger);
