@@ -29,13 +29,7 @@ public sealed partial class HttpStore : IStore, ILockSource, ILeaseSource, IForw
     /// <param name="logger">Logs when an endpoint fails and recovers; null for no logging.</param>
     /// <exception cref="ArgumentException">The options are invalid. The message lists all errors.</exception>
     public HttpStore(StoreClientOptions options, TimeProvider? time = null, ILogger<HttpStore>? logger = null)
-        : this(
-            options,
-            CreateHandler(Check(options), options.MaxConnectionsPerEndpoint),
-            LockedRandom.Create(),
-            time ?? TimeProvider.System,
-            logger ?? NullLogger<HttpStore>.Instance,
-            () => CreateHandler(options, int.MaxValue))
+        : this(options, new HandlerFactory(Check(options), time ?? TimeProvider.System), time ?? TimeProvider.System, logger ?? NullLogger<HttpStore>.Instance)
     {
         if (options.LearnsEndpoints)
         {
@@ -74,6 +68,11 @@ public sealed partial class HttpStore : IStore, ILockSource, ILeaseSource, IForw
         var endpoints = new EndpointSet(options, time, retries.Random, logger, new EndpointProbes(invoker).IsAliveAsync);
         _environment = new CallEnvironment(options, invoker, watches, endpoints, retries);
         _transport = new HttpTransport(this, _environment);
+    }
+
+    private HttpStore(StoreClientOptions options, HandlerFactory handlers, TimeProvider time, ILogger<HttpStore> logger)
+        : this(options, handlers.Create(options.MaxConnectionsPerEndpoint), LockedRandom.Create(), time, logger, () => handlers.Create(int.MaxValue))
+    {
     }
 
     /// <inheritdoc/>
@@ -176,23 +175,5 @@ public sealed partial class HttpStore : IStore, ILockSource, ILeaseSource, IForw
     {
         ArgumentNullException.ThrowIfNull(options);
         return options.FindErrors() is { Count: > 0 } errors ? throw new ArgumentException(string.Join(' ', errors), nameof(options)) : options;
-    }
-
-    private static HttpMessageHandler CreateHandler(StoreClientOptions options, int maxConnections)
-    {
-        var handler = new SocketsHttpHandler
-        {
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            UseProxy = false,
-            ConnectTimeout = options.ConnectTimeout,
-            MaxConnectionsPerServer = maxConnections,
-            PooledConnectionLifetime = options.ConnectionLifetime,
-
-            // The trace context belongs to the call, not to each attempt, and is set with the other headers.
-            ActivityHeadersPropagator = null,
-        };
-        options.ConfigureHandler?.Invoke(handler);
-        return options.Headers.Count == 0 ? handler : new HeaderHandler(new Dictionary<string, string>(options.Headers), handler);
     }
 }

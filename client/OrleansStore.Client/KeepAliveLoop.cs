@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using OrleansStore.Client.Credentials;
 
 namespace OrleansStore.Client;
 
@@ -47,6 +48,9 @@ internal sealed class KeepAliveLoop
 
     /// <summary>The time until the last confirmed keep-alive runs out. An earlier loss is reported only by <see cref="Lost"/>.</summary>
     public TimeSpan TimeLeft => Left(Volatile.Read(ref _confirmedAt));
+
+    /// <summary>The refusal of the credential or right that ended the keep-alives, or null. It is set before <see cref="Lost"/> is cancelled.</summary>
+    public StoreException? Refusal { get; private set; }
 
     /// <summary>Starts the loop. Call it after the owner is fully constructed.</summary>
     public void Start(long sentAt) => _keeping = KeepAsync(sentAt);
@@ -152,6 +156,13 @@ internal sealed class KeepAliveLoop
             }
 
             return PauseAfter(sentAt);
+        }
+        catch (StoreException refusal) when (AccessRefusal.Is(refusal))
+        {
+            // The transport has already tried a new token, so no later keep-alive would succeed.
+            Refusal = refusal;
+            _lost.CancelAfter(TimeSpan.Zero);
+            return _timeToLive;
         }
         catch (StoreException)
         {

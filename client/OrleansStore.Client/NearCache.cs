@@ -1,17 +1,21 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using OrleansStore.Client.Caches;
+using OrleansStore.Client.Credentials;
 
 namespace OrleansStore.Client;
 
 /// <summary>An in-process read cache. A watch invalidates changed keys, usually within milliseconds.</summary>
 /// <remarks>
 /// A cache can be stale, so it serves only eventual and bounded reads and passes all others to the store. It also caches the absence of a record. Safe for
-/// concurrent use; create one instance and reuse it.
+/// concurrent use; create one instance and reuse it. It reads with the credential of its store, so do not share it between callers with different rights.
 /// </remarks>
 public sealed class NearCache : IAsyncDisposable
 {
     private static readonly TimeSpan WatchAgainAfter = TimeSpan.FromSeconds(1);
+
+    // The store limits the rate of refused credentials, and logs them.
+    private static readonly TimeSpan WatchAgainAfterRefusal = TimeSpan.FromSeconds(10);
 
     // The leader gets half of a read's timeout, or this long if none is set. The rest is for the nearest replica, which needs no leader.
     private static readonly TimeSpan DefaultLeaderTimeout = TimeSpan.FromSeconds(2);
@@ -45,8 +49,9 @@ public sealed class NearCache : IAsyncDisposable
 
     /// <summary>Why the watch is not running; null while it runs.</summary>
     /// <remarks>
-    /// If the watch has ended, the cache is empty, passes all reads on, and starts another watch every second. If no datacenter serves the watch
-    /// (<see cref="ErrorCode.Unavailable"/>), the cache keeps its records up to <see cref="NearCacheOptions.MaxAge"/>, and the watch resumes later.
+    /// If the watch has ended, the cache is empty, passes all reads on, and starts another watch every second, or every 10 s after the
+    /// credential or right was refused. If no datacenter serves the watch (<see cref="ErrorCode.Unavailable"/>), the cache keeps its records up to
+    /// <see cref="NearCacheOptions.MaxAge"/>, and the watch resumes later.
     /// </remarks>
     public StoreException? WatchFailure { get; private set; }
 
@@ -181,7 +186,8 @@ public sealed class NearCache : IAsyncDisposable
                 _table.Reset(isOpen: false);
             }
 
-            await Task.Delay(WatchAgainAfter, _options.Time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var pause = WatchFailure is { } failure && AccessRefusal.Is(failure) ? WatchAgainAfterRefusal : WatchAgainAfter;
+            await Task.Delay(pause, _options.Time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

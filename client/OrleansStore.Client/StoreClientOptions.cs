@@ -1,3 +1,5 @@
+using System.Security.Cryptography.X509Certificates;
+using OrleansStore.Client.Credentials;
 using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client;
@@ -85,7 +87,29 @@ public sealed class StoreClientOptions : IRetryOptions
     /// </summary>
     public int MaxAnswerBytes { get; set; } = 32 * 1024 * 1024;
 
-    /// <summary>Changes the handler before it is used: client certificates, proxies. It must not turn on redirects or retries. Null for no change.</summary>
+    /// <summary>The access token or OpenID token that identifies the caller, of up to 16,384 ASCII characters. Default: none.</summary>
+    /// <remarks>It is sent to every endpoint, so use <c>https</c> addresses beyond loopback. The client then discovers only <c>https</c> addresses.</remarks>
+    public string? Token { get; set; }
+
+    /// <summary>Supplies tokens that expire or rotate, instead of <see cref="Token"/>. Default: none.</summary>
+    /// <remarks>
+    /// <para>The client calls it before its first request, and again when the store refuses the current token. It then repeats the refused request once.
+    /// Concurrent requests share one call, which is cancelled after 30 s. If it throws, those requests fail with a transient
+    /// <see cref="ErrorCode.Unauthenticated"/>.</para>
+    /// <para>All its tokens must belong to the same user, because request ids, leases and cached reads are tied to the user.</para>
+    /// </remarks>
+    public Func<CancellationToken, ValueTask<string>>? TokenProvider { get; set; }
+
+    /// <summary>The root authorities that sign the servers' certificates. If it is empty, as by default, the authorities of the system are trusted.</summary>
+    public X509Certificate2Collection TrustedAuthorities { get; init; } = [];
+
+    /// <summary>A certificate with its private key that identifies the caller over <c>https</c>. The client does not dispose of it. Default: none.</summary>
+    public X509Certificate2? ClientCertificate { get; set; }
+
+    /// <summary>The intermediate certificates that are sent with <see cref="ClientCertificate"/>. Empty by default.</summary>
+    public X509Certificate2Collection ClientCertificateChain { get; init; } = [];
+
+    /// <summary>Changes the handler before it is used, for example to set a proxy. It must not turn on redirects or retries. Null for no change.</summary>
     public Action<SocketsHttpHandler>? ConfigureHandler { get; set; }
 
     /// <summary>
@@ -105,6 +129,7 @@ public sealed class StoreClientOptions : IRetryOptions
     {
         List<string> errors = [];
         FindEndpointErrors(errors);
+        FindCredentialErrors(errors);
         if (!Enum.IsDefined(Selection))
         {
             errors.Add($"{nameof(Selection)} is {Selection}; it must be one of {string.Join(", ", Enum.GetNames<EndpointSelection>())}.");
@@ -122,6 +147,20 @@ public sealed class StoreClientOptions : IRetryOptions
         }
 
         return errors;
+    }
+
+    private void FindCredentialErrors(List<string> errors)
+    {
+        TokenSource.Check(errors, Token, TokenProvider);
+        if ((Token is not null || TokenProvider is not null) && Headers.Keys.Contains("Authorization", StringComparer.OrdinalIgnoreCase))
+        {
+            errors.Add($"{nameof(Headers)} has Authorization, which also carries the token; set only one of them.");
+        }
+
+        if (ClientCertificate is { HasPrivateKey: false })
+        {
+            errors.Add($"{nameof(ClientCertificate)} is {ClientCertificate.Subject} without its private key; load both, for example with CreateFromPemFile.");
+        }
     }
 
     private void FindEndpointErrors(List<string> errors)

@@ -50,6 +50,9 @@ public sealed class StoreLock : IAsyncDisposable
     /// <summary>Whether the lock was lost, rather than released.</summary>
     internal bool IsLost => _keepAlive.Lost.IsCancellationRequested && !_keepAlive.IsEnded;
 
+    /// <inheritdoc cref="KeepAliveLoop.Refusal"/>
+    internal StoreException? Refusal => _keepAlive.Refusal;
+
     /// <summary>The time for which the lock is certain to last if no further keep-alive succeeds.</summary>
     internal TimeSpan TimeLeft => _keepAlive.TimeLeft;
 

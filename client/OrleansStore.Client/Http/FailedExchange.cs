@@ -15,7 +15,7 @@ internal static class FailedExchange<TResult>
     {
         if (IsUnconnected(exception))
         {
-            return Attempt<TResult>.NotServed(Blame.Broken, Fault($"{endpoint.Origin} cannot be reached.", exception));
+            return Attempt<TResult>.NotServed(Blame.Broken, Fault(TransportFailure.DescribeUnreachable(endpoint.Origin, exception), exception));
         }
 
         if (body is { HasLeft: false })

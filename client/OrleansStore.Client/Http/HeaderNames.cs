@@ -3,6 +3,7 @@ namespace OrleansStore.Client.Http;
 /// <summary>The headers that the client sends or reads.</summary>
 internal static class HeaderNames
 {
+    public const string Authorization = "Authorization";
     public const string Timeout = "OrleansStore-Timeout";
     public const string IdempotencyKey = "Idempotency-Key";
     public const string Session = "OrleansStore-Session";

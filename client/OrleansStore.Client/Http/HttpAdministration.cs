@@ -1,4 +1,5 @@
 using System.Net;
+using OrleansStore.Client.Http.Answers;
 using OrleansStore.Client.Http.Requests;
 using OrleansStore.Client.Pipeline;
 
@@ -84,6 +85,11 @@ internal sealed class HttpAdministration(CallEnvironment environment)
         try
         {
             using var response = await environment.Invoker.SendAsync(message, timer.Token).ConfigureAwait(false);
+            if (await RefusalAnswer.TryReadAsync(response, timer.Token).ConfigureAwait(false) is { } refusal)
+            {
+                throw refusal;
+            }
+
             return response.StatusCode != HttpStatusCode.ServiceUnavailable && response.EnsureSuccessStatusCode().StatusCode == HttpStatusCode.OK;
         }
         catch (Exception e) when ((TransportFailure.Is(e) || e is OperationCanceledException) && !cancellationToken.IsCancellationRequested)

@@ -81,6 +81,11 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
             blame = attempt.Blame;
             return attempt;
         }
+        catch (StoreException e) when (TokenHandler.IsWithoutToken(e))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return e.Code == ErrorCode.Unavailable ? Attempt<TResult>.NotServed(Blame.Undecided, e) : Attempt<TResult>.Refused(e);
+        }
         catch (ObjectDisposedException e) when (_count > 1)
         {
             // No more attempts are sent, but the outcome of the earlier ones must still be reported.

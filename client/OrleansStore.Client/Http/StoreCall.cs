@@ -94,9 +94,12 @@ internal abstract class StoreCall<TResult>
     {
         switch (problem.Code)
         {
-            case ErrorCode.Unavailable:
+            case ErrorCode.Unavailable or ErrorCode.AccessStale:
                 return Attempt<TResult>.NotServed(Blame.Slow, Transient(problem), RetryAfter(response));
             case ErrorCode.Throttled or ErrorCode.DiskFull or ErrorCode.MemoryFull:
+                return Attempt<TResult>.NotServed(Blame.Undecided, Transient(problem), RetryAfter(response));
+            case ErrorCode.Unauthenticated when response.StatusCode == HttpStatusCode.TooManyRequests:
+                // The failures may be those of another program at this address, so the credential may be accepted after the delay.
                 return Attempt<TResult>.NotServed(Blame.Undecided, Transient(problem), RetryAfter(response));
             case ErrorCode.OutcomeUnknown:
                 return Attempt<TResult>.Lost(Blame.Slow, Transient(problem));

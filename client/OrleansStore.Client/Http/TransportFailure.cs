@@ -11,4 +11,10 @@ internal static class TransportFailure
     /// without a backend does.
     /// </remarks>
     public static bool Is(Exception exception) => exception is HttpRequestException or IOException or SocketException;
+
+    /// <summary>Describes a failure to connect. An untrusted certificate is not an outage, so a TLS failure includes its reason.</summary>
+    public static string DescribeUnreachable(string origin, Exception exception) =>
+        exception is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
+            ? $"The TLS handshake with {origin} failed: {(exception.InnerException ?? exception).Message}"
+            : $"{origin} cannot be reached.";
 }

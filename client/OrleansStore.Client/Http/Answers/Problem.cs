@@ -9,10 +9,16 @@ namespace OrleansStore.Client.Http.Answers;
 /// <param name="Count">How many records there are; null if the response does not say.</param>
 internal sealed record Problem(ErrorCode Code, string Detail, int? FailedGuard, long? Count = null)
 {
+    // The store sends this with status 429 instead of a 401, after many bad credentials from one address.
+    private const string TooManyFailures = "too-many-failures";
+
     /// <summary>Reads problem details.</summary>
     /// <returns>Null if the body is not problem details or has an unknown code. The response then did not come from a compatible store.</returns>
-    public static Problem? TryRead(ReadOnlySpan<byte> body) =>
-        ContractJson.TryRead<ProblemSummary>(body) is { FailedGuard: null or { Index: >= 0 } } problem && WireNames.ParseErrorCode(problem.Code) is { } code
-            ? new Problem(code, problem.Detail ?? problem.Code, problem.FailedGuard?.Index, problem.Count)
-            : null;
+    public static Problem? TryRead(ReadOnlySpan<byte> body) => ContractJson.TryRead<ProblemSummary>(body) switch
+    {
+        { Code: TooManyFailures } problem => new Problem(ErrorCode.Unauthenticated, problem.Detail ?? problem.Code, null),
+        { FailedGuard: null or { Index: >= 0 } } problem when WireNames.ParseErrorCode(problem.Code) is { } code =>
+            new Problem(code, problem.Detail ?? problem.Code, problem.FailedGuard?.Index, problem.Count),
+        _ => null,
+    };
 }

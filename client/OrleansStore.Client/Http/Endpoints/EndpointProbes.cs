@@ -17,7 +17,7 @@ internal sealed class EndpointProbes(HttpMessageInvoker invoker)
             using var response = await invoker.SendAsync(request, cancellationToken).ConfigureAwait(false);
             return response.IsSuccessStatusCode;
         }
-        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException or ObjectDisposedException)
+        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException or ObjectDisposedException or StoreException)
         {
             return false;
         }
@@ -36,7 +36,8 @@ internal sealed class EndpointProbes(HttpMessageInvoker invoker)
                     await AnswerBody.ReadOwnedAsync(response.Content, MaxListBytes, cancellationToken).ConfigureAwait(false))
                 : null;
         }
-        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException or ObjectDisposedException or AnswerTooLongException)
+        catch (Exception e)
+            when (TransportFailure.Is(e) || e is OperationCanceledException or ObjectDisposedException or AnswerTooLongException or StoreException)
         {
             return null;
         }

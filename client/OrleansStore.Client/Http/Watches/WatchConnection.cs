@@ -55,7 +55,13 @@ internal sealed class WatchConnection : IDisposable
                 return (null, DescribeForeignAnswer(endpoint, response.StatusCode));
             }
 
-            return problem.Code is ErrorCode.Unavailable or ErrorCode.Throttled
+            if (problem.Code == ErrorCode.Unauthenticated && response.StatusCode == HttpStatusCode.TooManyRequests)
+            {
+                // The failures may be those of another program at this address, so this ends the watch only if it lasts.
+                return (null, new StoreException(problem.Code, problem.Detail));
+            }
+
+            return problem.Code is ErrorCode.Unavailable or ErrorCode.Throttled or ErrorCode.AccessStale
                 ? (null, new StoreException(problem.Code, problem.Detail, isTransient: true))
                 : throw new StoreException(problem.Code, problem.Detail);
         }

@@ -89,7 +89,12 @@ internal sealed class WatchRun(CallEnvironment environment, WatchRequest request
         catch (Exception e) when (IsBroken(e, cancellationToken))
         {
             blame = Blame.Broken;
-            return (null, new StoreException(ErrorCode.Unavailable, $"{endpoint.Origin} cannot be reached.", isTransient: true, e));
+            return (null, new StoreException(ErrorCode.Unavailable, TransportFailure.DescribeUnreachable(endpoint.Origin, e), isTransient: true, e));
+        }
+        catch (StoreException e) when (TokenHandler.IsWithoutToken(e))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return (null, e);
         }
         finally
         {
@@ -110,6 +115,11 @@ internal sealed class WatchRun(CallEnvironment environment, WatchRequest request
             catch (Exception e) when (IsBroken(e, cancellationToken))
             {
                 environment.Endpoints.Report(endpoint, isProbe: false, Blame.Broken);
+                return null;
+            }
+            catch (StoreException e) when (e.Code is ErrorCode.Unauthenticated or ErrorCode.AccessStale)
+            {
+                // Reopening renews an expired token. If the credential was revoked, that request is refused, which ends the watch.
                 return null;
             }
 

@@ -1,0 +1,66 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using OrleansStore.Client.Credentials;
+
+namespace OrleansStore.Client.Http;
+
+/// <summary>Creates the HTTP handlers of one client. They share its token and certificates.</summary>
+/// <param name="options">Valid options. The endpoints are not used.</param>
+/// <param name="time">The clock.</param>
+internal sealed class HandlerFactory(StoreClientOptions options, TimeProvider time)
+{
+    private readonly TokenSource? _tokens = TokenSource.Create(options.Token, options.TokenProvider, time);
+
+    /// <summary>Returns the TLS options for the configured certificates.</summary>
+    public static SslClientAuthenticationOptions CreateTlsOptions(StoreClientOptions options)
+    {
+        var tls = new SslClientAuthenticationOptions();
+        if (options.TrustedAuthorities.Count > 0)
+        {
+            tls.CertificateChainPolicy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+            tls.CertificateChainPolicy.CustomTrustStore.AddRange(options.TrustedAuthorities);
+        }
+
+        if (options.ClientCertificate is { } certificate)
+        {
+            tls.ClientCertificateContext = SslStreamCertificateContext.Create(ForThisSystem(certificate), options.ClientCertificateChain, offline: true);
+        }
+
+        return tls;
+    }
+
+    public HttpMessageHandler Create(int maxConnections)
+    {
+        var sockets = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseCookies = false,
+            UseProxy = false,
+            ConnectTimeout = options.ConnectTimeout,
+            MaxConnectionsPerServer = maxConnections,
+            PooledConnectionLifetime = options.ConnectionLifetime,
+            SslOptions = CreateTlsOptions(options),
+
+            // The trace context belongs to the call, not to each attempt, and is set with the other headers.
+            ActivityHeadersPropagator = null,
+        };
+        options.ConfigureHandler?.Invoke(sockets);
+        HttpMessageHandler handler = options.Headers.Count == 0 ? sockets : new HeaderHandler(new Dictionary<string, string>(options.Headers), sockets);
+        return _tokens is null ? handler : new TokenHandler(_tokens, handler);
+    }
+
+    // Schannel refuses keys that exist only in memory, as those from PEM files do.
+    private static X509Certificate2 ForThisSystem(X509Certificate2 certificate)
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            return certificate;
+        }
+
+        using var key = (IDisposable?)certificate.GetECDsaPrivateKey() ?? certificate.GetRSAPrivateKey();
+        return key is ECDsaCng { Key.IsEphemeral: true } or RSACng { Key.IsEphemeral: true }
+            ? X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null)
+            : certificate;
+    }
+}
