@@ -86,6 +86,8 @@ internal static class ContractJson
 [JsonSerializable(typeof(StopReport)), JsonSerializable(typeof(OkToStopAnswer))]
 [JsonSerializable(typeof(EndpointsAnswer)), JsonSerializable(typeof(TopologyAnswer)), JsonSerializable(typeof(VersionAnswer))]
 [JsonSerializable(typeof(PutAnswer)), JsonSerializable(typeof(IncrementAnswer)), JsonSerializable(typeof(ScanAnswer)), JsonSerializable(typeof(WatchAnswer))]
+[JsonSerializable(typeof(UserBody)), JsonSerializable(typeof(UsersAnswer)), JsonSerializable(typeof(RoleBody)), JsonSerializable(typeof(RolesAnswer))]
+[JsonSerializable(typeof(CredentialBody)), JsonSerializable(typeof(CredentialsAnswer)), JsonSerializable(typeof(CallerAnswer))]
 [JsonSerializable(typeof(BucketAnswer))]
 [JsonSerializable(typeof(KeyspaceBody)), JsonSerializable(typeof(KeyspacesAnswer)), JsonSerializable(typeof(RevisionsAnswer))]
 [JsonSerializable(typeof(AcquireLockBody)), JsonSerializable(typeof(HeldLockAnswer)), JsonSerializable(typeof(PageAnswer<LockStateAnswer>))]

@@ -6,7 +6,7 @@ namespace OrleansStore.Contract;
 /// <summary>Reads the body of a request, and rejects everything that its type does not declare.</summary>
 /// <remarks>
 /// The serializer's own messages name .NET types, and it accepts null for an optional member. So the structure of the body is checked first. The members of
-/// a request are numbers, booleans, strings or arrays of strings.
+/// a request are numbers, booleans, strings or arrays of strings or objects.
 /// </remarks>
 internal static class StrictBody
 {
@@ -15,21 +15,12 @@ internal static class StrictBody
     public static T Read<T>(ReadOnlySpan<byte> body)
     {
         body = body.IsEmpty ? "{}"u8 : body;
-        var members = ContractJson.TypeOf<T>().Properties;
-        var names = ContractJson.NamesOf<T>();
         var json = new StrictJson(body);
-        var seen = json.StartObject();
-        while (json.TryReadName(seen, names, out var name))
-        {
-            CheckType(ref json, members[Array.IndexOf(names, name)]);
-        }
-
+        CheckObject(ref json, ContractJson.TypeOf<T>());
         json.End();
         try
         {
-            return members.FirstOrDefault(member => member.IsRequired && !seen.Contains(member.Name)) is { } missing
-                ? throw json.Error($"The member '{missing.Name}' is missing.")
-                : ContractJson.Read<T>(StrictJson.WithoutByteOrderMark(body));
+            return ContractJson.Read<T>(StrictJson.WithoutByteOrderMark(body));
         }
         catch (MalformedJsonException e) when (e.Path is ['$', .. var path])
         {
@@ -44,6 +35,22 @@ internal static class StrictBody
         ? time
         : throw new MalformedJsonException($"The duration must be from {ValueText.Format(min)} to {ValueText.Format(max)}.", pointer);
 
+    private static void CheckObject(ref StrictJson json, JsonTypeInfo type)
+    {
+        var members = type.Properties;
+        string[] names = [.. members.Select(static member => member.Name)];
+        var seen = json.StartObject();
+        while (json.TryReadName(seen, names, out var name))
+        {
+            CheckType(ref json, members[Array.IndexOf(names, name)]);
+        }
+
+        if (members.FirstOrDefault(member => member.IsRequired && !seen.Contains(member.Name)) is { } missing)
+        {
+            throw json.Error($"The member '{missing.Name}' is missing.");
+        }
+    }
+
     private static void CheckType(ref StrictJson json, JsonPropertyInfo member)
     {
         // Only a member with a setter can tell null from a missing value.
@@ -55,9 +62,17 @@ internal static class StrictBody
         var type = Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType;
         if (type.IsGenericType)
         {
+            var element = ContractJson.Options.GetTypeInfo(type.GenericTypeArguments[0]);
             for (var i = 0; json.TryReadElement(i, int.MaxValue); i++)
             {
-                json.ReadText();
+                if (element.Kind == JsonTypeInfoKind.Object)
+                {
+                    CheckObject(ref json, element);
+                }
+                else
+                {
+                    json.ReadText();
+                }
             }
 
             return;

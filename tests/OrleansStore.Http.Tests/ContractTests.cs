@@ -52,6 +52,40 @@ public sealed class ContractTests
     [InlineData("""{"synchronous":["a",1]}""", "/synchronous/1", "must be a string")]
     public void KeyspaceSettings_AreRefused_WithPlaceAndReason(string body, string place, string reason) => AssertRefused<KeyspaceBody>(body, place, reason);
 
+    [Theory]
+    [InlineData("""{"rights":["read"]}""", "/rights/0", "monitor, operate, backup, impersonate, admin")]
+    [InlineData("""{"rules":[{"prefix":"a","rights":["read","Write"]}]}""", "/rules/0/rights/1", "read, write, lock")]
+    [InlineData("""{"rules":[{"prefix":"a","rights":"read"}]}""", "/rules/0/rights", "must be an array")]
+    [InlineData("""{"rules":[{"prefix":"a"}]}""", "/rules/0", "'rights' is missing")]
+    [InlineData("""{"rules":[{"prefix":"a","rights":["read"]},{"rights":["read"]}]}""", "/rules/1", "either 'prefix' or 'prefixBase64'")]
+    [InlineData("""{"rules":[{"prefix":"a","prefixBase64":"YQ==","rights":["read"]}]}""", "/rules/0", "either 'prefix' or 'prefixBase64'")]
+    [InlineData("""{"rules":[{"prefixBase64":"a/","rights":["read"]}]}""", "/rules/0/prefixBase64", "not base64")]
+    [InlineData("""{"rules":[{"prefix":null,"rights":["read"]}]}""", "/rules/0/prefix", "must be a string")]
+    [InlineData("""{"rules":[{"prefix":"a","rights":["read"],"deny":true}]}""", "/rules/0", "'deny' is unknown")]
+    [InlineData("""{"rules":[null]}""", "/rules/0", "must be an object")]
+    public void Role_IsRefused_WithPlaceAndReason(string body, string place, string reason)
+    {
+        var mistake = Assert.Throws<MalformedJsonException>(() => StrictBody.Read<RoleBody>(Encoding.UTF8.GetBytes(body)).ToRole("r"));
+        Assert.Equal(place, mistake.Pointer);
+        Assert.Contains(reason, mistake.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Role_SurvivesTheRoundTrip_WithAnyPrefix()
+    {
+        var random = new Random(28);
+        for (var i = 0; i < 500; i++)
+        {
+            var prefix = random.GetItems<byte>([0, (byte)'a', (byte)'%', (byte)'"', 0xC3, 0xA4, 0xED, 0xA0, 0xFF], random.Next(4));
+            var role = new AccessRole("r") { Rights = (StoreRights)random.Next(32), Rules = [new("*", prefix, (KeyRights)random.Next(1, 8))] };
+
+            var received = StrictBody.Read<RoleBody>(ContractJson.Write(RoleBody.Of(role))).ToRole("r");
+            var returned = ContractJson.Read<RoleAnswer>(ContractJson.Write(RoleAnswer.Of(received))).ToRole();
+
+            Assert.Equal((role.Rights, role.Rules[0]), (returned.Rights, Assert.Single(returned.Rules)));
+        }
+    }
+
     [Fact]
     public void KeyspaceSettings_AreKeptIfMissing_AndResetIfNull()
     {
