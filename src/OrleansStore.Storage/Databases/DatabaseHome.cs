@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Folders;
 
 namespace OrleansStore.Storage.Databases;
@@ -16,6 +17,8 @@ public sealed partial class DatabaseHome : IAsyncDisposable
     // The link ownership whose claim term allows this silo to replace the record, or null if it may not.
     private volatile LinkHolding? _links;
     private volatile StoreIdentity? _identity;
+    private volatile bool _isIdentityEncrypted;
+    private Keyring? _keyring;
 
     private DatabaseHome(DatabaseEnvironment environment, SiloClaim claim, StoreIdentity? identity, string? suspicion)
     {
@@ -66,14 +69,18 @@ public sealed partial class DatabaseHome : IAsyncDisposable
 
             // The order matters. Another silo may be initializing the store, and it writes the identity before any bucket.
             var isUsed = (await environment.RetryAsync(environment.Database.ListAsync, cancellationToken)).Any(replica => !replica.IsEmpty);
-            var identity = Decode(environment, await environment.RetryAsync(environment.Database.ReadIdentityRowAsync, cancellationToken));
+            var row = await environment.RetryAsync(environment.Database.ReadIdentityRowAsync, cancellationToken);
+            var identity = Decode(environment, row);
             if (identity is null && isUsed)
             {
                 throw new CorruptionException(environment.Database.Name, 0, "the identity of the store whose buckets it holds", "none");
             }
 
             await LogMissingChecksAsync(environment, cancellationToken);
-            return new DatabaseHome(environment, claim, identity, identity is null ? null : await CompareOriginsAsync(environment));
+            return new DatabaseHome(environment, claim, identity, identity is null ? null : await CompareOriginsAsync(environment))
+            {
+                _isIdentityEncrypted = row.Identity is { } bytes && StoreFile.IsEncrypted(bytes),
+            };
         }
         catch
         {
@@ -85,6 +92,39 @@ public sealed partial class DatabaseHome : IAsyncDisposable
             await environment.Database.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>Returns whether encryption has been turned on. It needs no key.</summary>
+    /// <exception cref="StoreException">The database cannot be reached.</exception>
+    internal async ValueTask<bool> IsEncryptedAsync()
+    {
+        var store = await ((IEncryptingDatabase)Environment.Database).OpenKeyringAsync(Environment, Claim, hasMasterKey: false);
+        return _isIdentityEncrypted || await store.ReadAsync(CancellationToken.None) is not null;
+    }
+
+    /// <summary>Checks the master keys and changes no data. If there are keys, storage that is opened on the database afterwards encrypts it.</summary>
+    /// <param name="masterKeys">The keys, or null if none were given.</param>
+    /// <exception cref="MasterKeyException">The master key is missing or wrong, or the database has no table for the keyring.</exception>
+    /// <exception cref="CorruptionException">The keyring is damaged or missing.</exception>
+    /// <exception cref="StoreException">The database cannot be reached.</exception>
+    internal async ValueTask UnlockAsync(MasterKeys? masterKeys)
+    {
+        var store = await ((IEncryptingDatabase)Environment.Database).OpenKeyringAsync(Environment, Claim, hasMasterKey: masterKeys is not null);
+        _keyring = await Keyring.UnlockAsync(store, masterKeys, _isIdentityEncrypted, Environment.Time);
+    }
+
+    /// <summary>Makes the keyring durable, and then makes older releases refuse the database. Only after that may encrypted data be written.</summary>
+    /// <returns>Null if the database is not encrypted and has no master key.</returns>
+    internal async ValueTask<StorageEncryption?> StartEncryptingAsync()
+    {
+        if (_keyring is null)
+        {
+            return _isIdentityEncrypted ? throw MasterKeyException.Missing(Name) : null;
+        }
+
+        await _keyring.StartAsync(CancellationToken.None);
+        _isIdentityEncrypted = true;
+        return new StorageEncryption(_keyring, await ((IEncryptingDatabase)Environment.Database).StartEncryptingAsync(Environment, _keyring));
     }
 
     /// <summary>Reads the formation record and refreshes <see cref="Identity"/>, because another silo may have written both.</summary>
@@ -105,6 +145,12 @@ public sealed partial class DatabaseHome : IAsyncDisposable
         if (_identity is null && Decode(Environment, row) is { } identity)
         {
             _identity = identity;
+        }
+
+        // Another silo may have turned encryption on. This silo must not write the identity in the old format again.
+        if (!_isIdentityEncrypted && row.Identity is { } bytes && Decode(Environment, row) is not null && StoreFile.IsEncrypted(bytes))
+        {
+            _isIdentityEncrypted = true;
         }
 
         return row.Record;
@@ -268,6 +314,10 @@ public sealed partial class DatabaseHome : IAsyncDisposable
     private async ValueTask WriteAsync(IdentityRow row)
     {
         var term = WritingTerm;
+        if (_isIdentityEncrypted && row.Identity is { } identity)
+        {
+            row = row with { Identity = StoreFile.ToEncrypted(identity) };
+        }
 
         // Writing the row is idempotent, so it is safe to retry.
         var isWritten = term is not null

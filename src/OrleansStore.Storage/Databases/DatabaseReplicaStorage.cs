@@ -1,3 +1,4 @@
+using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Log;
 using OrleansStore.Storage.Snapshots;
 
@@ -64,18 +65,23 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
         }
     }
 
+    /// <summary>The operations on the keys; null if the storage is not encrypted.</summary>
+    internal StorageEncryption? Encryption { get; private init; }
+
     /// <summary>Opens the storage and loads the list of buckets.</summary>
     /// <param name="home">The database; its identity is known. It must outlive the storage.</param>
     /// <param name="completions">Receives the outcomes of appends.</param>
     /// <exception cref="InvalidOperationException">The database was not initialised.</exception>
     /// <exception cref="CorruptionException">A snapshot that a log depends on is missing or damaged.</exception>
     /// <exception cref="StoreException">The database cannot be reached, or a snapshot is of another store.</exception>
+    /// <exception cref="MasterKeyException">The database is encrypted and no master key was given, or a silo without a key is still running.</exception>
     public static async ValueTask<DatabaseReplicaStorage> OpenAsync(DatabaseHome home, ILogCompletions completions)
     {
         ArgumentNullException.ThrowIfNull(home);
         ArgumentNullException.ThrowIfNull(completions);
         var identity = home.Identity ?? throw new InvalidOperationException($"{home.Name} was not initialised.");
-        var storage = new DatabaseReplicaStorage(home, identity, completions);
+        var encryption = await home.StartEncryptingAsync();
+        var storage = new DatabaseReplicaStorage(home, identity, completions) { Encryption = encryption };
         try
         {
             await storage.RefreshAsync(CancellationToken.None);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Log;
 
@@ -10,6 +11,7 @@ namespace OrleansStore.Storage.Folders;
 /// &lt;data&gt;/&lt;datacenter&gt;/
 ///   LOCK                            held as long as this object lives; LOCK.pid names the holder
 ///   store.json                      the store identity; written last when a folder is initialized
+///   KEYRING                         the data keys, if the folder is encrypted; it is never set aside
 ///   wal/00000001.wal …              the log
 ///   snapshots/&lt;bucket&gt;/&lt;revision&gt;.snap
 ///   ASIDE.&lt;incarnation&gt;             exists while the other files are being set aside; holds the new formation record
@@ -26,6 +28,9 @@ public sealed partial class DataFolder : IAsyncDisposable
 
     private readonly IFileSystem _files;
     private readonly IAsyncDisposable _lock;
+    private bool _hasKeyring;
+    private bool _isIdentityEncrypted;
+    private Keyring? _keyring;
 
     private DataFolder(IFileSystem files, string path, IAsyncDisposable folderLock)
     {
@@ -108,6 +113,37 @@ public sealed partial class DataFolder : IAsyncDisposable
         Identity = null;
     }
 
+    /// <summary>Returns whether encryption has been turned on. It needs no key.</summary>
+    internal ValueTask<bool> IsEncryptedAsync() => ValueTask.FromResult(_hasKeyring || _isIdentityEncrypted);
+
+    /// <summary>Checks the master keys and changes nothing. If there are keys, storage that is opened on the folder afterwards encrypts it.</summary>
+    /// <param name="masterKeys">The keys, or null if none were given.</param>
+    /// <param name="time">Dates new data keys.</param>
+    /// <exception cref="MasterKeyException">The folder is encrypted, and the master key is missing or wrong.</exception>
+    /// <exception cref="CorruptionException">The keyring is damaged or missing.</exception>
+    /// <exception cref="IOException">An IO operation failed.</exception>
+    internal async ValueTask UnlockAsync(MasterKeys? masterKeys, TimeProvider time) =>
+        _keyring = await Keyring.UnlockAsync(new KeyringFile(_files, Path, _hasKeyring), masterKeys, _isIdentityEncrypted, time);
+
+    /// <summary>Makes the keyring durable, and then makes older releases refuse the folder. Only after that may encrypted data be written.</summary>
+    /// <returns>Null if the folder is not encrypted and has no master key.</returns>
+    internal async ValueTask<Keyring?> StartEncryptingAsync(StoreIdentity identity)
+    {
+        if (_keyring is null)
+        {
+            return _hasKeyring || _isIdentityEncrypted ? throw MasterKeyException.Missing(Path) : null;
+        }
+
+        await _keyring.StartAsync(CancellationToken.None);
+        _hasKeyring = true;
+        if (!_isIdentityEncrypted)
+        {
+            await WriteIdentityAsync(identity);
+        }
+
+        return _keyring;
+    }
+
     /// <summary>Releases the lock. Dispose any storage that was opened on the folder first.</summary>
     public ValueTask DisposeAsync() => _lock.DisposeAsync();
 
@@ -129,7 +165,12 @@ public sealed partial class DataFolder : IAsyncDisposable
         }
     }
 
-    private ValueTask WriteIdentityAsync(StoreIdentity identity) => _files.ReplaceAsync(Path, StoreFile.Name, StoreFile.Encode(identity));
+    private async ValueTask WriteIdentityAsync(StoreIdentity identity)
+    {
+        var bytes = StoreFile.Encode(identity);
+        await _files.ReplaceAsync(Path, StoreFile.Name, _hasKeyring ? StoreFile.ToEncrypted(bytes) : bytes);
+        _isIdentityEncrypted = _hasKeyring;
+    }
 
     private async ValueTask FinishMovingOutdatedAsync()
     {
@@ -160,6 +201,7 @@ public sealed partial class DataFolder : IAsyncDisposable
     private async ValueTask<StoreIdentity?> ReadIdentityAsync()
     {
         var names = await _files.ListAsync(Path);
+        _hasKeyring = names.Contains(KeyringFile.Name);
         var path = FilePath.Join(Path, StoreFile.Name);
         await _files.DeleteAsync(path + SegmentFactory.TemporarySuffix);
         if (!names.Contains(StoreFile.Name))
@@ -171,7 +213,9 @@ public sealed partial class DataFolder : IAsyncDisposable
         await using var file = await _files.OpenAsync(path, FileOpenMode.Read);
         var bytes = new byte[StoreFile.MaxBytes];
         var read = await file.ReadAsync(0, bytes);
-        return StoreFile.Decode(path, bytes.AsSpan(0, read));
+        var identity = StoreFile.Decode(path, bytes.AsSpan(0, read));
+        _isIdentityEncrypted = StoreFile.IsEncrypted(bytes.AsSpan(0, read));
+        return identity;
     }
 
     private async ValueTask RequireUnusedAsync(string identityPath)

@@ -1,7 +1,8 @@
 using OrleansStore.Consensus;
+using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Log;
-using OrleansStore.Storage.Space;
 using OrleansStore.Storage.Snapshots;
+using OrleansStore.Storage.Space;
 
 namespace OrleansStore.Storage.Folders;
 
@@ -60,6 +61,9 @@ public sealed class FileReplicaStorage : IReplicaStorage
     /// <summary>The incomplete, unacknowledged batch that recovery truncated from the log; null if there was none.</summary>
     public TornTail? TornTail => _log.TornTail;
 
+    /// <summary>The operations on the keys; null if the storage is not encrypted.</summary>
+    internal StorageEncryption? Encryption { get; private set; }
+
     /// <summary>Recovers the data in a folder. On completion, all recovered data is durable.</summary>
     /// <param name="folder">The folder, which must have an identity and must outlive the storage.</param>
     /// <param name="options">The storage limits.</param>
@@ -71,6 +75,7 @@ public sealed class FileReplicaStorage : IReplicaStorage
     /// <exception cref="InvalidOperationException">The folder was not initialised.</exception>
     /// <exception cref="CorruptionException">A file is damaged or missing. The exception names the file and the offset.</exception>
     /// <exception cref="StoreException">A file belongs to another store, or has a newer format.</exception>
+    /// <exception cref="MasterKeyException">The folder is encrypted, but no master key was given.</exception>
     /// <exception cref="IOException">An IO operation failed.</exception>
     public static async ValueTask<FileReplicaStorage> OpenAsync(
         DataFolder folder, StorageOptions options, TaskScheduler scheduler, TimeProvider time, ILogCompletions completions)
@@ -84,13 +89,22 @@ public sealed class FileReplicaStorage : IReplicaStorage
         options = options.FittedTo((await folder.Files.GetSpaceAsync(folder.Path)).TotalBytes);
         var identity = folder.Identity ?? throw new InvalidOperationException($"The data folder {folder.Path} was not initialised.");
 
-        var log = await WriteAheadLog.OpenAsync(new LogEnvironment(folder.Files, folder.LogDirectory, identity, options, scheduler, time, completions));
+        var keyring = await folder.StartEncryptingAsync(identity);
+        var (segments, snapshotFiles) = keyring is null ? default : (new LogEncryption(keyring), new EncryptedFileSystem(folder.Files, keyring));
+        var log = await WriteAheadLog.OpenAsync(
+            new LogEnvironment(folder.Files, folder.LogDirectory, identity, options, scheduler, time, completions, segments));
         try
         {
-            var snapshots = await FileSnapshotStore.OpenAsync(folder.Files, folder.SnapshotDirectory, identity.StoreId, log);
+            var snapshots = await FileSnapshotStore.OpenAsync(snapshotFiles ?? folder.Files, folder.SnapshotDirectory, identity.StoreId, log);
             var storage = new FileReplicaStorage(folder.Path, identity, log, snapshots, options, new MonotonicTime(time.GetElapsedTime(0).Ticks));
             storage.RequireSnapshots();
             await storage.RemoveOrphanedSnapshotsAsync();
+            if (keyring is not null)
+            {
+                snapshotFiles!.EndInventory();
+                storage.Encryption = new StorageEncryption(keyring, new EncryptedFolderData(folder, keyring, log, segments!, snapshots, snapshotFiles));
+            }
+
             return storage;
         }
         catch

@@ -9,7 +9,7 @@ namespace OrleansStore.Storage.Folders;
 /// <remarks>
 /// The file is exactly the UTF-8 text below with the values filled in, so that any changed bit is detected. The checksum is the CRC32C of all bytes before its
 /// own line. The checksum line has the same form and position in every format version. In a database, additional properties precede it. Releases that do not
-/// know these properties ignore them.
+/// know these properties ignore them. Version 2 differs only in its number. It marks encrypted data, so that releases without encryption refuse to open it.
 /// <code>
 /// {
 ///   "formatVersion": 1,
@@ -24,6 +24,7 @@ internal static class StoreFile
 {
     public const string Name = "store.json";
     public const int FormatVersion = 1;
+    public const int EncryptedFormatVersion = 2;
 
     /// <summary>The maximum number of bytes read from the file.</summary>
     public const int MaxBytes = 4096;
@@ -46,6 +47,23 @@ internal static class StoreFile
         }
 
         return Encoding.UTF8.GetBytes(text + ChecksumLine(Crc32C.Compute(Encoding.UTF8.GetBytes(text.ToString()))));
+    }
+
+    /// <summary>Whether the source has the version of encrypted data. It must already have been validated by decoding it.</summary>
+    public static bool IsEncrypted(ReadOnlySpan<byte> source)
+    {
+        using var document = JsonDocument.Parse(source.ToArray());
+        return document.RootElement.GetProperty("formatVersion").GetInt32() == EncryptedFormatVersion;
+    }
+
+    /// <summary>Returns the same properties with the version of encrypted data.</summary>
+    /// <exception cref="CorruptionException">The source is damaged.</exception>
+    public static byte[] ToEncrypted(ReadOnlySpan<byte> source)
+    {
+        Decode(Name, source);
+        var text = Encoding.UTF8.GetString(source[..^(ChecksumStart.Length + ChecksumDigits + ChecksumEnd.Length)])
+            .Replace($"\"formatVersion\": {FormatVersion},", $"\"formatVersion\": {EncryptedFormatVersion},", StringComparison.Ordinal);
+        return Encoding.UTF8.GetBytes(text + ChecksumLine(Crc32C.Compute(Encoding.UTF8.GetBytes(text))));
     }
 
     /// <summary>Reads an additional property; null if it does not exist. The source must already have been validated by decoding it.</summary>
@@ -84,9 +102,10 @@ internal static class StoreFile
     private static StoreIdentity Read(string path, JsonElement root)
     {
         var version = root.GetProperty("formatVersion").GetInt32();
-        if (version != FormatVersion)
+        if (version is not (FormatVersion or EncryptedFormatVersion))
         {
-            throw new StoreException(ErrorCode.UnsupportedFormat, $"{path} has format version {version}; this release reads version {FormatVersion}.");
+            throw new StoreException(
+                ErrorCode.UnsupportedFormat, $"{path} has format version {version}; this release reads versions up to {EncryptedFormatVersion}.");
         }
 
         var text = root.GetProperty("storeId").GetString();

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using OrleansStore.Consensus;
+using OrleansStore.Storage.Encryption;
 
 namespace OrleansStore.Storage.Log;
 
@@ -11,7 +12,8 @@ namespace OrleansStore.Storage.Log;
 /// <remarks>
 /// Not safe for concurrent use. Callers hold the log's lock while they fill the buffer, and the group-commit loop owns it while it is written.
 /// </remarks>
-internal sealed class BatchBuffer
+/// <param name="isEncrypted">Whether entries get the space for an envelope. <see cref="LogEncryption"/> must then encrypt the batch.</param>
+internal sealed class BatchBuffer(bool isEncrypted)
 {
     private const int InitialBytes = 64 << 10;
 
@@ -27,6 +29,11 @@ internal sealed class BatchBuffer
 
     public int RecordCount { get; private set; }
 
+    public int EntryCount { get; private set; }
+
+    /// <summary>Bytes of the records that hold entries.</summary>
+    public int EntryRecordBytes { get; private set; }
+
     /// <summary>The time at which the first append was queued, as a timestamp of the log's clock.</summary>
     public long FirstQueuedAt { get; set; }
 
@@ -35,9 +42,9 @@ internal sealed class BatchBuffer
 
     public ReadOnlySpan<QueuedCompletion> Completions => CollectionsMarshal.AsSpan(_completions);
 
-    public ReadOnlyMemory<byte> Payload => _bytes.AsMemory(BatchHeader.SizeBytes, PayloadBytes);
+    public Memory<byte> Payload => _bytes.AsMemory(BatchHeader.SizeBytes, PayloadBytes);
 
-    /// <summary>The bytes that an append takes in a batch.</summary>
+    /// <summary>The bytes that an append takes in a batch without encryption, so that all datacenters accept the same appends.</summary>
     public static long SizeOf(in LogAppend append)
     {
         var size = 0L;
@@ -58,7 +65,7 @@ internal sealed class BatchBuffer
     public void Clear()
     {
         _length = BatchHeader.SizeBytes;
-        RecordCount = 0;
+        (RecordCount, EntryCount, EntryRecordBytes) = (0, 0, 0);
         _completions.Clear();
         if (_bytes.Length > MaxKeptBytes)
         {
@@ -127,15 +134,17 @@ internal sealed class BatchBuffer
 
     public void AddEntries(RecordKind kind, BucketId bucket, ReadOnlySpan<Entry> entries)
     {
-        var payloadBytes = RecordFormat.EntriesHeadBytes;
+        var payloadBytes = RecordFormat.EntriesHeadBytes + (isEncrypted ? entries.Length * Envelope.OverheadBytes : 0);
         foreach (ref readonly var entry in entries)
         {
             payloadBytes += RecordFormat.EntryHeadBytes + entry.Data.Length;
         }
 
         var record = Reserve(payloadBytes);
-        RecordFormat.WriteEntries(record[RecordFormat.HeaderBytes..], entries);
+        RecordFormat.WriteEntries(record[RecordFormat.HeaderBytes..], entries, isEncrypted);
         RecordFormat.Complete(record, kind, bucket);
+        EntryCount += entries.Length;
+        EntryRecordBytes += record.Length;
     }
 
     /// <summary>Adds header and trailer.</summary>

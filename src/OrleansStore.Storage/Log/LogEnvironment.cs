@@ -10,6 +10,7 @@ namespace OrleansStore.Storage.Log;
 /// <param name="Scheduler">Runs the group-commit loop.</param>
 /// <param name="Time">Paces the idle seal and the space check.</param>
 /// <param name="Completions">Receives the completions of appends.</param>
+/// <param name="Encryption">Null if the log is not encrypted. The log owns it.</param>
 internal sealed record LogEnvironment(
     IFileSystem Files,
     string Directory,
@@ -17,4 +18,5 @@ internal sealed record LogEnvironment(
     StorageOptions Options,
     TaskScheduler Scheduler,
     TimeProvider Time,
-    ILogCompletions Completions);
+    ILogCompletions Completions,
+    LogEncryption? Encryption);

@@ -14,7 +14,7 @@ namespace OrleansStore.Storage.Log;
 ///   truncate the tail, rewrite the last batch, fsync, fsync the directory
 /// </code>
 /// </remarks>
-internal sealed class LogRecovery(IFileSystem files, string directory, SegmentFactory factory)
+internal sealed class LogRecovery(IFileSystem files, string directory, SegmentFactory factory, LogEncryption? encryption)
 {
     private readonly List<SegmentFile> _segments = [];
     private readonly Dictionary<BucketId, BucketLog> _buckets = [];
@@ -126,6 +126,7 @@ internal sealed class LogRecovery(IFileSystem files, string directory, SegmentFa
             }
 
             bucket.Apply(record, segment, header.Position + BatchHeader.SizeBytes + offset, isReplay: true);
+            encryption?.OnReplayed(segment.Number, record);
             offset += record.TotalBytes;
         }
     }

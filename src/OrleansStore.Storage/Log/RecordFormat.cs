@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using OrleansStore.Consensus;
 using OrleansStore.Storage.Checksums;
+using OrleansStore.Storage.Encryption;
 
 namespace OrleansStore.Storage.Log;
 
@@ -23,6 +24,7 @@ namespace OrleansStore.Storage.Log;
 /// Entries,             first index 8, count 4, reserved 4, then count times:
 /// EntriesCopied          term 8, type 1, reserved 3, length 4, data
 /// </code>
+/// An encrypted entry has another type and data; see <see cref="EncryptedEntry"/>.
 /// </remarks>
 internal static class RecordFormat
 {
@@ -87,18 +89,20 @@ internal static class RecordFormat
         return count;
     }
 
-    public static void WriteEntries(Span<byte> payload, ReadOnlySpan<Entry> entries)
+    /// <summary>Writes entries. In an encrypted log their data gets the space for an envelope, which <see cref="LogEncryption"/> fills.</summary>
+    public static void WriteEntries(Span<byte> payload, ReadOnlySpan<Entry> entries, bool isEncrypted)
     {
+        var (before, overhead) = isEncrypted ? (Envelope.HeadBytes, Envelope.OverheadBytes) : (0, 0);
         BinaryPrimitives.WriteUInt64LittleEndian(payload, entries[0].Index.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(payload[8..], (uint)entries.Length);
         payload = payload[EntriesHeadBytes..];
         foreach (ref readonly var entry in entries)
         {
             BinaryPrimitives.WriteUInt64LittleEndian(payload, entry.Term.Value);
-            BinaryPrimitives.WriteUInt32LittleEndian(payload[8..], (byte)entry.Type);
-            BinaryPrimitives.WriteInt32LittleEndian(payload[12..], entry.Data.Length);
-            entry.Data.Span.CopyTo(payload[EntryHeadBytes..]);
-            payload = payload[(EntryHeadBytes + entry.Data.Length)..];
+            BinaryPrimitives.WriteUInt32LittleEndian(payload[8..], (byte)(isEncrypted ? EncryptedEntry.Mark(entry.Type) : entry.Type));
+            BinaryPrimitives.WriteInt32LittleEndian(payload[12..], entry.Data.Length + overhead);
+            entry.Data.Span.CopyTo(payload[(EntryHeadBytes + before)..]);
+            payload = payload[(EntryHeadBytes + entry.Data.Length + overhead)..];
         }
     }
 
@@ -108,7 +112,7 @@ internal static class RecordFormat
 
     /// <summary>Adds the entries of a verified record with indexes in [first, last] to a list. Their data are slices of <paramref name="payload"/>.</summary>
     /// <returns>False if the payload is not a valid sequence of entries.</returns>
-    public static bool TryReadEntries(ReadOnlyMemory<byte> payload, LogIndex first, LogIndex last, List<Entry> target)
+    public static bool TryReadEntries(ReadOnlyMemory<byte> payload, LogIndex first, LogIndex last, bool isEncrypted, List<Entry> target)
     {
         if (payload.Length < EntriesHeadBytes)
         {
@@ -127,7 +131,8 @@ internal static class RecordFormat
             var head = rest.Span;
             var length = BinaryPrimitives.ReadInt32LittleEndian(head[12..]);
             var type = (EntryType)head[8];
-            if (length < 0 || length > rest.Length - EntryHeadBytes || type is < EntryType.Normal or > EntryType.ConfigChange)
+            var plainType = isEncrypted ? EncryptedEntry.Unmark(type) : type;
+            if (length < 0 || length > rest.Length - EntryHeadBytes || plainType is < EntryType.Normal or > EntryType.ConfigChange)
             {
                 return false;
             }

@@ -29,6 +29,7 @@ internal sealed partial class WriteAheadLog
             ReportFailure(reason);
         }
 
+        _environment.Encryption?.OnEnded(Failing() ?? Closed());
         await CloseFilesAsync();
     }
 
@@ -112,6 +113,7 @@ internal sealed partial class WriteAheadLog
             await RollAsync();
         }
 
+        _environment.Encryption?.Encrypt(batch, _active.Number);
         var position = _active.End;
         var end = position + size;
         var bytes = batch.Seal(_active.Header, _nextSequence, position, _firstSegment, kind);

@@ -1,4 +1,5 @@
 using OrleansStore.Consensus;
+using OrleansStore.Storage.Encryption;
 
 namespace OrleansStore.Storage.Log;
 
@@ -26,6 +27,7 @@ internal sealed partial class WriteAheadLog
     {
         BucketSummary summary;
         Run[] runs;
+        using var decryptor = _environment.Encryption?.CreateDecryptor();
         lock (_gate)
         {
             if (!_buckets.TryGetValue(bucket, out var log))
@@ -37,7 +39,7 @@ internal sealed partial class WriteAheadLog
             runs = AcquireRuns(log, LogIndex.None, new LogIndex(ulong.MaxValue), long.MaxValue);
         }
 
-        var entries = await ReadAsync(runs, cancellationToken);
+        var entries = await ReadAsync(runs, decryptor, cancellationToken);
         return new LogState(summary.HardState, summary.CompactedTo, entries, summary.DueTime, Snapshot: null);
     }
 
@@ -46,6 +48,7 @@ internal sealed partial class WriteAheadLog
         BucketId bucket, LogIndex first, LogIndex end, long maxBytes, CancellationToken cancellationToken)
     {
         Run[] runs;
+        using var decryptor = _environment.Encryption?.CreateDecryptor();
         lock (_gate)
         {
             if (!_buckets.TryGetValue(bucket, out var log) || first <= log.CompactedTo.Index || first >= end)
@@ -56,7 +59,7 @@ internal sealed partial class WriteAheadLog
             runs = AcquireRuns(log, first, end, maxBytes);
         }
 
-        var entries = await ReadAsync(runs, cancellationToken);
+        var entries = await ReadAsync(runs, decryptor, cancellationToken);
         entries.RemoveAll(entry => entry.Index < first || entry.Index >= end);
         var bytes = 0L;
         var count = 0;
@@ -87,7 +90,7 @@ internal sealed partial class WriteAheadLog
         return [.. runs];
     }
 
-    private async ValueTask<List<Entry>> ReadAsync(Run[] runs, CancellationToken cancellationToken)
+    private async ValueTask<List<Entry>> ReadAsync(Run[] runs, Decryptor? decryptor, CancellationToken cancellationToken)
     {
         List<Entry> entries = [];
         try
@@ -95,7 +98,7 @@ internal sealed partial class WriteAheadLog
             foreach (var run in runs)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                await RunReader.ReadAsync(run, entries);
+                await RunReader.ReadAsync(run, decryptor, entries);
             }
 
             return entries;

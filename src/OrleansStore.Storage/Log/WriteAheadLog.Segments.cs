@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using OrleansStore.Consensus;
 using OrleansStore.Diagnostics;
+using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Storage.Log;
@@ -86,9 +87,15 @@ internal sealed partial class WriteAheadLog
         }
 
         var oldest = _segments[0];
+        var mustRetire = _environment.Encryption?.MustRetire(oldest.Number) == true;
         if (oldest == _active)
         {
-            return false;
+            if (mustRetire)
+            {
+                await RollAsync();
+            }
+
+            return mustRetire;
         }
 
         if (oldest.LiveRecords == 0)
@@ -99,7 +106,7 @@ internal sealed partial class WriteAheadLog
 
         if (_cleaning != oldest)
         {
-            if (!CleaningPolicy.ShouldClean(_environment.Options, LogBytes(), LiveBytes(), _segments.Count, CanFreeSpace()))
+            if (!mustRetire && !CleaningPolicy.ShouldClean(_environment.Options, LogBytes(), LiveBytes(), _segments.Count, CanFreeSpace()))
             {
                 return false;
             }
@@ -150,6 +157,7 @@ internal sealed partial class WriteAheadLog
         try
         {
             await _environment.Files.DeleteAsync(_factory.PathOf(number));
+            _environment.Encryption?.OnDeleted(number);
             return true;
         }
         catch (DiskFullException)
@@ -182,11 +190,12 @@ internal sealed partial class WriteAheadLog
     private async ValueTask CopyForwardAsync(SegmentFile oldest)
     {
         Invariant.Check(_toCopy.Count > 0, $"segment {oldest.Number} has {oldest.LiveRecords} live records that no bucket knows");
+        using var decryptor = _environment.Encryption?.CreateDecryptor();
         _own.Clear();
         while (_own.PayloadBytes < _environment.Options.CopyBudgetBytes && _toCopy.TryPeek(out var bucket))
         {
             bucket.CopySmallState(oldest, _own);
-            if (await CopyEntriesAsync(bucket, oldest))
+            if (await CopyEntriesAsync(bucket, oldest, decryptor))
             {
                 _toCopy.Dequeue();
             }
@@ -199,7 +208,7 @@ internal sealed partial class WriteAheadLog
     }
 
     /// <returns>Whether all entries of the bucket have been copied.</returns>
-    private async ValueTask<bool> CopyEntriesAsync(BucketLog bucket, SegmentFile oldest)
+    private async ValueTask<bool> CopyEntriesAsync(BucketLog bucket, SegmentFile oldest, Decryptor? decryptor)
     {
         List<Entry> entries = [];
         long bytes = 0;
@@ -220,7 +229,7 @@ internal sealed partial class WriteAheadLog
                 }
             }
 
-            await RunReader.ReadAsync(run, entries);
+            await RunReader.ReadAsync(run, decryptor, entries);
             bytes += run.RecordBytes;
         }
 

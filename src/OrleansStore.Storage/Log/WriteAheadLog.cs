@@ -29,8 +29,8 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly Dictionary<BucketId, BucketLog> _buckets;
     private readonly List<SegmentFile> _segments;
-    private BatchBuffer _filling = new();
-    private BatchBuffer _writing = new();
+    private BatchBuffer _filling;
+    private BatchBuffer _writing;
     private StoreException? _failure;
     private bool _isThrottled;
     private bool _isStopping;
@@ -38,7 +38,7 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
     private StorageStatistics _statistics;
 
     // Read and written by the loop only.
-    private readonly BatchBuffer _own = new();
+    private readonly BatchBuffer _own;
     private readonly Queue<SegmentFile> _dropped = [];
     private SegmentFile _active;
     private ulong _nextSequence;
@@ -58,6 +58,8 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
     {
         _environment = environment;
         _factory = factory;
+        var isEncrypted = environment.Encryption is not null;
+        (_filling, _writing, _own) = (new BatchBuffer(isEncrypted), new BatchBuffer(isEncrypted), new BatchBuffer(isEncrypted));
         _buckets = recovered.Buckets;
         _segments = recovered.Segments;
         _active = _segments[^1];
@@ -133,7 +135,7 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
     public static async ValueTask<WriteAheadLog> OpenAsync(LogEnvironment environment)
     {
         var factory = new SegmentFactory(environment.Files, environment.Directory, environment.Identity);
-        var recovered = await new LogRecovery(environment.Files, environment.Directory, factory).RunAsync();
+        var recovered = await new LogRecovery(environment.Files, environment.Directory, factory, environment.Encryption).RunAsync();
         var log = new WriteAheadLog(environment, factory, recovered);
         await log.CheckSpaceAsync();
         return log;
@@ -215,6 +217,9 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
         _signal.Set();
     }
 
+    /// <summary>Makes the loop look for work.</summary>
+    public void Wake() => _signal.Set();
+
     /// <summary>Measures the free space on the volume.</summary>
     public ValueTask<DiskSpaceState> CheckSpaceAsync() => CheckSpaceAsync(note: null);
 
@@ -260,6 +265,7 @@ internal sealed partial class WriteAheadLog : IAsyncDisposable
         _signal.Set();
         await _loop;
         await _idleTimer.DisposeAsync();
+        _environment.Encryption?.Dispose();
     }
 
     private void NoteQueued()

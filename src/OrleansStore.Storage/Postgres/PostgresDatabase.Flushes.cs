@@ -1,15 +1,18 @@
 using Npgsql;
 using NpgsqlTypes;
 using OrleansStore.Storage.Databases;
+using OrleansStore.Storage.Encryption;
 
 namespace OrleansStore.Storage.Postgres;
 
 /// <content>Flushes, which write all buckets of a silo in one statement, and the query for the outcome of a flush.</content>
 internal sealed partial class PostgresDatabase
 {
+    private const string IsNotWritten = "r.last_flush < $1";
+
     // Every part of the statement applies only to buckets whose writer is the newest and that this flush has not already written. Their rows stay locked until
     // the commit.
-    private const string Held = """
+    private const string Held = $"""
         WITH held AS (
             UPDATE orleansstore.replica r
             SET last_flush = $1,
@@ -18,7 +21,7 @@ internal sealed partial class PostgresDatabase
                 last_index = c.last_index, due_ticks = coalesce(c.due_ticks, r.due_ticks)
             FROM unnest($2, $3, $4, $5, $6, $7, $8, $9, $10)
                 AS c (bucket, writer_epoch, term, vote, commit_index, compacted_term, compacted_index, last_index, due_ticks)
-            WHERE r.bucket = c.bucket AND r.writer_epoch = c.writer_epoch AND r.last_flush < $1
+            WHERE r.bucket = c.bucket AND r.writer_epoch = c.writer_epoch AND {IsNotWritten}
             RETURNING r.bucket),
         added AS (
             INSERT INTO orleansstore.log_entry (bucket, index, term, type, checksum, data)
@@ -42,15 +45,27 @@ internal sealed partial class PostgresDatabase
         SELECT bucket FROM held
         """;
 
+    // The forms for an encrypted database have one more parameter, and write nothing unless it names the current key.
+    private static readonly string EncryptedAppend = RequireCurrentKey(Append, parameter: 17);
+    private static readonly string EncryptedTrim = RequireCurrentKey(Trim, parameter: 21);
+
     public async ValueTask<IReadOnlyCollection<BucketId>> FlushAsync(
         long number, IReadOnlyCollection<BucketChange> changes, CancellationToken cancellationToken)
     {
         var mustTrim = changes.Any(static change => change.MustTrim);
-        return await _flushLane.ExecuteAsync(
-            mustTrim ? Trim : Append,
-            Bind(number, changes, mustTrim),
+        var key = _encryption?.Keyring.State.Current;
+        var written = await _flushLane.ExecuteAsync(
+            key is null ? (mustTrim ? Trim : Append) : (mustTrim ? EncryptedTrim : EncryptedAppend),
+            Bind(number, changes, mustTrim, key),
             async reader => await ReadAllAsync(reader, BucketAt, cancellationToken),
             cancellationToken);
+        if (written.Count == 0 && _encryption is { } encryption)
+        {
+            // Another silo may have added a key. The caller sends unwritten changes again.
+            await encryption.Keyring.ReloadAsync(cancellationToken);
+        }
+
+        return written;
     }
 
     public async ValueTask<IReadOnlyList<FlushTrace>> InspectAsync(IReadOnlyCollection<BucketId> buckets, CancellationToken cancellationToken)
@@ -65,7 +80,10 @@ internal sealed partial class PostgresDatabase
             cancellationToken);
     }
 
-    private static List<NpgsqlParameter> Bind(long number, IReadOnlyCollection<BucketChange> changes, bool mustTrim)
+    private static string RequireCurrentKey(string flush, int parameter) =>
+        flush.Replace(IsNotWritten, $"{IsNotWritten} AND {PostgresEncryption.IsCurrentKey(parameter)}", StringComparison.Ordinal);
+
+    private List<NpgsqlParameter> Bind(long number, IReadOnlyCollection<BucketChange> changes, bool mustTrim, DataKey? key)
     {
         List<NpgsqlParameter> parameters = [Number(number)];
         Add(static change => (long)change.Writer.Bucket.Packed);
@@ -77,7 +95,7 @@ internal sealed partial class PostgresDatabase
         AddOptional(static change => change.CompactedTo?.Index.Value);
         Add(static change => unchecked((long)change.LastIndex.Value));
         AddOptional(static change => unchecked((ulong?)change.DueTime?.UtcTicks));
-        BindEntries(parameters, changes);
+        BindEntries(parameters, changes, key);
         if (mustTrim)
         {
             BucketChange[] trimmed = [.. changes.Where(static change => change.MustTrim)];
@@ -85,6 +103,11 @@ internal sealed partial class PostgresDatabase
             parameters.Add(Numbers([.. trimmed.Select(static change => unchecked((long)change.CompactedIndex.Value))]));
             parameters.Add(Numbers([.. trimmed.Select(static change => unchecked((long)change.LastIndex.Value))]));
             parameters.Add(Numbers([.. trimmed.Where(static change => change.RemovesBucket).Select(static change => (long)change.Writer.Bucket.Packed)]));
+        }
+
+        if (key is not null)
+        {
+            parameters.Add(Number(key.Secret.Fingerprint));
         }
 
         return parameters;
@@ -98,7 +121,7 @@ internal sealed partial class PostgresDatabase
         });
     }
 
-    private static void BindEntries(List<NpgsqlParameter> parameters, IReadOnlyCollection<BucketChange> changes)
+    private void BindEntries(List<NpgsqlParameter> parameters, IReadOnlyCollection<BucketChange> changes, DataKey? key)
     {
         var count = 0;
         foreach (var change in changes)
@@ -108,11 +131,13 @@ internal sealed partial class PostgresDatabase
 
         var (buckets, indexes, terms) = (new long[count], new long[count], new long[count]);
         var (types, checksums, data) = (new short[count], new int[count], new ReadOnlyMemory<byte>[count]);
+        var writer = key is null ? null : _encryption?.BeginFlush(key, count);
         var i = 0;
         foreach (var change in changes)
         {
-            foreach (var entry in change.Entries)
+            foreach (var plain in change.Entries)
             {
+                var entry = writer is null ? plain : EncryptedEntry.Encrypt(writer, change.Writer.Bucket, plain);
                 buckets[i] = (long)change.Writer.Bucket.Packed;
                 indexes[i] = unchecked((long)entry.Index.Value);
                 terms[i] = unchecked((long)entry.Term.Value);

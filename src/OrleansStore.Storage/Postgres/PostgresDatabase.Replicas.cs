@@ -1,6 +1,7 @@
 using Npgsql;
 using OrleansStore.Consensus;
 using OrleansStore.Storage.Databases;
+using OrleansStore.Storage.Encryption;
 
 namespace OrleansStore.Storage.Postgres;
 
@@ -22,7 +23,14 @@ internal sealed partial class PostgresDatabase
         return await QueryAsync(list, [], ReadReplica, cancellationToken);
     }
 
-    public ValueTask<ReplicaOpening?> OpenReplicaAsync(BucketId bucket, ClaimId claim, CancellationToken cancellationToken) => PoolAsync(
+    public async ValueTask<ReplicaOpening?> OpenReplicaAsync(BucketId bucket, ClaimId claim, CancellationToken cancellationToken)
+    {
+        using var decryptor = _encryption is { } encryption ? new Decryptor(encryption.Keyring) : null;
+        var opening = await OpenStoredAsync(bucket, claim, cancellationToken);
+        return opening is null ? null : opening with { Entries = await DecryptAsync(decryptor, bucket, opening.Entries) };
+    }
+
+    private ValueTask<ReplicaOpening?> OpenStoredAsync(BucketId bucket, ClaimId claim, CancellationToken cancellationToken) => PoolAsync(
         async connection =>
         {
             // First lock the row. That waits for a running flush of an earlier writer, and later flushes see the new epoch. The state that is read next can
@@ -52,11 +60,25 @@ internal sealed partial class PostgresDatabase
             WHERE bytes <= $4 OR index = $2
             ORDER BY index
             """;
+        using var decryptor = _encryption is { } encryption ? new Decryptor(encryption.Keyring) : null;
         var entries = await QueryAsync(
             read, [Number(bucket.Packed), Number(first.Value), Number(end.Value), Number(maxBytes), Number((long)Entry.OverheadBytes)],
             row => ReadEntry(bucket, row), cancellationToken);
         RequireConsecutive(bucket, entries, first);
-        return entries;
+        return await DecryptAsync(decryptor, bucket, entries);
+    }
+
+    private ValueTask<IReadOnlyList<Entry>> DecryptAsync(Decryptor? decryptor, BucketId bucket, IReadOnlyList<Entry> entries)
+    {
+        if (decryptor is not null)
+        {
+            return PostgresEncryption.DecryptEntriesAsync(decryptor, bucket, entries);
+        }
+
+        // Encryption was turned on while this silo had lost its claim.
+        return entries.Any(static entry => EncryptedEntry.IsEncrypted(entry.Type))
+            ? throw new StoreException(ErrorCode.StorageFailed, MasterKeyException.Missing(Name).Message)
+            : ValueTask.FromResult(entries);
     }
 
     private static async Task<long> TakeEpochAsync(NpgsqlConnection connection, BucketId bucket, CancellationToken cancellationToken)
@@ -108,7 +130,7 @@ internal sealed partial class PostgresDatabase
         new DueTime(reader.GetInt64(8)),
         reader.IsDBNull(9) ? null : new StoredSnapshot(reader.GetInt64(9), reader.GetInt64(10), reader.GetFieldValue<byte[]>(11)));
 
-    private static Entry ReadEntry(BucketId bucket, NpgsqlDataReader reader)
+    internal static Entry ReadEntry(BucketId bucket, NpgsqlDataReader reader)
     {
         var entry = new Entry(new Term(Unsigned(reader, 1)), new LogIndex(Unsigned(reader, 0)), (EntryType)reader.GetInt16(2), reader.GetFieldValue<byte[]>(4));
         var (expected, actual) = (reader.GetInt32(3), EntryChecksum.Compute(bucket, entry));

@@ -1,6 +1,7 @@
 using Npgsql;
 using NpgsqlTypes;
 using OrleansStore.Storage.Databases;
+using OrleansStore.Storage.Encryption;
 
 namespace OrleansStore.Storage.Postgres;
 
@@ -25,15 +26,16 @@ internal sealed partial class PostgresDatabase
     public async ValueTask<(long Id, long StoredBytes)?> AdoptSnapshotAsync(StagedSnapshot snapshot, CancellationToken cancellationToken)
     {
         // Retries after unknown outcomes can leave several matching snapshots. Adopt the most complete one. The others are deleted when the next writer is
-        // opened.
+        // opened. An encrypted chunk is longer than its content.
         const string adopt = """
             WITH held AS (SELECT bucket, writer_epoch FROM orleansstore.replica WHERE bucket = $1 AND writer_epoch = $2 FOR SHARE),
             dropped AS (
                 DELETE FROM orleansstore.snapshot s USING held
                 WHERE s.bucket = held.bucket AND s.state = $3 AND (s.revision, s.last_index, s.size_bytes) <> ($4, $5, $6)),
             found AS (
-                SELECT s.snapshot_id, coalesce((SELECT sum(octet_length(data)) FROM orleansstore.snapshot_chunk c WHERE c.snapshot_id = s.snapshot_id),
-                0)::bigint AS bytes
+                SELECT s.snapshot_id, coalesce((
+                    SELECT sum(least(octet_length(data), 65536, s.size_bytes - c.number * 65536::bigint))
+                    FROM orleansstore.snapshot_chunk c WHERE c.snapshot_id = s.snapshot_id), 0)::bigint AS bytes
                 FROM orleansstore.snapshot s JOIN held USING (bucket)
                 WHERE s.state = $3 AND (s.revision, s.last_index, s.size_bytes) = ($4, $5, $6)
                 ORDER BY bytes DESC LIMIT 1)
@@ -44,24 +46,36 @@ internal sealed partial class PostgresDatabase
         return adopted.Count > 0 ? adopted[0] : null;
     }
 
-    public async ValueTask<bool> WriteChunkAsync(long snapshot, int number, ReadOnlyMemory<byte> data, CancellationToken cancellationToken)
+    public ValueTask<bool> WriteChunkAsync(long snapshot, int number, ReadOnlyMemory<byte> data, CancellationToken cancellationToken) =>
+        _encryption?.WriteChunkAsync(snapshot, number, data, cancellationToken) ?? StoreChunkAsync(snapshot, number, data, key: null, cancellationToken);
+
+    /// <summary>Writes the stored form of a chunk. If it has a key, that must be the current one.</summary>
+    internal async ValueTask<bool> StoreChunkAsync(long snapshot, int number, ReadOnlyMemory<byte> data, DataKey? key, CancellationToken cancellationToken)
     {
-        const string write = """
+        var write = $"""
             WITH held AS (
                 SELECT s.snapshot_id FROM orleansstore.snapshot s JOIN orleansstore.replica r USING (bucket, writer_epoch)
-                WHERE s.snapshot_id = $1 AND s.state IN (1, 2) FOR SHARE OF r)
+                WHERE s.snapshot_id = $1 AND s.state IN (1, 2) AND {(key is null ? "true" : PostgresEncryption.IsCurrentKey(4))} FOR SHARE OF r)
             INSERT INTO orleansstore.snapshot_chunk (snapshot_id, number, data) SELECT snapshot_id, $2, $3 FROM held
             ON CONFLICT (snapshot_id, number) DO UPDATE SET data = excluded.data
             RETURNING 1
             """;
-        var written = await QueryAsync(
-            write, [Number(snapshot), Value(number, NpgsqlDbType.Integer), Value(data, NpgsqlDbType.Bytea)], static reader => reader.GetInt32(0),
-                cancellationToken);
-        return written.Count > 0;
+        List<NpgsqlParameter> parameters = [Number(snapshot), Value(number, NpgsqlDbType.Integer), Value(data, NpgsqlDbType.Bytea)];
+        if (key is not null)
+        {
+            parameters.Add(Number(key.Secret.Fingerprint));
+        }
+
+        return (await QueryAsync(write, parameters, static reader => reader.GetInt32(0), cancellationToken)).Count > 0;
     }
 
     public async ValueTask<byte[]?> ReadChunkAsync(long snapshot, int number, CancellationToken cancellationToken)
     {
+        if (_encryption is { } encryption)
+        {
+            return await encryption.ReadChunkAsync(snapshot, number, cancellationToken);
+        }
+
         const string read = "SELECT data FROM orleansstore.snapshot_chunk WHERE snapshot_id = $1 AND number = $2";
         var chunks = await QueryAsync(
             read, [Number(snapshot), Value(number, NpgsqlDbType.Integer)], static reader => reader.GetFieldValue<byte[]>(0), cancellationToken);

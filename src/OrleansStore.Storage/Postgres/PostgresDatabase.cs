@@ -3,6 +3,7 @@ using System.Globalization;
 using Npgsql;
 using NpgsqlTypes;
 using OrleansStore.Storage.Databases;
+using OrleansStore.Storage.Encryption;
 
 namespace OrleansStore.Storage.Postgres;
 
@@ -11,13 +12,14 @@ namespace OrleansStore.Storage.Postgres;
 /// Statements run in autocommit mode, except for two short transactions (<c>PostgresDatabase.Replicas</c>, <c>PostgresDatabase.Snapshots</c>) and the wipe.
 /// Flushes and claims each have a dedicated connection, so they never wait behind other statements. All other calls use the pool.
 /// </remarks>
-internal sealed partial class PostgresDatabase : IReplicaDatabase
+internal sealed partial class PostgresDatabase : IEncryptingDatabase
 {
     private readonly NpgsqlDataSource _pool;
     private readonly NpgsqlDataSource _flushes;
     private readonly NpgsqlDataSource _claims;
     private readonly PostgresLane _flushLane;
     private readonly PostgresLane _claimLane;
+    private volatile PostgresEncryption? _encryption;
 
     /// <summary>Creates the data sources. Connections are opened on first use.</summary>
     public PostgresDatabase(PostgresOptions options)
@@ -111,8 +113,19 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
         return written.Count > 0;
     }
 
+    public ValueTask<IKeyringStore> OpenKeyringAsync(DatabaseEnvironment environment, SiloClaim claim, bool hasMasterKey) =>
+        PostgresKeyringStore.OpenAsync(this, environment, claim, hasMasterKey);
+
+    public async ValueTask<IEncryptedData> StartEncryptingAsync(DatabaseEnvironment environment, Keyring keyring)
+    {
+        _encryption ??= new PostgresEncryption(this, keyring);
+        await environment.RetryAsync(_encryption.MarkIdentityAsync, CancellationToken.None);
+        return new PostgresRewriter(this, keyring);
+    }
+
     public async ValueTask DisposeAsync()
     {
+        _encryption?.Dispose();
         await _flushLane.DisposeAsync();
         await _claimLane.DisposeAsync();
         await _pool.DisposeAsync();
@@ -160,11 +173,11 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
         return source.Build();
     }
 
-    private static NpgsqlParameter Uuid(ClaimId claim) => new() { Value = claim.Value, NpgsqlDbType = NpgsqlDbType.Uuid };
+    internal static NpgsqlParameter Uuid(ClaimId claim) => new() { Value = claim.Value, NpgsqlDbType = NpgsqlDbType.Uuid };
 
-    private static NpgsqlParameter Value(object? value, NpgsqlDbType type) => new() { Value = value ?? DBNull.Value, NpgsqlDbType = type };
+    internal static NpgsqlParameter Value(object? value, NpgsqlDbType type) => new() { Value = value ?? DBNull.Value, NpgsqlDbType = type };
 
-    private static NpgsqlParameter Number(long value) => new() { Value = value, NpgsqlDbType = NpgsqlDbType.Bigint };
+    internal static NpgsqlParameter Number(long value) => new() { Value = value, NpgsqlDbType = NpgsqlDbType.Bigint };
 
     private static NpgsqlParameter Number(ulong value) => Number(unchecked((long)value));
 
@@ -183,16 +196,18 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
 
     private static ReplicaWriter WriterAt(NpgsqlDataReader reader) => new(BucketAt(reader), new WriterEpoch(Unsigned(reader, 1)));
 
-    private static BucketId BucketAt(NpgsqlDataReader reader) => BucketId.TryUnpack(Unsigned(reader, 0), out var bucket)
+    private static BucketId BucketAt(NpgsqlDataReader reader) => BucketAt(reader, 0);
+
+    internal static BucketId BucketAt(NpgsqlDataReader reader, int column) => BucketId.TryUnpack(Unsigned(reader, column), out var bucket)
         ? bucket
-        : throw new CorruptionException("table orleansstore.replica", 0, "a bucket id", $"{Unsigned(reader, 0)}");
+        : throw new CorruptionException("table orleansstore.replica", 0, "a bucket id", $"{Unsigned(reader, column)}");
 
     /// <summary>Runs a statement on a connection of the pool and reads all its rows.</summary>
-    private ValueTask<List<T>> QueryAsync<T>(
+    internal ValueTask<List<T>> QueryAsync<T>(
         string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken) =>
         PoolAsync(connection => QueryAsync(connection, text, parameters, read, cancellationToken), cancellationToken);
 
-    private static async Task<List<T>> QueryAsync<T>(
+    internal static async Task<List<T>> QueryAsync<T>(
         NpgsqlConnection connection, string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, T> read,
         CancellationToken cancellationToken)
     {
@@ -235,7 +250,7 @@ internal sealed partial class PostgresDatabase : IReplicaDatabase
         string text, IReadOnlyList<NpgsqlParameter> parameters, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken) =>
         _claimLane.ExecuteAsync(text, parameters, async reader => await ReadAllAsync(reader, read, cancellationToken), cancellationToken);
 
-    private async ValueTask<T> PoolAsync<T>(Func<NpgsqlConnection, Task<T>> call, CancellationToken cancellationToken)
+    internal async ValueTask<T> PoolAsync<T>(Func<NpgsqlConnection, Task<T>> call, CancellationToken cancellationToken)
     {
         try
         {

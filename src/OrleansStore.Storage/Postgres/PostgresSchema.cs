@@ -10,6 +10,7 @@ public static class PostgresSchema
     public const int Version = 2;
 
     private const string RolesScript = "roles.sql";
+    private const string KeyringScript = "keyring.sql";
 
     /// <summary>Returns the schema version of a database, or 0 if it has no schema.</summary>
     /// <param name="connectionString">The connection string of the database.</param>
@@ -23,7 +24,7 @@ public static class PostgresSchema
 
     /// <summary>
     /// Upgrades a database to <see cref="Version"/>. It creates the runtime role if the role is missing and the login may create it, then runs every script
-    /// that has not been applied yet.
+    /// that has not been applied yet. It also adds the table for the keyring, which has no version.
     /// </summary>
     /// <param name="connectionString">
     /// A connection string whose login may create a schema in the database. That login becomes the schema's owner and should not be used to run stores.
@@ -70,8 +71,16 @@ public static class PostgresSchema
             applied.Add(version);
         }
 
+        if (!await HasKeyringTableAsync(connection, cancellationToken))
+        {
+            await ExecuteAsync(connection, ReadScript(KeyringScript), cancellationToken);
+        }
+
         return applied;
     }
+
+    internal static async Task<bool> HasKeyringTableAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>
+        await ScalarAsync(connection, "SELECT to_regclass('orleansstore.keyring') IS NOT NULL", cancellationToken) is true;
 
     /// <summary>The text of a script.</summary>
     /// <param name="name">Its file name, such as <c>0001-initial.sql</c>.</param>

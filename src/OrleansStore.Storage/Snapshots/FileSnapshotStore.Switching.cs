@@ -1,3 +1,4 @@
+using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Files;
 
 namespace OrleansStore.Storage.Snapshots;
@@ -70,6 +71,51 @@ internal sealed partial class FileSnapshotStore
         }
     }
 
+    /// <summary>Replaces the file of a snapshot with a staged copy, unless the snapshot has been replaced or removed.</summary>
+    internal async ValueTask ReplaceIfNewestAsync(IFile copy, SnapshotDescriptor snapshot)
+    {
+        await _switching.WaitAsync();
+        try
+        {
+            ThrowIfFailed();
+            if (Newest(snapshot.Bucket) == snapshot)
+            {
+                await MakeDurableAsync(copy, snapshot);
+            }
+        }
+        finally
+        {
+            _switching.Release();
+        }
+    }
+
+    /// <summary>Deletes a file that meets a condition, unless it is the newest snapshot of its bucket. No switch runs in the meantime.</summary>
+    /// <returns>The newest snapshot, if the file is that snapshot and meets the condition.</returns>
+    internal async ValueTask<SnapshotDescriptor?> DeleteUnlessNewestAsync(BucketId bucket, string path, Func<bool> condition)
+    {
+        await _switching.WaitAsync();
+        try
+        {
+            ThrowIfFailed();
+            if (!condition())
+            {
+                return null;
+            }
+
+            if (Newest(bucket) is { } newest && path == FilePath.Join(DirectoryOf(bucket), SnapshotNames.OfSnapshot(newest.Revision)))
+            {
+                return newest;
+            }
+
+            await _files.DeleteAsync(path);
+            return null;
+        }
+        finally
+        {
+            _switching.Release();
+        }
+    }
+
     internal static async ValueTask<T> GuardReadAsync<T>(Func<ValueTask<T>> read)
     {
         try
@@ -106,6 +152,16 @@ internal sealed partial class FileSnapshotStore
     /// <summary>Syncs the file, renames it, and syncs its directory, in that order (invariant "snapshot before truncation").</summary>
     private async ValueTask MakeDurableAsync(IFile file, SnapshotDescriptor snapshot)
     {
+        if (file is EncryptedFile encrypted)
+        {
+            // A full disk must fail only this snapshot, so the last frame is not left to the sync.
+            await GuardWriteAsync(async () =>
+            {
+                await encrypted.FlushAsync();
+                return true;
+            });
+        }
+
         await SyncAsync(file);
         await file.DisposeAsync();
         var directory = DirectoryOf(snapshot.Bucket);
@@ -132,7 +188,7 @@ internal sealed partial class FileSnapshotStore
 
     private async ValueTask SyncAsync(IFile file) => await GuardSyncAsync(file.Path, file.SyncAsync);
 
-    private async ValueTask SyncDirectoryAsync(string directory) => await GuardSyncAsync(directory, () => _files.SyncDirectoryAsync(directory));
+    internal async ValueTask SyncDirectoryAsync(string directory) => await GuardSyncAsync(directory, () => _files.SyncDirectoryAsync(directory));
 
     private async ValueTask GuardSyncAsync(string path, Func<ValueTask> sync)
     {

@@ -1,4 +1,5 @@
 using OrleansStore.Consensus;
+using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Log;
 
@@ -79,17 +80,22 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
         ArgumentNullException.ThrowIfNull(metadata);
         cancellationToken.ThrowIfCancellationRequested();
         var header = new SnapshotHeader(_storeId, bucket, revision, metadata);
+        return new SnapshotWriter(this, await CreateTemporaryAsync(bucket, revision, expectedBytes), header);
+    }
+
+    /// <summary>Reserves space for a snapshot and creates its staged file.</summary>
+    internal async ValueTask<IFile> CreateTemporaryAsync(BucketId bucket, Revision revision, long expectedBytes)
+    {
         var number = Interlocked.Increment(ref _lastTemporary);
         var path = FilePath.Join(DirectoryOf(bucket), $"{SnapshotNames.OfSnapshot(revision)}.{number}{SnapshotNames.TemporarySuffix}");
         await PromiseAsync(path, expectedBytes);
         try
         {
-            var file = await GuardWriteAsync(async () =>
+            return await GuardWriteAsync(async () =>
             {
                 await EnsureDirectoryAsync(bucket);
                 return await _files.OpenAsync(path, FileOpenMode.Create);
             });
-            return new SnapshotWriter(this, file, header);
         }
         catch
         {
@@ -185,6 +191,13 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
         if (receiver is not null)
         {
             await receiver.DisposeAsync();
+        }
+
+        if (_files is EncryptedFileSystem)
+        {
+            // Wait for a rewritten copy that is being renamed, because it would bring the snapshot back.
+            await _switching.WaitAsync();
+            _switching.Release();
         }
 
         await GuardWriteAsync(async () =>
