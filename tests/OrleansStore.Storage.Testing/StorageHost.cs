@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Folders;
 
 namespace OrleansStore.Storage.Testing;
@@ -52,8 +53,8 @@ public sealed class StorageHost
     /// <summary>The storage.</summary>
     public FileReplicaStorage Storage { get; }
 
-    /// <summary>Opens the folder, sets it up if it is empty, and opens the storage.</summary>
-    public static StorageHost Open(MemoryDisk disk, StorageOptions? options = null, StoreIdentity? identity = null)
+    /// <summary>Opens the folder, sets it up if it is empty, and opens the storage. With master keys, the storage is encrypted.</summary>
+    public static StorageHost Open(MemoryDisk disk, StorageOptions? options = null, StoreIdentity? identity = null, MasterKeys? keys = null)
     {
         var (pump, time, recorder) = (new PumpScheduler(), new FakeTimeProvider(), new CompletionRecorder());
         return pump.Run(async () =>
@@ -61,6 +62,7 @@ public sealed class StorageHost
             var folder = await DataFolder.OpenAsync(disk, FolderPath);
             try
             {
+                await folder.UnlockAsync(keys, time);
                 if (folder.Identity is null)
                 {
                     await folder.InitializeAsync(identity ?? Identity);

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace OrleansStore.Storage.Encryption;
 
-/// <summary>Decrypts envelopes. It keeps the last derived key, because neighboring envelopes usually have the same salt. Used by one caller at a time.</summary>
+/// <summary>Decrypts envelopes. It keeps the last derived key, because neighbors usually have the same salt. Used by one caller at a time.</summary>
 internal sealed class EnvelopeReader : IDisposable
 {
     private readonly byte[] _salt = new byte[Envelope.SaltBytes];
@@ -10,7 +10,7 @@ internal sealed class EnvelopeReader : IDisposable
     private AesGcm? _cipher;
 
     /// <summary>Decrypts an envelope in place.</summary>
-    /// <returns>The plaintext, as a slice of the envelope. Null if the envelope was altered, or was written with another key or other associated data.</returns>
+    /// <returns>The plaintext, as a slice of the envelope. Null if the envelope was altered, or has another key or other associated data.</returns>
     public Memory<byte>? TryDecrypt(SecretKey key, Memory<byte> envelope, ReadOnlySpan<byte> associatedData)
     {
         var bytes = envelope.Span;

@@ -51,10 +51,10 @@ internal sealed partial class PostgresDatabase
     public async ValueTask<IReadOnlyList<Entry>> ReadEntriesAsync(
         BucketId bucket, LogIndex first, LogIndex end, long maxBytes, CancellationToken cancellationToken)
     {
-        // Return whole entries up to the byte limit, and always the first entry.
+        // Return whole entries up to the byte limit, and always the first entry. The 48 bytes of an envelope do not count.
         const string read = """
             SELECT index, term, type, checksum, data FROM (
-                SELECT l.*, sum(octet_length(l.data) + $5) OVER (ORDER BY l.index) AS bytes
+                SELECT l.*, sum(octet_length(l.data) - CASE WHEN l.type >= 128 THEN 48 ELSE 0 END + $5) OVER (ORDER BY l.index) AS bytes
                 FROM orleansstore.log_entry l JOIN orleansstore.replica r USING (bucket)
                 WHERE l.bucket = $1 AND l.index >= $2 AND l.index < $3 AND $2 > r.compacted_index) e
             WHERE bytes <= $4 OR index = $2

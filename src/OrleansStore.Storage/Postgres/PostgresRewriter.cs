@@ -150,11 +150,9 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
             _lastChunk = (snapshot, number);
             var plain = await PostgresEncryption.DecryptChunkAsync(decryptor, snapshot, number, [.. stored], isEncrypted);
             var envelope = PostgresEncryption.EncryptChunk(key, snapshot, number, plain.Span);
-            await database.QueryAsync(
-                replace,
-                [Number(snapshot), Number((long)number), Value(stored, NpgsqlDbType.Bytea), Value(envelope, NpgsqlDbType.Bytea), Number(key.Secret.Fingerprint)],
-                static row => row.GetInt32(0),
-                cancellationToken);
+            NpgsqlParameter[] parameters =
+                [Number(snapshot), Number(number), Value(stored, NpgsqlDbType.Bytea), Value(envelope, NpgsqlDbType.Bytea), Number(key.Secret.Fingerprint)];
+            await database.QueryAsync(replace, parameters, static row => row.GetInt32(0), cancellationToken);
             bytes += envelope.Length;
         }
 

@@ -28,9 +28,9 @@ internal sealed class SnapshotRewriter(FileSnapshotStore store, EncryptedFileSys
             {
                 await CopyAsync(newest, cancellationToken);
             }
-            catch (StoreException reason) when (reason.Code == ErrorCode.NotFound)
+            catch (StoreException reason) when (reason.IsTransient && store.Newest(bucket) != newest)
             {
-                // The bucket has replaced or removed the snapshot in the meantime.
+                // The bucket has replaced or removed the snapshot in the meantime, so no copy is needed.
             }
         }
 

@@ -1,4 +1,7 @@
 using OrleansStore.Consensus;
+using OrleansStore.Storage.Databases;
+using OrleansStore.Storage.Encryption;
+using OrleansStore.Storage.Folders;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Storage.Tests.Contract;
@@ -9,6 +12,8 @@ internal sealed class StorageProcess(IReplicaStorage storage, AwaitedCompletions
     private ulong _lastToken;
 
     public IReplicaStorage Storage => storage;
+
+    public StorageEncryption Encryption => (storage as FileReplicaStorage)?.Encryption ?? ((DatabaseReplicaStorage)storage).Encryption!;
 
     public AwaitedCompletions Completions => completions;
 

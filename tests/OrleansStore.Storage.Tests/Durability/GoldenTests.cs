@@ -1,6 +1,7 @@
 using System.Text;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Membership;
+using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Storage.Tests.Durability;
@@ -10,23 +11,27 @@ namespace OrleansStore.Storage.Tests.Durability;
 public sealed class GoldenTests
 {
     private const string Golden = "format-1.txt";
+    private const string EncryptedGolden = "format-2.txt";
     private static readonly BucketId Plain = new(3);
     private static readonly BucketId Split = new(7, SplitGeneration: 1);
 
     [Fact, Trait("Category", "Durability")]
-    public void Storage_WritesTheGoldenBytes_WhenGivenTheSameInput() => Assert.Equal(ReadGolden(), Dump(Write()));
+    public void Storage_WritesTheGoldenBytes_WhenGivenTheSameInput() => Assert.Equal(ReadGolden(Golden), Dump(Write(keys: null)));
 
-    [Fact, Trait("Category", "Durability")]
-    public void Storage_ReadsTheGoldenFolder_WhenItIsOpened()
+    // Encrypted bytes are random, so their golden folder can only be read.
+    [Theory, Trait("Category", "Durability")]
+    [InlineData(Golden)]
+    [InlineData(EncryptedGolden)]
+    public void Storage_ReadsTheGoldenFolder_WhenItIsOpened(string name)
     {
         var disk = new MemoryDisk(seed: 1);
-        foreach (var line in ReadGolden().Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        foreach (var line in ReadGolden(name).Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             var parts = line.Split(' ');
             disk.Put(parts[0], Convert.FromBase64String(parts[1]));
         }
 
-        var host = StorageHost.Open(disk);
+        var host = StorageHost.Open(disk, keys: KeysOf(name));
 
         Assert.Equal([Plain, Split], host.Storage.ListBuckets().Select(bucket => bucket.Bucket));
         var plain = host.OpenReplica(Plain).State;
@@ -41,10 +46,10 @@ public sealed class GoldenTests
         Assert.Equal(new DueTime(638_000_000_000_000_000), split.DueTime);
     }
 
-    private static MemoryDisk Write()
+    private static MemoryDisk Write(MasterKeys? keys)
     {
         var disk = new MemoryDisk(seed: 1);
-        var host = StorageHost.Open(disk);
+        var host = StorageHost.Open(disk, keys: keys);
         var plain = host.OpenReplica(Plain).Log;
         host.Append(plain, new LogAppend
         {
@@ -80,10 +85,12 @@ public sealed class GoldenTests
     private static string Dump(MemoryDisk disk) =>
         string.Concat(disk.Files().Select(file => $"{file.Path} {Convert.ToBase64String(disk.Content(file.Path))}\n"));
 
-    private static string ReadGolden()
+    private static MasterKeys? KeysOf(string name) => name == EncryptedGolden ? TestKeys.Of(1) : null;
+
+    private static string ReadGolden(string name)
     {
-        using var stream = typeof(GoldenTests).Assembly.GetManifestResourceStream(Golden)
-            ?? throw new InvalidOperationException($"no golden folder {Golden}; the bytes written now are\n{Dump(Write())}");
+        using var stream = typeof(GoldenTests).Assembly.GetManifestResourceStream(name)
+            ?? throw new InvalidOperationException($"no golden folder {name}; the bytes written now are\n{Dump(Write(KeysOf(name)))}");
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd();
     }

@@ -11,13 +11,19 @@ public sealed class ModelTests
     [Fact, Trait("Category", "Slow")]
     public void Storage_AgreesWithTheModel_WhenProcessesEndInAnyWayManyTimes() => RunSeeds(first: 100_000, count: 2500);
 
-    private static void RunSeeds(ulong first, int count)
+    [Fact, Trait("Category", "Durability")]
+    public void Storage_AgreesWithTheModel_WhenItIsEncryptedAndKeysRotate() => RunSeeds(first: 2000, count: 40, isEncrypted: true);
+
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    public void Storage_AgreesWithTheModel_WhenItIsEncryptedAndKeysRotateManyTimes() => RunSeeds(first: 200_000, count: 2500, isEncrypted: true);
+
+    private static void RunSeeds(ulong first, int count, bool isEncrypted = false)
     {
         for (var seed = first; seed < first + (ulong)count; seed++)
         {
             try
             {
-                RunLife(seed);
+                RunLife(seed, isEncrypted);
             }
             catch (Exception exception)
             {
@@ -26,13 +32,16 @@ public sealed class ModelTests
         }
     }
 
-    private static void RunLife(ulong seed)
+    private static void RunLife(ulong seed, bool isEncrypted)
     {
         var random = new Prng(seed);
         var disk = new MemoryDisk(random.NextBits());
         var workload = new Workload(random.NextBits());
         for (var process = 0; process < 6; process++)
         {
+            // The first process leaves plaintext, and every later one changes the master key.
+            workload.Keys = isEncrypted && process > 0 ? TestKeys.Of(process, process - 1) : null;
+
             // Reopening compares every bucket with the model.
             workload.Open(disk);
             RunProcess(workload, disk, random);

@@ -1,5 +1,6 @@
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Membership;
+using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Storage.Tests.Durability;
@@ -22,12 +23,15 @@ internal sealed class Workload
 
     public StorageHost Host => _host;
 
+    /// <summary>The master keys for the next opening. With keys, the steps include those of a key rotation.</summary>
+    public MasterKeys? Keys { get; set; }
+
     public IReadOnlyList<BucketHistory> Histories => _histories;
 
     /// <summary>Opens the storage and checks what every bucket recovered.</summary>
     public void Open(MemoryDisk disk, StorageOptions? options = null)
     {
-        _host = StorageHost.Open(disk, options);
+        _host = StorageHost.Open(disk, options, keys: Keys);
         _host.Recorder.Completed = Complete;
         for (var i = 0; i < Buckets; i++)
         {
@@ -87,10 +91,31 @@ internal sealed class Workload
                 break;
         }
 
+        if (_host.Storage.Encryption is { } encryption && _random.Chance(40))
+        {
+            _host.Pump.Run(() => RotateAsync(encryption, _random.Next(10)));
+        }
+
         // Now and then several appends meet in one batch.
         if (_random.Chance(60))
         {
             _host.Pump.RunAll();
+        }
+    }
+
+    private static async ValueTask RotateAsync(StorageEncryption encryption, int step)
+    {
+        switch (step)
+        {
+            case 0:
+                await encryption.RotateAsync(TimeSpan.Zero, CancellationToken.None);
+                break;
+            case < 7:
+                await encryption.RewriteAsync(CancellationToken.None);
+                break;
+            default:
+                await encryption.DropUnusedKeysAsync(CancellationToken.None);
+                break;
         }
     }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Storage.Databases;
+using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Postgres;
 using OrleansStore.Storage.Testing;
 using OrleansStore.Storage.Tests.Contract;
@@ -13,22 +14,33 @@ internal static class PostgresProcess
     /// <param name="connectionString">Of a database with the schema.</param>
     /// <param name="configure">What is different from the default; null for nothing.</param>
     /// <param name="time">The clocks; null for the system's.</param>
-    public static async Task<StorageProcess> StartAsync(string connectionString, DatabaseOptions? configure = null, TimeProvider? time = null)
+    /// <param name="keys">The master keys; null for no encryption.</param>
+    public static async Task<StorageProcess> StartAsync(
+        string connectionString, DatabaseOptions? configure = null, TimeProvider? time = null, MasterKeys? keys = null)
     {
         var home = await OpenHomeAsync(connectionString, configure, time);
-        if (home.Identity is null)
+        try
         {
-            await home.TryHoldLinksAsync(CancellationToken.None);
-            await home.InitializeAsync(StorageHost.Identity);
-        }
+            await home.UnlockAsync(keys);
+            if (home.Identity is null)
+            {
+                await home.TryHoldLinksAsync(CancellationToken.None);
+                await home.InitializeAsync(StorageHost.Identity);
+            }
 
-        var completions = new AwaitedCompletions();
-        var storage = await DatabaseReplicaStorage.OpenAsync(home, completions);
-        return new StorageProcess(storage, completions, async () =>
+            var completions = new AwaitedCompletions();
+            var storage = await DatabaseReplicaStorage.OpenAsync(home, completions);
+            return new StorageProcess(storage, completions, async () =>
+            {
+                await storage.DisposeAsync();
+                await home.DisposeAsync();
+            });
+        }
+        catch
         {
-            await storage.DisposeAsync();
             await home.DisposeAsync();
-        });
+            throw;
+        }
     }
 
     public static ValueTask<DatabaseHome> OpenHomeAsync(string connectionString, DatabaseOptions? configure = null, TimeProvider? time = null) =>
