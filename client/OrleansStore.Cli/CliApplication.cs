@@ -4,6 +4,7 @@ using System.CommandLine.Invocation;
 using System.Reflection;
 using OrleansStore.Cli.Administration;
 using OrleansStore.Cli.Bench;
+using OrleansStore.Cli.Certificates;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Databases;
 using OrleansStore.Cli.Leases;
@@ -113,6 +114,7 @@ internal static class CliApplication
             new ElectCommand(runner),
             new LeaseCommands(runner),
             new StatusCommand(runner),
+            new CertificatesCommand(runner),
             new DatacenterCommands(runner),
             new KeyspaceCommands(runner),
             new BucketCommands(runner),

@@ -23,4 +23,10 @@ internal enum ExitCode
 
     /// <summary>The store could not be reached, or refuses requests for now; nothing changed.</summary>
     Unavailable = 6,
+
+    /// <summary>The store needs a credential, or does not accept the one that was sent; nothing changed.</summary>
+    Unauthenticated = 7,
+
+    /// <summary>The user lacks a right; nothing changed.</summary>
+    Forbidden = 8,
 }

@@ -34,7 +34,7 @@ internal sealed class StatusCommand : CliCommand
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
-        using var client = new StatusClient(session.Endpoints, session.Timeout, session.Host.Time, session.Proxy, session.Keyspace);
+        using var client = new StatusClient(session.Endpoints, session.Timeout, session.Host.Time, session.Security, session.Keyspace);
         var withBuckets = arguments.GetValue(_buckets);
         if (arguments.GetValue(_watch))
         {
@@ -44,7 +44,7 @@ internal sealed class StatusCommand : CliCommand
 
         arguments.Refuse("without --watch", _interval, _count);
         var found = await client.AskAllAsync(cancellationToken);
-        CheckAnswers(found);
+        CheckAnswers(client, found);
         Write(session, found, withBuckets);
         if (found.Select(endpoint => endpoint.Status?.StoreId).OfType<string>().Distinct().Count() > 1)
         {
@@ -83,7 +83,7 @@ internal sealed class StatusCommand : CliCommand
             show(found);
             if (times == watch.Count)
             {
-                CheckAnswers(found);
+                CheckAnswers(client, found);
                 return;
             }
 
@@ -91,11 +91,11 @@ internal sealed class StatusCommand : CliCommand
         }
     }
 
-    private static void CheckAnswers(IReadOnlyList<EndpointStatus> found)
+    private static void CheckAnswers(StatusClient client, IReadOnlyList<EndpointStatus> found)
     {
         if (found.All(endpoint => endpoint.Status is null))
         {
-            throw new StoreException(ErrorCode.Unavailable, "No datacenter reports its status.");
+            throw client.Refusal ?? new StoreException(ErrorCode.Unavailable, "No datacenter reports its status.");
         }
     }
 

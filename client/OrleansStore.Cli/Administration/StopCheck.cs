@@ -14,7 +14,7 @@ internal static class StopCheck
     public static async Task<ExitCode> RunAsync(CliSession session, string? name, CancellationToken cancellationToken)
     {
         var answers = await StopClient.AskAllAsync(
-            name is null ? [session.Endpoints[0]] : session.Endpoints, session.Timeout, session.Host.Time, session.Proxy, cancellationToken);
+            name is null ? [session.Endpoints[0]] : session.Endpoints, session.Timeout, session.Host.Time, session.Security, cancellationToken);
         var states = answers.Select(each =>
             $"{each.Endpoint.GetLeftPart(UriPartial.Authority)} {(each.Answer is { } other ? $"is {other.Datacenter}" : each.Problem)}");
         var answer = answers.Select(each => each.Answer).FirstOrDefault(each => each is not null && (name is null || each.Datacenter == name))

@@ -32,9 +32,9 @@ internal sealed class BenchCommand : CliCommand
     {
         var prefix = _options.PrefixOf(arguments, BitConverter.ToUInt32(RandomNumberGenerator.GetBytes(sizeof(uint))));
         var plan = _options.Read(session, arguments, prefix, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))));
-        if (session.Proxy.IsNeeded)
+        if (session.Security.Headers.Count > 0)
         {
-            // The wire driver supports neither certificates nor custom headers.
+            // The wire driver does not support custom headers.
             plan = plan with { Driver = BenchDriverKind.Client };
         }
 
@@ -49,7 +49,13 @@ internal sealed class BenchCommand : CliCommand
             }
 
             throw new StoreException(
-                error == "outcome-unknown" ? ErrorCode.OutcomeUnknown : ErrorCode.Unavailable,
+                error switch
+                {
+                    "outcome-unknown" => ErrorCode.OutcomeUnknown,
+                    "unauthenticated" or "too-many-failures" => ErrorCode.Unauthenticated,
+                    "forbidden" => ErrorCode.Forbidden,
+                    _ => ErrorCode.Unavailable,
+                },
                 $"The keys could not be written before the measurement, because the writes kept failing with {error}.");
         }
 
@@ -100,10 +106,10 @@ internal sealed class BenchCommand : CliCommand
     {
         if (plan.Driver == BenchDriverKind.Client)
         {
-            return new ClientDriver(plan, session.Endpoints, session.Host.Time, session.Proxy);
+            return new ClientDriver(plan, session.Endpoints, session.Host.Time, session.Security);
         }
 
         session.Host.PrepareForLoad();
-        return new WireDriver(plan, session.Host.Time);
+        return new WireDriver(plan, session.Host.Time, session.Security);
     }
 }

@@ -97,9 +97,9 @@ internal sealed class BenchOptions
             arguments.Refuse("except in `ostore bench mixed`", _ratio);
         }
 
-        if (session.Proxy.IsNeeded && arguments.GetValue(_driver) == BenchDriverKind.Wire)
+        if (session.Security.Headers.Count > 0 && arguments.GetValue(_driver) == BenchDriverKind.Wire)
         {
-            throw new UsageException("--driver wire cannot send headers, a login or certificates. Use --driver client.");
+            throw new UsageException("--driver wire cannot send headers or a proxy login. Use --driver client.");
         }
 
         var connections = arguments.GetValue(_connections);

@@ -11,20 +11,18 @@ internal sealed class ClientDriver : IBenchDriver
     private readonly TimeProvider _time;
     private readonly List<HttpStore> _stores;
 
-    public ClientDriver(BenchPlan plan, IReadOnlyList<Uri> allEndpoints, TimeProvider time, ProxyAccess proxy)
+    public ClientDriver(BenchPlan plan, IReadOnlyList<Uri> allEndpoints, TimeProvider time, ConnectionSecurity security)
     {
         _plan = plan;
         _time = time;
         _stores = [.. plan.Endpoints.Select((endpoint, index) => new HttpStore(
-            new StoreClientOptions
+            security.Apply(new StoreClientOptions
             {
                 Endpoints = [endpoint, .. allEndpoints.Where(other => other != endpoint)],
                 LearnsEndpoints = false,
                 Timeout = plan.Timeout,
-                Headers = new Dictionary<string, string>(proxy.Headers),
-                ConfigureHandler = proxy.Configure,
                 MaxConnectionsPerEndpoint = Math.Max((plan.Connections + plan.Endpoints.Count - 1 - index) / plan.Endpoints.Count, 1),
-            },
+            }),
             time))];
     }
 

@@ -13,10 +13,13 @@ internal abstract class CliCommand : DocumentedCommand
         : base(name, help)
     {
         Examples = examples;
-        SetAction((parsed, cancellationToken) => runner.RunAsync(parsed, CheckAndRunAsync, cancellationToken));
+        SetAction((parsed, cancellationToken) => runner.RunAsync(parsed, CheckAndRunAsync, Connects, cancellationToken));
     }
 
     public override IEnumerable<string> Examples { get; }
+
+    /// <summary>Whether the command may connect to a store.</summary>
+    protected virtual bool Connects => true;
 
     /// <summary>Counts the last arguments that this command passes on to another program as bytes. They need not be UTF-8.</summary>
     public virtual int CountPassedThrough(ParseResult arguments) => 0;

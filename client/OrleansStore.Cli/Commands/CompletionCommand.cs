@@ -47,6 +47,8 @@ internal sealed class CompletionCommand : CliCommand
 
     public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace", "--output"];
 
+    protected override bool Connects => false;
+
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         await session.Output.WriteLineAsync(arguments.GetValue(_shell) switch

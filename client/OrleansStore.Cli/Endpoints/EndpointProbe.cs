@@ -13,6 +13,9 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
 {
     private const int MaxReasonLength = 200;
 
+    /// <summary>Whether the endpoint accepted the connection, but the TLS handshake failed.</summary>
+    public bool IsTlsFailure { get; private init; }
+
     /// <summary>The scheme and authority, which name the endpoint in messages.</summary>
     public string Origin => Address.GetLeftPart(UriPartial.Authority);
 
@@ -21,25 +24,17 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
 
     /// <summary>Probes all endpoints concurrently.</summary>
     public static async Task<IReadOnlyList<EndpointProbe>> ProbeAllAsync(
-        IReadOnlyList<Uri> endpoints, TimeSpan timeout, TimeProvider time, ProxyAccess proxy)
+        IReadOnlyList<Uri> endpoints, TimeSpan timeout, TimeProvider time, ConnectionSecurity security)
     {
-        using var handler = CreateHandler(proxy);
-        using var client = new HttpMessageInvoker(handler);
+        using var client = new HttpMessageInvoker(security.CreateHandler(time));
         using var deadline = new CancellationTokenSource(timeout, time);
-        return await Task.WhenAll(endpoints.Select(endpoint => ProbeAsync(client, endpoint, proxy, deadline.Token)));
-    }
-
-    /// <summary>Creates a handler that follows no redirects and ignores the system proxy.</summary>
-    public static SocketsHttpHandler CreateHandler(ProxyAccess proxy)
-    {
-        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false };
-        proxy.Configure(handler);
-        return handler;
+        return await Task.WhenAll(endpoints.Select(endpoint => ProbeAsync(client, endpoint, deadline.Token)));
     }
 
     /// <summary>Describes why a request to an endpoint failed.</summary>
     public static string ReasonOf(Exception exception) => exception switch
     {
+        StoreException => $"was not asked: {exception.Message.TrimEnd('.')}",
         OperationCanceledException => "does not answer in time",
         _ when Find<SocketException>(exception) is { } socket => socket.SocketErrorCode switch
         {
@@ -50,16 +45,15 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
             var other => $"cannot be reached ({other})",
         },
         HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
-            "cannot be reached securely: " + (exception.InnerException ?? exception).Message,
+            "cannot be reached securely: " + (exception.InnerException ?? exception).Message.TrimEnd('.'),
         _ => "closed the connection",
     };
 
-    private static async Task<EndpointProbe> ProbeAsync(HttpMessageInvoker client, Uri endpoint, ProxyAccess proxy, CancellationToken cancellationToken)
+    private static async Task<EndpointProbe> ProbeAsync(HttpMessageInvoker client, Uri endpoint, CancellationToken cancellationToken)
     {
         try
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(endpoint, "/health/ready"));
-            proxy.AddTo(request.Headers);
             using var response = await client.SendAsync(request, cancellationToken);
             if (response.StatusCode == HttpStatusCode.OK)
             {
@@ -73,9 +67,12 @@ internal sealed record EndpointProbe(Uri Address, EndpointState State, string? R
                 ? new EndpointProbe(endpoint, EndpointState.Foreign, $"answers {(int)response.StatusCode}, so it does not seem to be a store")
                 : new EndpointProbe(endpoint, EndpointState.NotReady, $"is not ready: {detail.TrimEnd('.')}");
         }
-        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException)
+        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException or StoreException)
         {
-            return new EndpointProbe(endpoint, EndpointState.Unreachable, ReasonOf(e));
+            return new EndpointProbe(endpoint, EndpointState.Unreachable, ReasonOf(e))
+            {
+                IsTlsFailure = e is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError },
+            };
         }
     }
 

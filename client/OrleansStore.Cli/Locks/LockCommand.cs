@@ -47,6 +47,7 @@ internal sealed class LockCommand : CliCommand
             : await session.Store.TryAcquireLockAsync(name, options, cancellationToken)
                 ?? throw new FailureException(ErrorCode.LockHeld, "Another process holds the lock.", "Use a longer --wait to wait for it.");
         return await command.RunAsync(supervisor, held, cancellationToken)
-            ?? throw new FailureException(ErrorCode.LockLost, "The lock was lost or could not be renewed in time, so the command was stopped.");
+            ?? throw new FailureException(
+                ErrorCode.LockLost, "The lock was lost or could not be renewed in time, so the command was stopped.", held.Refusal?.Message);
     }
 }

@@ -60,9 +60,10 @@ internal sealed class ProtectedCommand(CliSession session, IReadOnlyList<byte[]>
         }
     }
 
-    private Dictionary<string, string> CreateVariables(StoreLock held)
+    private Dictionary<string, string?> CreateVariables(StoreLock held)
     {
-        var variables = new Dictionary<string, string>
+        // The command acts as the same user on the same store, even if this process got its credential from options.
+        var variables = new Dictionary<string, string?>(session.Security.Variables)
         {
             [GlobalOptions.LockVariable] = session.Host.Variable(GlobalOptions.LockVariable) is { Length: > 0 } outer ? $"{outer},{held.Token}"
                 : $"{held.Token}",
@@ -83,7 +84,8 @@ internal sealed class ProtectedCommand(CliSession session, IReadOnlyList<byte[]>
         return
         [
             .. ProcessText.ReadEnvironment().Where(entry => !variables.ContainsKey(Encoding.UTF8.GetString(entry).Split('=')[0])),
-            .. variables.Select(static variable => Encoding.UTF8.GetBytes($"{variable.Key}={variable.Value}")),
+            .. variables.Where(static variable => variable.Value is not null)
+                .Select(static variable => Encoding.UTF8.GetBytes($"{variable.Key}={variable.Value}")),
         ];
     }
 

@@ -13,6 +13,10 @@ internal static class NewOption
     public static Option<string?> Text(string name, string helpName, string description, params string[] aliases) =>
         new(name, aliases) { Description = description, HelpName = helpName };
 
+    /// <summary>Creates an option that can be given several times, each time with one text.</summary>
+    public static Option<string[]> Texts(string name, string helpName, string description) =>
+        new(name) { Description = $"{description} Can be given several times.", HelpName = helpName, Arity = ArgumentArity.OneOrMore };
+
     /// <summary>Creates an option whose value is any number of the given type.</summary>
     public static Option<T?> Number<T>(string name, string helpName, string description)
         where T : struct => new(name) { Description = description, HelpName = helpName };

@@ -31,8 +31,8 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
     /// <summary>The keyspace; null for the default one.</summary>
     public string? Keyspace { get; init; }
 
-    /// <summary>The headers and certificates for a proxy in front of the store.</summary>
-    public ProxyAccess Proxy { get; init; } = ProxyAccess.None;
+    /// <summary>The token, certificates and headers of all requests.</summary>
+    public ConnectionSecurity Security { get; init; } = ConnectionSecurity.None;
 
     public bool IsJson => format == OutputFormat.Json;
 
@@ -53,16 +53,11 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
 
     /// <summary>The store as a whole, whatever the keyspace and namespace. Connects when it is first used.</summary>
     /// <exception cref="ArgumentException">The client rejects the endpoints.</exception>
-    public HttpStore Connection => _connection ??= new HttpStore(
-        new StoreClientOptions
-        {
-            Endpoints = [.. endpoints],
-            LearnsEndpoints = false,
-            Timeout = timeout,
-            Headers = new Dictionary<string, string>(Proxy.Headers),
-            ConfigureHandler = Proxy.Configure,
-        },
-        host.Time);
+    public HttpStore Connection => _connection ??= Connect(endpoints);
+
+    /// <summary>Creates a client that uses only the given endpoints. The caller disposes of it.</summary>
+    public HttpStore Connect(IEnumerable<Uri> addresses) =>
+        new(Security.Apply(new StoreClientOptions { Endpoints = [.. addresses], LearnsEndpoints = false, Timeout = timeout }), host.Time);
 
     /// <summary>Writes a result in the selected format: as one line of JSON, or as the given lines of text.</summary>
     /// <returns><see cref="ExitCode.Ok"/>, for a command that ends with this result.</returns>

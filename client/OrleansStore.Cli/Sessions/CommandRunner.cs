@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansStore.Cli.Endpoints;
 
 namespace OrleansStore.Cli.Sessions;
 
@@ -7,21 +8,24 @@ internal sealed class CommandRunner(CliHost host, GlobalOptions globals)
 {
     public delegate Task<ExitCode> Body(CliSession session, ParseResult arguments, CancellationToken cancellationToken);
 
-    public async Task<int> RunAsync(ParseResult arguments, Body body, CancellationToken cancellationToken)
+    /// <summary>Runs a command. One that does not connect ignores tokens and certificates, whose files it may be about to create.</summary>
+    public async Task<int> RunAsync(ParseResult arguments, Body body, bool connects, CancellationToken cancellationToken)
     {
         CliSession? session = null;
         try
         {
+            var endpoints = globals.ResolveEndpoints(arguments, host);
+            var usesTls = endpoints.Any(static endpoint => endpoint.Scheme == Uri.UriSchemeHttps);
             session = new CliSession(
                 host,
-                globals.ResolveEndpoints(arguments, host),
+                endpoints,
                 globals.Output.Read(arguments),
                 globals.Timeout.Read(arguments),
                 arguments.GetValue(globals.Namespace))
             {
                 TypedEndpoints = arguments.GetValue(globals.Endpoints),
                 Keyspace = arguments.GetValue(globals.Keyspace) ?? (host.Variable(GlobalOptions.KeyspaceVariable) is { Length: > 0 } set ? set : null),
-                Proxy = globals.ReadProxy(arguments, host),
+                Security = connects ? globals.Security.Read(arguments, host, usesTls) : ConnectionSecurity.None,
                 PageTimeout = arguments.GetValue(globals.Timeout) ?? GlobalOptions.DefaultPageTimeout,
             };
             var exit = await body(session, arguments, cancellationToken);

@@ -9,6 +9,9 @@ internal static class Failures
     private const string NotRunningHint = "Is the store running? Start one on this machine with `dotnet run --project silo`, "
         + $"or give the addresses of another with --endpoints or {GlobalOptions.EndpointsVariable}.";
 
+    private const string TlsHint = $"Give the authority that signed the server's certificate with --ca or {SecurityOptions.AuthorityVariable}, and use a host "
+        + "that the certificate names. If the server has no certificate, use http://.";
+
     /// <summary>Returns the name that the HTTP interface uses for an error code. The errors of local storage have no such name.</summary>
     public static string NameOf(ErrorCode code) => code < ErrorCode.StorageFailed ? ChoiceOf<ErrorCode>.WordOf(code) : "failed";
 
@@ -20,7 +23,9 @@ internal static class Failures
             or ErrorCode.LeaseLimit or ErrorCode.CountDiffers or ErrorCode.KeyspaceDiffers => ExitCode.PreconditionFailed,
         ErrorCode.OutcomeUnknown => ExitCode.OutcomeUnknown,
         ErrorCode.Unavailable or ErrorCode.Throttled or ErrorCode.DiskFull or ErrorCode.MemoryFull or ErrorCode.NotUpgraded or ErrorCode.QuotaExceeded
-            => ExitCode.Unavailable,
+            or ErrorCode.AccessStale => ExitCode.Unavailable,
+        ErrorCode.Unauthenticated => ExitCode.Unauthenticated,
+        ErrorCode.Forbidden => ExitCode.Forbidden,
         ErrorCode.BadRequest or ErrorCode.CrossBucket or ErrorCode.KeyTooLarge or ErrorCode.ValueTooLarge or ErrorCode.RangeTooLarge => ExitCode.Usage,
         _ => ExitCode.Failed,
     };
@@ -28,21 +33,28 @@ internal static class Failures
     /// <summary>Explains an error. If the store was unavailable, probes each endpoint to find the reason.</summary>
     public static async Task<Failure> ExplainAsync(StoreException error, CliSession session)
     {
-        var failure = new Failure(ExitOf(error.Code), NameOf(error.Code), error.Message, HintOf(error.Code));
+        var failure = new Failure(ExitOf(error.Code), NameOf(error.Code), error.Message, HintOf(error.Code, session.Security));
         if (error.Code != ErrorCode.Unavailable)
         {
             return failure;
         }
 
-        var found = await EndpointProbe.ProbeAllAsync(session.Endpoints, session.Host.ProbeTimeout, session.Host.Time, session.Proxy);
+        var found = await EndpointProbe.ProbeAllAsync(session.Endpoints, session.Host.ProbeTimeout, session.Host.Time, session.Security);
         var states = string.Join("; ", found.Select(probe => probe.Describe()));
         return found.All(probe => probe.State == EndpointState.Unreachable)
-            ? failure with { Message = $"No datacenter can be reached: {states}.", Hint = NotRunningHint }
+            ? failure with { Message = $"No datacenter can be reached: {states}.", Hint = found.Any(probe => probe.IsTlsFailure) ? TlsHint : NotRunningHint }
             : failure with { Hint = $"Datacenters: {states}. Run `ostore status` for details, or use a longer --timeout to wait for a failover." };
     }
 
-    private static string? HintOf(ErrorCode code) => code switch
+    private static string? HintOf(ErrorCode code, ConnectionSecurity security) => code switch
     {
+        ErrorCode.Unauthenticated or ErrorCode.Forbidden when !security.HasCredential =>
+            $"No token or certificate was sent. Set {SecurityOptions.TokenVariable} or {SecurityOptions.TokenFileVariable}, or use --cert.",
+        ErrorCode.Unauthenticated when security.Token is { } token =>
+            $"The token came from {token.Source}. An administrator can issue a new one with `ostore access token create USER`.",
+        ErrorCode.Unauthenticated => "An administrator can register the certificate with `ostore access credential create USER --certificate NAME`.",
+        ErrorCode.Forbidden => "`ostore access whoami` shows your rights. An administrator can add to them with `ostore access grant`.",
+        ErrorCode.AccessStale => "Nothing changed. Try another datacenter, or run `ostore status` with the root token.",
         ErrorCode.CrossBucket => "Keys and locks with the same {partition key} share a bucket, for example {cart-7}total and {cart-7}items. "
             + "To write without the protection of a lock, unset OSTORE_LOCK.",
         ErrorCode.LeaseEnded => "Create a new lease with `ostore lease grant`.",

@@ -1,7 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text;
-using OrleansStore.Cli.Endpoints;
 using OrleansStore.Cli.Options;
 
 namespace OrleansStore.Cli.Sessions;
@@ -10,7 +8,6 @@ namespace OrleansStore.Cli.Sessions;
 internal sealed class GlobalOptions
 {
     public const string EndpointsVariable = "OSTORE_ENDPOINTS";
-    public const string UserVariable = "OSTORE_USER";
     public const string KeyspaceVariable = "OSTORE_KEYSPACE";
 
     /// <summary>The variable with the tokens of all enclosing locks, separated by commas. Every write of <c>ostore</c> carries them.</summary>
@@ -21,21 +18,7 @@ internal sealed class GlobalOptions
 
     private const string DefaultEndpoints = "http://127.0.0.1:5101,http://127.0.0.1:5102,http://127.0.0.1:5103";
 
-    private readonly Option<string[]> _headers = new("--header")
-    {
-        Description = "An HTTP header to send with every request, for a proxy in front of the store. Can be given several times.",
-        HelpName = "NAME: VALUE",
-        Arity = ArgumentArity.OneOrMore,
-    };
-
-    private readonly Option<string?> _user = NewOption.Text(
-        "--user", "NAME:PASSWORD", $"The login for a proxy in front of the store. Default: {UserVariable}, which keeps the password out of the process list.");
-
-    private readonly Option<string?> _authorities = NewOption.Text("--ca", "PATH", "Trust only the certificate authorities in this PEM file.");
-    private readonly Option<string?> _certificate = NewOption.Text(
-        "--cert", "PATH", "A PEM file with the client certificate, followed by its intermediate certificates.");
-
-    private readonly Option<string?> _key = NewOption.Text("--key", "PATH", "A PEM file with the private key of --cert. Default: the --cert file.");
+    public SecurityOptions Security { get; } = new();
 
     public Option<string?> Endpoints { get; } = NewOption.Text(
         "--endpoints", "URL,URL", $"The addresses of the datacenters, nearest first. Default: {EndpointsVariable}, or else 127.0.0.1:5101 to 5103.");
@@ -57,49 +40,11 @@ internal sealed class GlobalOptions
     public void AddTo(Command root)
     {
         Output.Aliases.Add("-o");
-        foreach (var option in (Option[])[Endpoints, Keyspace, Namespace, Output, Timeout, _headers, _user, _authorities, _certificate, _key])
+        foreach (var option in (Option[])[Endpoints, Keyspace, Namespace, Output, Timeout, .. Security.All])
         {
             option.Recursive = true;
             root.Options.Add(option);
         }
-    }
-
-    /// <summary>Reads the headers and certificates for a proxy in front of the store.</summary>
-    /// <exception cref="UsageException">A header is invalid, or a file contains no certificate.</exception>
-    /// <exception cref="IOException">A file cannot be read.</exception>
-    public ProxyAccess ReadProxy(ParseResult arguments, CliHost host)
-    {
-        var headers = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
-        foreach (var header in arguments.GetValue(_headers) ?? [])
-        {
-            var colon = header.IndexOf(':', StringComparison.Ordinal);
-            var name = colon > 0 ? header[..colon].Trim() : throw new UsageException("--header must have the form 'Name: value'.");
-            if (!ProxyAccess.IsHeader(name))
-            {
-                throw new UsageException($"--header cannot set '{name}': it is not a valid header name, or it is a content header.");
-            }
-
-            // Several lines of a header mean the same as one line with a list (RFC 9110, section 5.3). Cookies have their own separator.
-            var (value, separator) = (header[(colon + 1)..].Trim(), name.Equals("Cookie", StringComparison.OrdinalIgnoreCase) ? "; " : ", ");
-            headers[name] = headers.TryGetValue(name, out var earlier) && earlier != value ? earlier + separator + value : value;
-        }
-
-        if (headers.ContainsKey("Authorization"))
-        {
-            arguments.Refuse("together with an Authorization --header", _user);
-        }
-        else if ((arguments.GetValue(_user) ?? host.Variable(UserVariable)) is { Length: > 0 } user)
-        {
-            headers["Authorization"] = "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes(user));
-        }
-
-        var access = ProxyAccess.Read(headers, arguments.GetValue(_authorities), arguments.GetValue(_certificate), arguments.GetValue(_key));
-        if (ResolveEndpoints(arguments, host).All(static endpoint => endpoint.Scheme != Uri.UriSchemeHttps))
-        {
-            arguments.Refuse("because no endpoint begins with https://", _authorities, _certificate);
-        }
-
-        return access;
     }
 
     /// <summary>Returns the endpoints from the option, or else from the environment, or else the default ones.</summary>

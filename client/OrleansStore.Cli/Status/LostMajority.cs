@@ -13,7 +13,7 @@ internal static class LostMajority
     /// <returns>A description of the lost datacenters. Null if no endpoint responds, or if one that responds reaches a majority.</returns>
     public static async Task<string?> FindAsync(CliSession session, CancellationToken cancellationToken)
     {
-        using var client = new StatusClient(session.Endpoints, session.Host.ProbeTimeout, session.Host.Time, session.Proxy);
+        using var client = new StatusClient(session.Endpoints, session.Host.ProbeTimeout, session.Host.Time, session.Security);
         var answers = (await client.AskAllAsync(cancellationToken)).Select(answer => answer.Status).OfType<StatusAnswer>().ToList();
 
         // One isolated datacenter proves nothing if another one still reaches a majority.

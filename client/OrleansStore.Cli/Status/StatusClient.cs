@@ -2,14 +2,19 @@ using System.Net;
 using System.Text.Json;
 using OrleansStore.Cli.Endpoints;
 using OrleansStore.Client.Http;
+using OrleansStore.Client.Http.Answers;
 using OrleansStore.Contract;
 
 namespace OrleansStore.Cli.Status;
 
 /// <summary>Queries several datacenters directly, without retries or failover. The requests wake no bucket.</summary>
-internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeout, TimeProvider time, ProxyAccess proxy, string? keyspace = null) : IDisposable
+internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeout, TimeProvider time, ConnectionSecurity security, string? keyspace = null)
+    : IDisposable
 {
-    private readonly HttpClient _client = new(EndpointProbe.CreateHandler(proxy)) { Timeout = System.Threading.Timeout.InfiniteTimeSpan };
+    private readonly HttpClient _client = new(security.CreateHandler(time)) { Timeout = System.Threading.Timeout.InfiniteTimeSpan };
+
+    /// <summary>The reason of an endpoint that refused access in the last round of requests, or null if none did.</summary>
+    public StoreException? Refusal { get; private set; }
 
     /// <summary>Requests the status from all endpoints concurrently.</summary>
     /// <returns>The results, in the order of the endpoints.</returns>
@@ -29,6 +34,7 @@ internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeou
     public async Task<(Uri Endpoint, T? Answer, string? Problem)[]> GetAllAsync<T>(string path, bool isProbe, CancellationToken cancellationToken)
         where T : class
     {
+        Refusal = null;
         using var deadline = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         var replies = await Task.WhenAll(endpoints.Select(endpoint => GetAsync<T>(endpoint, path, isProbe, either.Token)));
@@ -44,13 +50,20 @@ internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeou
         try
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(endpoint, path));
-            proxy.AddTo(request.Headers);
             using var response = await _client.SendAsync(request, cancellationToken);
+            if (await RefusalAnswer.TryReadAsync(response, cancellationToken) is { } refusal)
+            {
+                Refusal = refusal;
+                return (endpoint, null, $"refuses access: {refusal.Message.TrimEnd('.')}");
+            }
+
             return (response.StatusCode, isProbe) switch
             {
                 (HttpStatusCode.OK, _) or (HttpStatusCode.ServiceUnavailable, true) =>
                     (endpoint, ContractJson.Read<T>(await response.Content.ReadAsByteArrayAsync(cancellationToken)), null),
                 (HttpStatusCode.NotFound, true) => (endpoint, null, "runs an older release, which does not support this check"),
+                (HttpStatusCode.ServiceUnavailable, _) when Problem.TryRead(await response.Content.ReadAsByteArrayAsync(cancellationToken)) is { } problem =>
+                    (endpoint, null, $"is unavailable: {problem.Detail.TrimEnd('.')}"),
                 _ => (endpoint, null, $"answers {(int)response.StatusCode}, so it does not seem to be a store"),
             };
         }
@@ -58,7 +71,7 @@ internal sealed class StatusClient(IReadOnlyList<Uri> endpoints, TimeSpan timeou
         {
             return (endpoint, null, "answers in an unknown format, so it does not seem to be a store");
         }
-        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException)
+        catch (Exception e) when (TransportFailure.Is(e) || e is OperationCanceledException or StoreException)
         {
             return (endpoint, null, EndpointProbe.ReasonOf(e));
         }

@@ -66,7 +66,7 @@ internal sealed record ExportPlan(IReadOnlyList<KeyspaceDefinition> Keyspaces)
     /// <summary>Takes the keyspaces from the datacenter with the latest topology among those that answer.</summary>
     private static async Task<List<KeyspaceDefinition>?> TryListFromStatusAsync(CliSession session, CancellationToken cancellationToken)
     {
-        using var client = new StatusClient(session.Endpoints, session.Host.ProbeTimeout, session.Host.Time, session.Proxy);
+        using var client = new StatusClient(session.Endpoints, session.Host.ProbeTimeout, session.Host.Time, session.Security);
         var answers = await client.AskAllAsync(cancellationToken);
         return answers.Select(static answer => answer.Status).OfType<StatusAnswer>().MaxBy(static status => status.Epoch) is { } latest
             ? [KeyspaceDefinition.Default, .. (latest.Keyspaces ?? []).Where(static view => view.State != "deleting").Select(KeyspaceDefinition.Of)]

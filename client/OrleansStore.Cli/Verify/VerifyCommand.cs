@@ -37,7 +37,7 @@ internal sealed class VerifyCommand : CliCommand
     {
         var bits = RandomNumberGenerator.GetBytes(2 * sizeof(ulong));
         var plan = _options.Read(session, arguments, (BitConverter.ToUInt32(bits), BitConverter.ToUInt64(bits, sizeof(ulong))));
-        if (session.Proxy.IsNeeded && plan.Endpoints is not null)
+        if ((session.Security.Headers.Count > 0 || session.Security.HasCredential) && plan.Endpoints is not null)
         {
             throw new UsageException("verify cannot send headers, a login or certificates. Give it the addresses of the datacenters, not of a proxy.");
         }

@@ -18,6 +18,7 @@ internal sealed class WireConnection
     private static readonly TimeSpan PauseAfterBreak = TimeSpan.FromMilliseconds(100);
 
     private readonly Uri _endpoint;
+    private readonly SslClientAuthenticationOptions? _tls;
     private readonly WireRequests _requests;
     private readonly TimeProvider _time;
     private readonly Queue<ICallerScript> _idle;
@@ -32,9 +33,10 @@ internal sealed class WireConnection
     private long _progressAt;
     private volatile bool _wasAbandoned;
 
-    public WireConnection(Uri endpoint, WireRequests requests, IEnumerable<ICallerScript> callers, TimeProvider time)
+    public WireConnection(Uri endpoint, SslClientAuthenticationOptions? tls, WireRequests requests, IEnumerable<ICallerScript> callers, TimeProvider time)
     {
         _endpoint = endpoint;
+        _tls = tls;
         _requests = requests;
         _time = time;
         _idle = new Queue<ICallerScript>(callers);
@@ -108,13 +110,13 @@ internal sealed class WireConnection
     private async Task<Stream> OpenAsync(Socket socket)
     {
         var plain = new NetworkStream(socket, ownsSocket: false);
-        if (_endpoint.Scheme != Uri.UriSchemeHttps)
+        if (_tls is null)
         {
             return plain;
         }
 
         var secure = new SslStream(plain);
-        await secure.AuthenticateAsClientAsync(_endpoint.Host);
+        await secure.AuthenticateAsClientAsync(_tls);
         return secure;
     }
 

@@ -1,3 +1,5 @@
+using OrleansStore.Cli.Endpoints;
+
 namespace OrleansStore.Cli.Bench.Wire;
 
 /// <summary>Sends raw HTTP/1.1 requests over its own connections. Callers are assigned round-robin to connections, and connections to endpoints.</summary>
@@ -10,10 +12,12 @@ internal sealed class WireDriver : IBenchDriver
 
     private readonly BenchPlan _plan;
     private readonly TimeProvider _time;
+    private readonly ConnectionSecurity _security;
     private readonly SplitMix64 _random;
 
-    public WireDriver(BenchPlan plan, TimeProvider time)
+    public WireDriver(BenchPlan plan, TimeProvider time, ConnectionSecurity security)
     {
+        _security = security;
         _plan = plan;
         _time = time;
         _random = new SplitMix64(plan.Seed);
@@ -35,6 +39,7 @@ internal sealed class WireDriver : IBenchDriver
     {
         var endpoint = _plan.Endpoints[index % _plan.Endpoints.Count];
         var own = callers.Where((_, caller) => caller % _plan.Connections == index);
-        return new WireConnection(endpoint, new WireRequests(_plan, endpoint, _random.Fork()), own, _time);
+        var tls = endpoint.Scheme == Uri.UriSchemeHttps ? _security.CreateTlsOptions(endpoint.IdnHost) : null;
+        return new WireConnection(endpoint, tls, new WireRequests(_plan, endpoint, _random.Fork(), _security.Token?.Value), own, _time);
     }
 }

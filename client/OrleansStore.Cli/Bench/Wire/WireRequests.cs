@@ -22,7 +22,8 @@ internal sealed class WireRequests
     /// <param name="plan">Keys, values and deadline.</param>
     /// <param name="endpoint">The destination of the requests.</param>
     /// <param name="random">The source of the value bytes.</param>
-    public WireRequests(BenchPlan plan, Uri endpoint, IRandomSource random)
+    /// <param name="token">The access token, or null for none.</param>
+    public WireRequests(BenchPlan plan, Uri endpoint, IRandomSource random, string? token = null)
     {
         var path = $"/v1/{(plan.Keyspace is { } keyspace ? $"keyspaces/{keyspace}/" : "")}kv/{KeyText.Encode(plan.KeyPrefix.Span)}";
         _getHead = Encoding.ASCII.GetBytes($"GET {path}");
@@ -30,6 +31,7 @@ internal sealed class WireRequests
         var shared = string.Create(
             CultureInfo.InvariantCulture,
             $" HTTP/1.1\r\nHost: {endpoint.Authority}\r\nOrleansStore-Timeout: {(int)Math.Max(plan.Timeout.TotalMilliseconds, 1)}\r\n");
+        shared += token is null ? "" : $"Authorization: Bearer {token}\r\n";
         _tail = Encoding.ASCII.GetBytes(shared + "\r\n");
         _putTail = Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{shared}Content-Length: {plan.ValueBytes}\r\n"));
         _value = new byte[plan.ValueBytes];

@@ -1,0 +1,126 @@
+using System.CommandLine;
+using System.Net;
+using System.Text.Json.Serialization;
+using OrleansStore.Cli.Commands;
+using OrleansStore.Cli.Options;
+using OrleansStore.Cli.Rendering;
+using OrleansStore.Cli.Sessions;
+
+namespace OrleansStore.Cli.Certificates;
+
+/// <summary><c>ostore certificates</c></summary>
+internal sealed class CertificatesCommand : CliCommand
+{
+    // The limit of a common name (RFC 5280), less one to match the limit of datacenter names.
+    private const int MaxNameLength = 63;
+    private const int MaxHostLength = 253;
+
+    private readonly Argument<string> _folder = new("folder") { Description = "Where to write the files. It is created if necessary." };
+
+    private readonly Option<string[]> _datacenters = NewOption.Texts(
+        "--datacenter", "NAME=HOST,HOST", "A datacenter that runs in its own process, with the host names and addresses that its clients use.");
+
+    private readonly Option<string[]> _clients = NewOption.Texts("--client", "NAME", "Make a client certificate with this name.");
+
+    private readonly DefaultedOption<TimeSpan> _lifetime = new(
+        "--valid-for", "TIME", "How long the certificates are valid.", TimeSpan.FromDays(365), "365d", NewOption.Parser<TimeSpan?>(
+            "--valid-for",
+            "a time from 1s to 3650d",
+            static text => DurationOption.TryParse(text, out var time) && time.TotalSeconds >= 1 && time.TotalDays <= 3650 ? time : null));
+
+    public CertificatesCommand(CommandRunner runner)
+        : base(
+            runner,
+            "certificates",
+            "Makes TLS certificates for trying things out, and prints the flags that use them.\n"
+                + "Without options, they are for three datacenters in one process on this machine. All HTTP certificates are also valid for localhost. "
+                + "A later run adds certificates of the same authorities. It never overwrites a file, and exits with 4 instead.",
+            "ostore certificates tls",
+            "ostore certificates tls --client alice",
+            "ostore certificates tls --datacenter dc1=10.0.1.1,dc1.example.com --datacenter dc2=10.0.2.1 --datacenter dc3=10.0.3.1") =>
+        this.AddAll(_folder, _datacenters, _clients, _lifetime);
+
+    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
+
+    protected override bool Connects => false;
+
+    protected override Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var datacenters = (arguments.GetValue(_datacenters) ?? []).Select(ParseDatacenter).ToList();
+        var clients = arguments.GetValue(_clients) ?? [];
+        CheckNames(_datacenters, datacenters.Select(static each => each.Name), "-_");
+        CheckNames(_clients, clients, "-_.@");
+        var path = arguments.GetValue(_folder) is { Length: > 0 } given ? given : throw new UsageException("The name of the folder is empty.");
+        using var folder = new CertificateFolder(path, session.Host.Time.GetUtcNow(), _lifetime.Read(arguments));
+
+        // In a folder that is in use, --client alone only adds a client.
+        var servers = datacenters.Count > 0 || (clients.Length > 0 && Path.Exists(folder.AuthorityPath))
+            ? datacenters.ToDictionary(static each => each.Name, each => folder.AddServer($"{each.Name}-", [each.Name], each.Hosts))
+            : new() { ["dc1,dc2,dc3"] = folder.AddServer("", ["dc1", "dc2", "dc3"], []) };
+        var presented = clients.ToDictionary(static name => name, folder.AddClient);
+        folder.Write();
+        var result = new CertificatesOutput([.. folder.Paths], Path.GetFullPath(folder.AuthorityPath), servers, presented);
+        return Task.FromResult(session.WriteResult(result, CertificatesJson.Default.CertificatesOutput, Describe(result, path).Select(TerminalText.Plain)));
+    }
+
+    private static IEnumerable<string> Describe(CertificatesOutput result, string folder)
+    {
+        yield return $"Wrote {result.Files.Count} files to {folder}. Keep ca.key and peer-ca.key off the servers: they can sign further certificates.";
+        foreach (var (name, flags) in result.Servers)
+        {
+            yield return $"Flags for the server of {name}:";
+            yield return $"  {string.Join(' ', flags.Select(ShellText.Quote))}";
+        }
+
+        yield return "Clients use https:// addresses and trust the authority (curl takes it as --cacert):";
+        yield return $"  export {SecurityOptions.AuthorityVariable}={ShellText.Quote(result.Authority)}";
+        foreach (var (name, flags) in result.Clients)
+        {
+            yield return $"Flags for ostore or curl as {name}, after `ostore access credential create USER --certificate {name}`:";
+            yield return $"  {string.Join(' ', flags.Select(ShellText.Quote))}";
+        }
+    }
+
+    private static (string Name, string[] Hosts) ParseDatacenter(string text)
+    {
+        var parts = text.Split('=', 2);
+        string[] hosts = parts is [_, var list] ? [.. list.Split(',', StringSplitOptions.TrimEntries).Select(static host => host.Trim('[', ']'))] : [];
+        return Array.Find(hosts, static host => !IsHost(host)) is { } invalid
+            ? throw new UsageException($"--datacenter {parts[0]} has the invalid host '{invalid}'. Give DNS names or IP addresses, without scheme or port.")
+            : (parts[0], hosts);
+    }
+
+    private static bool IsHost(string host) => IPAddress.TryParse(host, out var address)
+        ? !host.Contains(']', StringComparison.Ordinal) && (host.Contains(':', StringComparison.Ordinal) || address.ToString() == host)
+        : host.Length <= MaxHostLength && !host.EndsWith('.')
+            && Uri.CheckHostName(host.StartsWith("*.", StringComparison.Ordinal) ? host[2..] : host) == UriHostNameType.Dns;
+
+    // The names become parts of file names.
+    private static void CheckNames(Option option, IEnumerable<string> names, string punctuation)
+    {
+        var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var name in names)
+        {
+            if (name.Length is 0 or > MaxNameLength || !char.IsAsciiLetterOrDigit(name[0])
+                || !name.All(each => char.IsAsciiLetterOrDigit(each) || punctuation.Contains(each, StringComparison.Ordinal)))
+            {
+                throw new UsageException(
+                    $"{option.Name} has the invalid name '{name}'. A name has 1 to {MaxNameLength} ASCII letters, digits and {punctuation}, " +
+                    "and starts with a letter or digit. Repeat the option for each name.");
+            }
+
+            if (!seen.Add(name))
+            {
+                throw new UsageException($"{option.Name} names {name} twice.");
+            }
+        }
+    }
+}
+
+/// <summary>The result of <c>ostore certificates</c>: the new files, the authority that clients trust, and the flags by server and by client.</summary>
+internal sealed record CertificatesOutput(
+    IReadOnlyList<string> Files, string Authority, Dictionary<string, string[]> Servers, Dictionary<string, string[]> Clients);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(CertificatesOutput))]
+internal sealed partial class CertificatesJson : JsonSerializerContext;

@@ -1,0 +1,188 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using OrleansStore.Cli.Endpoints;
+using OrleansStore.Cli.Options;
+
+namespace OrleansStore.Cli.Sessions;
+
+/// <summary>The global options for tokens, certificates and proxies. An option overrides the environment variables that it competes with.</summary>
+internal sealed class SecurityOptions
+{
+    public const string TokenVariable = "OSTORE_TOKEN";
+    public const string TokenFileVariable = "OSTORE_TOKEN_FILE";
+    public const string AuthorityVariable = "OSTORE_CA";
+    public const string CertificateVariable = "OSTORE_CERT";
+    public const string KeyVariable = "OSTORE_KEY";
+    public const string UserVariable = "OSTORE_USER";
+
+    private const string Authorization = "Authorization";
+
+    private readonly Option<string?> _token = NewOption.Text(
+        "--token", "TOKEN", $"The access token or OpenID token. Default: {TokenVariable}, which keeps it out of the process list.");
+
+    private readonly Option<string?> _tokenFile = NewOption.Text(
+        "--token-file", "PATH", $"A file with the token. It is read again if the store refuses the token. Default: {TokenFileVariable}.");
+
+    private readonly Option<string?> _authorities = NewOption.Text(
+        "--ca", "PATH", $"Trust only the certificate authorities in this PEM file. Default: {AuthorityVariable}, or else those of the system.");
+
+    private readonly Option<string?> _certificate = NewOption.Text(
+        "--cert", "PATH", $"A PEM file with the client certificate, followed by its intermediate certificates. Default: {CertificateVariable}.");
+
+    private readonly Option<string?> _key = NewOption.Text(
+        "--key", "PATH", $"A PEM file with the private key of --cert. Default: {KeyVariable} for {CertificateVariable}, or else the certificate's file.");
+
+    private readonly Option<string[]> _headers = NewOption.Texts(
+        "--header", "NAME: VALUE", "An HTTP header to send with every request, for a proxy in front of the store.");
+
+    private readonly Option<string?> _user = NewOption.Text(
+        "--user", "NAME:PASSWORD", $"The login for a proxy in front of the store. Default: {UserVariable}, which keeps the password out of the process list.");
+
+    public IEnumerable<Option> All => [_token, _tokenFile, _authorities, _certificate, _key, _headers, _user];
+
+    /// <summary>Reads the options and the files that they name.</summary>
+    /// <param name="arguments">The command line.</param>
+    /// <param name="host">The environment.</param>
+    /// <param name="usesTls">Whether any endpoint begins with https. If none does, the variables for certificates are ignored.</param>
+    /// <exception cref="UsageException">The options conflict, or a value or file is invalid.</exception>
+    /// <exception cref="IOException">A file cannot be read.</exception>
+    public ConnectionSecurity Read(ParseResult arguments, CliHost host, bool usesTls)
+    {
+        var (headers, variables) = (ReadHeaders(arguments), new Dictionary<string, string?>());
+        var token = ReadAuthorization(arguments, host, headers);
+        if (token is not null)
+        {
+            (variables[TokenVariable], variables[TokenFileVariable], variables[UserVariable]) = (token.Path is null ? token.Value : null, token.Path, null);
+        }
+
+        var certificate = Find(_certificate, CertificateVariable);
+        var key = arguments.Has(_certificate) && !arguments.Has(_key) ? null : Find(_key, KeyVariable);
+        if (certificate is null && key is not null)
+        {
+            throw new UsageException($"{key.Source} can only be used with {(arguments.Has(_key) ? _certificate.Name : CertificateVariable)}.");
+        }
+
+        var security = new ConnectionSecurity
+        {
+            Headers = headers,
+            Token = token,
+            Authorities = Find(_authorities, AuthorityVariable) is { } authorities ? ReadAuthorities(authorities, variables) : [],
+            Chain = certificate is null ? [] : ReadChain(certificate, key, variables),
+            Variables = variables,
+        };
+        arguments.Refuse("because no endpoint begins with https://", usesTls ? [] : [_authorities, _certificate]);
+        return security;
+
+        Setting? Find(Option<string?> option, string variable) => FromOption(arguments, option) ?? (usesTls ? FromVariable(host, variable) : null);
+    }
+
+    private static Setting? FromOption(ParseResult arguments, Option<string?> option) => arguments.GetValue(option) is { } text ? new(text, option.Name) : null;
+
+    private static Setting? FromVariable(CliHost host, string name) => host.Variable(name) is { Length: > 0 } text ? new(text, name) : null;
+
+    private static X509Certificate2Collection ReadAuthorities(Setting path, Dictionary<string, string?> variables)
+    {
+        var file = SecretFile.Read(path.Text, path.Source);
+        if (file.LastingPath is not null)
+        {
+            variables[AuthorityVariable] = file.LastingPath;
+        }
+
+        return ParseCertificates(file, path);
+    }
+
+    private static X509Certificate2Collection ReadChain(Setting certificate, Setting? key, Dictionary<string, string?> variables)
+    {
+        var file = SecretFile.Read(certificate.Text, certificate.Source);
+        var keyFile = key is null ? file : SecretFile.Read(key.Text, key.Source);
+        if (file.LastingPath is not null && keyFile.LastingPath is not null)
+        {
+            (variables[CertificateVariable], variables[KeyVariable]) = (file.LastingPath, keyFile.LastingPath);
+        }
+
+        var chain = ParseCertificates(file, certificate);
+        try
+        {
+            chain[0] = X509Certificate2.CreateFromPem(file.Text, keyFile.Text);
+            return chain;
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        {
+            throw new UsageException(
+                $"{(key ?? certificate).Text} does not contain the unencrypted private key of the certificate in {certificate.Text}. " +
+                $"Name the key's file with --key or {KeyVariable}.",
+                e);
+        }
+    }
+
+    private static X509Certificate2Collection ParseCertificates(SecretFile file, Setting path)
+    {
+        X509Certificate2Collection found = [];
+        try
+        {
+            found.ImportFromPem(file.Text);
+        }
+        catch (CryptographicException e)
+        {
+            throw new UsageException($"The certificates in {path.Text} cannot be used: {e.Message}", e);
+        }
+
+        return found.Count > 0 ? found : throw new UsageException($"{path.Text} contains no certificate in PEM format.");
+    }
+
+    /// <summary>Chooses among the settings that all use the Authorization header. A proxy login is added to <paramref name="headers"/>.</summary>
+    private UserToken? ReadAuthorization(ParseResult arguments, CliHost host, Dictionary<string, string> headers)
+    {
+        if (headers.ContainsKey(Authorization))
+        {
+            arguments.Refuse("together with an Authorization --header", _user, _token, _tokenFile);
+            return null;
+        }
+
+        Setting?[] options = [FromOption(arguments, _token), FromOption(arguments, _tokenFile), FromOption(arguments, _user)];
+        Setting?[] variables = [FromVariable(host, TokenVariable), FromVariable(host, TokenFileVariable), FromVariable(host, UserVariable)];
+        var given = options.Any(static option => option is not null) ? options : variables;
+        if (given.OfType<Setting>().ToList() is [var first, var second, ..])
+        {
+            throw new UsageException($"{first.Source} and {second.Source} both set the Authorization header. Use only one of them.");
+        }
+
+        if (given[2] is { Text.Length: > 0 } user)
+        {
+            headers[Authorization] = "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes(user.Text));
+        }
+
+        return given[0] is { } text ? UserToken.FromText(text.Text, text.Source) : given[1] is { } path ? UserToken.FromFile(path.Text, path.Source) : null;
+    }
+
+    private Dictionary<string, string> ReadHeaders(ParseResult arguments)
+    {
+        using var probe = new HttpRequestMessage();
+        var headers = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var header in arguments.GetValue(_headers) ?? [])
+        {
+            var colon = header.IndexOf(':', StringComparison.Ordinal);
+            var name = colon > 0 ? header[..colon].Trim() : throw new UsageException("--header must have the form 'Name: value'.");
+            if (!probe.Headers.TryAddWithoutValidation(name, string.Empty))
+            {
+                throw new UsageException($"--header cannot set '{name}': it is not a valid header name, or it is a content header.");
+            }
+
+            // Several lines of a header mean the same as one line with a list (RFC 9110, section 5.3). Cookies have their own separator.
+            var (value, separator) = (header[(colon + 1)..].Trim(), name.Equals("Cookie", StringComparison.OrdinalIgnoreCase) ? "; " : ", ");
+            headers[name] = headers.TryGetValue(name, out var earlier) && earlier != value ? earlier + separator + value : value;
+        }
+
+        return headers;
+    }
+
+    /// <summary>A value, and the option or variable that gave it.</summary>
+    private sealed class Setting(string text, string source)
+    {
+        public string Text => text;
+
+        public string Source => source;
+    }
+}
