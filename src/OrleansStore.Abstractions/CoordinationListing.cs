@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+
 namespace OrleansStore;
 
 /// <summary>Turns scans of the system records into pages of locks and leases.</summary>
@@ -46,6 +48,25 @@ internal static class CoordinationListing
 
         // The scan may have ended inside the queue of the last lock.
         return (names, next is not null && next.AsSpan().SequenceCompareTo(afterQueue) < 0 ? afterQueue : next);
+    }
+
+    /// <summary>
+    /// Returns the first position, from a next position of <see cref="SelectLocks"/> on, at which a lock with the prefix can be. It reveals neither the name of
+    /// another lock nor a token.
+    /// </summary>
+    public static byte[] SkipToPrefix(byte[] position, ReadOnlySpan<byte> prefix)
+    {
+        const int headerBytes = 1 + sizeof(ushort);
+        var length = BinaryPrimitives.ReadUInt16BigEndian(position.AsSpan(1));
+        var name = position.AsSpan(headerBytes, length);
+        if (name.StartsWith(prefix))
+        {
+            return LockToken.TryGetName(position, out _) ? position[..(headerBytes + length)] : position;
+        }
+
+        // Locks are ordered by the length of their names first.
+        length = (ushort)Math.Max(prefix.Length, name.SequenceCompareTo(prefix) < 0 ? length : length + 1);
+        return [position[0], (byte)(length >> 8), (byte)(length & 0xFF), .. prefix];
     }
 
     /// <summary>Returns the leases in a scanned page, and the next position, which is null at the end.</summary>

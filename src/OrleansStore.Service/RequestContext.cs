@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Claims;
 
 namespace OrleansStore.Service;
@@ -17,4 +18,11 @@ public readonly record struct RequestContext(TimeSpan Timeout, ClaimsPrincipal P
     /// most <see cref="StoreLimits.MaxStaleness"/>. The default, zero, makes the read linearizable.
     /// </summary>
     public TimeSpan MaxStaleness { get; init; }
+
+    /// <summary>The network address of the caller, for the audit log; null if the front knows none.</summary>
+    internal IPAddress? Address { get; init; }
+
+    /// <summary>Returns the context for a later step of the request, with the time that is left.</summary>
+    internal RequestContext After(TimeSpan elapsed) =>
+        this with { Timeout = TimeSpan.FromTicks(Math.Max((Timeout - elapsed).Ticks, TimeSpan.TicksPerMillisecond)) };
 }

@@ -21,6 +21,8 @@ internal sealed class AccessControl : IDisposable
         _follower = new TableFollower(records, options.Environment, time, now, OnRefreshed);
         RootLogins = new RootLogins(options.RootToken);
         Authenticator = new Authenticator(_follower, RootLogins, wall);
+        Rechecks = new RecheckSchedule(time, options.Environment.Scheduler, () => Mode != AccessMode.Off);
+        Changed += Rechecks.RunSoon;
     }
 
     /// <summary>Raised after the mode or the table has changed. Handlers must not wait.</summary>
@@ -31,6 +33,8 @@ internal sealed class AccessControl : IDisposable
     public Authenticator Authenticator { get; }
 
     public RootLogins RootLogins { get; }
+
+    public RecheckSchedule Rechecks { get; }
 
     public IAccessRecordStore Records { get; }
 
@@ -43,6 +47,9 @@ internal sealed class AccessControl : IDisposable
 
     /// <summary>The time since the table was last confirmed, on the monotonic clock; null if it never was.</summary>
     public TimeSpan? TableAge => _follower.Current.ConfirmedAt is { } confirmed ? _now() - confirmed : null;
+
+    /// <summary>Whether the last refresh that has ended failed.</summary>
+    public bool HasRefreshFailed => _follower.HasFailed;
 
     public TableFreshness Freshness => TableAge is not { } age ? TableFreshness.Stale
         : age <= MaxTableAge ? TableFreshness.Fresh
@@ -100,7 +107,11 @@ internal sealed class AccessControl : IDisposable
         ? caller
         : throw new StoreException(ErrorCode.Forbidden, $"The user '{caller.Name}' needs the right admin.");
 
-    public void Dispose() => _follower.Dispose();
+    public void Dispose()
+    {
+        _follower.Dispose();
+        Rechecks.Dispose();
+    }
 
     private void OnRefreshed(bool hasChanged)
     {

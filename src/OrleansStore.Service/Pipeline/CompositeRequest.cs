@@ -11,6 +11,8 @@ internal abstract class CompositeRequest<TResult> : StoreRequest<TResult>
 {
     public sealed override string? OperationName => null;
 
+    public abstract override string AuditName { get; }
+
     public sealed override ValueTask<TResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         RunAsync(router.Service, context with { Principal = InternalPrincipal.OnBehalfOf(context.Principal) }, cancellationToken);
 

@@ -1,3 +1,4 @@
+using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Keyspaces;
 
@@ -8,6 +9,8 @@ internal abstract class DataRequest<TResult> : StoreRequest<TResult>
 {
     /// <summary>Whether the request may visit all buckets. Such requests have a lower limit of their own.</summary>
     protected virtual bool IsScan => false;
+
+    public override void RequireEntry(AccessCheck access) => access.Client();
 
     public override ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {

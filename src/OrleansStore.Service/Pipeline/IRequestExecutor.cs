@@ -9,6 +9,9 @@ internal interface IRequestExecutor
     /// <summary>The access control of this process, with which fronts authenticate their callers; null if the executor has none.</summary>
     AccessControl? Access => null;
 
+    /// <summary>Makes the checks that fronts need besides those of their requests; null if the executor has no access control.</summary>
+    AccessGate? Gate => null;
+
     /// <summary>Executes a request.</summary>
     /// <exception cref="ArgumentException">An argument of the request or the context is invalid.</exception>
     /// <exception cref="StoreException">The request was refused, for example with <see cref="ErrorCode.Forbidden"/>.</exception>
@@ -16,4 +19,8 @@ internal interface IRequestExecutor
 
     /// <summary>Opens a watch, as described at <see cref="IStoreService.WatchAsync"/>.</summary>
     IAsyncEnumerable<WatchEvent> StreamAsync(WatchRequest request, ClaimsPrincipal principal, CancellationToken cancellationToken);
+
+    /// <summary>Opens a watch for a caller whose address is known. The timeout of the context only limits the wait for a newer table.</summary>
+    IAsyncEnumerable<WatchEvent> StreamAsync(WatchRequest request, RequestContext context, CancellationToken cancellationToken) =>
+        StreamAsync(request, context.Principal, cancellationToken);
 }

@@ -1,44 +1,86 @@
 using System.Runtime.CompilerServices;
-using System.Security.Claims;
-using OrleansStore.Service.Access;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Service.Pipeline;
 
-/// <summary>The one way into a keyspace. Every request is validated, authorized, admitted, metered and routed, in that order.</summary>
+/// <summary>The one way into a keyspace. Every request is authenticated, validated, authorized, admitted, metered and routed, in that order.</summary>
 /// <remarks>Safe for concurrent use.</remarks>
-internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy policy) : IRequestExecutor
+internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy policy)
 {
-    public AccessControl Access => router.Access;
+    public AccessGate Gate { get; } = new(router, policy);
 
+    /// <inheritdoc cref="IRequestExecutor.ExecuteAsync"/>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<TResult> ExecuteAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken)
     {
+        context = await Gate.EnterAsync(request, context, cancellationToken);
         await request.ValidateAsync(router, context, cancellationToken);
-        request.RequireAccess(AccessOf(context.Principal));
+        context = await Gate.AuthorizeAsync(request, context, cancellationToken);
+        if (request.ChangeDescription is not null)
+        {
+            return await ChangeAsync(request, context, cancellationToken);
+        }
+
+        Gate.Audit.ReportUse(request, context);
         if (!request.TryAdmit(router, out var slots, out var refusal))
         {
             router.Metrics.CountRequest(request.OperationName!, nameof(WriteStatus.Throttled), TimeSpan.Zero);
             return refusal;
         }
 
+        if (request.MayWaitLong)
+        {
+            return await SuperviseAsync(request, slots, context, cancellationToken);
+        }
+
         var routed = MeterAndRouteAsync(request, slots, context, cancellationToken);
         return request.OutlivesCaller ? await routed.AsTask().WaitAsync(cancellationToken) : await routed;
     }
 
-    /// <remarks>The watch hub admits and meters watches, because it knows when they end.</remarks>
-    public IAsyncEnumerable<WatchEvent> StreamAsync(WatchRequest request, ClaimsPrincipal principal, CancellationToken cancellationToken)
+    /// <summary>Opens a watch. The watch hub admits and meters it, because it knows when watches end.</summary>
+    public IAsyncEnumerable<WatchEvent> StreamAsync(WatchRequest request, RequestContext context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.Range.IsEmpty)
-        {
-            throw new StoreException(ErrorCode.BadRequest, "The range to watch is empty: no key can be in it.");
-        }
+        return new GuardedWatch(router, Gate, request, context).Open(cancellationToken);
+    }
 
-        AccessOf(principal).Records(StoreAction.Watch, request.Range.Namespace, request.Prefix);
-        return router.WatchAsync(request, cancellationToken);
+    /// <summary>Performs an administrative change, and reports its outcome to the audit log. Such requests are not throttled.</summary>
+    private async ValueTask<TResult> ChangeAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken)
+    {
+        // This remains if the caller stops waiting, because the change may still take effect.
+        ErrorCode? error = ErrorCode.OutcomeUnknown;
+        try
+        {
+            var result = await MeterAndRouteAsync(request, slots: null, context, cancellationToken);
+            error = request.ErrorOf(result);
+            return result;
+        }
+        catch (Exception failure) when (failure is StoreException or ArgumentException)
+        {
+            error = (failure as StoreException)?.Code ?? ErrorCode.BadRequest;
+            throw;
+        }
+        finally
+        {
+            Gate.Audit.ReportChange(request, context, request.ChangeDescription!, error);
+        }
+    }
+
+    private async ValueTask<TResult> SuperviseAsync<TResult>(
+        StoreRequest<TResult> request, InFlightLimit? slots, RequestContext context, CancellationToken cancellationToken)
+    {
+        using var supervision = new Supervision(Gate, request, context, cancellationToken);
+        request.Supervision = supervision;
+        try
+        {
+            return await MeterAndRouteAsync(request, slots, context, supervision.Token);
+        }
+        catch (OperationCanceledException) when (supervision.Refusal is { } refusal)
+        {
+            throw refusal.ToException();
+        }
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -66,6 +108,4 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
             }
         }
     }
-
-    private AccessCheck AccessOf(ClaimsPrincipal principal) => new(policy, router.Access, principal, router.Map.Keyspace);
 }

@@ -1,4 +1,3 @@
-using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Keyspaces;
 
@@ -7,10 +6,12 @@ namespace OrleansStore.Service.Pipeline;
 /// <summary>One call of an operation of the store. An instance is executed once.</summary>
 /// <remarks>The methods are in the order in which <see cref="RequestPipeline"/> calls them. A front only creates a request and executes it.</remarks>
 /// <typeparam name="TResult">The result. Expected outcomes are part of it; a refusal is a <see cref="StoreException"/>.</typeparam>
-internal abstract class StoreRequest<TResult>
+internal abstract class StoreRequest<TResult> : GuardedRequest
 {
     /// <summary>The value of the label <c>operation</c> in metrics; null if the steps of the request are counted instead.</summary>
     public abstract string? OperationName { get; }
+
+    public override string AuditName => OperationName!;
 
     /// <summary>Describes an administrative change for the audit log, without values or secrets; null for other requests. Read when it has ended.</summary>
     public virtual string? ChangeDescription => null;
@@ -18,11 +19,14 @@ internal abstract class StoreRequest<TResult>
     /// <summary>Whether the work goes on, and keeps its slot, after the caller has stopped waiting.</summary>
     public virtual bool OutlivesCaller => false;
 
+    /// <summary>Whether the request may wait beyond its timeout. It is then cancelled if its caller loses the right to it.</summary>
+    public virtual bool MayWaitLong => false;
+
+    /// <summary>The supervision of a request that may wait long, which tells it why it was cancelled. The pipeline sets it.</summary>
+    public Supervision? Supervision { get; set; }
+
     /// <summary>Checks the arguments, and resolves what they refer to. It changes nothing in the store.</summary>
     public virtual ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) => default;
-
-    /// <summary>Declares every access that the request needs.</summary>
-    public abstract void RequireAccess(AccessCheck access);
 
     /// <summary>Takes the quota and the slot that the request needs.</summary>
     /// <param name="router">The router of the keyspace.</param>
@@ -39,4 +43,7 @@ internal abstract class StoreRequest<TResult>
 
     /// <summary>Returns the value of the label <c>status</c> in metrics.</summary>
     public virtual string StatusOf(TResult result) => "Completed";
+
+    /// <summary>Returns the error for the audit log if the result says that an administrative change was not made.</summary>
+    public virtual ErrorCode? ErrorOf(TResult result) => null;
 }

@@ -44,9 +44,17 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
     /// <summary>The nonce of the token, if the caller has chosen it. By default it is derived from the request id.</summary>
     public ulong? Nonce { get; init; }
 
+    public override string AuditName => "acquire-lock";
+
+    public override bool MayWaitLong => Wait > TimeSpan.Zero && !IsQueued;
+
     private TimeSpan Elapsed => time.GetElapsedTime(_started);
 
-    public override void RequireAccess(AccessCheck access) => access.Lock(StoreAction.Write, name);
+    public override void RequireAccess(AccessCheck access)
+    {
+        access.OwnId(identity.Id);
+        access.Lock(StoreAction.Write, name);
+    }
 
     public override async ValueTask<CoordinationReply<LockToken>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
     {
@@ -68,9 +76,10 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
 
             cancellationToken.ThrowIfCancellationRequested();
         }
-        catch (OperationCanceledException) when (identity.Id.Form == RequestIdForm.None && reply.Status is CoordinationStatus.Ok or CoordinationStatus.Queued)
+        catch (OperationCanceledException) when (
+            (identity.Id.Form == RequestIdForm.None || Supervision?.Refusal is not null) && reply.Status is CoordinationStatus.Ok or CoordinationStatus.Queued)
         {
-            // The caller will never get the token. The entry of a request with an id stays, because the caller may have repeated the request.
+            // The caller will never get the token. If it cancelled a request with an id, the entry stays, because it may have repeated the request.
             await LeaveAsync(store, reply.Value, context);
             throw;
         }
@@ -82,7 +91,7 @@ internal sealed class AcquireLockRequest(string keyspace, StoreKey name, TimeSpa
 
     private async ValueTask<CoordinationReply<LockToken>> JoinAsync(IStoreService store, RequestContext context)
     {
-        var bits = BinaryPrimitives.ReadUInt64BigEndian(CoordinationSteps.BitsOf(identity.Id));
+        var bits = BinaryPrimitives.ReadUInt64BigEndian(CoordinationSteps.BitsOf(identity.Id, context.Principal));
         var reply = await WriteAsync(Nonce ?? LockNonce.Create(keyspace, bits));
 
         // During an upgrade, a datacenter of the previous release may have served the first attempt. It used the bits as the nonce.

@@ -21,6 +21,8 @@ internal sealed class BucketSnapshotRequest(uint number) : StoreRequest<BucketDe
 {
     public override string OperationName => "bucket-snapshot";
 
+    public override string ChangeDescription => $"bucket {number}: take a snapshot";
+
     public override void RequireAccess(AccessCheck access) => access.Operate();
 
     public override ValueTask<BucketDetails> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
@@ -31,6 +33,8 @@ internal sealed class BucketSnapshotRequest(uint number) : StoreRequest<BucketDe
 internal sealed class BucketTransferRequest(uint number, string datacenter) : StoreRequest<BucketDetails>
 {
     public override string OperationName => "bucket-transfer";
+
+    public override string ChangeDescription => $"bucket {number}: transfer the leadership to {datacenter}";
 
     public override void RequireAccess(AccessCheck access) => access.Operate();
 

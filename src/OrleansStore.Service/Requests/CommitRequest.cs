@@ -19,6 +19,26 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
 
     public override bool OutlivesCaller => _plan.Split is not null;
 
+    /// <remarks>Validation opens the keyspaces that the steps name. The refusal must be the same whether or not they exist.</remarks>
+    public override void RequireEntry(AccessCheck access)
+    {
+        base.RequireEntry(access);
+        if (transaction is not { NamesKeyspaces: true })
+        {
+            return;
+        }
+
+        foreach (var guard in transaction.Guards.Where(static guard => guard.Keyspace is not null))
+        {
+            RequireAccess(access.InUnopened(guard.Keyspace!), guard);
+        }
+
+        foreach (var step in transaction.AllOperations.Where(static step => step.Keyspace is not null))
+        {
+            RequireAccess(access.InUnopened(step.Keyspace!), step);
+        }
+    }
+
     public override async ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(transaction);
@@ -28,14 +48,15 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
 
     public override void RequireAccess(AccessCheck access)
     {
+        access.OwnId(identity.Id);
         if (_plan.Keyspaces is null)
         {
-            RequireAccess(access.In(_plan.Router.Map.Keyspace), _plan.Transaction);
+            RequireAccess(access.In(_plan.Router.CheckedKeyspace), _plan.Transaction);
         }
 
         foreach (var (router, steps) in _plan.Keyspaces ?? [])
         {
-            RequireAccess(access.In(router.Map.Keyspace), steps);
+            RequireAccess(access.In(router.CheckedKeyspace), steps);
         }
     }
 
@@ -54,29 +75,55 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     {
         foreach (var guard in steps.Guards)
         {
-            access.Records(guard.Kind == GuardKind.CompareRange ? StoreAction.Scan : StoreAction.Read, guard.Key);
+            RequireAccess(access, guard);
         }
 
         foreach (var step in steps.AllOperations)
         {
-            if (!step.IsRead && step.Key.Namespace == NamespaceId.System && !LockToken.IsPlace(step.Key) && !LeaseId.IsLease(step.Key))
-            {
-                throw new StoreException(ErrorCode.Forbidden, "Only the store can change its system records.");
-            }
+            RequireAccess(access, step);
+        }
+    }
 
-            var action = step.Kind switch
-            {
-                OperationKind.Get => StoreAction.Read,
-                OperationKind.GetRange => StoreAction.Scan,
-                OperationKind.DeleteRange => StoreAction.DeleteRange,
-                _ => StoreAction.Write,
-            };
-            access.Records(action, step.Key);
-            if (step.Kind == OperationKind.Increment)
-            {
-                // The result reveals the previous value.
-                access.Records(StoreAction.Read, step.Key);
-            }
+    private static void RequireAccess(AccessCheck access, Guard guard)
+    {
+        switch (guard.Kind)
+        {
+            case GuardKind.HoldsLock:
+                access.HeldLock(guard.Key);
+                break;
+            case GuardKind.CompareRange:
+                access.Records(StoreAction.Scan, guard.Key.Namespace, guard.Key.Bytes);
+                break;
+            default:
+                access.Record(StoreAction.Read, guard.Key);
+                break;
+        }
+    }
+
+    private static void RequireAccess(AccessCheck access, Operation step)
+    {
+        if (!step.IsRead && step.Key.Namespace == NamespaceId.System && !LockToken.IsPlace(step.Key) && !LeaseId.IsLease(step.Key))
+        {
+            access.ChangeSystemRecord();
+            return;
+        }
+
+        if (step.Kind is OperationKind.GetRange or OperationKind.DeleteRange)
+        {
+            access.Records(step.IsRead ? StoreAction.Scan : StoreAction.DeleteRange, step.Key.Namespace, step.Key.Bytes);
+            return;
+        }
+
+        access.Record(step.IsRead ? StoreAction.Read : StoreAction.Write, step.Key);
+        if (step.Kind == OperationKind.Increment)
+        {
+            // The result reveals the previous value.
+            access.Record(StoreAction.Read, step.Key);
+        }
+
+        if (step.Owner is { Kind: RecordOwnerKind.Lease } lease)
+        {
+            access.Attach(new LeaseId(lease.Id));
         }
     }
 }

@@ -1,15 +1,17 @@
+using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Text;
+using OrleansStore.Service.Routing.Sessions;
 
 namespace OrleansStore.Service.Requests;
 
 /// <summary>The reads and writes of system records from which the requests for locks and leases are made.</summary>
 internal static class CoordinationSteps
 {
-    /// <summary>Returns 16 bytes that are the same for all attempts of a request with an id, and random otherwise.</summary>
-    public static byte[] BitsOf(RequestId id) => id.Form == RequestIdForm.None
+    /// <summary>Returns 16 bytes that are the same for all attempts of one user's request with an id, and random otherwise.</summary>
+    public static byte[] BitsOf(RequestId id, ClaimsPrincipal principal) => id.Form == RequestIdForm.None
         ? RandomNumberGenerator.GetBytes(16)
-        : SHA256.HashData(Encoding.ASCII.GetBytes(id.ToString()))[..16];
+        : SHA256.HashData(Encoding.ASCII.GetBytes(RequestScope.Of(principal).Apply(id).ToString()))[..16];
 
     /// <summary>Reads a system record linearizably, and decodes it. The status is <paramref name="missing"/> if it does not exist.</summary>
     public static async ValueTask<CoordinationReply<T>> ReadAsync<T>(
@@ -34,8 +36,4 @@ internal static class CoordinationSteps
         };
         return new(status, bucket, id) { Write = result, Value = result.Status == WriteStatus.Applied };
     }
-
-    /// <summary>Returns the context for a later step of a request, with the time that is left.</summary>
-    public static RequestContext After(this RequestContext context, TimeSpan elapsed) =>
-        context with { Timeout = TimeSpan.FromTicks(Math.Max((context.Timeout - elapsed).Ticks, TimeSpan.TicksPerMillisecond)) };
 }

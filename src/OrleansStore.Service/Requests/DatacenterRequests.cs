@@ -44,6 +44,8 @@ internal sealed class FinalizeUpgradeRequest : StoreRequest<StoreVersion>
 {
     public override string OperationName => "finalize-upgrade";
 
+    public override string ChangeDescription => "raise the feature level of the data";
+
     public override void RequireAccess(AccessCheck access) => access.Operate();
 
     public override ValueTask<StoreVersion> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
@@ -67,6 +69,8 @@ internal sealed class ChangeDatacenterRequest(DatacenterChange change) : StoreRe
     public DatacenterChange Change { get; } = change ?? throw new ArgumentNullException(nameof(change));
 
     public override string OperationName => "change-datacenter";
+
+    public override string? ChangeDescription => Change.IsDryRun ? null : ChangeTexts.Of(Change);
 
     public override void RequireAccess(AccessCheck access) => access.Operate();
 

@@ -7,20 +7,39 @@ namespace OrleansStore.Service.Requests;
 /// <summary>Deletes or counts the records with a key prefix, for at most half of the timeout.</summary>
 internal sealed class DeletePrefixRequest(PrefixDeletion deletion) : DataRequest<PrefixDeletionResult>
 {
+    private readonly List<(KeyspaceRouter Router, StoreKey Name)> _locks = [];
+
     public PrefixDeletion Deletion => deletion;
 
     public override string OperationName => "delete-prefix";
 
     protected override bool IsScan => true;
 
-    public override ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
+    public override async ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(deletion);
-        return base.ValidateAsync(router, context, cancellationToken);
+        await base.ValidateAsync(router, context, cancellationToken);
+        foreach (var token in deletion.Locks)
+        {
+            // Finding the keyspace of a lock can cost a request, which mode off does not need.
+            _locks.Add((router.Access.Mode == AccessMode.Off ? router : await router.LocateLockAsync(token, cancellationToken), token.Name));
+        }
     }
 
-    public override void RequireAccess(AccessCheck access) =>
-        access.Records(deletion.IsDryRun ? StoreAction.Scan : StoreAction.DeleteRange, deletion.Namespace, deletion.Prefix);
+    public override void RequireAccess(AccessCheck access)
+    {
+        if (deletion.Id is not null || deletion.From is not null)
+        {
+            access.OwnId();
+        }
+
+        access.Consult(AccessScope.Records, deletion.IsDryRun ? StoreAction.Scan : StoreAction.DeleteRange, deletion.Namespace, deletion.Prefix);
+        access.Range(KeyRights.Write, deletion.Prefix);
+        foreach (var (router, name) in _locks)
+        {
+            access.In(router.CheckedKeyspace).Key(KeyRights.Lock, name);
+        }
+    }
 
     public override ValueTask<PrefixDeletionResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         router.DeletePrefixAsync(deletion, context, cancellationToken);

@@ -10,7 +10,11 @@ internal sealed class EndpointsRequest : DataRequest<StoreEndpoints>
 {
     public override string OperationName => "endpoints";
 
-    public override void RequireAccess(AccessCheck access) => access.Records(StoreAction.Scan, NamespaceId.System, KeyspaceRouter.EndpointPrefix);
+    public override void RequireAccess(AccessCheck access)
+    {
+        access.Consult(AccessScope.Records, StoreAction.Scan, NamespaceId.System, KeyspaceRouter.EndpointPrefix);
+        access.Client();
+    }
 
     public override ValueTask<StoreEndpoints> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         router.GetEndpointsAsync(context, cancellationToken);

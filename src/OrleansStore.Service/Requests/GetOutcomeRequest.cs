@@ -21,7 +21,11 @@ internal sealed class GetOutcomeRequest(StoreKey key, RequestId requestId, WallT
         : firstSent is { IsStorable: false } ? throw new ArgumentOutOfRangeException(null, firstSent, "The time of the first attempt is out of range.")
         : base.ValidateAsync(router, context, cancellationToken);
 
-    public override void RequireAccess(AccessCheck access) => access.Records(StoreAction.SettleOutcome, key);
+    public override void RequireAccess(AccessCheck access)
+    {
+        access.OwnId(requestId);
+        access.Record(StoreAction.SettleOutcome, key);
+    }
 
     public override ValueTask<StoreReply<OutcomeResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         router.GetOutcomeAsync(key, requestId, firstSent, context, cancellationToken);

@@ -18,7 +18,7 @@ internal sealed class GetRequest(StoreKey key, ReadConsistency consistency) : Da
         : !Enum.IsDefined(consistency) ? throw new ArgumentOutOfRangeException(null, consistency, "The consistency is unknown.")
         : base.ValidateAsync(router, context, cancellationToken);
 
-    public override void RequireAccess(AccessCheck access) => access.Records(StoreAction.Read, key);
+    public override void RequireAccess(AccessCheck access) => access.At(consistency).Record(StoreAction.Read, key);
 
     public override ValueTask<StoreReply<ReadResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         router.ReadAsync(key, consistency, context, cancellationToken);

@@ -35,6 +35,8 @@ internal sealed class PutKeyspaceRequest(KeyspaceWish spec) : StoreRequest<Keysp
 
     public override string OperationName => "put-keyspace";
 
+    public override string ChangeDescription => ChangeTexts.Of(Spec);
+
     public override void RequireAccess(AccessCheck access) => access.Operate();
 
     public override ValueTask<KeyspaceStatus> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
@@ -49,6 +51,8 @@ internal sealed class DeleteKeyspaceRequest(string name, bool abandons) : StoreR
     public bool Abandons => abandons;
 
     public override string OperationName => "delete-keyspace";
+
+    public override string ChangeDescription => $"keyspace {Name}: {(abandons ? "abandon" : "delete")}";
 
     public override void RequireAccess(AccessCheck access) => access.Operate();
 
@@ -66,10 +70,12 @@ internal sealed class AdvanceRevisionsRequest(int firstBucket) : StoreRequest<(R
 
     public override string OperationName => "advance-revisions";
 
+    public override string ChangeDescription => $"advance the revisions from bucket {firstBucket}";
+
     public override void RequireAccess(AccessCheck access)
     {
         access.Operate();
-        access.Records(StoreAction.Write, NamespaceId.Default, prefix: default);
+        access.Consult(AccessScope.Records, StoreAction.Write, NamespaceId.Default, key: default);
     }
 
     public override ValueTask<(Revision Lowest, int? Next)> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>

@@ -6,6 +6,8 @@ namespace OrleansStore.Service.Requests;
 /// <summary>Keeps a lock or a queue entry alive. The value of the reply is its time to live. The store holds the reply to a waiter for a moment.</summary>
 internal sealed class KeepLockRequest(LockToken token) : CompositeRequest<CoordinationReply<TimeSpan>>
 {
+    public override string AuditName => "keep-lock";
+
     public override void RequireAccess(AccessCheck access) => access.Lock(StoreAction.Read, token.Name);
 
     public override async ValueTask<CoordinationReply<TimeSpan>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
@@ -19,16 +21,40 @@ internal sealed class KeepLockRequest(LockToken token) : CompositeRequest<Coordi
 /// <summary>Returns the first holder of a lock, and the number of holders and waiters.</summary>
 internal sealed class GetLockRequest(StoreKey name) : CompositeRequest<CoordinationReply<LockState>>
 {
-    public override void RequireAccess(AccessCheck access) => access.Lock(StoreAction.Read, name);
+    private KeyspaceRights? _limits;
 
-    public override ValueTask<CoordinationReply<LockState>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken) =>
-        CoordinationSteps.ReadAsync(store, LockToken.KeyOf(name), LockState.Of, CoordinationStatus.NotFound, context, cancellationToken);
+    public override string AuditName => "get-lock";
+
+    public override void RequireAccess(AccessCheck access)
+    {
+        access.Lock(StoreAction.Read, name);
+        _limits = access.Limits;
+    }
+
+    public override async ValueTask<CoordinationReply<LockState>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
+    {
+        var reply = await CoordinationSteps.ReadAsync(store, LockToken.KeyOf(name), LockState.Of, CoordinationStatus.NotFound, context, cancellationToken);
+        if (reply.Value is not { } state || _limits?.Covers(KeyRights.Write, name.Bytes.Span) != false)
+        {
+            return reply;
+        }
+
+        // With the holder's nonce, the caller could release the lock without the right that forcing it needs.
+        var record = reply.Read!.Record! with { Key = new LockToken(name, state.First.Fence, nonce: 0).Key };
+        return reply with { Value = LockState.Of(record), Read = reply.Read with { Record = record } };
+    }
 }
 
 /// <summary>Releases a lock, or leaves its wait queue.</summary>
 internal sealed class ReleaseLockRequest(LockToken token, RequestIdentity identity) : CompositeRequest<CoordinationReply<bool>>
 {
-    public override void RequireAccess(AccessCheck access) => access.Lock(StoreAction.Write, token.Name);
+    public override string AuditName => "release-lock";
+
+    public override void RequireAccess(AccessCheck access)
+    {
+        access.OwnId(identity.Id);
+        access.Lock(StoreAction.Write, token.Name);
+    }
 
     public override ValueTask<CoordinationReply<bool>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken) =>
         CoordinationSteps.DeleteAsync(store, token.Key, identity, CoordinationStatus.Lost, context, cancellationToken);
@@ -41,11 +67,25 @@ internal sealed class ReleaseLockRequest(LockToken token, RequestIdentity identi
 /// <param name="time">Measures the time that the first step takes.</param>
 internal sealed class BreakLockRequest(StoreKey name, Revision? fence, RequestIdentity identity, TimeProvider time) : CompositeRequest<CoordinationReply<bool>>
 {
+    public override string AuditName => "force-unlock";
+
+    public override string ChangeDescription => $"lock {name}: release {(fence is null ? "its first holder" : $"the holder with fence {fence}")}";
+
     public override void RequireAccess(AccessCheck access)
     {
+        access.OwnId(identity.Id);
         access.Lock(StoreAction.Read, name);
         access.Lock(StoreAction.Write, name);
+        access.Key(KeyRights.Write, name);
     }
+
+    public override ErrorCode? ErrorOf(CoordinationReply<bool> result) => result.Status switch
+    {
+        CoordinationStatus.Ok => null,
+        CoordinationStatus.NotFound => ErrorCode.NotFound,
+        CoordinationStatus.Lost => ErrorCode.LockLost,
+        _ => result.Write?.Status == WriteStatus.OutcomeUnknown ? ErrorCode.OutcomeUnknown : ErrorCode.Unavailable,
+    };
 
     public override async ValueTask<CoordinationReply<bool>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
     {
@@ -75,6 +115,8 @@ internal sealed class ListLocksRequest(ReadOnlyMemory<byte> prefix, ReadOnlyMemo
     /// <summary>Whether the bytes can be a next position that this listing returned.</summary>
     public static bool IsPosition(byte[] position) => position.AsSpan().StartsWith(CoordinationListing.LockPrefix.Span);
 
+    public override string AuditName => "list-locks";
+
     public override void RequireAccess(AccessCheck access) => access.ListLocks(prefix);
 
     public override async ValueTask<CoordinationPage<LockState>> RunAsync(IStoreService store, RequestContext context, CancellationToken cancellationToken)
@@ -101,6 +143,6 @@ internal sealed class ListLocksRequest(ReadOnlyMemory<byte> prefix, ReadOnlyMemo
             locks.AddRange(replies.Select(static reply => reply.Value).OfType<LockState>());
         }
 
-        return new(ReadStatus.Found, locks, next);
+        return new(ReadStatus.Found, locks, next is null ? null : CoordinationListing.SkipToPrefix(next, prefix.Span));
     }
 }

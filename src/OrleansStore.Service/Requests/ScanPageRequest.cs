@@ -20,7 +20,8 @@ internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
         router.CheckMoment(scan);
     }
 
-    public override void RequireAccess(AccessCheck access) => access.Records(StoreAction.Scan, scan.Namespace, scan.Prefix);
+    public override void RequireAccess(AccessCheck access) =>
+        access.At(scan.Consistency).Records(StoreAction.Scan, scan.Namespace, scan.Prefix, scan.Start, scan.End);
 
     public override ValueTask<ScanReply> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         router.ScanAsync(scan, context, cancellationToken);

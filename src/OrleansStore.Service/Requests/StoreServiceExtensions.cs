@@ -15,7 +15,14 @@ internal static class StoreServiceExtensions
         this IStoreService store, StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken) =>
         store is IRequestExecutor pipeline ? pipeline.ExecuteAsync(request, context, cancellationToken) : Forward(store, request, context, cancellationToken);
 
-    /// <inheritdoc cref="IRequestExecutor.StreamAsync"/>
+    /// <inheritdoc cref="IRequestExecutor.StreamAsync(WatchRequest, RequestContext, CancellationToken)"/>
+    public static IAsyncEnumerable<WatchEvent> StreamAsync(
+        this IStoreService store, WatchRequest request, RequestContext context, CancellationToken cancellationToken) =>
+        store is IRequestExecutor pipeline
+            ? pipeline.StreamAsync(request, context, cancellationToken)
+            : store.WatchAsync(request, context.Principal, cancellationToken);
+
+    /// <inheritdoc cref="IRequestExecutor.StreamAsync(WatchRequest, ClaimsPrincipal, CancellationToken)"/>
     public static IAsyncEnumerable<WatchEvent> StreamAsync(
         this IStoreService store, WatchRequest request, ClaimsPrincipal principal, CancellationToken cancellationToken) =>
         store is IRequestExecutor pipeline

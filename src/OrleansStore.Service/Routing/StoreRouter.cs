@@ -83,6 +83,8 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
 
     AccessControl? IRequestExecutor.Access => _router.Access;
 
+    AccessGate? IRequestExecutor.Gate => _pipeline.Gate;
+
     /// <inheritdoc/>
     public ValueTask<StoreReply<ReadResult>> ReadAsync(
         StoreKey key, ReadConsistency consistency, RequestContext context, CancellationToken cancellationToken) =>
@@ -112,7 +114,7 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
 
     /// <inheritdoc/>
     public IAsyncEnumerable<WatchEvent> WatchAsync(WatchRequest request, ClaimsPrincipal principal, CancellationToken cancellationToken) =>
-        _pipeline.StreamAsync(request, principal, cancellationToken);
+        _pipeline.StreamAsync(request, Host with { Principal = principal }, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<StoreEndpoints> GetEndpointsAsync(RequestContext context, CancellationToken cancellationToken) =>
@@ -191,7 +193,10 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
         _pipeline.ExecuteAsync(request, context, cancellationToken);
 
     IAsyncEnumerable<WatchEvent> IRequestExecutor.StreamAsync(WatchRequest request, ClaimsPrincipal principal, CancellationToken cancellationToken) =>
-        _pipeline.StreamAsync(request, principal, cancellationToken);
+        WatchAsync(request, principal, cancellationToken);
+
+    IAsyncEnumerable<WatchEvent> IRequestExecutor.StreamAsync(WatchRequest request, RequestContext context, CancellationToken cancellationToken) =>
+        _pipeline.StreamAsync(request, context, cancellationToken);
 
     /// <inheritdoc cref="KeyspaceRouter.TryDetachAsync(CancellationToken)"/>
     internal Task<bool> TryDetachAsync(CancellationToken cancellationToken) => _router.TryDetachAsync(cancellationToken);

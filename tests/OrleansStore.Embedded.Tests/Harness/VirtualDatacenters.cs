@@ -81,6 +81,9 @@ internal sealed class VirtualDatacenters : IDisposable
 
     public int Count => _names.Length;
 
+    /// <summary>The options of the routers, from their next start on.</summary>
+    public RouterOptions Router { get; set; } = new();
+
     /// <summary>A datacenter; null while it is down or starting.</summary>
     public StoreDatacenter? this[int number] => _datacenters[number - 1];
 
@@ -105,6 +108,7 @@ internal sealed class VirtualDatacenters : IDisposable
         {
             Datacenter = _names[number - 1],
             Datacenters = _peers.GetValueOrDefault(number) ?? (number <= _founders ? _names[.._founders] : _names),
+            Router = Router,
             DataDirectory = "/data",
             BucketCount = isBucketCountSaid ? _buckets : null,
             Join = _joins[number - 1],

@@ -330,5 +330,6 @@ public sealed class SessionTests
         Assert.Equal(next.Id.Sequence - 1, next.Identity.AnsweredUpTo);
     }
 
-    private static SessionPool Pool(RouterOptions options) => new(options, new SplitMix64(3), new RouterMetrics("dc1", () => 0, static () => Readiness.Ready));
+    private static SessionPool Pool(RouterOptions options) =>
+        new(default, options, new SplitMix64(3), new RouterMetrics("dc1", () => 0, static () => Readiness.Ready));
 }

@@ -21,6 +21,7 @@ internal sealed partial class TableFollower(
 
     private readonly Lock _lock = new();
     private volatile TableSnapshot _current = new(AccessTable.Empty, ConfirmedAt: null);
+    private volatile bool _hasFailed;
     private ITimer? _timer;
     private TaskCompletionSource<bool>? _next;
     private MonotonicTime? _lastStart;
@@ -30,6 +31,8 @@ internal sealed partial class TableFollower(
     private bool _isDisposed;
 
     public TableSnapshot Current => _current;
+
+    public bool HasFailed => _hasFailed;
 
     /// <summary>Starts or stops the periodic refresh. Without it, the bucket of the table can hibernate.</summary>
     public void SetPolling(bool isPolling)
@@ -44,20 +47,24 @@ internal sealed partial class TableFollower(
     /// <summary>Waits for a refresh that starts after this call.</summary>
     /// <param name="isUrgent">Whether to start without regard to <see cref="MinInterval"/>.</param>
     /// <returns>Whether the table now includes every change that was acknowledged before the call.</returns>
-    public Task<bool> RefreshAsync(bool isUrgent)
+    public async Task<bool> RefreshAsync(bool isUrgent)
     {
+        Task<bool> next;
         lock (_lock)
         {
             if (_isDisposed)
             {
-                return Task.FromResult(false);
+                return false;
             }
 
             _next ??= new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
             _isUrgent |= isUrgent;
             Schedule();
-            return _next.Task;
+            next = _next.Task;
         }
+
+        // A caller's WaitAsync on the shared task itself would continue on the thread pool instead of the caller's scheduler.
+        return await next;
     }
 
     public void Dispose()
@@ -116,6 +123,7 @@ internal sealed partial class TableFollower(
         {
             var before = _current.Table;
             var table = await ReadAsync(before);
+            _hasFailed = table is null;
             if (table is not null)
             {
                 // The age counts from before the read was sent, so a delayed response cannot make an old table look current.

@@ -1,44 +1,268 @@
 using System.Security.Claims;
+using OrleansStore.Placement;
 using OrleansStore.Service.Access;
+using OrleansStore.Service.Access.Tables;
 
 namespace OrleansStore.Service.Routing.Access;
 
-/// <summary>Checks the access that a request declares. Each method throws <see cref="ErrorCode.Forbidden"/> if the caller lacks it.</summary>
-internal readonly struct AccessCheck(IAccessPolicy policy, AccessControl control, ClaimsPrincipal principal, KeyspaceId keyspace)
+/// <summary>Checks each access that a request declares, and records what the caller lacks in an <see cref="AccessDecision"/>.</summary>
+/// <remarks>An allowed access to a key allocates nothing. An <see cref="IAccessPolicy"/> refuses at once, with <see cref="ErrorCode.Forbidden"/>.</remarks>
+internal readonly ref struct AccessCheck
 {
+    private static readonly KeyRange TableKeys = KeyRange.Of(NamespaceId.System, AccessRecords.Prefix);
+
+    private readonly ref AccessDecision _decision;
+    private readonly CheckedKeyspace _keyspace;
+
+    public AccessCheck(ref AccessDecision decision, CheckedKeyspace keyspace)
+    {
+        _decision = ref decision;
+        _keyspace = keyspace;
+    }
+
+    public ClaimsPrincipal Principal => _decision.Principal;
+
+    /// <summary>The rights by which a request limits its result; null if the mode limits nothing.</summary>
+    public KeyspaceRights? Limits => _decision.Mode == AccessMode.On ? Rights : null;
+
+    private bool IsChecking => _decision.Mode != AccessMode.Off;
+
+    private KeyspaceRights Rights => new(_decision.Caller, _keyspace.Name);
+
     /// <summary>Returns the check for the same caller in another keyspace.</summary>
-    public AccessCheck In(KeyspaceId other) => new(policy, control, principal, other);
+    public AccessCheck In(CheckedKeyspace keyspace) => new(ref _decision, keyspace);
 
-    public void Records(StoreAction action, StoreKey key) => Require(AccessScope.Records, action, key.Namespace, key.Bytes);
+    /// <summary>Returns the check for a keyspace that may not exist. It leaves the age of the table to the check of the opened keyspace.</summary>
+    public AccessCheck InUnopened(string name) => In(new CheckedKeyspace(default, name, IsServedInGrace: true));
 
-    public void Records(StoreAction action, NamespaceId space, ReadOnlyMemory<byte> prefix) => Require(AccessScope.Records, action, space, prefix);
+    /// <summary>Returns the check for a read with a consistency level.</summary>
+    public AccessCheck At(ReadConsistency consistency) =>
+        consistency is ReadConsistency.Eventual or ReadConsistency.Bounded ? In(_keyspace with { IsServedInGrace = true }) : this;
 
-    public void Lock(StoreAction action, StoreKey name) => Require(AccessScope.Lock, action, name.Namespace, name.Bytes);
+    /// <summary>Requires a right for one key.</summary>
+    public void Record(StoreAction action, StoreKey key)
+    {
+        Consult(AccessScope.Records, action, key.Namespace, key.Bytes);
+        if (key.Namespace == NamespaceId.System)
+        {
+            DenySystem(KeyRange.Of(key));
+        }
+        else if (action != StoreAction.SettleOutcome || !IsChecking || !Rights.Covers(KeyRights.Lock, key.Bytes.Span))
+        {
+            // The outcome of a request for a lock is found by the name of the lock.
+            Key(RightFor(action), key);
+        }
+        else
+        {
+            RequireTable();
+        }
+    }
 
-    public void ListLocks(ReadOnlyMemory<byte> prefix) => Require(AccessScope.Lock, StoreAction.Scan, NamespaceId.Default, prefix);
+    /// <summary>Requires a right for all keys that have a prefix and lie in <c>[start, end)</c>. An empty bound is no bound.</summary>
+    public void Records(
+        StoreAction action, NamespaceId space, ReadOnlyMemory<byte> prefix, ReadOnlyMemory<byte> start = default, ReadOnlyMemory<byte> end = default)
+    {
+        Consult(AccessScope.Records, action, space, prefix);
+        if (space == NamespaceId.System)
+        {
+            DenySystem(KeyRange.Of(space, prefix, start, end));
+        }
+        else
+        {
+            In(action == StoreAction.Watch ? _keyspace with { IsServedInGrace = false } : _keyspace).Range(RightFor(action), prefix, start, end);
+        }
+    }
 
-    public void Lease(StoreAction action, LeaseId lease) => Require(AccessScope.Lease, action, NamespaceId.System, lease.Key.Bytes);
+    /// <summary>Requires a right for one key or lock name, without consulting the policy.</summary>
+    public void Key(KeyRights right, StoreKey key)
+    {
+        if (RequireTable() && !Rights.Covers(right, key.Bytes.Span))
+        {
+            DenyKeys(right, $"the {(right == KeyRights.Lock ? "lock" : "key")} '{AccessTexts.Of(key.Bytes)}'", key.Bytes);
+        }
+    }
 
-    public void ListLeases() => Require(AccessScope.Lease, StoreAction.Scan, NamespaceId.System, CoordinationListing.LeasePrefix);
+    /// <summary>Requires a right for a whole range of keys or lock names, without consulting the policy.</summary>
+    public void Range(KeyRights right, ReadOnlyMemory<byte> prefix, ReadOnlyMemory<byte> start = default, ReadOnlyMemory<byte> end = default)
+    {
+        if (!RequireTable())
+        {
+            return;
+        }
 
-    /// <summary>Requires the right to read the status and configuration of the store.</summary>
-    public void Monitor() => Require(AccessScope.Store, StoreAction.Read, NamespaceId.Default, default);
+        // A cursor beyond the prefix leaves an empty range, whose start may be anywhere.
+        var range = KeyRange.Of(NamespaceId.Default, prefix, start, end);
+        if (Rights.Covers(right, range) || (range.IsEmpty && Rights.Covers(right, KeyRange.Of(NamespaceId.Default, prefix))))
+        {
+            return;
+        }
+
+        var (common, noun) = (AccessTexts.CommonPrefixOf(range, prefix), right == KeyRights.Lock ? "locks" : "keys");
+        var target = range.IsOneKey ? $"the key '{AccessTexts.Of(common)}'"
+            : common.IsEmpty ? $"all {noun}"
+            : $"all {noun} with the prefix '{AccessTexts.Of(common)}'";
+        DenyKeys(right, target, common);
+    }
+
+    public void Lock(StoreAction action, StoreKey name)
+    {
+        Consult(AccessScope.Lock, action, name.Namespace, name.Bytes);
+        Key(KeyRights.Lock, name);
+    }
+
+    /// <summary>Requires the right to protect a write with a lock. The token alone grants nothing.</summary>
+    /// <param name="entry">The system key of the holder's queue entry.</param>
+    public void HeldLock(StoreKey entry)
+    {
+        Consult(AccessScope.Records, StoreAction.Read, entry.Namespace, entry.Bytes);
+        if (IsChecking)
+        {
+            Key(KeyRights.Lock, LockToken.OfKey(entry).Name);
+        }
+    }
+
+    public void ListLocks(ReadOnlyMemory<byte> prefix)
+    {
+        Consult(AccessScope.Lock, StoreAction.Scan, NamespaceId.Default, prefix);
+        Range(KeyRights.Lock, prefix[..Math.Min(prefix.Length, StoreLimits.MaxKeyBytes)]);
+    }
+
+    /// <summary>Requires the right to use a lease.</summary>
+    public void Lease(StoreAction action, LeaseId lease)
+    {
+        Consult(AccessScope.Lease, action, NamespaceId.System, lease.Key.Bytes);
+        Attach(lease);
+    }
+
+    /// <summary>Requires the right to use a lease, without consulting the policy.</summary>
+    public void Attach(LeaseId lease)
+    {
+        if (!RequireTable() || Rights.MayUse(lease))
+        {
+            return;
+        }
+
+        if (Rights.HasOwner(lease))
+        {
+            Deny($"the right admin to use the lease {lease}, which belongs to another user", "admin");
+        }
+        else
+        {
+            GrantLeases();
+        }
+    }
+
+    public void GrantLeases()
+    {
+        if (RequireTable() && !Rights.MayGrantLeases)
+        {
+            Deny($"the right write or lock on some prefix in keyspace '{AccessTexts.OfKeyspace(_keyspace.Name)}' to use leases", "write");
+        }
+    }
+
+    public void ListLeases()
+    {
+        Consult(AccessScope.Lease, StoreAction.Scan, NamespaceId.System, CoordinationListing.LeasePrefix);
+        GrantLeases();
+    }
+
+    /// <summary>Requires the right to read the status and configuration of the store. Operators need them in an outage, so the grace period applies.</summary>
+    public void Monitor()
+    {
+        Consult(AccessScope.Store, StoreAction.Read, NamespaceId.Default, default);
+        Store(StoreRights.Monitor, "monitor", TableFreshness.InGrace);
+    }
 
     /// <summary>Requires the right to change datacenters, keyspaces, buckets and the feature level.</summary>
-    public void Operate() => Require(AccessScope.Store, StoreAction.Write, NamespaceId.Default, default);
+    public void Operate()
+    {
+        Consult(AccessScope.Store, StoreAction.Write, NamespaceId.Default, default);
+        Store(StoreRights.Operate, "operate", TableFreshness.Fresh);
+    }
 
-    /// <summary>Requires a credential with the right <c>admin</c>, in every mode.</summary>
-    public void Administer() => control.RequireAdministrator(principal);
+    /// <summary>Requires a credential, or an anonymous user that has some right. It suits information that every client needs.</summary>
+    public void Client()
+    {
+        if (In(_keyspace with { IsServedInGrace = true }).RequireTable())
+        {
+            Enter(Keyspace.DefaultName);
+        }
+    }
+
+    /// <summary>Requires that the caller may learn whether a keyspace exists, and why a request to it is invalid.</summary>
+    public void Enter(string keyspace)
+    {
+        var caller = _decision.Caller;
+        if (keyspace != Keyspace.DefaultName)
+        {
+            if (!new KeyspaceRights(caller, keyspace).MayEnter)
+            {
+                InUnopened(keyspace).Deny($"the right read, write or lock on some prefix in keyspace '{AccessTexts.OfKeyspace(keyspace)}'", "read");
+            }
+        }
+        else if (caller.Kind is not (CallerKind.User or CallerKind.Root) && caller.Grants is { Rights: StoreRights.None, Rules.IsEmpty: true })
+        {
+            _decision.Deny(_decision.Lacks("the right for this request"));
+        }
+    }
+
+    /// <summary>Requires a credential with the right <c>admin</c>, in every mode. Roles of the anonymous user do not count.</summary>
+    public void Administer()
+    {
+        Authenticate();
+        _decision.RequireTable(TableFreshness.Fresh);
+        if (!_decision.Caller.Grants.Has(StoreRights.Admin))
+        {
+            _decision.Deny(_decision.Lacks("the right admin") with { IsEnforced = true, Right = "admin" });
+        }
+    }
 
     /// <summary>Requires a valid credential, in every mode.</summary>
-    public void Authenticate() => control.RequireAuthenticated(principal);
+    public void Authenticate()
+    {
+        Identify();
+        if (_decision.Caller is { Kind: CallerKind.Anonymous } caller)
+        {
+            _decision.Deny(new Denial(caller, ErrorCode.Unauthenticated, "This request needs a credential. Send a token.") { IsEnforced = true });
+        }
+    }
 
     /// <summary>Requires that the credential is valid if the caller presented one, in every mode.</summary>
-    public void Identify() => control.RequireAccepted(principal);
-
-    private void Require(AccessScope scope, StoreAction action, NamespaceId space, ReadOnlyMemory<byte> key)
+    public void Identify()
     {
-        if (principal is InternalPrincipal || policy.Allows(principal, scope, new AccessRequest(action, space, key) { Keyspace = keyspace }))
+        if (_decision.Caller.Rejection is not null)
+        {
+            _decision.Deny(_decision.Lacks("a valid credential") with { IsEnforced = true });
+        }
+    }
+
+    /// <summary>Requires, in every mode, that the user to which a request id belongs is known. Otherwise a retry could be applied a second time.</summary>
+    public void OwnId(RequestId id)
+    {
+        if (id.Form != RequestIdForm.None)
+        {
+            OwnId();
+        }
+    }
+
+    /// <inheritdoc cref="OwnId(RequestId)"/>
+    public void OwnId()
+    {
+        if (_decision.Principal is Caller { Kind: CallerKind.Unverified })
+        {
+            Identify();
+        }
+    }
+
+    /// <summary>Refuses a change of a system record that belongs to no lock or lease, in every mode.</summary>
+    public void ChangeSystemRecord() =>
+        _decision.Deny(new Denial(_decision.Caller, ErrorCode.Forbidden, "Only the store can change its system records.") { IsEnforced = true });
+
+    /// <summary>Lets the application's policy decide on an access.</summary>
+    /// <exception cref="StoreException">The policy refuses it.</exception>
+    public void Consult(AccessScope scope, StoreAction action, NamespaceId space, ReadOnlyMemory<byte> key)
+    {
+        if (_decision.Policy?.Allows(_decision.Principal, scope, new AccessRequest(action, space, key) { Keyspace = _keyspace.Id }) ?? true)
         {
             return;
         }
@@ -49,5 +273,56 @@ internal readonly struct AccessCheck(IAccessPolicy policy, AccessControl control
             AccessScope.Records => $"The caller lacks the right {action} for these keys in namespace {space}.",
             _ => $"The caller lacks the right {action} for this {(scope == AccessScope.Lock ? "lock" : "lease")}.",
         });
+    }
+
+    private static KeyRights RightFor(StoreAction action) =>
+        action is StoreAction.Read or StoreAction.Scan or StoreAction.Watch ? KeyRights.Read : KeyRights.Write;
+
+    /// <summary>Requires a table that is recent enough for the keyspace, and returns whether the mode checks rights at all.</summary>
+    private bool RequireTable()
+    {
+        if (_decision.Mode == AccessMode.On)
+        {
+            _decision.RequireTable(_keyspace.IsServedInGrace ? TableFreshness.InGrace : TableFreshness.Fresh);
+        }
+
+        return IsChecking;
+    }
+
+    private void Store(StoreRights right, string name, TableFreshness tolerated)
+    {
+        if (In(_keyspace with { IsServedInGrace = tolerated == TableFreshness.InGrace }).RequireTable() && !_decision.Caller.Grants.Has(right))
+        {
+            _decision.Deny(_decision.Lacks($"the right {name}") with { Right = name });
+        }
+    }
+
+    private void Deny(string need, string right) =>
+        _decision.Deny(_decision.Lacks(need) with { Right = right, Keyspace = AccessTexts.OfKeyspace(_keyspace.Name) });
+
+    private void DenyKeys(KeyRights right, string target, ReadOnlyMemory<byte> key)
+    {
+        var (name, keyspace) = (AccessTexts.Of(right), AccessTexts.OfKeyspace(_keyspace.Name));
+        var denial = _decision.Lacks($"the right {name} on {target} in keyspace '{keyspace}'");
+        _decision.Deny(denial with { Right = name, Keyspace = keyspace, Key = key.ToArray() });
+    }
+
+    // The key is left out of the denial, because the key of a queue entry is the token of a lock.
+    private void DenySystem(KeyRange range)
+    {
+        var isTable = range.Start.Span.SequenceCompareTo(TableKeys.End.Span) < 0
+            && (range.End.IsEmpty || range.End.Span.SequenceCompareTo(TableKeys.Start.Span) > 0);
+        if (isTable || IsChecking)
+        {
+            var message = isTable
+                ? "The request includes the system records of users, roles and credentials, which no caller can use. Use the access API."
+                : "With access control on, no caller can name a key of the system namespace. If a client does this for locks or leases, upgrade it.";
+            _decision.Deny(new Denial(_decision.Caller, ErrorCode.Forbidden, message)
+            {
+                IsEnforced = isTable || _decision.Mode == AccessMode.On,
+                Right = "system",
+                Keyspace = AccessTexts.OfKeyspace(_keyspace.Name),
+            });
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using OrleansStore.Service.Access;
 
 namespace OrleansStore.Service.Routing.Access;
 
@@ -16,6 +17,20 @@ internal sealed class InternalPrincipal : ClaimsPrincipal
     /// <summary>The store itself, or the process that hosts it.</summary>
     public static InternalPrincipal Store { get; } = new([new ClaimsIdentity()]);
 
+    /// <summary>The store when it changes users and roles. It has the request ids of the root token, which no other caller can name.</summary>
+    public static InternalPrincipal Administration { get; } = new([new ClaimsIdentity()]) { UserId = Caller.RootId };
+
+    /// <summary>The user to which the request ids belong; 0 for none.</summary>
+    public ulong UserId { get; private init; }
+
     /// <summary>The principal for the steps of a request that was authorized as a whole. It keeps the caller's name for logs.</summary>
-    public static InternalPrincipal OnBehalfOf(ClaimsPrincipal caller) => new(caller.Identities);
+    public static InternalPrincipal OnBehalfOf(ClaimsPrincipal caller) => new(caller.Identities) { UserId = UserIdOf(caller) };
+
+    /// <summary>Returns the id of the user that a principal had when it was authenticated; 0 if it had none.</summary>
+    public static ulong UserIdOf(ClaimsPrincipal principal) => principal switch
+    {
+        Caller caller => caller.UserId,
+        InternalPrincipal store => store.UserId,
+        _ => 0,
+    };
 }

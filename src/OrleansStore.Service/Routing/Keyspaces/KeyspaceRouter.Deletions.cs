@@ -4,6 +4,7 @@ using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Deletions;
 using OrleansStore.Service.Routing.Scans;
+using OrleansStore.Service.Routing.Sessions;
 using OrleansStore.Service.Routing.Transactions;
 
 namespace OrleansStore.Service.Routing.Keyspaces;
@@ -74,7 +75,7 @@ internal sealed partial class KeyspaceRouter
         var fenced = new FencedDeletion(
             page => _caller.CallAsync(Plan(), new PageTracker(page, _options), context, clock),
             async batch => (await TransactAsync(SplitTransaction.Create(MapOf, batch), new RequestIdentity(id), context, clock, cancellationToken)).Result,
-            () => _caller.CallAsync(Plan(), new OutcomeTracker(id, _client.Wall, _options), context, clock));
+            () => _caller.CallAsync(Plan(), new OutcomeTracker(deletion.Scope.Apply(id), _client.Wall, _options), context, clock));
         return await fenced.RunAsync(command);
 
         RoutePlan Plan() => PlanFor(deletion.Map, bucket, ReadConsistency.Linearizable);
@@ -140,9 +141,13 @@ internal sealed partial class KeyspaceRouter
     }
 
     private ValueTask<WriteResult> WriteAsync(PendingDeletion deletion, BucketId bucket, Transaction command, RequestId id) => _caller.CallAsync(
-        PlanFor(deletion.Map, bucket, ReadConsistency.Linearizable), new WriteTracker(command, new RequestIdentity(id), _options), deletion.Context,
-        deletion.Clock);
+        PlanFor(deletion.Map, bucket, ReadConsistency.Linearizable), new WriteTracker(command, new RequestIdentity(deletion.Scope.Apply(id)), _options),
+        deletion.Context, deletion.Clock);
 
     private sealed record PendingDeletion(
-        PrefixDeletion Request, PlacementMap Map, ImmutableArray<BucketId> Buckets, RequestContext Context, RequestClock Clock);
+        PrefixDeletion Request, PlacementMap Map, ImmutableArray<BucketId> Buckets, RequestContext Context, RequestClock Clock)
+    {
+        // The caller can forge the run in its cursor, so the scope applies to the id of each command.
+        public RequestScope Scope => RequestScope.Of(Context.Principal);
+    }
 }

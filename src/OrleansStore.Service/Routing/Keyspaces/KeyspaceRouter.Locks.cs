@@ -1,12 +1,21 @@
 using System.Collections.Immutable;
 using OrleansStore.Placement;
+using OrleansStore.Service.Routing.Access;
 
 namespace OrleansStore.Service.Routing.Keyspaces;
 
 /// <content>Finds the keyspaces of the locks that protect a write.</content>
 internal sealed partial class KeyspaceRouter
 {
+    /// <summary>This keyspace, as the checks of access control see it.</summary>
+    public CheckedKeyspace CheckedKeyspace =>
+        new(_map.Keyspace, KeyspaceName, IsServedInGrace: _keyspace?.Layout is { VoterCount: 1, Synchronous: [var voter] } && voter == _client.Local);
+
     private string KeyspaceName => _keyspace?.Name ?? Keyspace.DefaultName;
+
+    /// <summary>Returns the keyspace in which a write that the token protects will look for the lock.</summary>
+    public async ValueTask<KeyspaceRouter> LocateLockAsync(LockToken token, CancellationToken cancellationToken) =>
+        (await LocateAsync(Guard.HoldsLock(token), cancellationToken)).Keyspace is { } name ? Open(name) ?? this : this;
 
     /// <summary>Returns the transaction with the keyspace named in each guard whose lock was taken in another keyspace.</summary>
     private async ValueTask<Transaction> LocateLocksAsync(Transaction transaction, CancellationToken cancellationToken)

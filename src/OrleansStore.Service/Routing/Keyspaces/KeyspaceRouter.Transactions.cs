@@ -4,6 +4,7 @@ using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Routing.Sessions;
 using OrleansStore.Service.Routing.Transactions;
 
 namespace OrleansStore.Service.Routing.Keyspaces;
@@ -123,7 +124,7 @@ internal sealed partial class KeyspaceRouter
         {
             // Use an idempotency key, because a session belongs to a single bucket.
             var identity = callersId.Id == RequestId.None ? new RequestIdentity(_sessions.Of(new BucketId(0)).MakeKey()) : callersId;
-            var result = await new TransactionRun(split, identity, port).RunAsync(cancellationToken);
+            var result = await new TransactionRun(split, RequestScope.Of(context.Principal).Apply(identity), port).RunAsync(cancellationToken);
             if (callersId.Id != RequestId.None || !split.Whole.IsReadOnly || !result.Steps.Any(static step => step.IsCompacted))
             {
                 return (identity.Id, result);

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using OrleansStore.Placement;
 using OrleansStore.Placement.Hashing;
 using OrleansStore.Service.Routing.Calls;
+using OrleansStore.Service.Routing.Sessions;
 using OrleansStore.Service.Routing.Transactions;
 
 namespace OrleansStore.Service.Routing.Keyspaces;
@@ -29,7 +30,7 @@ internal sealed partial class KeyspaceRouter
         var write = new PendingWrite(plan.Transaction, PlanFor(_map, plan.Bucket, ReadConsistency.Linearizable), context, clock);
         var (id, result) = plan.Split is { } split ? await TransactAsync(split, callersId, context, clock, cancellationToken)
             : callersId.Id == RequestId.None ? await WriteInSessionAsync(write)
-            : (callersId.Id, await WriteAsync(write, callersId));
+            : (callersId.Id, await WriteAsync(write, RequestScope.Of(context.Principal).Apply(callersId)));
         return new(plan.Bucket, id, result);
     }
 
@@ -39,7 +40,8 @@ internal sealed partial class KeyspaceRouter
         var bucket = BucketOf(key);
         using var clock = StartClock(_client.Now, context, cancellationToken);
         var plan = PlanFor(_map, bucket, ReadConsistency.Linearizable);
-        return new(bucket, requestId, await _caller.CallAsync(plan, new OutcomeTracker(requestId, firstSent, _options), context, clock));
+        var tracker = new OutcomeTracker(RequestScope.Of(context.Principal).Apply(requestId), firstSent, _options);
+        return new(bucket, requestId, await _caller.CallAsync(plan, tracker, context, clock));
     }
 
     public WriteResult ThrottledWrite() => new(WriteStatus.Throttled, Revision.None) { RetryAfter = _options.ThrottleDelay };
@@ -62,7 +64,8 @@ internal sealed partial class KeyspaceRouter
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<(RequestId Id, WriteResult Result)> WriteInSessionAsync(PendingWrite write)
     {
-        var sessions = _sessions.Of(write.Plan.Bucket);
+        var scope = RequestScope.Of(write.Context.Principal);
+        var sessions = _sessions.Of(write.Plan.Bucket, scope, _client.Now);
         for (var renewals = 0; !sessions.AreRefused(_client.Now); renewals++)
         {
             if (sessions.TryTake(_client.Now, _client.Wall) is not { } ticket)
@@ -87,7 +90,7 @@ internal sealed partial class KeyspaceRouter
 
             if (!isIdSpent)
             {
-                return (ticket.Id, result);
+                return (ticket.CallersId, result);
             }
 
             if (renewals == _options.MaxSessionRenewals)
@@ -98,7 +101,7 @@ internal sealed partial class KeyspaceRouter
 
         // The local clock, or that of a former leader, is off by minutes. Use an idempotency key, which contains no timestamp.
         var id = sessions.MakeKey();
-        return (id, await WriteAsync(write, new RequestIdentity(id)));
+        return (id, await WriteAsync(write, new RequestIdentity(scope.Apply(id))));
     }
 
     /// <summary>Queries the final outcome of a write that a leader rejected without the log while another attempt may be in flight.</summary>

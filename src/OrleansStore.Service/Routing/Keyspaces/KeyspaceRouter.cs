@@ -107,6 +107,8 @@ internal sealed partial class KeyspaceRouter : ITopologyObserver, IDisposable
 
     public MonotonicTime Now => _client.Now;
 
+    public TimeProvider Time => _time;
+
     /// <summary>Limits the concurrent requests of the datacenter for single keys and transactions.</summary>
     public InFlightLimit RequestSlots { get; }
 

@@ -15,5 +15,5 @@ internal sealed class RoutedAccessRecords(KeyspaceRouter router) : IAccessRecord
         (await router.WriteAsync(await router.PlanWriteAsync(transaction, cancellationToken), default, ContextOf(timeout), cancellationToken)).Result;
 
     private RequestContext ContextOf(TimeSpan timeout) =>
-        new(timeout > TimeSpan.Zero && timeout < router.Options.MaxTimeout ? timeout : router.Options.MaxTimeout, InternalPrincipal.Store);
+        new(timeout > TimeSpan.Zero && timeout < router.Options.MaxTimeout ? timeout : router.Options.MaxTimeout, InternalPrincipal.Administration);
 }

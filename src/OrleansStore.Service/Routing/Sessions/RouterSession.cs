@@ -1,12 +1,15 @@
 namespace OrleansStore.Service.Routing.Sessions;
 
 /// <summary>One session of this router with one bucket. Not thread-safe.</summary>
-/// <param name="id">The session.</param>
+/// <param name="id">The session, as callers see it.</param>
+/// <param name="scopedId">The session, as the bucket sees it.</param>
 /// <param name="now">When it was made.</param>
 /// <param name="window">How far sequence numbers may run ahead of what is answered.</param>
-internal sealed class RouterSession(SessionId id, MonotonicTime now, int window)
+internal sealed class RouterSession(SessionId id, SessionId scopedId, MonotonicTime now, int window)
 {
     public SessionId Id => id;
+
+    public SessionId ScopedId => scopedId;
 
     /// <summary>Its sequence numbers. Invariant "exactly once": an answered write is never sent again.</summary>
     public SequenceWindow Window { get; } = new(window);

@@ -1,13 +1,13 @@
 namespace OrleansStore.Service.Routing.Sessions;
 
-/// <summary>The sessions of this router with one bucket. Safe for concurrent use.</summary>
+/// <summary>The sessions of this router with one bucket, for one user. Safe for concurrent use.</summary>
 /// <remarks>
 /// <para>Normally there is one session. Another is created when its window is full, when one of its writes has an unknown outcome, or when it has been idle so
 /// long that the bucket may soon expire it. A retired session is left to expire, so that the bucket can still report its outcomes.</para>
 /// <para>New sessions are rate-limited, because the bucket remembers each until its idle timeout. If none may be created, a session with an unknown outcome
 /// stays in use. Its answered numbers stop below that write, so no outcome is forgotten, but its window fills up.</para>
 /// </remarks>
-internal sealed class SessionPool(RouterOptions options, IRandomSource random, RouterMetrics metrics)
+internal sealed class SessionPool(RequestScope scope, RouterOptions options, IRandomSource random, RouterMetrics metrics)
 {
     // How long sessions are not used after the bucket has refused several new ones.
     private static readonly TimeSpan RefusalTime = TimeSpan.FromMinutes(1);
@@ -50,6 +50,15 @@ internal sealed class SessionPool(RouterOptions options, IRandomSource random, R
                 ?? TryCreate(now, wall)
                 ?? _sessions.Find(each => each.Window.HasRoom);
             return session is null ? null : new WriteTicket(this, session, session.Window.Take(), now);
+        }
+    }
+
+    /// <summary>Whether the next write would need a new session anyway.</summary>
+    public bool IsIdle(MonotonicTime now)
+    {
+        lock (_lock)
+        {
+            return _sessions.TrueForAll(session => now - session.LastUse >= options.SessionRenewal);
         }
     }
 
@@ -107,7 +116,8 @@ internal sealed class SessionPool(RouterOptions options, IRandomSource random, R
 
         // An unset clock can show a time that is invalid for a session id. The bucket refuses the substitute, and the write reports that.
         var created = wall > WallTime.Zero && wall <= WallTime.Max ? wall : new WallTime(1);
-        var session = new RouterSession(SessionId.Create(created, (ushort)random.NextUInt64(), random.NextUInt64()), now, options.SessionWindow);
+        var id = SessionId.Create(created, (ushort)random.NextUInt64(), random.NextUInt64());
+        var session = new RouterSession(id, scope.Apply(id), now, options.SessionWindow);
         _sessions.Add(session);
         metrics.CountSession();
         return session;

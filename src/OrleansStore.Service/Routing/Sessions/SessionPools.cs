@@ -1,19 +1,61 @@
+using System.Collections.Concurrent;
+
 namespace OrleansStore.Service.Routing.Sessions;
 
 /// <summary>The sessions of this router with all buckets, each made at first use. Safe for concurrent use.</summary>
+/// <remarks>Users never share a session. Otherwise one could reach the writes of another by changing the sequence number of its own id.</remarks>
 internal sealed class SessionPools(int bucketCount, RouterOptions options, IRandomSource random, RouterMetrics metrics)
 {
-    private readonly SessionPool?[] _pools = new SessionPool?[bucketCount];
+    private readonly SessionPool?[] _anonymous = new SessionPool?[bucketCount];
+    private readonly ConcurrentDictionary<(ulong UserId, uint Bucket), SessionPool> _ofUsers = new();
+    private readonly Lock _sweepLock = new();
+    private int _sweepAtCount = 1024;
 
+    /// <summary>Returns the pool for the callers that are not authenticated.</summary>
     public SessionPool Of(BucketId bucket)
     {
-        ref var pool = ref _pools[bucket.Number];
+        ref var pool = ref _anonymous[bucket.Number];
         if (Volatile.Read(ref pool) is { } existing)
         {
             return existing;
         }
 
-        var created = new SessionPool(options, random, metrics);
+        var created = new SessionPool(default, options, random, metrics);
         return Interlocked.CompareExchange(ref pool, created, null) ?? created;
+    }
+
+    public SessionPool Of(BucketId bucket, RequestScope scope, MonotonicTime now)
+    {
+        if (scope.UserId == 0)
+        {
+            return Of(bucket);
+        }
+
+        if (_ofUsers.TryGetValue((scope.UserId, bucket.Number), out var existing))
+        {
+            return existing;
+        }
+
+        RemoveIdlePools(now);
+        return _ofUsers.GetOrAdd((scope.UserId, bucket.Number), new SessionPool(scope, options, random, metrics));
+    }
+
+    // Users come and go. A write that still uses a removed pool is not affected, and the user's next write makes a new session.
+    private void RemoveIdlePools(MonotonicTime now)
+    {
+        lock (_sweepLock)
+        {
+            if (_ofUsers.Count < _sweepAtCount)
+            {
+                return;
+            }
+
+            foreach (var entry in _ofUsers.Where(entry => entry.Value.IsIdle(now)))
+            {
+                _ofUsers.TryRemove(entry);
+            }
+
+            _sweepAtCount = Math.Max(_sweepAtCount, 2 * _ofUsers.Count);
+        }
     }
 }

@@ -1,0 +1,25 @@
+using OrleansStore.Service.Access;
+
+namespace OrleansStore.Service.Routing.Access;
+
+/// <summary>The rights of one caller in one keyspace.</summary>
+internal readonly struct KeyspaceRights(Caller caller, string keyspace)
+{
+    /// <summary>Whether the caller may learn that the keyspace exists.</summary>
+    public bool MayEnter => caller.Grants.Has(StoreRights.Monitor) || HasAny(KeyRights.Read) || HasAny(KeyRights.Lock);
+
+    public bool MayGrantLeases => HasAny(KeyRights.Write) || HasAny(KeyRights.Lock);
+
+    public bool Covers(KeyRights right, ReadOnlySpan<byte> key) => caller.Grants.Covers(keyspace, right, key);
+
+    public bool Covers(KeyRights right, KeyRange range) => caller.Grants.Covers(keyspace, right, range);
+
+    /// <summary>Whether a lease belongs to a user. Older leases, and those of anonymous callers and deleted users, do not.</summary>
+    public bool HasOwner(LeaseId lease) => LeaseOwnership.OwnerOf(lease) is var id && (id == Caller.RootId || caller.Table?.FindUser(id) is not null);
+
+    /// <summary>Whether the caller may attach records to a lease, and keep, show, list and revoke it.</summary>
+    public bool MayUse(LeaseId lease) =>
+        caller.Grants.Has(StoreRights.Admin) || (HasOwner(lease) ? LeaseOwnership.OwnerOf(lease) == caller.UserId : MayGrantLeases);
+
+    private bool HasAny(KeyRights right) => caller.Grants.CoversAny(keyspace, right);
+}
