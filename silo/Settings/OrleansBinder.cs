@@ -87,6 +87,7 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
                 Primary = facts.Primary,
                 Join = _values.Text(SettingDefinitions.Join),
                 Security = facts.Security,
+                Access = facts.Access,
                 Storage = facts.Storage,
             },
         };

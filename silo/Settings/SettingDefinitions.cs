@@ -22,6 +22,18 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition HttpKey = new("HttpKey", "FILE", "The private key of that certificate (PEM).");
     public static readonly SettingDefinition HttpClientAuthority = new(
         "HttpClientAuthority", "FILE", "The root authorities (PEM) that sign client certificates. Clients may then use a certificate instead of a token.");
+    public static readonly SettingDefinition InsecureHttp = new(
+        "InsecureHttp", string.Empty, "Allow access control beyond loopback without a certificate, behind a proxy that provides TLS.");
+    public static readonly SettingDefinition Access = new(
+        "Access",
+        "MODE",
+        "The least strict access mode: off, audit or on. A stricter mode than the store's raises it; only `ostore access mode` lowers it. Default: off.");
+    public static readonly SettingDefinition AccessGrace = new(
+        "AccessGrace", "TIME", "How long a datacenter that cannot confirm its users and roles still serves local requests, such as 10m or 0. Default: 1h.");
+    public static readonly SettingDefinition RootTokenFile = new(
+        "RootTokenFile", "FILE", "The file that `ostore access root-token` writes. Default: root-token in the data folder, and none with PostgreSQL.");
+    public static readonly SettingDefinition AuditLog = new(
+        "AuditLog", "FILE", "Append refusals, administrative changes and uses of the root token to this file, as lines of JSON.");
     public static readonly SettingDefinition Peer = new(
         "Peer", "HOST:PORT", "With --datacenter: the address to listen on for other datacenters. Default: its own entry in --peers.");
     public static readonly SettingDefinition Peers = new(
@@ -86,6 +98,7 @@ internal static class SettingDefinitions
     public static readonly IReadOnlyList<SettingDefinition> All =
     [
         Data, HttpPort, PeerPort, Datacenter, Http, PublicHttp, HttpCertificate, HttpKey, HttpClientAuthority,
+        InsecureHttp, Access, AccessGrace, RootTokenFile, AuditLog,
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
         Advertise, Remotes, Clustering, Storage, Postgres, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, LogLevel, LogFormat, Config,

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Embedded;
 using OrleansStore.Placement;
@@ -29,6 +30,7 @@ internal sealed class SettingsBinder
 
     private readonly RawSettings _raw;
     private readonly ValueReader _values;
+    private readonly bool _isInsecureHttp;
     private readonly StoreFacts _facts;
 
     /// <summary>Reads the settings that all datacenters of the process share.</summary>
@@ -54,7 +56,11 @@ internal sealed class SettingsBinder
             {
                 MemoryLimitBytes = _values.Size(SettingDefinitions.MemoryLimit),
                 CopyBytesPerSecond = _values.Size(SettingDefinitions.CopyRate)
-            });
+            })
+        {
+            Access = AccessBinder.Bind(_values),
+        };
+        _isInsecureHttp = _values.Switch(SettingDefinitions.InsecureHttp);
     }
 
     /// <summary>Reads the remaining settings.</summary>
@@ -155,7 +161,10 @@ internal sealed class SettingsBinder
             peers.Add(name, new PeerEndpoint(IPAddress.Loopback.ToString(), peer + peers.Count));
         }
 
-        return [.. DefaultNames.Select((name, i) => Create(name, peers, listen: null, new IPEndPoint(IPAddress.Loopback, http == 0 ? 0 : http + i)))];
+        return
+        [
+            .. DefaultNames.Select((name, i) => Create(name, peers, listen: null, new IPEndPoint(IPAddress.Loopback, http == 0 ? 0 : http + i), _facts.Access)),
+        ];
     }
 
     private List<DatacenterSettings> BindOne(SettingValue name, bool isOrleans)
@@ -164,17 +173,20 @@ internal sealed class SettingsBinder
         Require(SettingDefinitions.Http, name);
         var http = _values.Address(SettingDefinitions.Http) ?? new IPEndPoint(IPAddress.Loopback, 0);
         var clients = _values.Origin(SettingDefinitions.PublicHttp);
+        var exposure = AccessBinder.ExposureOf(http.Address, clients, _isInsecureHttp || _raw.Find(SettingDefinitions.HttpCertificate) is not null);
+        var facts = _facts with { Access = _facts.Access with { Http = exposure } };
         if (isOrleans)
         {
-            return [new OrleansBinder(_raw, _facts).BindOne(name.Text, http) with { PublicHttp = clients }];
+            return [new OrleansBinder(_raw, facts).BindOne(name.Text, http) with { PublicHttp = clients }];
         }
 
         Require(SettingDefinitions.Peers, name);
         var peers = _values.Peers(SettingDefinitions.Peers);
-        return [Create(name.Text, peers, _values.Endpoint(SettingDefinitions.Peer), http) with { PublicHttp = clients }];
+        return [Create(name.Text, peers, _values.Endpoint(SettingDefinitions.Peer), http, facts.Access) with { PublicHttp = clients }];
     }
 
-    private EmbeddedSettings Create(string name, IReadOnlyDictionary<string, PeerEndpoint> peers, PeerEndpoint? listen, IPEndPoint http)
+    private EmbeddedSettings Create(
+        string name, IReadOnlyDictionary<string, PeerEndpoint> peers, PeerEndpoint? listen, IPEndPoint http, AccessControlOptions access)
     {
         var engine = new EmbeddedOptions
         {
@@ -186,6 +198,7 @@ internal sealed class SettingsBinder
             Primary = _facts.Primary,
             Join = _values.Text(SettingDefinitions.Join),
             Security = _facts.Security,
+            Access = access,
             Postgres = _facts.Postgres,
             Storage = _facts.Storage,
             Buckets = _facts.Buckets,

@@ -1,3 +1,4 @@
+using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Storage;
@@ -13,4 +14,8 @@ namespace OrleansStore.Silo.Settings;
 /// <param name="Storage">The options of the file storage.</param>
 /// <param name="Buckets">How buckets behave.</param>
 internal sealed record StoreFacts(
-    string DataDirectory, int? BucketCount, string? Primary, PeerSecurityOptions Security, string? Postgres, StorageOptions Storage, SiloOptions Buckets);
+    string DataDirectory, int? BucketCount, string? Primary, PeerSecurityOptions Security, string? Postgres, StorageOptions Storage, SiloOptions Buckets)
+{
+    /// <summary>The settings of access control.</summary>
+    public AccessControlOptions Access { get; init; } = new();
+}

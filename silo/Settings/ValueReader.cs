@@ -33,6 +33,15 @@ internal sealed class ValueReader(RawSettings raw)
     public long? Size(SettingDefinition definition) => Read(definition, "must be a size such as 512M or 8GB", text =>
         TryBytes(text, out var bytes) || long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out bytes) ? bytes : (long?)null);
 
+    /// <summary>A whole number with a unit of time, or 0.</summary>
+    public TimeSpan? Duration(SettingDefinition definition, TimeSpan max) => Read(
+        definition,
+        $"must be 0, or a duration such as 30s, 10m or 1h, of at most {Durations.Format(max)}",
+        text => text == "0" ? TimeSpan.Zero : Durations.Units
+            .Select(unit => text.EndsWith(unit.Unit, StringComparison.Ordinal) && TryNumber(text[..^unit.Unit.Length], out var number)
+                && number <= max / unit.Length ? number * unit.Length : (TimeSpan?)null)
+            .FirstOrDefault(static length => length is not null));
+
     /// <summary>The first of several adjacent ports.</summary>
     public int? FirstPort(SettingDefinition definition, int count, int min)
     {

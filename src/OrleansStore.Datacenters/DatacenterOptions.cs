@@ -1,3 +1,4 @@
+using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Diagnostics;
@@ -47,6 +48,9 @@ public sealed class DatacenterOptions
     /// <summary>The security settings for connections to other datacenters. They also apply to datacenters that join later.</summary>
     public PeerSecurityOptions Security { get; init; } = new();
 
+    /// <summary>The settings of access control.</summary>
+    public AccessControlOptions Access { get; init; } = new();
+
     /// <summary>The timeouts and limits of the links.</summary>
     public LinkOptions Links { get; init; } = new();
 
@@ -83,6 +87,7 @@ public sealed class DatacenterOptions
             errors.Add($"The PostgreSQL connection string is not valid: {error}.");
         }
 
+        errors.AddRange(Access.FindErrors(Security));
         errors.AddRange(Buckets.Validate());
         errors.AddRange(Router.Validate());
         return errors;

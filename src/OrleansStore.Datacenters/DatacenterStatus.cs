@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Datacenters.Topologies;
@@ -11,7 +12,8 @@ using OrleansStore.Service.Status;
 namespace OrleansStore.Datacenters;
 
 /// <summary>The status of a datacenter, which is available even before its store is formed.</summary>
-internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink, DatacenterOptions options, TimeProvider time) : IStoreStatusSource
+internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink, DatacenterAccess access, DatacenterOptions options, TimeProvider time)
+    : IStoreStatusSource
 {
     // An upgrade takes two rounds, in each of which all datacenters persist their agreement and notify each other.
     private static readonly TimeSpan UpgradeTimeout = TimeSpan.FromSeconds(10);
@@ -50,6 +52,7 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
                     $"assigns.{estimate}");
             }
 
+            readiness = access.AddTo(readiness);
             return uplink.PendingUpgrade is { } pending ? Warn(ReadinessCodes.UpgradePending, pending) : readiness;
 
             Readiness Warn(string code, string text) => new(readiness.Reasons.Add(new ReadinessReason(code, text, IsBlocking: false)));

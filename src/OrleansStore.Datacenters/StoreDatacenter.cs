@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.DataDirectories;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
@@ -8,6 +9,7 @@ using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Status;
@@ -39,6 +41,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private readonly IDatacenterUplink _uplink;
     private readonly BucketSilo _silo;
     private readonly StoreRouter _router;
+    private readonly DatacenterAccess _access;
     private readonly FollowedTopology _topology;
     private readonly TaskScheduler _background;
     private readonly CancellationTokenSource _stop = new();
@@ -81,9 +84,12 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
             },
             options.Buckets);
         _topology = new FollowedTopology(topology);
-        var status = new DatacenterStatus(_silo, uplink, options, environment.Time);
-        var routing = options.Router with { Access = options.Router.Access with { Environment = new(environment.Scheduler, environment.Logger) } };
+        _access = new DatacenterAccess(options, environment, uplink, _silo);
+        var status = new DatacenterStatus(_silo, uplink, _access, options, environment.Time);
+        var access = _access.Complete(options.Router.Access) with { Environment = new(environment.Scheduler, environment.Logger) };
+        var routing = options.Router with { Access = access };
         _router = new StoreRouter(_silo, _topology, options.Authorizer, status, environment.Time, environment.Random, routing);
+        _access.Attach(((IRequestExecutor)_router).Access!);
     }
 
     /// <summary>The store, through this datacenter.</summary>
@@ -172,7 +178,9 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
             // Report inconsistencies at startup, not only when this silo takes over the links.
             var stored = await home.Formation.ReadAsync();
             DataDirectoryChecks.RequireConsistent(home.Formation, stored, home.Formation.Identity, topology, local.Id, environment.Program);
-            return new SharedUplink(home, topology, local, listen, cluster, options.Links, environment);
+
+            // Start from the stored topology, so that this silo knows the access mode before it accepts a request.
+            return new SharedUplink(home, stored is { IsSetUp: true } ? stored.Topology : topology, local, listen, cluster, options.Links, environment);
         });
     }
 
@@ -232,11 +240,13 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
             await watch.DisposeAsync();
         }
 
+        await ObserveAsync(_access.Raiser.Raising);
         await ObserveAsync(_freeingSpace);
         await ObserveAsync(_retiring ?? Task.CompletedTask);
         await _silo.DisposeAsync();
         (_background as IDisposable)?.Dispose();
         _router.Dispose();
+        _access.Dispose();
         await _home.DisposeAsync();
     }
 
@@ -249,6 +259,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     {
         try
         {
+            await AccessStartup.CheckAsync(options, home.Formation, environment);
             var topology = await ProposeTopologyAsync(options, home.Formation);
             var uplink = await open(topology, topology.Datacenters.Single(datacenter => datacenter.Name == options.Datacenter));
             var datacenter = new StoreDatacenter(options, environment, home, uplink, gate, callTag);
@@ -355,8 +366,16 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private async Task ServeAsync()
     {
         var own = await FormedAsync().WaitAsync(_stop.Token);
+        await _access.Raiser.StartAsync(_stop.Token);
         var storage = await _home.OpenStorageAsync(_silo);
+        if (_access.WasTurnedOn)
+        {
+            // Requests that have been waiting for the store were admitted before an empty folder could know the mode.
+            _router.AbandonWaitingRequests();
+        }
+
         _silo.Start(storage);
+        _access.OnServing();
         LogServing(Name, own.StoreId.ToString(), own.Incarnation);
         _watch = _time.CreateTimer(_ => Watch(storage), null, WatchInterval, WatchInterval);
         await JoinAsync();

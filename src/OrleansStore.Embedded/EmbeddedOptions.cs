@@ -1,4 +1,5 @@
 using OrleansStore.Datacenters;
+using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
@@ -50,6 +51,9 @@ public sealed class EmbeddedOptions
     /// <summary>Certificates for the peer connections.</summary>
     public PeerSecurityOptions Security { get; init; } = new();
 
+    /// <summary>The settings of access control.</summary>
+    public AccessControlOptions Access { get; init; } = new();
+
     /// <summary>The timeouts and limits of the links.</summary>
     public LinkOptions Links { get; init; } = new();
 
@@ -77,6 +81,7 @@ public sealed class EmbeddedOptions
         Primary = Primary,
         Join = Join,
         Security = Security,
+        Access = Access,
         Links = Links,
         Storage = Storage,
         Buckets = Buckets,

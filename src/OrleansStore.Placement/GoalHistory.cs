@@ -23,7 +23,8 @@ internal static class GoalHistory
         var needed = keyspaces.Select(static keyspace => keyspace.FoundingGoal + 1).Append(1).Max();
         var pastGoals = topology.PastGoals[..Math.Min(needed, topology.PastGoals.Length)];
         var keyspaceSet = topology.KeyspaceSet with { All = keyspaces };
-        return new Topology(topology.Epoch, topology.BucketCount, topology.LastDatacenter, topology.Datacenters, topology.Goal, pastGoals, keyspaceSet);
+        return new Topology(
+            topology.Epoch, topology.BucketCount, topology.LastDatacenter, topology.Datacenters, topology.Goal, pastGoals, keyspaceSet, topology.AccessMode);
     }
 
     /// <summary>Makes the founders of a keyspace independent of the goals, if that is possible.</summary>

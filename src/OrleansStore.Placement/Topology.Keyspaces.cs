@@ -101,7 +101,7 @@ public sealed partial class Topology
         ThrowIfAny([.. keyspaces.Check(PastGoals.Length + 1), .. keyspaces.CheckHolders(Datacenters)], nameof(keyspaces));
 
         // Once buckets move, only their Raft groups know their members, as after a change of the goal. Adding a past goal records that.
-        return new(Epoch.Next, BucketCount, LastDatacenter, Datacenters, Goal, movesBuckets && !HasChanged ? [Goal] : PastGoals, keyspaces);
+        return new(Epoch.Next, BucketCount, LastDatacenter, Datacenters, Goal, movesBuckets && !HasChanged ? [Goal] : PastGoals, keyspaces, AccessMode);
     }
 
     private KeyspaceSet Change(string name, Func<Keyspace, Keyspace> change) => FindKeyspace(name) is { } found

@@ -28,7 +28,8 @@ public sealed partial class Topology : IEquatable<Topology>
         ImmutableArray<Datacenter> datacenters,
         PlacementGoal goal,
         ImmutableArray<PlacementGoal> pastGoals,
-        KeyspaceSet keyspaces)
+        KeyspaceSet keyspaces,
+        AccessMode accessMode)
     {
         Epoch = epoch;
         BucketCount = bucketCount;
@@ -37,6 +38,7 @@ public sealed partial class Topology : IEquatable<Topology>
         Goal = goal;
         PastGoals = pastGoals;
         KeyspaceSet = keyspaces;
+        AccessMode = accessMode;
         Hash = TopologyCodec.Hash(this);
     }
 
@@ -69,6 +71,9 @@ public sealed partial class Topology : IEquatable<Topology>
     /// </summary>
     public PlacementGoal FoundingGoal => PastGoals.IsEmpty ? Goal : PastGoals[0];
 
+    /// <summary>The access mode of the store. It is stored here so that a datacenter knows it before it serves a request.</summary>
+    public AccessMode AccessMode { get; }
+
     /// <summary>A hash of the whole value that is the same on every machine. The link handshake compares it.</summary>
     public ulong Hash { get; }
 
@@ -87,7 +92,8 @@ public sealed partial class Topology : IEquatable<Topology>
         ThrowIfAny(Validate(draft), nameof(draft));
         var datacenters = Sort(draft);
         return new Topology(
-            Epoch.None.Next, new BucketCount(draft.BucketCount), datacenters[^1].Id, datacenters, GoalOf(draft, datacenters), [], KeyspaceSet.Empty);
+            Epoch.None.Next, new BucketCount(draft.BucketCount), datacenters[^1].Id, datacenters, GoalOf(draft, datacenters), [], KeyspaceSet.Empty,
+            AccessMode.Off);
     }
 
     /// <summary>Decodes the output of <see cref="Encode"/>.</summary>
@@ -117,7 +123,8 @@ public sealed partial class Topology : IEquatable<Topology>
         var datacenters = Sort(draft);
         var goal = GoalOf(draft, datacenters);
         var last = datacenters[^1].Id > LastDatacenter ? datacenters[^1].Id : LastDatacenter;
-        return new Topology(Epoch.Next, BucketCount, last, datacenters, goal, goal.Equals(Goal) ? PastGoals : PastGoals.Add(Goal), KeyspacesUnder(draft));
+        return new Topology(
+            Epoch.Next, BucketCount, last, datacenters, goal, goal.Equals(Goal) ? PastGoals : PastGoals.Add(Goal), KeyspacesUnder(draft), AccessMode);
     }
 
     /// <summary>
@@ -128,6 +135,11 @@ public sealed partial class Topology : IEquatable<Topology>
 
     /// <summary>Makes an otherwise identical topology of the next epoch. The data that are agreed together with it may differ.</summary>
     public Topology Renew() => With(KeyspaceSet);
+
+    /// <summary>Makes the topology of the next epoch with another access mode, or returns this one if it has that mode.</summary>
+    /// <remarks>Releases before feature level 3 can read only a topology with the mode off.</remarks>
+    internal Topology WithAccessMode(AccessMode mode) =>
+        mode == AccessMode ? this : new(Epoch.Next, BucketCount, LastDatacenter, Datacenters, Goal, PastGoals, KeyspaceSet, mode);
 
     /// <summary>This topology as a draft to change.</summary>
     public TopologyDraft ToDraft() => new()

@@ -30,6 +30,7 @@ namespace OrleansStore.Placement;
 ///              4  policies of keyspaces: as PolicyCodec draws it
 ///              5  regions: as addresses
 ///              6  founder tables of keyspaces, from feature level 3 on: as FounderTableCodec draws it
+///              7  access mode unless it is off, from feature level 3 on: 2 for audit or 3 for on (1)
 ///   last    4  CRC32C of everything before
 ///
 /// goal: offset size
@@ -53,6 +54,7 @@ internal static class TopologyCodec
     private const ushort PolicySection = 4;
     private const ushort RegionSection = 5;
     private const ushort FounderTableSection = 6;
+    private const ushort AccessModeSection = 7;
     private const int HeaderBytes = 24;
     private const int ChecksumBytes = 4;
 
@@ -88,7 +90,7 @@ internal static class TopologyCodec
             WriteGoal(writer, goal);
         }
 
-        WriteSections(writer, topology.Datacenters, topology.KeyspaceSet);
+        WriteSections(writer, topology.Datacenters, topology.KeyspaceSet, topology.AccessMode);
         writer.Write(0); // The checksum is filled in below.
         writer.Flush();
 
@@ -161,10 +163,10 @@ internal static class TopologyCodec
             pastGoals.Add(ReadGoal(reader));
         }
 
-        datacenters = ReadSections(reader, datacenters, out var keyspaces);
+        datacenters = ReadSections(reader, datacenters, out var keyspaces, out var mode);
         Expect(0, (int)(stream.Length - stream.Position), "number of bytes after the last section");
         Check(epoch, bucketCountLog2, lastDatacenter, datacenters, goal, pastGoals, keyspaces);
-        return new Topology(epoch, new BucketCount(1 << bucketCountLog2), lastDatacenter, datacenters, goal, pastGoals.ToImmutable(), keyspaces);
+        return new Topology(epoch, new BucketCount(1 << bucketCountLog2), lastDatacenter, datacenters, goal, pastGoals.ToImmutable(), keyspaces, mode);
     }
 
     private static void Check(
@@ -248,14 +250,15 @@ internal static class TopologyCodec
         return new PlacementGoal(replicationFactor, primary, datacenters.ToImmutable());
     }
 
-    private static void WriteSections(BinaryWriter writer, ImmutableArray<Datacenter> datacenters, KeyspaceSet keyspaces)
+    private static void WriteSections(BinaryWriter writer, ImmutableArray<Datacenter> datacenters, KeyspaceSet keyspaces, AccessMode mode)
     {
         var draining = datacenters.Where(static datacenter => datacenter.IsDraining).ToArray();
         var (addresses, regions) = (ListTexts(datacenters, static each => each.Address), ListTexts(datacenters, static each => each.Region));
         var hasPolicies = keyspaces.All.Any(PolicyCodec.HasPolicy);
         var hasTables = keyspaces.All.Any(FounderTableCodec.HasTable);
+        var hasMode = mode != AccessMode.Off;
         ReadOnlySpan<bool> sections =
-            [draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0, hasTables];
+            [draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0, hasTables, hasMode];
         writer.Write((ushort)sections.Count(true));
         if (draining.Length > 0)
         {
@@ -288,6 +291,13 @@ internal static class TopologyCodec
             writer.Write(FounderTableSection);
             FounderTableCodec.Write(writer, keyspaces);
         }
+
+        if (hasMode)
+        {
+            writer.Write(AccessModeSection);
+            writer.Write(sizeof(byte));
+            writer.Write((byte)mode);
+        }
     }
 
     private static (DatacenterId Id, string Text)[] ListTexts(ImmutableArray<Datacenter> datacenters, Func<Datacenter, string?> textOf) =>
@@ -307,12 +317,20 @@ internal static class TopologyCodec
         }
     }
 
-    private static ImmutableArray<Datacenter> ReadSections(BinaryReader reader, ImmutableArray<Datacenter> datacenters, out KeyspaceSet keyspaces)
+    private static ImmutableArray<Datacenter> ReadSections(
+        BinaryReader reader, ImmutableArray<Datacenter> datacenters, out KeyspaceSet keyspaces, out AccessMode mode)
     {
-        keyspaces = KeyspaceSet.Empty;
+        (keyspaces, mode) = (KeyspaceSet.Empty, AccessMode.Off);
         for (var count = reader.ReadUInt16(); count > 0; count--)
         {
             var (kind, length) = (reader.ReadUInt16(), reader.ReadInt32());
+            if (kind == AccessModeSection)
+            {
+                mode = (AccessMode)reader.ReadByte();
+                Expect((int)(mode == AccessMode.Audit ? mode : AccessMode.On), (int)mode, "access mode");
+                continue;
+            }
+
             if (kind is KeyspaceSection or PolicySection or FounderTableSection)
             {
                 keyspaces = kind switch

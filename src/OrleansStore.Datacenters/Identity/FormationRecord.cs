@@ -15,7 +15,7 @@ namespace OrleansStore.Datacenters.Identity;
 /// <code>
 /// offset size
 ///      0    4  "OSFM"
-///      4    2  format version, 1 or 2
+///      4    2  format version, 1 to 3
 ///      6    1  phase
 ///      7    1  flags: bit 0: store.json and the log were set up; in version 1 it is 0 while bit 15 at offset 42 says so
 ///                     bit 1: the datacenter was removed from the store; releases that do not know this bit refuse the record
@@ -37,7 +37,8 @@ namespace OrleansStore.Datacenters.Identity;
 ///   last    4  CRC32C of everything before
 /// </code>
 /// Version 1 is written until the floor rises: from then on, a release that does not know floors must refuse the data. Later versions keep the first 80 bytes,
-/// so that a release that is too old can name the one that is needed.
+/// so that a release that is too old can name the one that is needed. Version 3 equals version 2, and is written while the topology has an access mode. Release
+/// 0.2 then asks for a newer release. Otherwise it would take the topology for damage.
 /// </remarks>
 internal sealed record FormationRecord
 {
@@ -47,7 +48,8 @@ internal sealed record FormationRecord
     public const int MaxBytes = 1 << 20;
 
     private const ushort FirstVersion = 1;
-    private const ushort FormatVersion = 2;
+    private const ushort LevelsVersion = 2;
+    private const ushort FormatVersion = 3;
     private const int FirstHeaderBytes = 48;
     private const int HeaderBytes = FirstHeaderBytes + 4 + ProgramRelease.MaxNameBytes;
     private const int PairBytes = 10;
@@ -114,7 +116,7 @@ internal sealed record FormationRecord
     public byte[] Encode(bool isReadByOne = false)
     {
         var topology = Topology.Encode();
-        var version = MinimumLevels == MinimumFeatureLevels.Initial ? FirstVersion : FormatVersion;
+        var version = MinimumLevels == MinimumFeatureLevels.Initial ? FirstVersion : Topology.AccessMode == AccessMode.Off ? LevelsVersion : FormatVersion;
         Invariant.Check(version != FirstVersion || Register is null, "a release that does not know the register could open the data");
         var register = Register?.Encode() ?? [];
         var bytes = new byte[

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Diagnostics;
 using OrleansStore.Storage;
 using OrleansStore.Storage.Files;
@@ -147,6 +148,18 @@ public sealed partial class StoreFormation
             decision = FormationDecision.Wait("no datacenter that holds the store has been reached yet");
         }
 
+        if (decision.Kind == FormationStep.Join && JoinedTopology.IsAwaited(Topology, _peerIdentities.Values, _unheard.Count))
+        {
+            decision = FormationDecision.Wait("no datacenter that holds the store has sent its current topology yet");
+        }
+        else if (decision.Kind == FormationStep.Join
+            && JoinedTopology.Find(Topology, _own.Datacenter, _unheard.Values.Select(static heard => heard.State)) is { } guarded)
+        {
+            await SaveAsync(_record with { Topology = guarded });
+            PublishTopology();
+            return true;
+        }
+
         if (decision.Kind == FormationStep.Wait)
         {
             if (_waitsFor != decision.Reason)
@@ -174,6 +187,11 @@ public sealed partial class StoreFormation
             Founders = decision.Founders,
             Known = holds ? KnownIncarnations.FirstKnown(decision.Founders, _own) : [],
             Upgrade = holds ? UpgradeOfNewData() : ScheduledUpgrade.None,
+
+            // A store has an access mode only at this level, and an older release must not open the folder at any time.
+            MinimumLevels = Topology.AccessMode == AccessMode.Off
+                ? _record.MinimumLevels
+                : _record.MinimumLevels.Raise(FeatureLevels.Restore, FeatureLevels.Restore, _program),
         });
         await SetUpAsync();
         _isNew = holds;

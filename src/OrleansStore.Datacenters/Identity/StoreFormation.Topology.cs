@@ -307,11 +307,17 @@ public sealed partial class StoreFormation : IRosterExchange
         }
 
         await SaveAsync(_record with { Register = register, Topology = topology });
-        if (topology.Epoch == before.Epoch)
+        if (topology.Epoch != before.Epoch)
         {
-            return true;
+            PublishTopology();
         }
 
+        return true;
+    }
+
+    private void PublishTopology()
+    {
+        var topology = _record.Topology;
         _peers = PeersOf(_record);
         _own = Identify(_record);
         LogTopology(
@@ -319,7 +325,6 @@ public sealed partial class StoreFormation : IRosterExchange
             string.Join(", ", topology.Datacenters.Select(static datacenter =>
                 datacenter.IsDraining ? $"{datacenter.Name} (draining)" : datacenter.Name)));
         TopologyChanged?.Invoke(this, EventArgs.Empty);
-        return true;
     }
 
     private static Dictionary<DatacenterId, string> PeersOf(FormationRecord record) =>

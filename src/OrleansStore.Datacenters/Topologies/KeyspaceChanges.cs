@@ -15,41 +15,40 @@ namespace OrleansStore.Datacenters.Topologies;
 /// </remarks>
 internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink, TimeProvider time)
 {
-    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan StragglerTimeout = TimeSpan.FromSeconds(2);
+    private readonly TopologyAgreement _agreement = new(silo, uplink, time);
 
     /// <summary>As <see cref="Service.IStoreService.PutKeyspaceAsync"/>.</summary>
-    public Task<KeyspaceStatus> PutAsync(KeyspaceWish spec, CancellationToken cancellationToken) => InTimeAsync(async token =>
+    public Task<KeyspaceStatus> PutAsync(KeyspaceWish spec, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
     {
         var isNew = false;
         spec = spec.Primary == KeyspaceWish.Here && !uplink.Topology.Datacenters.Any(static each => each.Name == KeyspaceWish.Here)
             ? spec with { Primary = uplink.Local.Name }
             : spec;
-        var next = await ChangeAsync(topology =>
+        var next = await _agreement.ChangeAsync(topology =>
         {
             var granted = KeyspacePlan.Put(topology, spec, new MemberDirectory(uplink).Current);
             isNew |= granted.LastKeyspace != topology.LastKeyspace;
             return granted;
         }, token);
-        await UntilAsync(next.Epoch, holders => IsMajority(next, holders), token);
-        await AwaitReachableAsync(next.Epoch, token);
+        await _agreement.UntilAsync(next.Epoch, holders => IsMajority(next, holders), token);
+        await _agreement.AwaitReachableAsync(next.Epoch, token);
         return KeyspaceStatus.Of(next, next.FindKeyspace(spec.Name)) with { IsNew = isNew };
     }, cancellationToken);
 
     /// <summary>As <see cref="Service.IStoreService.DeleteKeyspaceAsync"/>.</summary>
-    public Task DeleteAsync(string name, CancellationToken cancellationToken) => InTimeAsync(async token =>
+    public Task DeleteAsync(string name, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
     {
-        var closed = await ChangeAsync(topology => KeyspacePlan.Close(topology, name), token);
+        var closed = await _agreement.ChangeAsync(topology => KeyspacePlan.Close(topology, name), token);
         var keyspace = KeyspacePlan.Find(closed, name);
-        var others = await UntilAsync(closed.Epoch, holders => closed.Datacenters.Length - holders <= FewestReplicas(closed, keyspace) / 2, token);
+        var others = await _agreement.UntilAsync(
+            closed.Epoch, holders => closed.Datacenters.Length - holders <= FewestReplicas(closed, keyspace) / 2, token);
         if (others > 0)
         {
             // One of the other datacenters may be a leader, and can serve reads without a quorum round until its lease expires.
             await Task.Delay(silo.Options.Raft.LeaseDuration, time, token);
         }
 
-        await ChangeAsync(topology => KeyspacePlan.Remove(topology, keyspace), token);
+        await _agreement.ChangeAsync(topology => KeyspacePlan.Remove(topology, keyspace), token);
         return others;
     }, cancellationToken);
 
@@ -63,49 +62,6 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
                 isTransient: true);
     }
 
-    /// <summary>Makes the datacenters agree on a new topology. Waits for any change that is already in progress here.</summary>
-    private async Task<Topology> ChangeAsync(Func<Topology, Topology> apply, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            try
-            {
-                return await uplink.ChangeTopologyAsync(apply, change: null, cancellationToken);
-            }
-            catch (StoreException reason) when (reason.Code == ErrorCode.Throttled)
-            {
-                await Task.Delay(PollInterval, time, cancellationToken);
-            }
-        }
-    }
-
-    /// <summary>Waits until enough datacenters have adopted an epoch.</summary>
-    /// <returns>The number of datacenters that have not adopted it or have not answered.</returns>
-    private async Task<int> UntilAsync(Epoch epoch, Func<int, bool> areEnough, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            var holders = (await silo.AskEpochsAsync()).Count(answer => answer.Value >= epoch);
-            if (areEnough(holders))
-            {
-                return Math.Max(0, uplink.Topology.Datacenters.Length - holders);
-            }
-
-            await Task.Delay(PollInterval, time, cancellationToken);
-        }
-    }
-
-    /// <summary>
-    /// Waits briefly for the other reachable datacenters. One of them may lead the bucket of the caller's next write, which should see the new policy.
-    /// </summary>
-    private async Task AwaitReachableAsync(Epoch epoch, CancellationToken cancellationToken)
-    {
-        for (var since = time.GetTimestamp(); time.GetElapsedTime(since) < StragglerTimeout && (await silo.AskEpochsAsync()).Values.Any(held => held < epoch);)
-        {
-            await Task.Delay(PollInterval, time, cancellationToken);
-        }
-    }
-
     private static bool IsMajority(Topology topology, int datacenters) => datacenters > topology.Datacenters.Length / 2;
 
     /// <summary>The smallest number of voters that a group can have, including groups that still follow an earlier topology.</summary>
@@ -113,19 +69,4 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         Math.Min(
             topology.PastGoals.Add(topology.Goal).Min(static goal => goal.ReplicasPerBucket),
             keyspace.FewestVoters > 0 ? keyspace.FewestVoters : int.MaxValue);
-
-    private async Task<T> InTimeAsync<T>(Func<CancellationToken, Task<T>> work, CancellationToken cancellationToken)
-    {
-        using var timeout = new CancellationTokenSource(MaxWait, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        try
-        {
-            return await work(either.Token);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new StoreException(
-                ErrorCode.OutcomeUnknown, "Too few datacenters answered in time. The change may still take effect. Try again.", isTransient: true);
-        }
-    }
 }

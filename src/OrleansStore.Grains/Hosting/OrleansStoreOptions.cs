@@ -1,4 +1,5 @@
 using OrleansStore.Datacenters;
+using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
@@ -55,6 +56,9 @@ public sealed class OrleansStoreOptions
     /// </summary>
     public TimeProvider? Time { get; set; }
 
+    /// <summary>The settings of access control.</summary>
+    public AccessControlOptions Access { get; set; } = new();
+
     /// <summary>The timeouts and limits of the links.</summary>
     public LinkOptions Links { get; set; } = new();
 
@@ -110,6 +114,7 @@ public sealed class OrleansStoreOptions
         Primary = Primary,
         Join = Join,
         Security = Security,
+        Access = Access,
         Links = Links,
         Storage = Storage,
         Buckets = Buckets,

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Service.Access.Audit;
+using OrleansStore.Service.Access.Modes;
 using OrleansStore.Service.Access.Tables;
 
 namespace OrleansStore.Service.Access;
@@ -7,11 +8,19 @@ namespace OrleansStore.Service.Access;
 /// <summary>The access control settings of a process.</summary>
 internal sealed record AccessOptions
 {
+    public static readonly TimeSpan DefaultGrace = TimeSpan.FromHours(1);
+
     /// <summary>The least strict mode that the process obeys, whatever mode the store has.</summary>
     public AccessMode Mode { get; init; } = AccessMode.Off;
 
     /// <summary>How long a process with an outdated table still serves requests that need no other datacenter. Zero fails closed.</summary>
-    public TimeSpan Grace { get; init; } = TimeSpan.FromHours(1);
+    public TimeSpan Grace { get; init; } = DefaultGrace;
+
+    /// <summary>The stored mode; null if the engine has none.</summary>
+    public IAccessModeStore? Modes { get; init; }
+
+    /// <summary>The summary of mode <see cref="AccessMode.Audit"/>, which the <see cref="AuditLog"/> fills; null if the engine has none.</summary>
+    public RefusalSummary? Refusals { get; init; }
 
     /// <summary>The root token; null if the process can have none.</summary>
     public IRootTokenSource? RootToken { get; init; }

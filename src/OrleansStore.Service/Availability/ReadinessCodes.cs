@@ -65,4 +65,25 @@ public static class ReadinessCodes
 
     /// <summary>Warns. The clock disagrees with the others', so this datacenter does not lead.</summary>
     public const string ClockOff = "clock-off";
+
+    /// <summary>Warns. HTTP is served beyond loopback, and access control is off or only audits.</summary>
+    public const string AccessOff = "access-off";
+
+    /// <summary>Warns. Access control is on, but HTTP or the links of this datacenter are served without TLS.</summary>
+    public const string AccessInsecure = "access-insecure";
+
+    /// <summary>Warns. This process obeys a stricter access mode than the store has.</summary>
+    public const string AccessModeDiffers = "access-mode-differs";
+
+    /// <summary>Warns. Access control is on, and this process cannot confirm its users and roles, so it refuses most requests.</summary>
+    public const string AccessStale = "access-stale";
+
+    /// <summary>Warns. Some users, roles or credentials cannot be read.</summary>
+    public const string AccessRecordsUnreadable = "access-records-unreadable";
+
+    /// <summary>Warns. The root token file exists.</summary>
+    public const string RootToken = "root-token";
+
+    /// <summary>Warns. The audit log cannot be written.</summary>
+    public const string AuditLogFailing = "audit-log-failing";
 }

@@ -198,6 +198,9 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
     IAsyncEnumerable<WatchEvent> IRequestExecutor.StreamAsync(WatchRequest request, RequestContext context, CancellationToken cancellationToken) =>
         _pipeline.StreamAsync(request, context, cancellationToken);
 
+    /// <inheritdoc cref="KeyspaceRouter.AbandonWaitingRequests"/>
+    internal void AbandonWaitingRequests() => _router.AbandonWaitingRequests();
+
     /// <inheritdoc cref="KeyspaceRouter.TryDetachAsync(CancellationToken)"/>
     internal Task<bool> TryDetachAsync(CancellationToken cancellationToken) => _router.TryDetachAsync(cancellationToken);
 }

@@ -11,6 +11,11 @@ namespace OrleansStore.Service.Routing.Calls;
 /// </remarks>
 internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRandomSource random, RouterOptions options, RouterMetrics metrics)
 {
+    private volatile StrongBox<MonotonicTime>? _abandonedUntil;
+
+    /// <summary>Makes the requests that have started so far fail instead of sending another attempt.</summary>
+    public void AbandonWaitingRequests() => _abandonedUntil = new(client.Now);
+
     /// <summary>Performs a request.</summary>
     /// <param name="plan">Chooses the replica for each attempt.</param>
     /// <param name="tracker">Creates the attempts and evaluates their results.</param>
@@ -26,7 +31,7 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
         {
             clock.ThrowIfCallerCancelled();
             var now = client.Now;
-            if (now >= clock.LastAttempt || clock.Token.IsCancellationRequested)
+            if (now >= clock.LastAttempt || clock.Token.IsCancellationRequested || (_abandonedUntil is { } abandoned && clock.Started <= abandoned.Value))
             {
                 return tracker.GiveUp();
             }

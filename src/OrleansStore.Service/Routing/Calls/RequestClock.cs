@@ -16,11 +16,14 @@ internal sealed class RequestClock : IDisposable
     public RequestClock(MonotonicTime now, TimeSpan timeout, TimeSpan answerMargin, TimeProvider time, CancellationToken caller)
     {
         var margin = answerMargin < timeout / 5 ? answerMargin : timeout / 5;
+        Started = now;
         LastAttempt = now + (timeout - margin);
         _caller = caller;
         _end = new CancellationTokenSource(timeout, time);
         _registration = caller.UnsafeRegister(static end => ((CancellationTokenSource)end!).Cancel(), _end);
     }
+
+    public MonotonicTime Started { get; }
 
     /// <summary>The deadline for replicas, after which no attempt is sent. The remaining time allows their refusal to arrive.</summary>
     public MonotonicTime LastAttempt { get; }

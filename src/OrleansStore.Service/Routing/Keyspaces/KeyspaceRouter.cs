@@ -81,7 +81,7 @@ internal sealed partial class KeyspaceRouter : ITopologyObserver, IDisposable
 
         // The subscription reports only later changes, and the topology may have changed since it was read above.
         OnTopologyChanged(topology.Current);
-        Access.SetStoredMode(AccessMode.Off);
+        Access.SetStoredMode(topology.Current.AccessMode);
     }
 
     public string Datacenter { get; }
@@ -119,6 +119,9 @@ internal sealed partial class KeyspaceRouter : ITopologyObserver, IDisposable
 
     /// <summary>Returns the administration operations for the local replica of a bucket of this keyspace.</summary>
     public IBucketAdministration AdministrationOf(uint number) => _client.AdministrationOf(new BucketId(number) { Keyspace = _map.Keyspace });
+
+    /// <inheritdoc cref="BucketCaller.AbandonWaitingRequests"/>
+    public void AbandonWaitingRequests() => _caller.AbandonWaitingRequests();
 
     public BucketId BucketOf(StoreKey key) => _map.BucketOf(key.Namespace, key.Bytes.Span);
 

@@ -1,0 +1,104 @@
+using Microsoft.Extensions.Logging;
+using OrleansStore.Datacenters.Uplinks;
+using OrleansStore.Service.Access.Audit;
+using OrleansStore.Service.Access.Modes;
+
+namespace OrleansStore.Datacenters.Access;
+
+/// <summary>Raises the stored mode to the setting of this process. It does so once per start, so that it never undoes a request that lowers the mode.</summary>
+internal sealed partial class AccessModeRaiser(
+    AccessMode setting, StoredAccessMode stored, IDatacenterUplink uplink, IAuditLog audit, DatacenterEnvironment environment)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+
+    // Datacenters that start together propose one after the other, because competing proposals delay each other by a second.
+    private static readonly TimeSpan Stagger = TimeSpan.FromMilliseconds(250);
+
+    // The process obeys its setting in any case, so a missing majority delays its start only by this time.
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(5);
+
+    private volatile bool _waitsForUpgrade;
+    private volatile bool _isDone;
+
+    /// <summary>Whether the datacenter serves nothing, because an older release could still take part in the store.</summary>
+    public bool WaitsForUpgrade => _waitsForUpgrade;
+
+    /// <summary>Whether the stored mode has been as strict as the setting at some time since the start.</summary>
+    public bool IsDone => _isDone;
+
+    /// <summary>The background work. It ends when it is done or the datacenter stops.</summary>
+    public Task Raising { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Starts to raise the mode of a formed store, and waits until the datacenter may open its storage.</summary>
+    public async Task StartAsync(CancellationToken stopping)
+    {
+        var time = environment.Time;
+        if (stored.Current >= setting)
+        {
+            _isDone = true;
+            return;
+        }
+
+        for (_waitsForUpgrade = true; !stored.IsUpgraded; await Task.Delay(PollInterval, time, stopping))
+        {
+            uplink.CheckUpgrade();
+        }
+
+        _waitsForUpgrade = false;
+        Raising = RaiseAsync(stopping);
+        for (var since = time.GetTimestamp(); stored.Current < setting && !Raising.IsCompleted && !uplink.IsJoining;)
+        {
+            if (time.GetElapsedTime(since) >= StartTimeout)
+            {
+                return;
+            }
+
+            await Task.Delay(PollInterval, time, stopping);
+        }
+    }
+
+    /// <summary>Notes a new stored mode.</summary>
+    public void OnStored(AccessMode mode)
+    {
+        if (mode >= setting)
+        {
+            _isDone = true;
+        }
+    }
+
+    private async Task RaiseAsync(CancellationToken stopping)
+    {
+        var delay = Stagger * uplink.Topology.Datacenters.Count(each => each.Id < uplink.Local.Id);
+        for (var isLogged = false; ; delay = RetryInterval)
+        {
+            await Task.Delay(delay, environment.Time, stopping);
+            if (_isDone || uplink.IsRemoved)
+            {
+                return;
+            }
+
+            try
+            {
+                // A joining datacenter cannot propose a topology.
+                if (!uplink.IsJoining)
+                {
+                    await stored.RaiseAsync(setting, stopping);
+                    audit.Write(new AuditEvent(AuditEventKind.Change, uplink.Local.Name, "set-access-mode", User: null)
+                    {
+                        Detail = $"mode {AccessModeNames.Of(setting)}, by the setting --access",
+                    });
+                    return;
+                }
+            }
+            catch (Exception reason) when (reason is StoreException or IOException)
+            {
+                LogRetry(environment.Logger, isLogged ? LogLevel.Debug : LogLevel.Warning, uplink.Local.Name, reason.Message);
+                isLogged = true;
+            }
+        }
+    }
+
+    [LoggerMessage(EventId = 6520, Message = "{Datacenter} obeys its setting --access, but could not store that mode yet, and keeps trying: {Reason}")]
+    private static partial void LogRetry(ILogger logger, LogLevel level, string datacenter, string reason);
+}

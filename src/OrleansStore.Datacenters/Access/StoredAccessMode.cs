@@ -1,0 +1,88 @@
+using System.Collections.Immutable;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Datacenters.Topologies;
+using OrleansStore.Datacenters.Uplinks;
+using OrleansStore.Service.Replicas;
+
+namespace OrleansStore.Datacenters.Access;
+
+/// <summary>Follows and changes the access mode in the topology, and tracks which datacenters have stored it. Safe for concurrent use.</summary>
+internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink, TimeProvider time)
+{
+    // A new store reaches the feature level of its release within moments.
+    private static readonly TimeSpan UpgradeTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly TopologyAgreement _agreement = new(silo, uplink, time);
+    private readonly Lock _lock = new();
+
+    // The highest epoch that each datacenter has reported to this process.
+    private readonly Dictionary<DatacenterId, Epoch> _epochs = [];
+    private AccessMode _mode = uplink.Topology.AccessMode;
+
+    // The first epoch at which this process saw the current mode. None if the mode has been off since the start, so that no datacenter is pending.
+    private Epoch _since = uplink.Topology.AccessMode == AccessMode.Off ? Epoch.None : uplink.Topology.Epoch;
+
+    public AccessMode Current => uplink.Topology.AccessMode;
+
+    /// <summary>Whether no older release can open the data of any datacenter.</summary>
+    public bool IsUpgraded => uplink.FeatureFloor >= FeatureLevels.Restore;
+
+    /// <summary>Checks the topology for a new mode.</summary>
+    /// <param name="onChanged">Receives the new mode. Calls do not overlap, and are in the order of the epochs.</param>
+    public void Follow(Action<AccessMode> onChanged)
+    {
+        lock (_lock)
+        {
+            if (uplink.Topology is var topology && topology.AccessMode != _mode)
+            {
+                (_mode, _since) = (topology.AccessMode, topology.Epoch);
+                onChanged(_mode);
+            }
+        }
+    }
+
+    /// <summary>Lists the datacenters that are not known to have stored the current mode.</summary>
+    public async ValueTask<ImmutableArray<string>> ListPendingAsync()
+    {
+        var answers = await silo.AskEpochsAsync();
+        lock (_lock)
+        {
+            foreach (var (datacenter, epoch) in answers)
+            {
+                _epochs[datacenter] = epoch;
+            }
+
+            var others = uplink.Topology.Datacenters.Where(each => each.Id != uplink.Local.Id);
+            return [.. others.Where(each => _epochs.GetValueOrDefault(each.Id) < _since).Select(static each => each.Name)];
+        }
+    }
+
+    /// <summary>Sets the mode, and waits briefly until the reachable datacenters obey it.</summary>
+    /// <exception cref="StoreException">The data is not upgraded, or too few datacenters responded in time.</exception>
+    public Task SetAsync(AccessMode mode, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
+    {
+        for (var since = time.GetTimestamp(); !IsUpgraded; await Task.Delay(TopologyAgreement.PollInterval, time, token))
+        {
+            if (mode == AccessMode.Off)
+            {
+                return uplink.Topology;
+            }
+
+            if (uplink.PendingUpgrade is not null || time.GetElapsedTime(since) > UpgradeTimeout)
+            {
+                throw new StoreException(
+                    ErrorCode.NotUpgraded,
+                    "An older release without access control could still open the data. Finish the upgrade first, with `ostore upgrade finalize`.");
+            }
+        }
+
+        var next = await _agreement.ChangeAsync(topology => topology.WithAccessMode(mode), token);
+        await _agreement.AwaitReachableAsync(next.Epoch, token);
+        return next;
+    }, cancellationToken);
+
+    /// <summary>Makes the mode at least as strict as the given one. The data must be upgraded.</summary>
+    /// <exception cref="StoreException">This datacenter cannot propose yet, or too few datacenters responded in time.</exception>
+    public Task RaiseAsync(AccessMode mode, CancellationToken cancellationToken) => _agreement.InTimeAsync(
+        token => _agreement.ChangeAsync(topology => topology.AccessMode < mode ? topology.WithAccessMode(mode) : topology, token), cancellationToken);
+}

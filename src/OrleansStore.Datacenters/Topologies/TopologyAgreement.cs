@@ -1,0 +1,74 @@
+using OrleansStore.Datacenters.Uplinks;
+using OrleansStore.Placement;
+using OrleansStore.Service.Replicas;
+
+namespace OrleansStore.Datacenters.Topologies;
+
+/// <summary>Proposes topologies that any process can compute, and waits for the datacenters to adopt them.</summary>
+internal sealed class TopologyAgreement(BucketSilo silo, IDatacenterUplink uplink, TimeProvider time)
+{
+    public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan StragglerTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>Makes the datacenters agree on a new topology. Waits for any change that is already in progress here.</summary>
+    public async Task<Topology> ChangeAsync(Func<Topology, Topology> apply, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return await uplink.ChangeTopologyAsync(apply, change: null, cancellationToken);
+            }
+            catch (StoreException reason) when (reason.Code == ErrorCode.Throttled)
+            {
+                await Task.Delay(PollInterval, time, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Waits until enough datacenters have adopted an epoch.</summary>
+    /// <returns>The number of datacenters that have not adopted it or have not answered.</returns>
+    public async Task<int> UntilAsync(Epoch epoch, Func<int, bool> areEnough, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var holders = (await silo.AskEpochsAsync()).Count(answer => answer.Value >= epoch);
+            if (areEnough(holders))
+            {
+                return Math.Max(0, uplink.Topology.Datacenters.Length - holders);
+            }
+
+            await Task.Delay(PollInterval, time, cancellationToken);
+        }
+    }
+
+    /// <summary>
+    /// Waits briefly for the other reachable datacenters. One of them may serve the caller's next request, which should see the change.
+    /// </summary>
+    public async Task AwaitReachableAsync(Epoch epoch, CancellationToken cancellationToken)
+    {
+        for (var since = time.GetTimestamp(); time.GetElapsedTime(since) < StragglerTimeout && (await silo.AskEpochsAsync()).Values.Any(held => held < epoch);)
+        {
+            await Task.Delay(PollInterval, time, cancellationToken);
+        }
+    }
+
+    /// <summary>Runs a change with a timeout.</summary>
+    /// <exception cref="StoreException">The time ran out, so the outcome is unknown.</exception>
+    public async Task<T> InTimeAsync<T>(Func<CancellationToken, Task<T>> work, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(MaxWait, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return await work(either.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new StoreException(
+                ErrorCode.OutcomeUnknown, "Too few datacenters answered in time. The change may still take effect. Try again.", isTransient: true);
+        }
+    }
+}
