@@ -34,21 +34,23 @@ internal sealed class EncryptedFileSystem(IFileSystem files, Keyring keyring) : 
         }
     }
 
-    /// <summary>Lists the files that do not have the current key and are not being written.</summary>
+    /// <summary>Lists the files that do not have the current key.</summary>
     public List<string> ListOutdated()
     {
         lock (_gate)
         {
-            return [.. _tracked.Keys.Where(path => OutdatedBytesOf(path) > 0).Order(StringComparer.Ordinal)];
+            return [.. _tracked.Keys.Where(path => OutdatedBytesOf(path, evenIfBeingWritten: true) > 0).Order(StringComparer.Ordinal)];
         }
     }
 
-    /// <summary>Returns the size of a file that <see cref="ListOutdated"/> would list, and 0 for any other path.</summary>
-    public long OutdatedBytesOf(string path)
+    /// <summary>Returns the size of a file that does not have the current key, and 0 for any other path.</summary>
+    public long OutdatedBytesOf(string path, bool evenIfBeingWritten)
     {
         lock (_gate)
         {
-            return _tracked.TryGetValue(path, out var file) && file.KeyId != keyring.State.Current.Id && !file.IsBeingWritten ? Math.Max(file.Bytes, 1) : 0;
+            return _tracked.TryGetValue(path, out var file) && file.KeyId != keyring.State.Current.Id && (evenIfBeingWritten || !file.IsBeingWritten)
+                ? Math.Max(file.Bytes, 1)
+                : 0;
         }
     }
 

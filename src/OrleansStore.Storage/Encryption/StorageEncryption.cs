@@ -30,7 +30,7 @@ internal sealed class StorageEncryption(Keyring keyring, IEncryptedData data)
     public ValueTask ChangeMasterKeysAsync(MasterKeys keys, CancellationToken cancellationToken) => keyring.ChangeMasterKeysAsync(keys, cancellationToken);
 
     /// <summary>Rewrites one log segment, one snapshot file or about 1 MiB of rows with the current key, or deletes data that is no longer needed.</summary>
-    /// <returns>The number of bytes, or 0 if nothing can be rewritten now. A snapshot that is still being written must be finished first.</returns>
+    /// <returns>The number of bytes, or 0 if nothing can be rewritten now. A snapshot that a bucket is taking must be finished first.</returns>
     public async ValueTask<long> RewriteAsync(CancellationToken cancellationToken)
     {
         await _maintenance.WaitAsync(cancellationToken);

@@ -47,7 +47,9 @@ internal sealed partial class PostgresDatabase
     }
 
     public ValueTask<bool> WriteChunkAsync(long snapshot, int number, ReadOnlyMemory<byte> data, CancellationToken cancellationToken) =>
-        _encryption?.WriteChunkAsync(snapshot, number, data, cancellationToken) ?? StoreChunkAsync(snapshot, number, data, key: null, cancellationToken);
+        _encryption is { } encryption
+            ? encryption.WriteChunkAsync(snapshot, number, data, cancellationToken)
+            : StoreChunkAsync(snapshot, number, data, key: null, cancellationToken);
 
     /// <summary>Writes the stored form of a chunk. If it has a key, that must be the current one.</summary>
     internal async ValueTask<bool> StoreChunkAsync(long snapshot, int number, ReadOnlyMemory<byte> data, DataKey? key, CancellationToken cancellationToken)

@@ -221,7 +221,7 @@ internal sealed partial class PostgresDatabase : IEncryptingDatabase
         return await ReadAllAsync(reader, read, cancellationToken);
     }
 
-    private static async Task<List<T>> ReadAllAsync<T>(NpgsqlDataReader reader, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
+    internal static async Task<List<T>> ReadAllAsync<T>(NpgsqlDataReader reader, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
     {
         List<T> rows = [];
         while (await reader.ReadAsync(cancellationToken))

@@ -18,6 +18,9 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
     private const int MaxChunksPerStep = 16;
     private const int MaxBytesPerStep = 1 << 20;
 
+    // A read may have to visit every row, which takes longer than the limit for other statements.
+    private const int ScanSeconds = 900;
+
     // The stored key id of a row; empty for plaintext.
     private const string EntryKey = "CASE WHEN type >= 128 THEN substring(data for 4) ELSE ''::bytea END";
     private const string ChunkKey = $"CASE WHEN {PostgresEncryption.IsChunkEncrypted} THEN substring(c.data for 4) ELSE ''::bytea END";
@@ -38,7 +41,7 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
             GROUP BY id
             """;
         Dictionary<uint, long> bytes = [];
-        foreach (var (id, sum) in await database.QueryAsync(count, [], static row => (row.GetFieldValue<byte[]>(0), row.GetInt64(1)), cancellationToken))
+        foreach (var (id, sum) in await ScanAsync(count, [], static row => (row.GetFieldValue<byte[]>(0), row.GetInt64(1)), cancellationToken))
         {
             var keyId = id.Length == Envelope.KeyIdBytes ? Envelope.KeyIdOf(id) : DataKey.PlaintextId;
             bytes[keyId] = bytes.GetValueOrDefault(keyId) + sum;
@@ -77,6 +80,17 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
 
     private static NpgsqlParameter Column<T>(IEnumerable<T> values, NpgsqlDbType type) => Value(values.ToArray(), NpgsqlDbType.Array | type);
 
+    private ValueTask<List<T>> ScanAsync<T>(string text, NpgsqlParameter[] parameters, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken) =>
+        database.PoolAsync(
+            async connection =>
+            {
+                await using var command = new NpgsqlCommand(text, connection) { CommandTimeout = ScanSeconds };
+                command.Parameters.AddRange(parameters);
+                await using var reader = await command.ExecuteReaderAsync(cancellationToken);
+                return await ReadAllAsync(reader, read, cancellationToken);
+            },
+            cancellationToken);
+
     private async ValueTask<long> RewriteEntriesAsync(DataKey key, (long, long) last, CancellationToken cancellationToken)
     {
         var read = $"""
@@ -95,7 +109,7 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
             FROM unchanged u WHERE l.bucket = u.bucket AND l.index = u.index RETURNING 1
             """;
         using var decryptor = new Decryptor(keyring);
-        var rows = await database.QueryAsync(
+        var rows = await ScanAsync(
             read, After(last, key), static row => (Bucket: BucketAt(row, 5), Entry: ReadEntry(BucketAt(row, 5), row)), cancellationToken);
         if (rows.Count == 0)
         {
@@ -142,7 +156,7 @@ internal sealed class PostgresRewriter(PostgresDatabase database, Keyring keyrin
             UPDATE orleansstore.snapshot_chunk c SET data = $4 FROM unchanged u WHERE c.snapshot_id = u.snapshot_id AND c.number = u.number RETURNING 1
             """;
         using var decryptor = new Decryptor(keyring);
-        var rows = await database.QueryAsync(
+        var rows = await ScanAsync(
             read, After(_lastChunk, key), static row => (row.GetInt64(0), row.GetInt32(1), row.GetFieldValue<byte[]>(2), row.GetBoolean(3)), cancellationToken);
         var bytes = 0L;
         foreach (var (snapshot, number, stored, isEncrypted) in rows)

@@ -21,7 +21,7 @@ internal sealed class SnapshotRewriter(FileSnapshotStore store, EncryptedFileSys
 
         var directory = FilePath.Parent(path);
         SnapshotNames.TryParseBucket(directory[(directory.LastIndexOf('/') + 1)..], out var bucket);
-        if (await store.DeleteUnlessNewestAsync(bucket, path, () => files.OutdatedBytesOf(path) > 0) is { } newest)
+        if (await store.DeleteUnlessNewestAsync(bucket, path, () => OutdatedBytesOf(path) > 0) is { } newest)
         {
             requireSpace();
             try
@@ -37,13 +37,17 @@ internal sealed class SnapshotRewriter(FileSnapshotStore store, EncryptedFileSys
         return bytes;
     }
 
+    // A transfer that its sender has abandoned stays open, so it is not waited for. One that is still running fails at its commit and starts again.
+    private long OutdatedBytesOf(string path) =>
+        files.OutdatedBytesOf(path, evenIfBeingWritten: path.EndsWith(SnapshotNames.IncomingSuffix, StringComparison.Ordinal));
+
     private (string Path, long Bytes)? NextOutdated()
     {
         for (var pass = 0; pass < 2; pass++)
         {
             while (_outdated.TryDequeue(out var path))
             {
-                if (files.OutdatedBytesOf(path) is > 0 and var bytes)
+                if (OutdatedBytesOf(path) is > 0 and var bytes)
                 {
                     return (path, bytes);
                 }

@@ -73,6 +73,33 @@ public abstract class EncryptionContract : StorageContract
     }
 
     [ContractFact, Trait("Category", "Integration")]
+    public async Task Rotation_Finishes_WhileAStalledTransferStaysOpen()
+    {
+        await FillAsync(TestKeys.Of(1));
+        await using (var process = await StartAsync())
+        {
+            await process.OpenAsync(Receiving);
+            var sent = Sent;
+            await using var stalled = await process.Storage.Snapshots.ReceiveAsync(sent.Descriptor, CancellationToken.None);
+            Assert.NotEqual(0, stalled.NextOffset);
+
+            await process.Encryption.AddKeyAsync();
+            Assert.True((await process.Encryption.RunAsync()).IsComplete);
+
+            // If the transfer goes on, it either succeeds or can be repeated. It never stores a snapshot with the dropped key.
+            foreach (var chunk in sent.Bytes[(int)stalled.NextOffset..].Chunk(50_000))
+            {
+                Assert.True(await stalled.TryWriteAsync(stalled.NextOffset, chunk, CancellationToken.None));
+            }
+
+            Assert.True(await Record.ExceptionAsync(async () => await stalled.CommitAsync()) is null or StoreException { IsTransient: true });
+        }
+
+        await using var next = await StartAsync();
+        await CheckAsync(next);
+    }
+
+    [ContractFact, Trait("Category", "Integration")]
     public async Task Snapshots_StayUsable_WhenTheirKeyIsDroppedWhileTheyAreReadAndWritten()
     {
         await FillAsync(TestKeys.Of(1));

@@ -61,6 +61,22 @@ public sealed class RotationFaultTests
     }
 
     [Fact]
+    public void ReplacedSnapshot_DoesNotComeBack_WhenPowerFailsAfterItsKeyWasDropped()
+    {
+        var (disk, bucket) = (new MemoryDisk(seed: 1), new BucketId(1));
+        var host = StorageHost.Open(disk, keys: Keys);
+        host.Append(host.OpenReplica(bucket).Log, Entries(1, 3));
+        host.TakeSnapshot(bucket, new Revision(1), At(1, term: 1), new byte[10]);
+        host.Pump.Run(host.Storage.Encryption!.AddKeyAsync);
+        var newer = host.TakeSnapshot(bucket, new Revision(2), At(2, term: 1), new byte[10]);
+        Assert.True(host.Pump.Run(host.Storage.Encryption!.RunAsync).IsComplete);
+
+        disk.Crash(CrashLoss.All);
+
+        Assert.Equal(newer, StorageHost.Open(disk, keys: Keys).OpenReplica(bucket).State.Snapshot);
+    }
+
+    [Fact]
     public void Key_IsKept_WhileABatchThatUsesItIsBeingWritten()
     {
         var disk = new MemoryDisk(seed: 1);
