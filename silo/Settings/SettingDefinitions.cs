@@ -87,6 +87,9 @@ internal static class SettingDefinitions
         "A lower rate keeps requests fast while buckets move. Default: up to 256M on each link.");
     public static readonly SettingDefinition CorsOrigins = new(
         "CorsOrigins", "ORIGIN,…", "The web origins that may read and write from a browser, such as https://app.example.com, or * for all. Default: none.");
+    public static readonly SettingDefinition OidcIssuer = new(
+        "OidcIssuer", "URL", "Accept the tokens of this OpenID Connect issuer, such as https://login.example.com/realms/main. Needs --oidc-audience.");
+    public static readonly SettingDefinition OidcAudience = new("OidcAudience", "TEXT", "The audience that an OpenID Connect token must name.");
     public static readonly SettingDefinition Config = new(
         "Config", "FILE", "A settings file in the format of appsettings.json. It overrides appsettings.json.");
     public static readonly SettingDefinition LogFormat = new(
@@ -101,6 +104,7 @@ internal static class SettingDefinitions
         InsecureHttp, Access, AccessGrace, RootTokenFile, AuditLog,
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
-        Advertise, Remotes, Clustering, Storage, Postgres, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, LogLevel, LogFormat, Config,
+        Advertise, Remotes, Clustering, Storage, Postgres, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience,
+        LogLevel, LogFormat, Config,
     ];
 }

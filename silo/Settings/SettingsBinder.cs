@@ -89,6 +89,7 @@ internal sealed class SettingsBinder
             LogFormat = format,
             DataDirectory = _facts.Postgres is null ? _facts.DataDirectory : null,
             CorsOrigins = _values.WebOrigins(SettingDefinitions.CorsOrigins) ?? [],
+            OpenId = OpenIdBinder.Bind(_raw),
         };
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Http;
 
 namespace OrleansStore.Silo.Settings;
 
@@ -13,6 +14,9 @@ internal sealed record SiloSettings(IReadOnlyList<DatacenterSettings> Datacenter
 
     /// <summary>The web origins whose pages may call the store.</summary>
     public IReadOnlyList<string> CorsOrigins { get; init; } = [];
+
+    /// <summary>The OpenID Connect issuer whose tokens the store accepts, if any.</summary>
+    public OpenIdOptions? OpenId { get; init; }
 
     /// <summary>The folder that holds a folder for each datacenter; null where the data are in databases.</summary>
     public string? DataDirectory { get; init; }

@@ -19,10 +19,11 @@ internal sealed class CrossOriginPolicy
     /// <param name="origins">At least one; each has passed <see cref="IsOrigin"/>.</param>
     public CrossOriginPolicy(IReadOnlyList<string> origins)
     {
+        // A page may send Authorization like any other header. Credentials in the sense of CORS, which include the login cookie, are never allowed.
         var builder = new CorsPolicyBuilder()
             .AllowAnyMethod()
             .AllowAnyHeader()
-            .WithExposedHeaders("ETag", "Location", "Retry-After", "Allow", "Accept-Encoding")
+            .WithExposedHeaders("ETag", "Location", "Retry-After", "Allow", "Accept-Encoding", "WWW-Authenticate")
             .SetPreflightMaxAge(PreflightMaxAge);
         _policy = (origins.Contains(AnyOrigin) ? builder.AllowAnyOrigin() : builder.WithOrigins([.. origins.Select(Normalize)])).Build();
     }

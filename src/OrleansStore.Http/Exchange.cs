@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Routing;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Targets;
 using OrleansStore.Service;
+using OrleansStore.Service.Access;
 
 namespace OrleansStore.Http;
 
@@ -51,6 +52,15 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Endpoint?
     /// <summary>The caller's own id of a write; the default if there is none.</summary>
     public RequestIdentity Identity { get; set; }
 
+    /// <summary>The result of authentication; null if the request has no credential for the store.</summary>
+    public Caller? Caller { get; set; }
+
+    /// <summary>Whether the credential was not accepted, and the client's address has exceeded its limit of such failures.</summary>
+    public bool HasTooManyFailures { get; set; }
+
+    /// <summary>Whether the response depends on the caller, so that a shared cache must not keep it.</summary>
+    public bool IsPrivate { get; set; }
+
     /// <summary>The position in the store that the caller has seen. Responses advance it.</summary>
     public StorePosition Seen { get; private set; } = new();
 
@@ -84,7 +94,7 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Endpoint?
         }
 
         IsProposed |= isWrite;
-        return new RequestContext(Max(Remaining, TimeSpan.FromMilliseconds(1)), Principal) { Seen = Seen, MaxStaleness = _maxStaleness };
+        return Context with { Timeout = Max(Remaining, TimeSpan.FromMilliseconds(1)), Seen = Seen, MaxStaleness = _maxStaleness };
     }
 
     /// <summary>Releases the admission slot once the store has answered. From then on, the request waits only for its client.</summary>
@@ -112,7 +122,10 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Endpoint?
 
     /// <summary>The identity of the caller.</summary>
     /// <remarks>HttpContext.User allocates a principal for an unauthenticated caller. Reading the feature avoids that.</remarks>
-    public ClaimsPrincipal Principal => Http.Features.Get<IHttpAuthenticationFeature>()?.User ?? Facade.Anonymous;
+    public ClaimsPrincipal Principal => Caller ?? Http.Features.Get<IHttpAuthenticationFeature>()?.User ?? Facade.Anonymous;
+
+    /// <summary>The caller and its whole timeout, for a call to the store that takes no admission slot.</summary>
+    public RequestContext Context => new(Timeout, Principal) { Address = Http.Connection.RemoteIpAddress };
 
     private static TimeSpan Max(TimeSpan left, TimeSpan right) => left > right ? left : right;
 }

@@ -2,7 +2,6 @@ using OrleansStore.Contract;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Targets;
-using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
 
@@ -34,5 +33,5 @@ internal static class ExchangeRequests
 
     /// <summary>Executes an idempotent administrative request. It takes no admission slot, so it works while the store is overloaded.</summary>
     public static ValueTask<TResult> AdministerAsync<TResult>(this Exchange exchange, StoreRequest<TResult> request) =>
-        exchange.Store.ExecuteAsync(request, new RequestContext(exchange.Timeout, exchange.Principal), exchange.Http.RequestAborted);
+        exchange.Store.ExecuteAsync(request, exchange.Context, exchange.Http.RequestAborted);
 }

@@ -22,6 +22,9 @@ internal static class HeaderNames
 
     /// <summary>The longest time in milliseconds for which a watch may send nothing. The answer repeats the header if the server honours it.</summary>
     public const string Heartbeat = "OrleansStore-Heartbeat";
+
+    /// <summary>Shows that a script of the store's own origin made a request that uses the login cookie.</summary>
+    public const string Console = "OrleansStore-Console";
     public const string LastEventId = "Last-Event-ID";
     public const string FetchSite = "Sec-Fetch-Site";
 }

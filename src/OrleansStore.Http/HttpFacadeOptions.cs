@@ -80,6 +80,15 @@ public sealed record HttpFacadeOptions
     /// <summary>The origins whose pages may read and write from a browser, such as <c>https://app.example.com</c>, or <c>*</c>. Default: none.</summary>
     public IReadOnlyList<string> CorsOrigins { get; init; } = [];
 
+    /// <summary>The OpenID Connect issuer whose tokens are accepted besides those of the store. Default: none.</summary>
+    public OpenIdOptions? OpenId { get; init; }
+
+    /// <summary>
+    /// How many bad credentials a client address may send at once. After that, it may send one per second, and further ones get status 429 in place of 401.
+    /// Credentials that the datacenter knows are always served. In [1, 1,000,000]. Default 20.
+    /// </summary>
+    public int MaxAuthenticationFailures { get; init; } = 20;
+
     /// <summary>Returns the defaults, with less memory for bodies and responses if the process has little memory.</summary>
     /// <param name="memoryBytes">The memory limit of the process, such as <see cref="GCMemoryInfo.TotalAvailableMemoryBytes"/>.</param>
     /// <param name="facades">How many facades share it.</param>
@@ -114,6 +123,8 @@ public sealed record HttpFacadeOptions
         Check(nameof(DrainTimeout), DrainTimeout, TimeSpan.Zero, TimeSpan.FromMinutes(1));
         Check(nameof(StalledAnswerTimeout), StalledAnswerTimeout, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
         Check(nameof(RetryDelay), RetryDelay, TimeSpan.FromSeconds(1), TimeSpan.FromHours(1));
+        Check(nameof(MaxAuthenticationFailures), MaxAuthenticationFailures, 1, 1_000_000);
+        errors.AddRange(OpenId?.FindErrors() ?? []);
         errors.AddRange(CorsOrigins.Where(static origin => !CrossOriginPolicy.IsOrigin(origin)).Select(static origin =>
             $"{nameof(CorsOrigins)} has '{origin}'; an origin is * or an http or https address without a path, such as https://app.example.com."));
 

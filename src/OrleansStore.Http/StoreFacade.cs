@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Contract;
+using OrleansStore.Http.Authentication;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Listening;
@@ -18,13 +19,14 @@ using OrleansStore.Http.Watches;
 namespace OrleansStore.Http;
 
 /// <summary>
-/// The REST API of one datacenter, as middleware. It finds the endpoint of a request, applies admission control, and maps every failure to a response.
+/// The REST API of one datacenter, as middleware. It finds the endpoint of a request, admits and authenticates it, and maps every failure to a response.
 /// </summary>
 internal sealed partial class StoreFacade : IDisposable
 {
     private readonly FacadeContext _context;
     private readonly RequestMetrics _metrics;
     private readonly MetricCollector _collector;
+    private readonly Entrance _entrance;
     private int _inFlight;
 
     /// <summary>Creates the facade.</summary>
@@ -38,6 +40,7 @@ internal sealed partial class StoreFacade : IDisposable
         _context = context;
         _collector = new MetricCollector(context.Store.Datacenter, context.Options.MaxSeriesPerMetric);
         _metrics = new RequestMetrics(context, () => Volatile.Read(ref _inFlight));
+        _entrance = new Entrance(context, _metrics.Meter);
         Router = new EndpointRouter(Map, host);
 
         void Map(IEndpointRouteBuilder endpoints)
@@ -68,6 +71,7 @@ internal sealed partial class StoreFacade : IDisposable
     public void Dispose()
     {
         Router.Dispose();
+        _entrance.Dispose();
         _metrics.Dispose();
         _collector.Dispose();
     }
@@ -149,6 +153,7 @@ internal sealed partial class StoreFacade : IDisposable
         Problem problem;
         try
         {
+            await _entrance.EnterAsync(exchange);
             await CheckAndHandleAsync(exchange);
             return;
         }
@@ -206,6 +211,11 @@ internal sealed partial class StoreFacade : IDisposable
                 return refusal.Problem;
             case MalformedJsonException mistake:
                 return Problem.Of(mistake);
+            case StoreException { Code: ErrorCode.Unauthenticated } refusal when exchange.HasTooManyFailures:
+                return new Problem(ProblemTypes.TooManyFailures, $"{refusal.Message} Too many bad credentials came from this address, so wait before a retry.")
+                {
+                    RetryAfter = FailureLimiter.Period,
+                };
             case StoreException store:
                 return ProblemDetails.Of(store, exchange.IsProposed);
             case OperationCanceledException when !exchange.IsProposed:

@@ -33,6 +33,7 @@ internal static class StoreRoutes
         MapKeyspaces(api with { Tag = "keyspaces" });
         MapAdministration(api);
         MapBuckets(data);
+        AccessRoutes.Map(api with { Tag = "access" });
         MapMonitoring(api with { IsGuarded = false }, metrics, openApi, stopping);
     }
 
@@ -180,6 +181,8 @@ internal static class StoreRoutes
     private static void MapMonitoring(RouteGroup api, MetricsHandler metrics, OpenApiHandler openApi, CancellationToken stopping)
     {
         var each = api with { IsPerKeyspace = true };
+        var (open, optional) = (api with { Entry = RouteEntry.Open }, api with { Entry = RouteEntry.Optional });
+        var monitor = api with { Entry = RouteEntry.Monitor };
         each.Get("/v1/status", "getStatus", StatusHandler.HandleAsync, "Shows this datacenter's view of the store.").Returns<StatusAnswer>().Fails(BadRequest);
         api.Get("/v1/version", "getVersion", VersionHandler.ReadAsync, "Shows the release of each datacenter, and whether a downgrade is possible.")
             .Returns<VersionAnswer>().Fails(BadRequest, Unavailable);
@@ -188,14 +191,14 @@ internal static class StoreRoutes
         api.Get("/v1/operations/{**id}", "getOperation", TopologyHandler.ReadOperationAsync, "Shows the progress of a change of the datacenters.")
             .With(new ApiParameter("id", "The id in the `Location` header of the change.", ApiLocation.Path))
             .Returns<TopologyAnswer>().Fails(BadRequest, NotFound, Unavailable);
-        api.Get("/health/live", "getLive", HealthHandler.LiveAsync, "Checks that the process answers.").Returns<LiveAnswer>();
-        api.Get("/health/ready", "getReady", new HealthHandler(stopping).ReadyAsync, "Checks whether this datacenter should get requests.")
+        open.Get("/health/live", "getLive", HealthHandler.LiveAsync, "Checks that the process answers.").Returns<LiveAnswer>();
+        optional.Get("/health/ready", "getReady", new HealthHandler(stopping).ReadyAsync, "Checks whether this datacenter should get requests.")
             .Returns<ReadyAnswer>().Fails(Unavailable);
         api.Get("/health/ok-to-stop", "getOkToStop", StopHandler.HandleAsync, "Checks whether this datacenter can be stopped or replaced now.")
             .Returns<OkToStopAnswer>(200, "For each bucket, the other datacenters form a majority that has all committed writes.").Fails(Unavailable);
-        api.Get("/metrics", "getMetrics", metrics.HandleAsync, "Returns metrics in the Prometheus text format.")
+        monitor.Get("/metrics", "getMetrics", metrics.HandleAsync, "Returns metrics in the Prometheus text format.")
             .Returns(200, "OK.", "text/plain");
-        api.Get("/openapi/v1.json", "getOpenApi", openApi.HandleAsync, "Returns this document.").Returns(200, "OK.", Texts.Json);
-        api.Get("/", "getRoot", RootHandler.HandleAsync, "Names the service and links to the rest of the API.").Returns<RootAnswer>();
+        open.Get("/openapi/v1.json", "getOpenApi", openApi.HandleAsync, "Returns this document.").Returns(200, "OK.", Texts.Json);
+        open.Get("/", "getRoot", RootHandler.HandleAsync, "Names the service and links to the rest of the API.").Returns<RootAnswer>();
     }
 }

@@ -37,7 +37,7 @@ internal static class UnusedHeaders
 
         var isHandled = operation switch
         {
-            "putKey" or "incrementKey" or "deleteKey" or "deleteKeys" or "putKeyspace" => true,
+            "putKey" or "incrementKey" or "deleteKey" or "deleteKeys" or "putKeyspace" or "putUser" or "putRole" => true,
 
             // Deleting a keyspace that does not exist fails anyway.
             "deleteKeyspace" => headers.IfMatch == "*" && headers.IfNoneMatch.Count == 0,

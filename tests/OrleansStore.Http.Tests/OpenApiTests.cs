@@ -44,6 +44,18 @@ public sealed class OpenApiTests : IAsyncLifetime
         });
     }
 
+    [Theory]
+    [InlineData("/v1/access/users", "token", "login")]
+    [InlineData("/v1/kv/{key}", "token", "login", "")]
+    [InlineData("/health/live")]
+    public void Operation_ListsTheWaysToAuthenticate(string path, params string[] schemes)
+    {
+        var security = _document.Paths[path].Operations![HttpMethod.Get].Security ?? [];
+
+        Assert.Equal(schemes, security.Select(static each => string.Concat(each.Keys.Select(static scheme => scheme.Reference.Id))));
+        Assert.Equal("bearer", _document.Components!.SecuritySchemes!["token"].Scheme);
+    }
+
     [Fact]
     public void Schemas_HaveTheDocumentationOfTheirTypes()
     {
@@ -168,10 +180,10 @@ public sealed class OpenApiTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("PUT", 200, 201, 400, 403, 405, 409, 410, 412, 413, 415, 422, 503, 504)]
-    [InlineData("PATCH", 200, 400, 403, 405, 409, 410, 412, 422, 503, 504)]
-    [InlineData("GET", 200, 304, 400, 403, 404, 405, 410, 412, 500, 503)]
-    [InlineData("DELETE", 204, 400, 403, 404, 405, 410, 412, 422, 503, 504)]
+    [InlineData("PUT", 200, 201, 400, 401, 403, 405, 409, 410, 412, 413, 415, 422, 429, 503, 504)]
+    [InlineData("PATCH", 200, 400, 401, 403, 405, 409, 410, 412, 422, 429, 503, 504)]
+    [InlineData("GET", 200, 304, 400, 401, 403, 404, 405, 410, 412, 429, 500, 503)]
+    [InlineData("DELETE", 204, 400, 401, 403, 404, 405, 410, 412, 422, 429, 503, 504)]
     public void Key_DocumentsEveryStatus(string verb, params int[] statuses) =>
         Assert.Equal(statuses.Select(s => $"{s}"), _document.Paths["/v1/kv/{key}"].Operations![new HttpMethod(verb)].Responses!.Keys.Order());
 

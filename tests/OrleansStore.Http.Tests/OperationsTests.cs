@@ -320,6 +320,8 @@ public sealed class OperationsTests
             StalledAnswerTimeout = TimeSpan.Zero,
             MaxSeriesPerMetric = 0,
             CorsOrigins = ["no origin"],
+            OpenId = new("no issuer", "store"),
+            MaxAuthenticationFailures = 0,
         };
         var message = Assert.Throws<ArgumentException>(bad.Validate).Message;
         Assert.All(

@@ -45,6 +45,11 @@ public sealed class PipelineCoverageTests
         ["getBucket"] = [("/v1/buckets/0", null)],
         ["snapshotBucket"] = [("/v1/buckets/0/snapshot", null)],
         ["transferBucket"] = [("/v1/buckets/0/transfer?to=dc2", null)],
+        ["grantRoles"] = [("/v1/access/users/u/grant", """{"roles":["r"]}""")],
+        ["revokeRoles"] = [("/v1/access/users/u/revoke", """{"roles":["r"]}""")],
+        ["grantRights"] = [("/v1/access/roles/r/grant", """{"rights":["monitor"]}""")],
+        ["revokeRights"] = [("/v1/access/roles/r/revoke", """{"rights":["monitor"]}""")],
+        ["createCredential"] = [("/v1/access/credentials", """{"user":"u"}""")],
         ["getOperation"] = [("/v1/operations/4", null)],
     };
 

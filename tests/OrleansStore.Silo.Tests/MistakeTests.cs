@@ -26,6 +26,10 @@ public sealed class MistakeTests
     [InlineData("--http-certificate a.pem", "--http-certificate a.pem needs --http-key FILE")]
     [InlineData("--http-key a.key", "--http-key a.key needs --http-certificate FILE")]
     [InlineData("--http-client-authority ca.pem", "--http-client-authority ca.pem needs --http-certificate FILE")]
+    [InlineData("--oidc-issuer https://login.example", "--oidc-issuer https://login.example needs --oidc-audience TEXT")]
+    [InlineData("--oidc-audience store", "--oidc-audience store needs --oidc-issuer URL")]
+    [InlineData("--oidc-issuer http://login.example --oidc-audience store", "http is allowed only on loopback")]
+    [InlineData("--oidc-issuer https://login.example?realm=a --oidc-audience store", "without a query")]
     [InlineData("--insecure-peers=maybe", "--insecure-peers maybe")]
     [InlineData("--datacenter dc1 --engine orleans --http 127.0.0.1:1 --clustering postgres", "--clustering postgres needs --storage postgres")]
     [InlineData(

@@ -2,6 +2,7 @@ using OrleansStore.Contract;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
 using OrleansStore.Service.Availability;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Administration;
 
@@ -21,6 +22,12 @@ internal sealed class HealthHandler(CancellationToken stopping)
     public Task ReadyAsync(Exchange exchange)
     {
         var readiness = stopping.IsCancellationRequested ? Stopping : exchange.Facade.Store.Readiness;
+        if (!exchange.Facade.Store.MayMonitor(exchange.Principal))
+        {
+            // The texts name datacenters, addresses and files.
+            readiness = new([.. readiness.Reasons.Select(static reason => reason with { Text = reason.Code })]);
+        }
+
         return readiness.NotReadyReason is { } reason
             ? Reply.ProblemAsync(exchange, new Problem(ProblemTypes.Unavailable, reason) { Reasons = ReasonsOf(readiness) })
             : Reply.JsonAsync(exchange, new ReadyAnswer("ready", ReasonsOf(readiness)));

@@ -66,7 +66,7 @@ internal static class ReadHandler
         }
 
         // A cache may store the value, but must revalidate it on each use.
-        headers.CacheControl = "no-cache";
+        headers.CacheControl = exchange.IsPrivate ? "private, no-cache" : "no-cache";
         headers.ETag = Texts.EntityTag(record.ModifyRevision);
         if (record.ExpiresAt is { } end)
         {

@@ -45,6 +45,9 @@ internal sealed class RequestMetrics : IDisposable
             "orleansstore.http.answer.stalled", () => answers.Stalled, "{request}", "Clients disconnected because they stopped reading.");
     }
 
+    /// <summary>The meter, for the instruments of other parts of the facade.</summary>
+    public Meter Meter => _meter;
+
     /// <summary>Counts an answer.</summary>
     public void Answered(Exchange exchange)
     {

@@ -83,6 +83,7 @@ internal static class ApiParameters
     public static readonly ApiParameter PositionHeader = new(HeaderNames.Position, "The position token. Pass it to reads as `after`.", ResponseHeader);
     public static readonly ApiParameter ETag = new("ETag", "The revision, in double quotes.", ResponseHeader);
     public static readonly ApiParameter Allow = new("Allow", "The methods of the path.", ResponseHeader);
+    public static readonly ApiParameter Challenge = new("WWW-Authenticate", "The scheme `Bearer` (RFC 6750).", ResponseHeader);
     public static readonly ApiParameter RetryAfter = new("Retry-After", "The seconds to wait before a retry.", ResponseHeader, Integer);
 
     /// <summary>The headers that come with a value.</summary>

@@ -77,6 +77,11 @@ internal sealed class EndpointDescriptions(IEnumerable<Endpoint> endpoints) : IA
             .. route.IsGuarded ? [ProblemTypes.BadRequest, ProblemTypes.Forbidden, ProblemTypes.Unavailable] : Array.Empty<ProblemType>(),
         ];
 
+        if (route.Entry is not (RouteEntry.Open or RouteEntry.Optional))
+        {
+            problems.UnionWith([ProblemTypes.Unauthenticated, ProblemTypes.Forbidden, ProblemTypes.TooManyFailures, ProblemTypes.AccessStale]);
+        }
+
         // A write that fails inside the server is reported as an unknown outcome.
         if (!problems.Contains(ProblemTypes.IdempotencyMismatch))
         {

@@ -22,7 +22,9 @@ internal sealed class OperationDescriber : IOpenApiOperationTransformer
             Required = parameter.IsRequired,
             Schema = SchemaOf(parameter, context.Document!),
         })];
-        if (metadata.OfType<Route>().Single() is { IsPerKeyspace: true, Template: var template })
+        var route = metadata.OfType<Route>().Single();
+        operation.Security = SecuritySchemes.Of(route.Entry, context.Document!);
+        if (route is { IsPerKeyspace: true, Template: var template })
         {
             operation.Description = $"{operation.Description} In another keyspace, the path is `{Route.KeyspacePrefix}{{keyspace}}{template[3..]}`.".Trim();
         }
@@ -37,9 +39,10 @@ internal sealed class OperationDescriber : IOpenApiOperationTransformer
             var status = int.Parse(key, CultureInfo.InvariantCulture);
             ApiParameter[] headers = status switch
             {
+                StatusCodes.Status401Unauthorized => [ApiParameters.Challenge],
                 StatusCodes.Status405MethodNotAllowed => [ApiParameters.Allow],
                 StatusCodes.Status412PreconditionFailed => [.. parameters[true].Intersect([ApiParameters.ETag])],
-                StatusCodes.Status503ServiceUnavailable => [ApiParameters.RetryAfter],
+                StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable => [ApiParameters.RetryAfter],
                 _ => status < StatusCodes.Status400BadRequest ? [.. parameters[true]] : [],
             };
             ((OpenApiResponse)response).Headers = headers.Prepend(ApiParameters.RequestIdHeader).ToDictionary(header => header.Name, Share);

@@ -36,6 +36,7 @@ internal static class ProblemTypes
     public static readonly ProblemType ValueTooLarge = new("value-too-large", 413, "The value or body is too long.");
     public static readonly ProblemType UnsupportedEncoding = new("unsupported-encoding", 415, "The body must not have a content encoding.");
     public static readonly ProblemType IdempotencyMismatch = new("idempotency-mismatch", 422, "The request id was used for another request.");
+    public static readonly ProblemType TooManyFailures = new("too-many-failures", 429, "Too many bad credentials came from this address.");
     public static readonly ProblemType Internal = new("internal-error", 500, "The request failed because of an internal error.");
     public static readonly ProblemType Unavailable = new("unavailable", 503, "The store cannot serve this now; nothing was proposed.");
     public static readonly ProblemType Throttled = new("throttled", 503, "A limit was reached; nothing was proposed.");
@@ -50,7 +51,7 @@ internal static class ProblemTypes
         BadRequest, CrossBucket, RangeTooLarge, KeyTooLarge, Unauthenticated, Forbidden, NotFound, MethodNotAllowed, LockHeld, LeaseLimit, NotANumber, Unsafe,
         RequestExpired, Compacted, PreconditionFailed, CountDiffers, LockLost, LeaseEnded, OutOfRange,
         KeyspaceNotFound, KeyspaceDiffers, KeyspaceDeleting, QuotaExceeded, ValueTooLarge, UnsupportedEncoding, IdempotencyMismatch,
-        Internal, Unavailable, Throttled, DiskFull, MemoryFull, NotUpgraded, AccessStale, OutcomeUnknown,
+        TooManyFailures, Internal, Unavailable, Throttled, DiskFull, MemoryFull, NotUpgraded, AccessStale, OutcomeUnknown,
     ];
 
     /// <summary>

@@ -10,6 +10,8 @@ namespace OrleansStore.Http.Replies;
 /// <summary>Sends answers.</summary>
 internal static class Reply
 {
+    private const string Challenge = "Bearer realm=\"OrleansStore\"";
+
     /// <summary>Sends a body of the JSON contract.</summary>
     public static Task JsonAsync<T>(Exchange exchange, T body, int status = StatusCodes.Status200OK, string contentType = Texts.Json) =>
         JsonAsync(exchange, status, body, static (reply, content) => ContractJson.Write(reply.Writer, content), contentType);
@@ -124,9 +126,15 @@ internal static class Reply
         }
 
         var headers = exchange.Response.Headers;
-        if (problem.Type.Status == StatusCodes.Status503ServiceUnavailable)
+        if (problem.Type.Status is StatusCodes.Status503ServiceUnavailable or StatusCodes.Status429TooManyRequests)
         {
             headers.RetryAfter = RetrySeconds(problem.RetryAfter ?? exchange.Facade.Options.RetryDelay);
+        }
+
+        if (problem.Type == ProblemTypes.Unauthenticated)
+        {
+            // RFC 6750, section 3.1: a request without a credential gets no error code.
+            headers.WWWAuthenticate = exchange.Caller is null ? Challenge : $"{Challenge}, error=\"invalid_token\"";
         }
 
         if (problem.Type == ProblemTypes.UnsupportedEncoding)

@@ -19,6 +19,9 @@ internal sealed record RouteGroup(IEndpointRouteBuilder Endpoints)
     /// <inheritdoc cref="Route.IsGuarded"/>
     public bool IsGuarded { get; init; } = true;
 
+    /// <inheritdoc cref="Route.Entry"/>
+    public RouteEntry Entry { get; init; } = RouteEntry.Store;
+
     /// <inheritdoc cref="Route.IsPerKeyspace"/>
     public bool IsPerKeyspace { get; init; }
 
@@ -45,7 +48,7 @@ internal sealed record RouteGroup(IEndpointRouteBuilder Endpoints)
     {
         if (!_routes.TryGetValue(pattern, out var route))
         {
-            _routes[pattern] = route = new Route(pattern) { IsGuarded = IsGuarded, IsPerKeyspace = IsPerKeyspace };
+            _routes[pattern] = route = new Route(pattern) { IsGuarded = IsGuarded, Entry = Entry, IsPerKeyspace = IsPerKeyspace };
             Map(route, RefuseMethodAsync);
         }
 

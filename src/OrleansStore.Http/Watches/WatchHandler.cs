@@ -29,7 +29,7 @@ internal sealed class WatchHandler(CancellationToken stopping)
         }
 
         using var end = CancellationTokenSource.CreateLinkedTokenSource(exchange.Http.RequestAborted, stopping);
-        var events = exchange.Store.StreamAsync(query.Request, exchange.Principal, end.Token).GetAsyncEnumerator(end.Token);
+        var events = exchange.Store.StreamAsync(query.Request, exchange.Context, end.Token).GetAsyncEnumerator(end.Token);
         await using (events.ConfigureAwait(false))
         {
             // An invalid watch fails before its first event, while the error can still be sent as an HTTP status.
@@ -89,6 +89,11 @@ internal sealed class WatchHandler(CancellationToken stopping)
         catch (OperationCanceledException) when (stopping.IsCancellationRequested && !exchange.IsAbandoned)
         {
             await stream.SendAsync(Stopping, CancellationToken.None);
+        }
+        catch (StoreException stale) when (stale.Code == ErrorCode.AccessStale)
+        {
+            // The caller may still have its rights, so it should resume the watch.
+            await stream.SendAsync(new WatchEvent(WatchEventKind.Unavailable) { Detail = stale.Message }, CancellationToken.None);
         }
         catch (StoreException failure)
         {

@@ -11,6 +11,8 @@ namespace OrleansStore.Service.Access;
 /// </remarks>
 internal sealed class Authenticator(TableFollower follower, RootLogins root, Func<WallTime> wall)
 {
+    private const string UnknownToken = "The token is unknown or was revoked.";
+
     private static readonly Caller Malformed = Caller.Rejected(
         $"The token is malformed. A token of this store starts with {AccessTokens.Prefix} and has {AccessTokens.Length} characters.");
 
@@ -29,7 +31,11 @@ internal sealed class Authenticator(TableFollower follower, RootLogins root, Fun
     }
 
     /// <summary>Authenticates a token that the store issued, or the root token.</summary>
-    public ValueTask<Caller> AuthenticateTokenAsync(ReadOnlySpan<char> token, CancellationToken cancellationToken)
+    public ValueTask<Caller> AuthenticateTokenAsync(ReadOnlySpan<char> token, CancellationToken cancellationToken) =>
+        AuthenticateTokenAsync(token, TableLookup.Wait, cancellationToken);
+
+    /// <inheritdoc cref="AuthenticateTokenAsync(ReadOnlySpan{char}, CancellationToken)"/>
+    public ValueTask<Caller> AuthenticateTokenAsync(ReadOnlySpan<char> token, TableLookup lookup, CancellationToken cancellationToken)
     {
         if (!AccessTokens.IsToken(token))
         {
@@ -37,15 +43,19 @@ internal sealed class Authenticator(TableFollower follower, RootLogins root, Fun
         }
 
         var hash = TokenHash.Of(token);
-        return FindToken(hash) is { } known ? new(known) : AuthenticateUnknownAsync(hash, cancellationToken);
+        return FindToken(hash) is { } known ? new(known)
+            : lookup == TableLookup.NoWait ? new(RejectAndRefresh(UnknownToken))
+            : AuthenticateUnknownAsync(hash, cancellationToken);
     }
 
     /// <summary>Finds the user of an OpenID subject or a certificate name that the front has verified.</summary>
     /// <param name="kind">The kind of the credential; not a token.</param>
     /// <param name="subject">The subject or name.</param>
     /// <param name="expiresAt">The end of the validity of the OpenID token or the certificate.</param>
+    /// <param name="lookup">How to treat a subject that the table does not have.</param>
     /// <param name="cancellationToken">Cancels the wait for a refresh.</param>
-    public async ValueTask<Caller> AuthenticateSubjectAsync(CredentialKind kind, string subject, WallTime? expiresAt, CancellationToken cancellationToken)
+    public async ValueTask<Caller> AuthenticateSubjectAsync(
+        CredentialKind kind, string subject, WallTime? expiresAt, TableLookup lookup, CancellationToken cancellationToken)
     {
         var noun = kind == CredentialKind.OpenId ? "OpenID subject" : "certificate name";
         if (subject.Length > AccessLimits.MaxTextLength)
@@ -53,7 +63,8 @@ internal sealed class Authenticator(TableFollower follower, RootLogins root, Fun
             return Caller.Rejected($"The {noun} has more than {AccessLimits.MaxTextLength} characters.");
         }
 
-        return Find() ?? await FindAfterRefreshAsync(Find, $"No user has the {noun} '{subject}'. An administrator must add it.", cancellationToken);
+        var rejection = $"No user has the {noun} '{subject}'. An administrator must add it.";
+        return Find() ?? (lookup == TableLookup.NoWait ? RejectAndRefresh(rejection) : await FindAfterRefreshAsync(Find, rejection, cancellationToken));
 
         Caller? Find() => Cache is var cache && cache.Table.FindSubject(kind, subject) is { } found ? CallerOf(cache, found, expiresAt) : null;
     }
@@ -120,7 +131,7 @@ internal sealed class Authenticator(TableFollower follower, RootLogins root, Fun
     {
         // The root token must not wait for the table, because it has to work without a majority.
         root.Reload();
-        return root.Find(hash, wall()) ?? await FindAfterRefreshAsync(() => FindToken(hash), "The token is unknown or was revoked.", cancellationToken);
+        return root.Find(hash, wall()) ?? await FindAfterRefreshAsync(() => FindToken(hash), UnknownToken, cancellationToken);
     }
 
     // Another datacenter may have created the credential a moment ago.
@@ -128,6 +139,13 @@ internal sealed class Authenticator(TableFollower follower, RootLogins root, Fun
     {
         var isCurrent = await follower.RefreshAsync(isUrgent: false).WaitAsync(cancellationToken);
         return find() ?? (isCurrent ? Caller.Rejected(rejection) : Caller.Unverified());
+    }
+
+    // The refresh lets a retry with a new credential succeed, also in mode off, in which nothing polls the table.
+    private Caller RejectAndRefresh(string rejection)
+    {
+        _ = follower.RefreshAsync(isUrgent: false);
+        return Caller.Rejected(rejection);
     }
 
     private Caller CallerOf(CallerCache cache, StoredCredential credential, WallTime? expiresAt)

@@ -67,8 +67,9 @@ internal sealed class Caller : ClaimsPrincipal
     public static Caller Rejected(string reason, AccessCredential? credential = null) =>
         new(CallerKind.Rejected, null, Grants.None) { Rejection = reason, Credential = credential };
 
-    public static Caller Unverified() => new(CallerKind.Unverified, null, Grants.None)
-    {
-        Rejection = "This datacenter does not know the credential, and cannot reach a majority of the datacenters to look it up. Try another datacenter.",
-    };
+    public static Caller Unverified() =>
+        Unverified("This datacenter does not know the credential, and cannot reach a majority of the datacenters to look it up. Try another datacenter.");
+
+    /// <param name="reason">Tells the caller why its credential cannot be checked now.</param>
+    public static Caller Unverified(string reason) => new(CallerKind.Unverified, null, Grants.None) { Rejection = reason };
 }

@@ -87,8 +87,11 @@ internal sealed class TestHost : IAsyncDisposable
         app.MapOrleansStore(store ?? new MemoryStore(), options ?? new HttpFacadeOptions(), time ?? TimeProvider.System);
         await app.StartAsync();
         var host = new TestHost(app, logs, connections, paused);
-        host.Client = new HttpClient(
-            new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false }) { BaseAddress = host.Address, Timeout = TimeSpan.FromMinutes(1) };
+        host.Client = new HttpClient(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, UseCookies = false })
+        {
+            BaseAddress = host.Address,
+            Timeout = TimeSpan.FromMinutes(1),
+        };
         return host;
     }
 

@@ -29,7 +29,8 @@ internal sealed record TestReply(int Status, IReadOnlyDictionary<string, string>
         Assert.False(string.IsNullOrEmpty(Member("detail")));
         Assert.False(string.IsNullOrEmpty(Member("requestId")));
         Assert.Equal(Member("requestId"), Header("OrleansStore-Request-Id"));
-        Assert.Equal(status == 503, Headers.ContainsKey("Retry-After"));
+        Assert.Equal(status is 429 or 503, Headers.ContainsKey("Retry-After"));
+        Assert.Equal(status == 401, Headers.ContainsKey("WWW-Authenticate"));
         return this;
     }
 }

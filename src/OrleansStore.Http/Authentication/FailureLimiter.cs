@@ -1,0 +1,74 @@
+using System.Buffers.Binary;
+using System.Net;
+using System.Threading.RateLimiting;
+
+namespace OrleansStore.Http.Authentication;
+
+/// <summary>Tracks the rate of failed authentications by client address.</summary>
+/// <remarks>
+/// Addresses are hashed into a fixed number of slots, so memory is bounded. Addresses that share a slot do each other little harm, because the limit never
+/// refuses a credential that the process knows. Safe for concurrent use.
+/// </remarks>
+/// <param name="burst">The failures that an address may have at once. After that, it may have one for each <see cref="Period"/>.</param>
+/// <param name="time">The clock.</param>
+internal sealed class FailureLimiter(int burst, TimeProvider time) : IDisposable
+{
+    public static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+
+    private const int SlotCount = 4096;
+
+    private readonly Slot?[] _slots = new Slot?[SlotCount];
+
+    /// <summary>Whether the address has exceeded the limit within the last <see cref="Period"/>.</summary>
+    public bool IsLimited(IPAddress? address) => Volatile.Read(ref _slots[IndexOf(address)])?.IsLimited(time) == true;
+
+    /// <summary>Counts a failure, and returns whether it is within the limit.</summary>
+    public bool TryCount(IPAddress? address)
+    {
+        ref var slot = ref _slots[IndexOf(address)];
+        return (Volatile.Read(ref slot) ?? Create(ref slot)).TryCount(time);
+    }
+
+    public void Dispose() => Array.ForEach(_slots, static slot => slot?.Dispose());
+
+    // An IPv6 host usually controls a whole /64. The hash is seeded for each process, so a client cannot choose its slot.
+    private static int IndexOf(IPAddress? address)
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        var length = 0;
+        address?.TryWriteBytes(bytes, out length);
+        var network = length == 4 ? BinaryPrimitives.ReadUInt32BigEndian(bytes)
+            : address is { IsIPv4MappedToIPv6: true } ? BinaryPrimitives.ReadUInt32BigEndian(bytes[12..])
+            : BinaryPrimitives.ReadUInt64BigEndian(bytes);
+        return HashCode.Combine((uint)network, (uint)(network >> 32)) & (SlotCount - 1);
+    }
+
+    private Slot Create(ref Slot? slot) => LazyInitializer.EnsureInitialized(ref slot, () => new Slot(burst));
+
+    private sealed class Slot(int burst) : IDisposable
+    {
+        private const long Never = long.MinValue;
+
+        // It is replenished when it is used, so that it needs no timer.
+        private readonly TokenBucketRateLimiter _bucket =
+            new(new() { TokenLimit = burst, TokensPerPeriod = 1, ReplenishmentPeriod = Period, AutoReplenishment = false });
+
+        private long _exceededAt = Never;
+
+        public bool IsLimited(TimeProvider time) => Volatile.Read(ref _exceededAt) is var exceeded and not Never && time.GetElapsedTime(exceeded) < Period;
+
+        public bool TryCount(TimeProvider time)
+        {
+            _bucket.TryReplenish();
+            using var lease = _bucket.AttemptAcquire();
+            if (!lease.IsAcquired)
+            {
+                Volatile.Write(ref _exceededAt, time.GetTimestamp());
+            }
+
+            return lease.IsAcquired;
+        }
+
+        public void Dispose() => _bucket.Dispose();
+    }
+}

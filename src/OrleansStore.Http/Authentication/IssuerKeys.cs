@@ -1,0 +1,132 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using Microsoft.IdentityModel.Tokens;
+
+namespace OrleansStore.Http.Authentication;
+
+/// <summary>Keeps the signing keys of the OpenID issuer current, in the background and on demand.</summary>
+/// <remarks>
+/// The framework's <c>ConfigurationManager</c> refuses the first tokens with a new key, and does not report whether the issuer is down. Safe for concurrent
+/// use.
+/// </remarks>
+internal sealed partial class IssuerKeys : IDisposable
+{
+    /// <summary>The interval of the background fetch, which removes the keys that the issuer has withdrawn.</summary>
+    public static readonly TimeSpan FetchInterval = TimeSpan.FromMinutes(5);
+
+    /// <summary>The shortest time between two fetches, so that forged tokens cannot overload the issuer.</summary>
+    public static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>How long keys are used while the issuer is down.</summary>
+    public static readonly TimeSpan MaxAge = TimeSpan.FromHours(24);
+
+    private const int MaxDocumentBytes = 1024 * 1024;
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly string _issuer;
+    private readonly bool _isLoopback;
+    private readonly TimeProvider _time;
+    private readonly ILogger _log;
+    private readonly HttpClient _http;
+    private readonly ITimer _timer;
+    private readonly Lock _lock = new();
+    private volatile Fetched? _fetched;
+    private volatile bool _isDisposed;
+    private Task<bool>? _fetch;
+    private long _fetchEndedAt;
+
+    public IssuerKeys(string issuer, TimeProvider time, ILogger log)
+    {
+        (_issuer, _isLoopback, _time, _log) = (issuer.TrimEnd('/'), new Uri(issuer).IsLoopback, time, log);
+        _http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !_isLoopback, PooledConnectionLifetime = FetchInterval })
+        {
+            Timeout = RequestTimeout,
+            MaxResponseContentBufferSize = MaxDocumentBytes,
+        };
+        _timer = time.CreateTimer(static self => _ = ((IssuerKeys)self!).RefreshAsync(), this, TimeSpan.Zero, FetchInterval);
+    }
+
+    /// <summary>The public keys. The array is the same object for as long as the issuer publishes the same keys.</summary>
+    public SecurityKey[] Current => _fetched is { } fetched && _time.GetElapsedTime(fetched.At) < MaxAge ? fetched.Keys : [];
+
+    /// <summary>Fetches the keys, or shares a fetch that is running or has just ended. The result is whether the fetch succeeded.</summary>
+    public Task<bool> RefreshAsync()
+    {
+        lock (_lock)
+        {
+            return _fetch is null || (_fetch.IsCompleted && _time.GetElapsedTime(_fetchEndedAt) >= MinInterval)
+                ? _fetch = FetchAsync(wasFailing: _fetch is { IsCompletedSuccessfully: true, Result: false })
+                : _fetch;
+        }
+    }
+
+    public void Dispose()
+    {
+        _isDisposed = true;
+        _timer.Dispose();
+        _http.Dispose();
+    }
+
+    private async Task<bool> FetchAsync(bool wasFailing)
+    {
+        try
+        {
+            var json = await _http.GetStringAsync(await DiscoverAsync());
+            var keys = _fetched is { } known && known.Json == json
+                ? known.Keys
+                : [.. new JsonWebKeySet(json).GetSigningKeys().OfType<AsymmetricSecurityKey>().Cast<SecurityKey>()];
+            _fetched = new Fetched(json, keys, _time.GetTimestamp());
+            if (wasFailing)
+            {
+                LogRecovered(_log, _issuer);
+            }
+
+            return true;
+        }
+        catch (Exception failure)
+        {
+            // Nothing that the issuer sends may stop the store. The message can quote the issuer, so it is escaped.
+            if (!wasFailing && !_isDisposed)
+            {
+                LogUnreachable(_log, _issuer, JsonEncodedText.Encode(Describe(failure), JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value);
+            }
+
+            return false;
+        }
+        finally
+        {
+            _fetchEndedAt = _time.GetTimestamp();
+        }
+    }
+
+    private async Task<Uri> DiscoverAsync()
+    {
+        var discovery = new OpenIdConnectConfiguration(await _http.GetStringAsync(new Uri($"{_issuer}/.well-known/openid-configuration")));
+        if (discovery.Issuer?.TrimEnd('/') != _issuer)
+        {
+            throw new InvalidDataException($"Its discovery document names the issuer '{discovery.Issuer}'. Set --oidc-issuer to that value.");
+        }
+
+        return Uri.TryCreate(discovery.JwksUri, UriKind.Absolute, out var address)
+            && (address.Scheme == Uri.UriSchemeHttps || (_isLoopback && address is { Scheme: "http", IsLoopback: true }))
+            ? address
+            : throw new InvalidDataException("The jwks_uri in its discovery document is not an https address.");
+    }
+
+    // The inner exception of a failed handshake says what is wrong with the certificate.
+    private static string Describe(Exception failure) =>
+        string.Concat((failure is HttpRequestException ? failure.GetBaseException() : failure).Message.EnumerateRunes().Take(500));
+
+    [LoggerMessage(
+        EventId = 5040, Level = LogLevel.Warning,
+        Message = "The keys of the OpenID issuer {Issuer} cannot be fetched, so its tokens get status 503 unless their key is already known: {Reason}")]
+    private static partial void LogUnreachable(ILogger logger, string issuer, string reason);
+
+    [LoggerMessage(EventId = 5041, Level = LogLevel.Information, Message = "The keys of the OpenID issuer {Issuer} were fetched again.")]
+    private static partial void LogRecovered(ILogger logger, string issuer);
+
+    private sealed record Fetched(string Json, SecurityKey[] Keys, long At);
+}

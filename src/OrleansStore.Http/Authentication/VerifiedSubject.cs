@@ -1,0 +1,20 @@
+using OrleansStore.Service.Access;
+
+namespace OrleansStore.Http.Authentication;
+
+/// <summary>The subject of an OpenID token or the name in a certificate, after its signature was verified. It remembers its user between requests.</summary>
+/// <remarks>Safe for concurrent use.</remarks>
+internal sealed class VerifiedSubject(CredentialKind kind, string subject, DateTimeOffset expiresAt)
+{
+    private readonly WallTime _expiresAt = new(expiresAt.ToUnixTimeMilliseconds());
+    private volatile Caller? _caller;
+
+    /// <summary>Returns the caller by the current table and time.</summary>
+    /// <param name="users">Finds the user.</param>
+    /// <param name="lookup">How to treat a subject that the table does not have.</param>
+    /// <param name="cancellationToken">Cancels the wait for a refresh.</param>
+    public async ValueTask<Caller> FindCallerAsync(Authenticator users, TableLookup lookup, CancellationToken cancellationToken) =>
+        _caller = _caller is { Kind: CallerKind.User } known && users.Revalidate(known) is { Kind: CallerKind.User } current
+            ? current
+            : await users.AuthenticateSubjectAsync(kind, subject, _expiresAt, lookup, cancellationToken);
+}

@@ -1,0 +1,171 @@
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansStore.Http.Tests.Support;
+
+namespace OrleansStore.Http.Tests.Access;
+
+/// <summary>Calls every route, with every method, as every kind of caller. A route without an entry in the table fails.</summary>
+[Collection(SecuredStoreTests.Name), Trait("Category", "Slow")]
+public sealed class RouteMatrixTests(SecuredStore store)
+{
+    // This id names no user, so the lease is open to all who may grant one.
+    private const string Lease = "00000000000000000000000000000001";
+
+    private const Who Readers = Who.Reader | Who.Owner | Who.Admin;
+    private const Who Writers = Who.Owner | Who.Admin;
+    private const Who AnyWriter = Who.OtherWriter | Writers;
+    private const Who Monitors = Who.Monitor | Who.Admin;
+    private const Who Users = Readers | AnyWriter | Monitors;
+    private const Who Everyone = Users | Who.Anonymous | Who.WrongToken;
+
+    // The callers that each operation serves, and a valid request if the template alone is not one. {token} is the token of a held lock.
+    private static readonly Dictionary<string, Expectation> Expectations = new()
+    {
+        ["getKey"] = new(Readers, "/v1/kv/app/a"),
+        ["putKey"] = new(Writers, "/v1/kv/app/a", "1"),
+        ["incrementKey"] = new(Writers, "/v1/kv/app/n?increment=1"),
+        ["deleteKey"] = new(Writers, "/v1/kv/app/b"),
+        ["scan"] = new(Readers, "/v1/kv?prefix=app/"),
+        ["deleteKeys"] = new(Writers, "/v1/kv?prefix=app/c"),
+        ["watch"] = new(Readers, "/v1/watch?prefix=app/&wait=1ms"),
+        ["transact"] = new(Writers, Body: """{"then":[{"delete":{"key":"app/d"}}]}"""),
+        ["getOutcome"] = new(Writers, Body: """{"key":"app/a","requestId":"k:1"}"""),
+        ["listLocks"] = new(Writers, "/v1/locks?prefix=app/"),
+        ["showLock"] = new(Writers, "/v1/locks/app/l"),
+        ["takeLock"] = new(Writers, "/v1/locks/app/m"),
+        ["releaseLock"] = new(Writers, "/v1/locks/app/l?lock={token}"),
+        ["keepLockAlive"] = new(Writers, "/v1/locks/app/l/keep-alive?lock={token}"),
+        ["listLeases"] = new(AnyWriter),
+        ["grantLease"] = new(AnyWriter, Body: """{"ttl":"30s"}"""),
+        ["showLease"] = new(AnyWriter, $"/v1/leases/{Lease}"),
+        ["revokeLease"] = new(AnyWriter, $"/v1/leases/{Lease}"),
+        ["keepLeaseAlive"] = new(AnyWriter, $"/v1/leases/{Lease}/keep-alive"),
+        ["keepLeasesAlive"] = new(AnyWriter, Body: $$"""{"leases":["{{Lease}}"]}"""),
+        ["listKeyspaces"] = new(Monitors),
+        ["getKeyspace"] = new(Monitors, "/v1/keyspaces/default"),
+        ["putKeyspace"] = new(Who.Admin, "/v1/keyspaces/matrix", """{"buckets":1}"""),
+        ["deleteKeyspace"] = new(Who.Admin, "/v1/keyspaces/none"),
+        ["advanceRevisions"] = new(Who.Admin),
+        ["getEndpoints"] = new(Users),
+        ["finalizeVersion"] = new(Who.Admin),
+        ["changeDatacenter"] = new(Who.Admin, "/v1/datacenters/secured/set?weight=2&dry-run=true"),
+        ["getBucket"] = new(Monitors, "/v1/buckets/0"),
+        ["snapshotBucket"] = new(Who.Admin, "/v1/buckets/0/snapshot"),
+        ["transferBucket"] = new(Who.Admin, "/v1/buckets/0/transfer?to=secured"),
+        ["listUsers"] = new(Who.Admin),
+        ["getUser"] = new(Who.Admin, "/v1/access/users/none"),
+        ["putUser"] = new(Who.Admin, "/v1/access/users/matrix"),
+        ["deleteUser"] = new(Who.Admin, "/v1/access/users/none"),
+        ["grantRoles"] = new(Who.Admin, "/v1/access/users/none/grant", """{"roles":["admin"]}"""),
+        ["revokeRoles"] = new(Who.Admin, "/v1/access/users/none/revoke", """{"roles":["admin"]}"""),
+        ["listRoles"] = new(Who.Admin),
+        ["getRole"] = new(Who.Admin, "/v1/access/roles/none"),
+        ["putRole"] = new(Who.Admin, "/v1/access/roles/matrix"),
+        ["deleteRole"] = new(Who.Admin, "/v1/access/roles/none"),
+        ["grantRights"] = new(Who.Admin, "/v1/access/roles/matrix/grant", """{"rights":["admin"]}"""),
+        ["revokeRights"] = new(Who.Admin, "/v1/access/roles/none/revoke", """{"rights":["admin"]}"""),
+        ["listCredentials"] = new(Who.Admin),
+        ["createCredential"] = new(Who.Admin, Body: """{"user":"none"}"""),
+        ["getCredential"] = new(Who.Admin, "/v1/access/credentials/0000000000000001"),
+        ["deleteCredential"] = new(Who.Admin, "/v1/access/credentials/0000000000000001"),
+        ["getCaller"] = new(Users | Who.Anonymous),
+        ["login"] = new(Users),
+        ["logout"] = new(Users) { IsBadRequest = true },
+        ["getStatus"] = new(Monitors),
+        ["getVersion"] = new(Monitors),
+        ["getTopology"] = new(Monitors),
+        ["getOperation"] = new(Monitors, "/v1/operations/1"),
+        ["getOkToStop"] = new(Monitors),
+        ["getMetrics"] = new(Monitors),
+        ["getLive"] = new(Everyone),
+        ["getReady"] = new(Everyone),
+        ["getOpenApi"] = new(Everyone),
+        ["getRoot"] = new(Everyone),
+    };
+
+    [Flags]
+    private enum Who
+    {
+        Anonymous = 1,
+        WrongToken = 2,
+        Reader = 4,
+        OtherWriter = 8,
+        Owner = 16,
+        Monitor = 32,
+        Admin = 64,
+    }
+
+    [Fact]
+    public async Task EveryRoute_ServesExactlyItsCallers()
+    {
+        var token = (await store.AdministerAsync("POST", "/v1/locks/app/l")).Member("lock")!;
+        (Who Who, (string, string)[] Headers)[] callers =
+        [
+            (Who.Anonymous, []),
+            (Who.WrongToken, [SecuredStore.Bearer(AccessTokens.Create())]),
+            (Who.Reader, await UserAsync("""{"rules":[{"prefix":"app/","rights":["read"]}]}""")),
+            (Who.OtherWriter, await UserAsync("""{"rules":[{"prefix":"other/","rights":["write","lock"]}]}""")),
+            (Who.Owner, await UserAsync("""{"rules":[{"prefix":"app/","rights":["write","lock"]}]}""")),
+            (Who.Monitor, await UserAsync("""{"rights":["monitor"]}""")),
+            (Who.Admin, await UserAsync("""{"rights":["admin"]}""")),
+        ];
+        List<string?> failures = [];
+        foreach (var (who, headers) in callers)
+        {
+            // Concurrent refusals share one refresh of the table.
+            failures.AddRange(await Task.WhenAll(ListCalls().Select(async call =>
+            {
+                var reply = await store.Host.SendAsync(call.Method, call.Path.Replace("{token}", token, StringComparison.Ordinal), call.Expected.Body, headers);
+                var isRight = !call.Expected.Served.HasFlag(who) ? reply.Status == (who is Who.Anonymous or Who.WrongToken ? 401 : 403)
+                    : call.Expected.IsBadRequest ? reply.Status == 400
+                    : reply.Status is not (400 or 401 or 403 or 405 or 429 or 500) && !reply.Text.Contains("error:access-stale", StringComparison.Ordinal);
+                return isRight ? null : $"{who}: {call.Method} {call.Path} got {reply.Status} {reply.Text}";
+            })));
+        }
+
+        Assert.True(failures.TrueForAll(static failure => failure is null), string.Join('\n', failures.OfType<string>()));
+        Assert.Empty(store.Host.Complaints);
+
+        async Task<(string, string)[]> UserAsync(string role) => [(await store.CreateUserAsync(role)).Header];
+    }
+
+    [Fact]
+    public async Task EveryProtectedRoute_Answers401_BeforeItParsesAnything()
+    {
+        var calls = ListCalls().Where(static call => !call.Expected.Served.HasFlag(Who.WrongToken))
+            .Select(static call => (call.Method, Path: call.Path.Split('?')[0].Replace("/default/", "/none/", StringComparison.Ordinal) + "?unknown"))
+            .Concat([("GET", "/v1/none"), ("TRACE", "/v1/status"), ("GET", "/v1/kv/")]);
+        foreach (var (method, path) in calls)
+        {
+            var reply = await store.Host.SendAsync(
+                method, path, method is "PUT" or "POST" ? "{" : null, SecuredStore.Bearer("wrong"), ("OrleansStore-Timeout", "x"), ("If-Match", "x"));
+
+            Assert.Equal((method, path, 401), (method, path, reply.Status));
+        }
+    }
+
+    private static List<(string Method, string Path, Expectation Expected)> ListCalls()
+    {
+        using var facade = new StoreFacade(new FacadeContext(new MemoryStore(), new(), TimeProvider.System, NullLogger.Instance), CancellationToken.None);
+        var operations = facade.Router.Endpoints.Endpoints.Where(static endpoint => endpoint.Metadata.GetMetadata<HttpMethodMetadata>() is not null)
+            .ToDictionary(static endpoint => endpoint.Metadata.GetRequiredMetadata<IEndpointNameMetadata>().EndpointName, static endpoint => endpoint.Metadata);
+        Assert.Empty(operations.Keys.Except(Expectations.Keys));
+        Assert.Empty(Expectations.Keys.Except(operations.Keys));
+        return
+        [
+            .. from operation in operations
+               from method in operation.Value.GetRequiredMetadata<HttpMethodMetadata>().HttpMethods
+               let route = operation.Value.GetRequiredMetadata<Route>()
+               let expected = Expectations[operation.Key]
+               let sample = expected.Path ?? route.Template
+               from path in route.IsPerKeyspace ? [sample, $"/v1/keyspaces/default{sample[3..]}"] : new[] { sample }
+               select (method, path, expected),
+        ];
+    }
+
+    private sealed record Expectation(Who Served, string? Path = null, string? Body = null)
+    {
+        /// <summary>Whether an authorized caller gets 400.</summary>
+        public bool IsBadRequest { get; init; }
+    }
+}
