@@ -34,6 +34,7 @@ public sealed class GrainStore : IStore, ILockSource, ILeaseSource, IForwardingS
     /// <param name="options">The call settings. Do not modify them afterwards.</param>
     /// <param name="time">The clock.</param>
     /// <exception cref="ArgumentException">The options are invalid. The message lists all errors.</exception>
+    /// <exception cref="NotSupportedException">The options have a token, and the router does not implement <see cref="IStoreRouter.WithToken"/>.</exception>
     public GrainStore(IStoreRouter router, GrainStoreOptions options, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(router);
@@ -44,13 +45,13 @@ public sealed class GrainStore : IStore, ILockSource, ILeaseSource, IForwardingS
             throw new ArgumentException(string.Join(' ', errors), nameof(options));
         }
 
-        _client = new RouterClient(router, new RetryLoop(options, time, LockedRandom.Create()));
+        _client = new RouterClient(new RouterSource(router, options, time), new RetryLoop(options, time, LockedRandom.Create()));
         _transport = new GrainTransport(this, _client);
     }
 
     private GrainStore(GrainStore whole, string keyspace)
     {
-        (_client, _keyspaces) = (new RouterClient(whole._client.Router.InKeyspace(keyspace), whole._client.Retries), whole._keyspaces);
+        (_client, _keyspaces) = (new RouterClient(whole._client.Routers.InKeyspace(keyspace), whole._client.Retries), whole._keyspaces);
         _transport = new GrainTransport(this, _client);
     }
 

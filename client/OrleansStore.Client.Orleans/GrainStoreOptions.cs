@@ -1,3 +1,4 @@
+using OrleansStore.Client.Credentials;
 using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Orleans;
@@ -28,12 +29,20 @@ public sealed class GrainStoreOptions : IRetryOptions
     /// </summary>
     public TimeSpan MaxBackoff { get; set; } = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>A token that the store issued, which identifies the caller in every call. Default: none, so calls are those of the anonymous user.</summary>
+    /// <remarks>OpenID tokens work only over HTTP. If a silo still runs release 0.2, calls through it fail with <see cref="ErrorCode.NotUpgraded"/>.</remarks>
+    public string? Token { get; set; }
+
+    /// <inheritdoc cref="StoreClientOptions.TokenProvider"/>
+    public Func<CancellationToken, ValueTask<string>>? TokenProvider { get; set; }
+
     /// <summary>Validates all options.</summary>
     /// <returns>One sentence per error, with the invalid value; empty if the options are valid.</returns>
     public IReadOnlyList<string> FindErrors()
     {
         List<string> errors = [];
         errors.CheckRetries(this);
+        TokenSource.Check(errors, Token, TokenProvider);
         return errors;
     }
 }

@@ -84,4 +84,10 @@ public interface IStoreRouter
     /// <summary>Returns the router of another keyspace. If the keyspace does not exist, the router's responses report that.</summary>
     /// <param name="name">The name of the keyspace.</param>
     IStoreRouter InKeyspace(string name) => throw new NotSupportedException("This router has only one keyspace.");
+
+    /// <summary>Returns a router for the same keyspace whose calls carry a token. Calls without one count as those of the anonymous user.</summary>
+    /// <param name="token">A token that the store issued, or the root token. It is checked in every call, not here.</param>
+    /// <remarks>Keep the result for later calls. Its <see cref="InKeyspace"/> keeps the token.</remarks>
+    /// <exception cref="NotSupportedException">The router was implemented by the application, and cannot pass a token on.</exception>
+    IStoreRouter WithToken(string token) => throw new NotSupportedException($"The router {GetType().Name} cannot send a token. Implement WithToken in it.");
 }

@@ -24,7 +24,7 @@ public sealed class RouterAnswer<T>
     [Id(3)]
     public ErrorCode? Refusal { get; init; }
 
-    /// <summary>The refusal message. It contains no keys or values.</summary>
+    /// <summary>The message of <see cref="Refusal"/> or <see cref="TransientError"/>. It contains no values.</summary>
     [Id(4)]
     public string? Detail { get; init; }
 
@@ -34,4 +34,11 @@ public sealed class RouterAnswer<T>
     /// </summary>
     [Id(5)]
     public string? Position { get; init; }
+
+    /// <summary>
+    /// The reason why the result is "unavailable", if it has a code of its own such as <see cref="ErrorCode.AccessStale"/>; otherwise null. The request had no
+    /// effect, and a retry may succeed.
+    /// </summary>
+    [Id(6)]
+    public ErrorCode? TransientError { get; init; }
 }

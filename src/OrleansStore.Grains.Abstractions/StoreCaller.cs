@@ -4,7 +4,10 @@ using System.Text;
 namespace OrleansStore.Grains.Abstractions;
 
 /// <summary>The identity on whose behalf the store is called. It flows with grain calls through any number of grains, until it is set again.</summary>
-/// <remarks>The identity that a cluster client sets is trusted. Certificates control which clients may connect to the gateways.</remarks>
+/// <remarks>
+/// The name counts only if the call has a token with the right <see cref="StoreRights.Impersonate"/>. The call then has the rights of the user with this name.
+/// Every client of a grain can set it, so a grain that holds such a token must set the name itself, from an identity that it has verified.
+/// </remarks>
 public static class StoreCaller
 {
     /// <summary>The longest name, in bytes of UTF-8.</summary>
@@ -18,10 +21,13 @@ public static class StoreCaller
 
     /// <summary>The caller of the current call. It has no name if none was set.</summary>
     public static ClaimsPrincipal Current =>
-        RequestContext.Get(NameKey) is string name
+        Name is { } name
             ? new ClaimsPrincipal(new ClaimsIdentity(
                 [new Claim(ClaimsIdentity.DefaultNameClaimType, name)], RequestContext.Get(AuthenticationTypeKey) as string))
             : Anonymous;
+
+    /// <summary>The name of the caller of the current call; null if none was set.</summary>
+    internal static string? Name => RequestContext.Get(NameKey) as string;
 
     private static ClaimsPrincipal Anonymous { get; } = new(new ClaimsIdentity());
 

@@ -13,7 +13,9 @@ using OrleansStore.Grains.Hosting;
 using OrleansStore.Grains.Links;
 using OrleansStore.Grains.Placement;
 using OrleansStore.Service;
+using OrleansStore.Service.Access;
 using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Grains;
 
@@ -52,6 +54,9 @@ internal sealed partial class StoreEngine(
 
     /// <summary>The buckets of this silo; null before the store has started.</summary>
     public BucketSilo? Buckets => _datacenter?.Buckets;
+
+    /// <summary>The access control of this silo; null before the store has started.</summary>
+    public AccessControl? Access => _datacenter?.Store.FindAccessControl();
 
     public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(nameof(StoreEngine), Stage, StartAsync, StopAsync);
 

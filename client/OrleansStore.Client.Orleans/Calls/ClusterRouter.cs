@@ -7,8 +7,8 @@ namespace OrleansStore.Client.Orleans.Calls;
 /// </summary>
 internal sealed class ClusterRouter(IGrainFactory grains, TimeProvider time, string? keyspace = null) : IStoreRouter
 {
-    // The allowance for a response to travel from the router to this process.
-    private static readonly TimeSpan AnswerGrace = TimeSpan.FromMilliseconds(100);
+    /// <summary>The allowance for a response to travel from the router to this process.</summary>
+    public static readonly TimeSpan AnswerGrace = TimeSpan.FromMilliseconds(100);
 
     private readonly IRouterGrain _router = grains.GetGrain<IRouterGrain>(0);
     private readonly IKeyspaceRouterGrain? _inKeyspace = keyspace is null ? null : grains.GetGrain<IKeyspaceRouterGrain>(keyspace);
@@ -42,7 +42,7 @@ internal sealed class ClusterRouter(IGrainFactory grains, TimeProvider time, str
     {
         try
         {
-            if (FindEnvelopeGrain() is { } grain)
+            if (FindGrain<IEnvelopeGrain>(grains, KeyspaceName) is { } grain)
             {
                 return await BoundAsync(grain.ExecuteAsync(request, timeout), timeout);
             }
@@ -64,12 +64,15 @@ internal sealed class ClusterRouter(IGrainFactory grains, TimeProvider time, str
 
     public IStoreRouter InKeyspace(string name) => new ClusterRouter(grains, time, name);
 
-    /// <summary>Returns null if all silos run release 0.2. The result is not cached, because silos can be upgraded or rolled back at any time.</summary>
-    private IEnvelopeGrain? FindEnvelopeGrain()
+    public IStoreRouter WithToken(string token) => new TokenClusterRouter(grains, time, KeyspaceName, new SecretToken(token));
+
+    /// <summary>Returns null if all silos run release 0.2. Do not cache that result, because silos can be upgraded at any time.</summary>
+    public static TGrain? FindGrain<TGrain>(IGrainFactory grains, string keyspace)
+        where TGrain : class, IGrainWithStringKey
     {
         try
         {
-            return grains.GetGrain<IEnvelopeGrain>(KeyspaceName);
+            return grains.GetGrain<TGrain>(keyspace);
         }
         catch (ArgumentException)
         {

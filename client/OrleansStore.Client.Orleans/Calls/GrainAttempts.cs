@@ -4,14 +4,14 @@ using OrleansStore.Grains.Abstractions;
 namespace OrleansStore.Client.Orleans.Calls;
 
 /// <summary>Sends the attempts of one call to a router. It is a struct, and its delegates take a state, so that a get allocates nothing for it.</summary>
-/// <param name="Router">The router.</param>
+/// <param name="Routers">Supplies the router.</param>
 /// <param name="State">The arguments of the call.</param>
 /// <param name="Send">Calls the router with a timeout.</param>
 /// <param name="Classify">Classifies the result of the router.</param>
 /// <param name="Seen">The position that responses advance; null if the caller tracks none.</param>
 /// <param name="Ticket">The id of a write, whose result is a <see cref="WriteOutcome"/>; null for an idempotent request.</param>
 internal readonly record struct GrainAttempts<TState, TAnswer, TResult>(
-    IStoreRouter Router,
+    RouterSource Routers,
     TState State,
     Func<IStoreRouter, TState, TimeSpan, ValueTask<RouterAnswer<TAnswer>>> Send,
     Func<TState, TAnswer, Attempt<TResult>> Classify,
@@ -23,13 +23,25 @@ internal readonly record struct GrainAttempts<TState, TAnswer, TResult>(
 
     public bool KeepsContext => true;
 
-    public async ValueTask<Attempt<TResult>> SendAsync(TimeSpan timeout, TimeSpan serverTimeout, CancellationToken cancellationToken)
+    public ValueTask<Attempt<TResult>> SendAsync(TimeSpan timeout, TimeSpan serverTimeout, CancellationToken cancellationToken) =>
+        Routers.Fixed is { } router ? SendAsync(router, serverTimeout, cancellationToken) : SendWithProvidedTokenAsync(serverTimeout, cancellationToken);
+
+    public TimeSpan Fail(TimeSpan backoff, TimeSpan retryAfter) => backoff > retryAfter ? backoff : retryAfter;
+
+    public TimeSpan GetRemainingDelay() => TimeSpan.Zero;
+
+    public TResult GiveUp(bool mayBeUnderWay, StoreException fault) =>
+        Ticket is null ? throw RetryLoop.FailureOfIdempotent(fault) : (TResult)(object)Ticket.GiveUp(mayBeUnderWay, fault);
+
+    private async ValueTask<Attempt<TResult>> SendAsync(IStoreRouter router, TimeSpan serverTimeout, CancellationToken cancellationToken)
     {
         try
         {
-            var sent = Send(Router, State, serverTimeout);
+            var sent = Send(router, State, serverTimeout);
             var answer = cancellationToken.CanBeCanceled ? await sent.AsTask().WaitAsync(cancellationToken) : await sent;
-            var attempt = answer.Result is { } result ? Classify(State, result) : Attempt<TResult>.Refused(Verdicts.RefusalOf(answer));
+            var attempt = Verdicts.TransientErrorOf(answer) is { } error ? Attempt<TResult>.NotServed(Blame.Undecided, error)
+                : answer.Result is { } result ? Classify(State, result)
+                : Attempt<TResult>.Refused(Verdicts.RefusalOf(answer));
             if (attempt.Verdict == AttemptVerdict.Answered && Seen is { } seen && !seen.TryAdd(answer.Position))
             {
                 // A silo of an earlier release returns no position.
@@ -45,10 +57,28 @@ internal readonly record struct GrainAttempts<TState, TAnswer, TResult>(
         }
     }
 
-    public TimeSpan Fail(TimeSpan backoff, TimeSpan retryAfter) => backoff > retryAfter ? backoff : retryAfter;
+    /// <summary>If the store refuses the token, this sends the same request once more with a new one. A second refusal ends the call.</summary>
+    private async ValueTask<Attempt<TResult>> SendWithProvidedTokenAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var time = Routers.Time;
+        var started = time.GetTimestamp();
+        try
+        {
+            var router = await Routers.GetAsync(timeout, cancellationToken);
+            var attempt = await SendAsync(router, Remaining(), cancellationToken);
+            return attempt.Fault?.Code == ErrorCode.Unauthenticated && await Routers.TryRenewAsync(router, Remaining(), cancellationToken)
+                ? await SendAsync(await Routers.GetAsync(Remaining(), cancellationToken), Remaining(), cancellationToken)
+                : attempt;
+        }
+        catch (TimeoutException late)
+        {
+            return Attempt<TResult>.NotServed(Blame.Undecided, Verdicts.NoTokenInTime(late));
+        }
+        catch (StoreException providerFailure)
+        {
+            return Attempt<TResult>.Refused(providerFailure);
+        }
 
-    public TimeSpan GetRemainingDelay() => TimeSpan.Zero;
-
-    public TResult GiveUp(bool mayBeUnderWay, StoreException fault) =>
-        Ticket is null ? throw RetryLoop.FailureOfIdempotent(fault) : (TResult)(object)Ticket.GiveUp(mayBeUnderWay, fault);
+        TimeSpan Remaining() => TimeSpan.FromTicks(Math.Max((timeout - time.GetElapsedTime(started)).Ticks, TimeSpan.TicksPerMillisecond));
+    }
 }

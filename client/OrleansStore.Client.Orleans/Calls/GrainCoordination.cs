@@ -21,8 +21,11 @@ internal sealed class GrainCoordination(IForwardingStore store, RouterClient cli
             release.Return<T>(EndAsync(id => new ReleaseLock(token.Name, token.Fence, token.Nonce, id), "lock", release.Timeout, cancellationToken)),
         Request.FindLock find => find.Return<T>(ReadAsync(new GetLock(find.Name), LockOf, find.Timeout, timeToLive: null, cancellationToken)),
         Request.GrantLease grant => grant.Return<T>(GrantLeaseAsync(grant, cancellationToken)),
-        Request.KeepLease keep => keep.Return<T>(
-            ReadAsync(new KeepLease(keep.Lease.Value), static read => read.Status == ReadStatus.Found, keep.Timeout, keep.Timeout, cancellationToken)),
+        Request.KeepLease keep => keep.Return<T>(KeepLeaseAsync(keep.Lease, keep.Timeout, cancellationToken)),
+
+        // A batch is sent as one user, and the store would refuse it if it had the lease of another.
+        Request.KeepLeaseInBatch keep when client.Routers.HasToken && StoreCaller.Name is not null =>
+            keep.Return<T>(KeepLeaseAsync(keep.Lease, keep.Timeout, cancellationToken)),
         Request.KeepLeaseInBatch keep => keep.Return<T>(_leaseKeeper.KeepAsync(keep.Lease, keep.Timeout, cancellationToken)),
         Request.KeepLeases keep => keep.Return<T>(KeepLeasesAsync(keep, cancellationToken)),
         Request.FindLease find => find.Return<T>(ReadAsync(new GetLease(find.Lease.Value), LeaseOf, find.Timeout, timeToLive: null, cancellationToken)),
@@ -83,7 +86,7 @@ internal sealed class GrainCoordination(IForwardingStore store, RouterClient cli
     private async ValueTask<LockPlace?> TakeLockAsync(Request.TakeLock take, CancellationToken cancellationToken)
     {
         var (name, options, bits) = (take.Name, take.Options, client.Retries.Random.NextUInt64());
-        var nonce = client.Router.KeyspaceName is { } keyspace ? LockNonce.Create(keyspace, bits) : bits;
+        var nonce = client.Routers.KeyspaceName is { } keyspace ? LockNonce.Create(keyspace, bits) : bits;
         var value = Encoding.UTF8.GetBytes(options.Value);
         try
         {
@@ -104,10 +107,15 @@ internal sealed class GrainCoordination(IForwardingStore store, RouterClient cli
 
     private async ValueTask<LeaseId> GrantLeaseAsync(Request.GrantLease grant, CancellationToken cancellationToken)
     {
-        var lease = new LeaseId(new UInt128(client.Retries.Random.NextUInt64(), client.Retries.Random.NextUInt64()));
-        var outcome = await client.WriteAsync(id => new GrantLease(lease.Value, grant.TimeToLive, id), grant.Timeout, cancellationToken);
-        return outcome is WriteOutcome.Applied ? lease : throw outcome.ToExpiringFailure("lease");
+        var proposed = new UInt128(client.Retries.Random.NextUInt64(), client.Retries.Random.NextUInt64());
+        GrantedLease? last = null;
+        var outcome = await client.WriteAsync<GrantedLease>(
+            id => new GrantLease(proposed, grant.TimeToLive, id), answer => (last = answer).Write, grant.Timeout, cancellationToken);
+        return outcome is WriteOutcome.Applied ? new LeaseId(last!.Id) : throw outcome.ToExpiringFailure("lease");
     }
+
+    private ValueTask<bool> KeepLeaseAsync(LeaseId lease, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        ReadAsync(new KeepLease(lease.Value), static read => read.Status == ReadStatus.Found, timeout, timeToLive: timeout, cancellationToken);
 
     private ValueTask<ImmutableArray<bool?>> KeepLeasesAsync(Request.KeepLeases keep, CancellationToken cancellationToken) => client.RunAsync(
         keep.Leases.Select(static lease => lease.Value).ToArray(),

@@ -28,7 +28,7 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
     {
         Request.Scan { Options: var options } => (IAsyncEnumerable<T>)Pages.ReadAsync<ReadOnlyMemory<byte>?, StoreItem>(
             (start, end) => ReadPageAsync(options, start ?? options.Start, end), keepsContext: true, cancellationToken),
-        Request.Watch watch => (IAsyncEnumerable<T>)new GrainWatch(client.Router, client.Retries, watch.Target).RunAsync(cancellationToken),
+        Request.Watch watch => (IAsyncEnumerable<T>)new GrainWatch(client.Routers, client.Retries, watch.Target).RunAsync(cancellationToken),
         _ => _coordination.StreamAsync(request, cancellationToken),
     };
 

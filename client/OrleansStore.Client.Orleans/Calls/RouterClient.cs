@@ -4,11 +4,11 @@ using OrleansStore.Grains.Abstractions;
 namespace OrleansStore.Client.Orleans.Calls;
 
 /// <summary>Calls the router of one keyspace through the retry loop. A null timeout means the client's default.</summary>
-internal sealed class RouterClient(IStoreRouter router, RetryLoop retries)
+internal sealed class RouterClient(RouterSource routers, RetryLoop retries)
 {
     private readonly WriteTickets _tickets = new(retries);
 
-    public IStoreRouter Router => router;
+    public RouterSource Routers => routers;
 
     public RetryLoop Retries => retries;
 
@@ -24,7 +24,7 @@ internal sealed class RouterClient(IStoreRouter router, RetryLoop retries)
         CancellationToken cancellationToken = default)
         where TAnswer : class =>
         retries.RunAsync<GrainAttempts<TState, TAnswer, TResult>, TResult>(
-            new(router, state, send, classify, seen, ticket), timeout, timeToLive, cancellationToken);
+            new(routers, state, send, classify, seen, ticket), timeout, timeToLive, cancellationToken);
 
     /// <summary>Runs a write whose attempts all carry the same request id.</summary>
     public ValueTask<WriteOutcome> CommitAsync(
@@ -38,10 +38,16 @@ internal sealed class RouterClient(IStoreRouter router, RetryLoop retries)
     /// <summary>Runs a write in an envelope, which is created for each attempt from the identity of the write.</summary>
     public ValueTask<WriteOutcome> WriteAsync(
         Func<RequestIdentity, RouterRequest<WriteResult>> createRequest, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        WriteAsync(createRequest, static result => result, timeout, cancellationToken);
+
+    /// <summary>Runs a write in an envelope whose answer has more than the result of the write.</summary>
+    public ValueTask<WriteOutcome> WriteAsync<TAnswer>(
+        Func<RequestIdentity, RouterRequest<TAnswer>> createRequest, Func<TAnswer, WriteResult> read, TimeSpan? timeout, CancellationToken cancellationToken)
+        where TAnswer : class =>
         _tickets.CommitAsync(key: null, timeout, (ticket, left) => RunAsync(
             ticket,
             (router, write, time) => router.ExecuteAsync(createRequest(write.Identity), time),
-            static (write, result) => Verdicts.OfWrite(guardCount: 0, write.Id, result),
+            (write, answer) => Verdicts.OfWrite(guardCount: 0, write.Id, read(answer)),
             left, seen: null, timeToLive: null, ticket, cancellationToken));
 
     /// <summary>Reads one page of a scan.</summary>

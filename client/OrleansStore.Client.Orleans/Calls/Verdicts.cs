@@ -72,6 +72,13 @@ internal static class Verdicts
     public static StoreException RefusalOf<T>(RouterAnswer<T> answer)
         where T : class => new(answer.Refusal ?? ErrorCode.BadRequest, answer.Detail ?? "The store refused the request without a reason.");
 
+    /// <summary>Returns the reason why a result is "unavailable"; null if the router gave none.</summary>
+    public static StoreException? TransientErrorOf<T>(RouterAnswer<T> answer)
+        where T : class => answer.TransientError is { } code ? new StoreException(code, answer.Detail ?? Unavailable, isTransient: true) : null;
+
+    public static StoreException NoTokenInTime(TimeoutException cause) =>
+        new(ErrorCode.Unauthenticated, "The token provider did not return a token in time.", isTransient: true, cause);
+
     public static Attempt<T> NotServed<T>(bool isThrottled, TimeSpan? retryAfter) =>
         isThrottled ? NotServed<T>(ErrorCode.Throttled, Throttled, retryAfter) : NotServed<T>(ErrorCode.Unavailable, Unavailable, retryAfter);
 

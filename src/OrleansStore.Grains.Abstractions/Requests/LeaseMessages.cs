@@ -1,14 +1,27 @@
 namespace OrleansStore.Grains.Abstractions.Requests;
 
-/// <summary>Creates a lease with an id that the caller has chosen at random.</summary>
+/// <summary>Creates a lease from an id that the caller has chosen at random. The store may replace a part of it, to record the owner.</summary>
 [GenerateSerializer, Immutable, Alias("orleansstore.grant-lease")]
-internal sealed record GrantLease(UInt128 Id, TimeSpan TimeToLive, RequestIdentity Identity) : RouterRequest<WriteResult>
+internal sealed record GrantLease(UInt128 Id, TimeSpan TimeToLive, RequestIdentity Identity) : RouterRequest<GrantedLease>
 {
     public LeaseId Lease => new(Id);
 
-    internal override ValueTask<RouterAnswer<WriteResult>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout) =>
-        router.WriteAsync(Transaction.Of(Operation.Grant(Lease, TimeToLive), Guard.NotExists(Lease.Key)), Identity, timeout);
+    internal override async ValueTask<RouterAnswer<GrantedLease>> SendWithoutEnvelopeAsync(IStoreRouter router, TimeSpan timeout)
+    {
+        var answer = await router.WriteAsync(Transaction.Of(Operation.Grant(Lease, TimeToLive), Guard.NotExists(Lease.Key)), Identity, timeout);
+        return new RouterAnswer<GrantedLease>
+        {
+            Result = answer.Result is { } write ? new GrantedLease(write, Id) : null,
+            Refusal = answer.Refusal,
+            Detail = answer.Detail,
+            TransientError = answer.TransientError,
+        };
+    }
 }
+
+/// <summary>The result of a grant, and the id of the lease if it was applied.</summary>
+[GenerateSerializer, Immutable, Alias("orleansstore.granted-lease")]
+internal sealed record GrantedLease(WriteResult Write, UInt128 Id);
 
 /// <summary>Keeps a lease alive. The result is <see cref="ReadStatus.NotFound"/> if it has ended.</summary>
 [GenerateSerializer, Immutable, Alias("orleansstore.keep-lease")]

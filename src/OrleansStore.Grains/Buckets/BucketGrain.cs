@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Orleans.Concurrency;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Access;
 using OrleansStore.Grains.Placement;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Replicas;
@@ -15,8 +16,11 @@ namespace OrleansStore.Grains.Buckets;
 /// </remarks>
 [Reentrant, BucketPlacement, CollectionAgeLimit(AlwaysActive = true)]
 [SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, and the replica may still cancel it after the deactivation.")]
-internal sealed class BucketGrain(BucketGrains grains, ILocalSiloDetails silo) : Grain, IBucketGrain, IBucketReplicaGrain, IBucketActivation
+internal sealed class BucketGrain(BucketGrains grains, ILocalSiloDetails silo, ClusterClientGate clients)
+    : Grain, IBucketGrain, IBucketReplicaGrain, IBucketActivation, IIncomingGrainCallFilter
 {
+    private const string OnlyForSilos = "Only the silos of the cluster may call a bucket grain. Use IStore or the HTTP API.";
+
     private static readonly DeactivationReason Unloaded = new(DeactivationReasonCode.ApplicationRequested, "The replica was unloaded.");
 
     // Ends the running calls when the replica is unloaded. Orleans deactivates a grain only after its calls have ended, and a call that waited for the next
@@ -28,6 +32,7 @@ internal sealed class BucketGrain(BucketGrains grains, ILocalSiloDetails silo) :
     private bool _ownsReplica;
     private bool _isDeactivating;
     private BucketId _bucket;
+    private bool _wasCalled;
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
@@ -60,6 +65,23 @@ internal sealed class BucketGrain(BucketGrains grains, ILocalSiloDetails silo) :
         {
             grains.Unregister(_bucket, this);
         }
+    }
+
+    /// <summary>
+    /// Refuses cluster clients. The operations on the replica are behind the pipeline and could change users and roles, so they are refused in every mode.
+    /// The released methods and Orleans' extensions, such as deactivation, are refused in mode on.
+    /// </summary>
+    public Task Invoke(IIncomingGrainCallContext context)
+    {
+        if (!ClusterClientGate.IsFromClusterClient(context)
+            || (context.Request.GetInterfaceType() != typeof(IBucketReplicaGrain) && clients.Tolerates(context, OnlyForSilos)))
+        {
+            _wasCalled = true;
+            return context.Invoke();
+        }
+
+        LeaveIfUnused();
+        return clients.Refuse(context, OnlyForSilos);
     }
 
     public ValueTask<byte[]?> ExecuteAsync(byte[] request) => grains.Replicas?.ExecuteAsync(_bucket, request, _unloaded.Token) ?? default;
@@ -99,6 +121,22 @@ internal sealed class BucketGrain(BucketGrains grains, ILocalSiloDetails silo) :
 
         GrainContext.Deactivate(Unloaded, CancellationToken.None);
         _unloaded.Cancel();
+    }
+
+    // Orleans activates the grain before the filter runs, and never collects it. A refused call must not leave an activation behind.
+    private void LeaveIfUnused()
+    {
+        lock (_gate)
+        {
+            if (_wasCalled || _ownsReplica)
+            {
+                return;
+            }
+
+            _isDeactivating = true;
+        }
+
+        DeactivateOnIdle();
     }
 
     private async Task<byte[]> AdministerAsync(Func<ReplicaAdministration, Task<BucketDetails>> operation)

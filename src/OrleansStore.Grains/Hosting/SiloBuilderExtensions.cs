@@ -4,6 +4,7 @@ using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Access;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Links;
 using OrleansStore.Grains.Placement;
@@ -33,6 +34,7 @@ public static class SiloBuilderExtensions
         services.Configure<GrainTypeOptions>(static types => types.Classes.UnionWith(StoreGrainClasses.All));
         services.TryAddSingleton<StoreEngine>();
         services.TryAddSingleton(static provider => provider.GetRequiredService<StoreEngine>().Store);
+        services.TryAddSingleton<ClusterClientGate>();
         services.TryAddSingleton<StoreSilos>();
         services.TryAddSingleton<GatewayStreams>();
         services.TryAddSingleton<StoreTopologyHint>();

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Requests;
+using OrleansStore.Grains.Access;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
@@ -11,7 +12,8 @@ namespace OrleansStore.Grains.Routing;
 /// <summary>The front for grains. It translates their calls into requests to this silo's pipeline, and returns caller errors as values.</summary>
 /// <param name="engine">The store of this silo.</param>
 /// <param name="keyspace">The keyspace; null for the default one.</param>
-internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStoreRouter
+/// <param name="credential">The caller's token; null for none.</param>
+internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCredential? credential) : IStoreRouter
 {
     // The results of a silo that has not started its store yet. They are values because our exceptions lose their type when they cross a process boundary.
     private static readonly ReadResult NoRead = new(ReadStatus.Unavailable, null, Revision.None, LogIndex.None);
@@ -20,17 +22,26 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
     private static readonly ScanAnswer NoPage = new() { Status = ReadStatus.Unavailable };
     private static readonly OutcomeResult NoOutcome = new(OutcomeStatus.Unavailable);
 
+    // How long a watch with an unknown token waits for the table of users. A client waits 7 s for the first event.
+    private static readonly TimeSpan WatchEntryTimeout = TimeSpan.FromSeconds(2);
+
     // The terms of a request whose answer has the position that the caller has seen after it.
     private static readonly ReadTerms Tracked = new();
 
     public LocalRouter(StoreEngine engine)
-        : this(engine, keyspace: null)
+        : this(engine, keyspace: null, credential: null)
     {
     }
 
     public string KeyspaceName => keyspace ?? global::OrleansStore.Placement.Keyspace.DefaultName;
 
-    public IStoreRouter InKeyspace(string name) => new LocalRouter(engine, name);
+    public IStoreRouter InKeyspace(string name) => new LocalRouter(engine, name, credential);
+
+    public IStoreRouter WithToken(string token)
+    {
+        ArgumentNullException.ThrowIfNull(token);
+        return new LocalRouter(engine, keyspace, new GrainCredential(token));
+    }
 
     public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, TimeSpan timeout) =>
         RunAsync(new GetRequest(key, consistency), timeout, terms: null, static reply => reply, NoRead);
@@ -42,9 +53,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
     }
 
     public ValueTask<RouterAnswer<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, TimeSpan timeout) =>
-        FindTooLarge(transaction) is { } refusal
-            ? new(refusal)
-            : RunAsync(new CommitRequest(transaction, callersId), timeout, Tracked, static reply => reply, NoWrite);
+        RunAsync(new CommitRequest(transaction, callersId), timeout, Tracked, static reply => reply, NoWrite);
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, TimeSpan timeout) =>
         RunAsync(new ScanPageRequest(request), timeout, terms: null, PageOf, NoPage);
@@ -121,7 +130,8 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
     {
         try
         {
-            var events = (await OpenAsync()).StreamAsync(request, StoreCaller.Current, cancellationToken).GetAsyncEnumerator(cancellationToken);
+            var (store, context) = await EnterAsync("watch", WatchEntryTimeout);
+            var events = store.StreamAsync(request, context.Principal, cancellationToken).GetAsyncEnumerator(cancellationToken);
             await events.MoveNextAsync();
             return (events, null);
         }
@@ -150,7 +160,12 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
             ListLocks list => await ListAsync(
                 new ListLocksRequest(list.Prefix, list.Position, ScanRequest.MaxLimit, TimeProvider.System),
                 static state => new LockSummary(state.First.Name, state.First.Fence, state.Value.ToArray(), state.Since, state.Holders, state.Waiters)),
-            GrantLease grant => await WriteStepAsync(new GrantLeaseRequest(grant.TimeToLive, grant.Identity) { Lease = grant.Lease }),
+            GrantLease grant => await RunAsync(
+                new GrantLeaseRequest(grant.TimeToLive, grant.Identity) { Lease = grant.Lease },
+                timeout,
+                Tracked,
+                static reply => new StoreReply<GrantedLease>(reply.Bucket, reply.RequestId, new GrantedLease(reply.Write!, reply.Value.Value)),
+                new GrantedLease(NoWrite, UInt128.Zero)),
             KeepLease keep => await ReadStepAsync(new KeepLeaseRequest(keep.Lease)),
             GetLease get => await ReadStepAsync(new GetLeaseRequest(get.Lease)),
             RevokeLease revoke => await WriteStepAsync(new RevokeLeaseRequest(revoke.Lease, revoke.Identity)),
@@ -185,8 +200,14 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
     {
         try
         {
-            var context = terms is null ? ContextOf(timeout) : ContextOf(timeout, terms);
-            var (bucket, id, result) = translate(await (await OpenAsync()).ExecuteAsync(request, context, CancellationToken.None));
+            var (store, context) = await EnterAsync(request.OperationName ?? "lock-or-lease", timeout);
+            context = terms is null ? context : WithTerms(context, terms);
+            if (request is CommitRequest commit)
+            {
+                RequireValueSizes(commit.Transaction);
+            }
+
+            var (bucket, id, result) = translate(await store.ExecuteAsync(request, context, CancellationToken.None));
             return new RouterAnswer<T> { Result = result, Bucket = bucket, RequestId = id, Position = context.Seen?.ToString() };
         }
         catch (Exception reason) when (AnswerTo(reason, notServed) is { } answer)
@@ -209,41 +230,44 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace) : IStore
         IncompleteBuckets = reply.Gap?.Buckets ?? 0,
     });
 
-    private ValueTask<IStoreService> OpenAsync() => keyspace is null ? new(engine.Store) : engine.Store.OpenKeyspaceAsync(keyspace, CancellationToken.None);
-
-    internal static RequestContext ContextOf(TimeSpan timeout) => new(timeout, StoreCaller.Current);
+    /// <summary>Authenticates the caller and opens the keyspace. A caller that is refused does not learn whether the keyspace exists.</summary>
+    private async ValueTask<(IStoreService Store, RequestContext Context)> EnterAsync(string operation, TimeSpan timeout)
+    {
+        var (store, access) = (engine.Store, engine.Access!);
+        var caller = credential is null ? GrainCredential.WithoutToken(access) : await credential.AuthenticateAsync(access.Authenticator, timeout);
+        var context = new RequestContext(timeout, caller);
+        await store.RequireEntryAsync(operation, KeyspaceName, context, CancellationToken.None);
+        return (keyspace is null ? store : await store.OpenKeyspaceAsync(keyspace, CancellationToken.None), context);
+    }
 
     /// <exception cref="ArgumentException">The position in the terms is invalid.</exception>
-    private static RequestContext ContextOf(TimeSpan timeout, ReadTerms terms)
+    private static RequestContext WithTerms(RequestContext context, ReadTerms terms)
     {
         var seen = new StorePosition();
         return string.IsNullOrEmpty(terms.After) || StorePosition.TryParse(terms.After, out seen)
-            ? ContextOf(timeout) with { Seen = seen, MaxStaleness = terms.MaxStaleness }
+            ? context with { Seen = seen, MaxStaleness = terms.MaxStaleness }
             : throw new ArgumentException("The position in the read terms is not a position that a store returned.", nameof(terms));
     }
 
     // The message may come from another process, so apply the same size limit as the other entry points, not the largest that a transaction can hold.
-    private static RouterAnswer<WriteResult>? FindTooLarge(Transaction transaction)
+    private static void RequireValueSizes(Transaction transaction)
     {
         foreach (var operation in transaction.AllOperations)
         {
             if (operation.Value.Length > StoreLimits.DefaultMaxValueBytes)
             {
-                return new RouterAnswer<WriteResult>
-                {
-                    Refusal = ErrorCode.ValueTooLarge,
-                    Detail = $"The value has {operation.Value.Length} bytes; at most {StoreLimits.DefaultMaxValueBytes} are allowed.",
-                };
+                throw new StoreException(
+                    ErrorCode.ValueTooLarge, $"The value has {operation.Value.Length} bytes; at most {StoreLimits.DefaultMaxValueBytes} are allowed.");
             }
         }
-
-        return null;
     }
 
     /// <summary>Converts an exception to a response, or returns null if the exception indicates a bug.</summary>
     private static RouterAnswer<T>? AnswerTo<T>(Exception reason, T notServed)
         where T : class => reason switch
     {
+        // Not a refusal, which a client of release 0.2 would not retry.
+        StoreException { Code: ErrorCode.AccessStale } => new() { Result = notServed, TransientError = ErrorCode.AccessStale, Detail = reason.Message },
         StoreException { IsTransient: true } => new RouterAnswer<T> { Result = notServed },
         StoreException refused => new RouterAnswer<T> { Refusal = refused.Code, Detail = refused.Message },
         ArgumentException => new RouterAnswer<T> { Refusal = ErrorCode.BadRequest, Detail = reason.Message },

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Access;
 using OrleansStore.Grains.Links;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Status;
@@ -12,11 +13,16 @@ namespace OrleansStore.Grains.Silos;
 /// Receives the messages from the other silos of the cluster. It is reentrant, so that a stream batch that waits for capacity does not block other calls.
 /// </summary>
 [Reentrant]
-internal sealed class SiloService(GrainId id, Silo silo, ILoggerFactory loggers, StoreEngine engine, GatewayStreams streams)
-    : GrainService(id, silo, loggers), ISiloPost
+internal sealed class SiloService(GrainId id, Silo silo, ILoggerFactory loggers, StoreEngine engine, GatewayStreams streams, ClusterClientGate gate)
+    : GrainService(id, silo, loggers), ISiloPost, IIncomingGrainCallFilter
 {
     // Shorter than the caller's timeout, because a proposal that stayed pending would block all later ones.
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(15);
+
+    /// <summary>Refuses cluster clients. The methods trust that the calling silo has authorized the request.</summary>
+    public Task Invoke(IIncomingGrainCallContext context) => ClusterClientGate.IsFromClusterClient(context)
+        ? gate.Refuse(context, "Only the silos of the cluster may call this service. Use IStore or the HTTP API.")
+        : context.Invoke();
 
     public ValueTask<ulong[]?> DeliverAsync(string from, byte[] batch) =>
         new(engine.Switch is { } network ? [.. network.Receive(new SiloName(from), batch).Select(static bucket => bucket.Packed)] : null);
