@@ -31,13 +31,13 @@ public sealed class LocalRouterTests
     {
         await CallAsync();
 
-        Assert.Null(LocalRouter.ContextOf(TimeSpan.FromSeconds(1)).Principal.Identity!.Name);
+        Assert.Null(StoreCaller.Current.Identity!.Name);
 
         static async Task CallAsync()
         {
             StoreCaller.Set("alice", "Bearer");
             await Task.Yield();
-            var identity = LocalRouter.ContextOf(TimeSpan.FromSeconds(1)).Principal.Identity!;
+            var identity = StoreCaller.Current.Identity!;
             Assert.Equal(("alice", "Bearer", true), (identity.Name, identity.AuthenticationType, identity.IsAuthenticated));
         }
     }

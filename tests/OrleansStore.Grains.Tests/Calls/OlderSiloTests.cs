@@ -57,6 +57,25 @@ public sealed class OlderSiloTests
         Assert.Equal(LockToken.KeyOf(StoreKey.FromText("a")), Assert.Single(keysRead));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task CallsWithAToken_Fail_InsteadOfUsingTheAnonymousGrains(bool isOnlyTheGatewayOld)
+    {
+        var anonymousCalls = 0;
+        var router = Fake<IRouterGrain>((_, _) => throw new InvalidOperationException($"Anonymous call {++anonymousCalls}."));
+        var withToken = Fake<ITokenRouterGrain>((method, _) =>
+            Activator.CreateInstance(method.ReturnType, Task.FromException<RouterAnswer<ReadResult>>(new TypeLoadException("Unable to load type.")))!);
+        var grains = Fake<IGrainFactory>((getGrain, _) => getGrain.ReturnType == typeof(IRouterGrain) ? router
+            : isOnlyTheGatewayOld && getGrain.ReturnType == typeof(ITokenRouterGrain) ? withToken
+            : throw new ArgumentException("Could not find an implementation for the interface."));
+        var store = new GrainStore(grains, new GrainStoreOptions { Token = "token", Timeout = CallOptions.MaxTimeout });
+
+        Assert.Equal(ErrorCode.NotUpgraded, (await Assert.ThrowsAsync<StoreException>(async () => await store.FindLockAsync("a"))).Code);
+        Assert.Equal(ErrorCode.NotUpgraded, (await Assert.ThrowsAsync<StoreException>(async () => await store.GetTextAsync("a"))).Code);
+        Assert.Equal(0, anonymousCalls);
+    }
+
     private static T Fake<T>(Func<MethodInfo, object?[], object> answer)
         where T : class
     {

@@ -14,8 +14,17 @@ internal sealed class ScriptedRouter(params Func<object>[] answers) : IStoreRout
     /// <summary>How long each call was given.</summary>
     public List<TimeSpan> Timeouts { get; } = [];
 
+    /// <summary>The tokens that the client has bound to the router, in order.</summary>
+    public List<string> Tokens { get; } = [];
+
     /// <summary>Answers watches.</summary>
     public Func<WatchRequest, CancellationToken, IAsyncEnumerable<RouterAnswer<WatchEvent>>>? Watch { get; init; }
+
+    public IStoreRouter WithToken(string token)
+    {
+        Tokens.Add(token);
+        return this;
+    }
 
     public IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync(WatchRequest request, CancellationToken cancellationToken) =>
         Watch!(request, cancellationToken);

@@ -1,0 +1,165 @@
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Concurrency;
+using OrleansStore.Client;
+using OrleansStore.Client.Orleans.Calls;
+using OrleansStore.Client.Tests.Support;
+using OrleansStore.Datacenters.Silos;
+using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Buckets;
+using OrleansStore.Grains.Silos;
+using OrleansStore.Grains.Tests.Harness;
+
+namespace OrleansStore.Grains.Tests.Access;
+
+/// <summary>Makes every call of every grain and of <see cref="IStoreRouter"/> as each caller, from a cluster client and from inside the silo.</summary>
+/// <remarks>All calls concern the key or lock <c>a/k</c>, or a lease of the user <c>owner</c>. A call without a declared expectation fails.</remarks>
+[Collection(ProtectedClusterCollection.Name), Trait("Category", "Integration")]
+public sealed class AccessMatrixTests(ProtectedCluster cluster)
+{
+    private const string None = "none";
+    private const string Wrong = "wrong";
+    private const string Served = "served";
+
+    private static readonly string[] Readers = ["reader", "owner", "administrator"];
+    private static readonly string[] Owners = ["owner", "administrator"];
+    private static readonly string[] AnyWriters = ["neighbour", "owner", "administrator"];
+
+    // The users who may make each call that passes the pipeline.
+    private static readonly Dictionary<string, string[]> Allowed = new()
+    {
+        ["ReadAsync"] = Readers,
+        ["ReadOnTermsAsync"] = Readers,
+        ["ScanAsync"] = Readers,
+        ["ScanOnTermsAsync"] = Readers,
+        ["WatchAsync"] = Readers,
+        ["WatchInAsync"] = Readers,
+        ["WriteAsync"] = Owners,
+        ["DeletePrefixAsync"] = Owners,
+        ["GetOutcomeAsync"] = Owners,
+        ["AcquireLock"] = Owners,
+        ["KeepLock"] = Owners,
+        ["GetLock"] = Owners,
+        ["ReleaseLock"] = Owners,
+        ["ListLocks"] = Owners,
+        ["GrantLease"] = AnyWriters,
+        ["ListLeases"] = AnyWriters,
+        ["KeepLease"] = Owners,
+        ["KeepLeasesAsync"] = Owners,
+        ["GetLease"] = Owners,
+        ["RevokeLease"] = Owners,
+    };
+
+    private static readonly Type[] WithToken = [typeof(ITokenRouterGrain), typeof(ITokenWatchGrain), typeof(IStoreRouter)];
+    private static readonly Type[] WithoutToken = [typeof(IRouterGrain), typeof(IKeyspaceRouterGrain), typeof(IEnvelopeGrain), typeof(IWatchGrain)];
+    private static readonly Type[] OnlyForSilos = [typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(ISiloPost)];
+
+    // Peers are cluster clients too, so these calls pass. Nothing is opened or delivered for a caller that is no peer.
+    private static readonly Dictionary<string, Func<object?, bool>> ForPeers = new()
+    {
+        ["OpenAsync"] = static result => result is false,
+        ["SendAsync"] = static result => result is false,
+        ["AbortAsync"] = static result => result is null,
+        ["GetRosterAsync"] = static result => result is byte[],
+    };
+
+    // These members of the router send nothing.
+    private static readonly string[] Local = ["get_KeyspaceName", nameof(IStoreRouter.InKeyspace), nameof(IStoreRouter.WithToken)];
+
+    public static TheoryData<string, bool> Callers()
+    {
+        var data = new TheoryData<string, bool>();
+        foreach (var caller in new[] { None, Wrong, "reader", "neighbour", "owner", "administrator" })
+        {
+            data.Add(caller, false);
+            data.Add(caller, true);
+        }
+
+        return data;
+    }
+
+    [Theory, MemberData(nameof(Callers))]
+    public async Task EveryCall_HasItsDeclaredResult(string caller, bool isInSilo)
+    {
+        var lease = await cluster.Store(isInSilo, cluster.Tokens["owner"]).MakeLeaseAsync(TimeSpan.FromMinutes(5));
+        var token = caller == None ? null : caller == Wrong ? AccessTokens.Create() : cluster.Tokens[caller];
+        var calls = GrainCall.GrainInterfaces.Append(typeof(IStoreRouter)).SelectMany(GrainCall.AllOf).Where(call => !Local.Contains(call.Operation)).ToList();
+        cluster.Audit.Clear();
+
+        var results = await Task.WhenAll(calls.Select(call => RunAsync(call, caller, token, isInSilo, lease)));
+
+        Assert.InRange(calls.Count, 80, int.MaxValue);
+        var mismatches = calls.Zip(results).Where(each => each.Second != Expect(each.First, caller, isInSilo));
+        Assert.Equal(string.Empty, string.Join('\n', mismatches.Select(each => $"{each.First}: {each.Second}, not {Expect(each.First, caller, isInSilo)}")));
+    }
+
+    private static string Expect(GrainCall call, string caller, bool isInSilo)
+    {
+        if (OnlyForSilos.Contains(call.Interface))
+        {
+            return isInSilo ? Served : nameof(UnauthorizedAccessException);
+        }
+
+        if (call.Interface == typeof(IPeerGatewayGrain) && ForPeers.ContainsKey(call.Operation))
+        {
+            return Served;
+        }
+
+        return !Allowed.TryGetValue(call.Operation, out var users) || !WithToken.Concat(WithoutToken).Contains(call.Interface) ? "a declared expectation"
+            : caller is None or Wrong || WithoutToken.Contains(call.Interface) ? nameof(ErrorCode.Unauthenticated)
+            : users.Contains(caller) ? Served
+            : nameof(ErrorCode.Forbidden);
+    }
+
+    private async Task<string> RunAsync(GrainCall call, string caller, string? token, bool isInSilo, LeaseId lease)
+    {
+        if (!WithToken.Contains(call.Interface))
+        {
+            // These methods take no token. Naming the user must not replace one.
+            StoreCaller.Set(caller, "Bearer");
+        }
+
+        var result = call.InvokeAsync(TargetOf(call, token, isInSilo), token ?? string.Empty, lease);
+        if (OnlyForSilos.Contains(call.Interface))
+        {
+            // The arguments mean nothing to the replica, so a call that gets through may fail in another way.
+            var isRefused = await Record.ExceptionAsync(() => result) is UnauthorizedAccessException || await WasOneWayCallRefusedAsync(call, isInSilo);
+            return isRefused ? nameof(UnauthorizedAccessException) : Served;
+        }
+
+        var answer = await result;
+        return call.Interface != typeof(IPeerGatewayGrain) ? GrainCall.ErrorOf(answer)?.ToString() ?? Served
+            : ForPeers.GetValueOrDefault(call.Operation)?.Invoke(answer) == true ? Served
+            : $"{answer}";
+    }
+
+    // A one-way call returns nothing, so only the audit log shows its refusal.
+    private async Task<bool> WasOneWayCallRefusedAsync(GrainCall call, bool isInSilo)
+    {
+        if (isInSilo || !call.Method.IsDefined(typeof(OneWayAttribute), inherit: false))
+        {
+            return false;
+        }
+
+        var name = $"{call.Interface.Name}.{call.Operation}";
+        await Until.TrueAsync($"{name} is refused", () => cluster.Audit.Any(entry => entry.Detail?.Contains(name, StringComparison.Ordinal) == true));
+        return true;
+    }
+
+    private object TargetOf(GrainCall call, string? token, bool isInSilo)
+    {
+        var grains = isInSilo ? cluster.Silo.GetRequiredService<IGrainFactory>() : cluster.Client;
+        if (call.Interface == typeof(IStoreRouter))
+        {
+            var router = isInSilo ? cluster.Silo.GetRequiredService<IStoreRouter>() : new ClusterRouter(grains, TimeProvider.System);
+            return token is null ? router : router.WithToken(token);
+        }
+
+        if (call.Interface == typeof(ISiloPost))
+        {
+            var service = cluster.Silo.GetRequiredService<SiloServiceClient>().Of(cluster.Silo.GetRequiredService<ISiloCluster>().Self);
+            return isInSilo ? service : grains.GetGrain<ISiloPost>(service.GetGrainId());
+        }
+
+        return call.GetGrain(grains);
+    }
+}
