@@ -51,7 +51,7 @@ public sealed class ClusterClientGateTests(ProtectedCluster cluster)
             await foreign.AsReference<IAsyncEnumerableGrainExtension>().DisposeAsync(Guid.NewGuid()));
 
         // Code in a silo reaches the grain, but gets a watch of its own, by its own token.
-        var second = await silo.GetGrain<ITokenWatchGrain>(key).WatchAsync(new SecretToken("malformed"), "default", request).ToListAsync();
+        var second = await silo.GetGrain<ITokenWatchGrain>(key).WatchAsync(new SecretToken("malformed"), "default", request).Take(2).ToListAsync();
         Assert.Equal(ErrorCode.Unauthenticated, Assert.Single(second).Refusal);
 
         (await cluster.Store(isInSilo: true, cluster.Tokens["owner"]).PutTextAsync("a/private", "1")).ThrowIfNotApplied();

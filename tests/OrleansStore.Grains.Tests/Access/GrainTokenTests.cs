@@ -117,7 +117,8 @@ public sealed class GrainTokenTests(ProtectedCluster cluster)
     public async Task KeepAlives_OfTwoImpersonatedUsers_AreNotSentAsOneOfThem()
     {
         var frontend = cluster.Store(isInSilo: true, cluster.Tokens["frontend"]);
-        var leases = await Task.WhenAll(AsAsync("owner", () => frontend.MakeLeaseAsync(LongLife)), AsAsync("neighbour", () => frontend.MakeLeaseAsync(LongLife)));
+        var leases = await Task.WhenAll(
+            AsAsync("owner", () => frontend.MakeLeaseAsync(LongLife)), AsAsync("neighbour", () => frontend.MakeLeaseAsync(LongLife)));
 
         var alive = await Task.WhenAll(AsAsync("owner", () => KeepAsync(leases[0])), AsAsync("neighbour", () => KeepAsync(leases[1])));
 
