@@ -95,6 +95,41 @@ public sealed class GrainTokenTests(ProtectedCluster cluster)
         Assert.Equal(2, fetches);
     }
 
+    [Fact, Trait("Category", "Slow")]
+    public async Task TokenThatExpires_IsReplaced_UnderAHeldLockAndAnIdleWatch()
+    {
+        await cluster.AddUserAsync("expiring", StoreRights.None, AccessRule.Of("e/", KeyRights.Write | KeyRights.Lock));
+        var fetches = 0;
+        var store = cluster.Store(isInSilo: false, provider: async _ => Interlocked.Increment(ref fetches) > 1
+            ? cluster.Tokens["expiring"]
+            : (await cluster.AsRootAsync(new CreateCredentialRequest(new CredentialSpec("expiring", TimeToLive: TimeSpan.FromSeconds(2))))).Token!);
+        await using var held = await store.AcquireLockAsync("e/job");
+        await using var events = store.WatchAsync(WatchRequest.ForKey("e/k")).GetAsyncEnumerator();
+        await NextAsync(events, WatchEventKind.Open);
+        var change = NextAsync(events, WatchEventKind.Change);
+
+        await Until.TrueAsync("the client has fetched the second token", () => fetches > 1);
+
+        (await held.Store.PutTextAsync("e/k", "1")).ThrowIfNotApplied();
+        await change;
+        Assert.Equal(WatchEventKind.Open, (await store.WatchAsync(WatchRequest.ForKey("e/k")).FirstAsync()).Kind);
+        Assert.Equal(2, fetches);
+    }
+
+    [Fact, Trait("Category", "Slow")]
+    public async Task Lease_Expires_AfterItsUserWasDeleted()
+    {
+        var issued = await cluster.AddUserAsync("departed", StoreRights.None, AccessRule.Of("a/", KeyRights.Write));
+        var (store, reader) = (cluster.Store(isInSilo: false, issued.Token), cluster.Store(isInSilo: false, cluster.Tokens["reader"]));
+        await using var lease = await store.GrantLeaseAsync(TimeSpan.FromSeconds(3));
+        (await store.PutTextAsync("a/departed", "1", options: new WriteOptions { Lease = lease.Id })).ThrowIfNotApplied();
+
+        await cluster.AsRootAsync(new DeleteUserRequest("departed"));
+
+        await Until.TrueAsync("the record is gone", async () => await reader.GetTextAsync("a/departed") is null);
+        Assert.True(lease.Lost.IsCancellationRequested);
+    }
+
     [Theory, InlineData(false), InlineData(true)]
     public async Task StoreCaller_Counts_OnlyWithTheRightToImpersonate(bool isInSilo)
     {
