@@ -10,32 +10,34 @@ internal sealed class ClusterRouter(IGrainFactory grains, TimeProvider time, str
     /// <summary>The allowance for a response to travel from the router to this process.</summary>
     public static readonly TimeSpan AnswerGrace = TimeSpan.FromMilliseconds(100);
 
-    private readonly IRouterGrain _router = grains.GetGrain<IRouterGrain>(0);
-    private readonly IKeyspaceRouterGrain? _inKeyspace = keyspace is null ? null : grains.GetGrain<IKeyspaceRouterGrain>(keyspace);
+    // The grains are resolved at the first call, because a silo that has not joined its cluster does not know their classes yet.
+    private IRouterGrain Router => field ??= grains.GetGrain<IRouterGrain>(0);
+
+    private IKeyspaceRouterGrain? Keyed => keyspace is null ? null : field ??= grains.GetGrain<IKeyspaceRouterGrain>(keyspace);
 
     public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, TimeSpan timeout) =>
-        BoundAsync(_inKeyspace?.ReadAsync(key, consistency, timeout) ?? _router.ReadAsync(key, consistency, timeout), timeout);
+        BoundAsync(Keyed?.ReadAsync(key, consistency, timeout) ?? Router.ReadAsync(key, consistency, timeout), timeout);
 
     public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadTerms terms, TimeSpan timeout) =>
-        BoundAsync(_inKeyspace?.ReadOnTermsAsync(key, terms, timeout) ?? _router.ReadOnTermsAsync(key, terms, timeout), timeout);
+        BoundAsync(Keyed?.ReadOnTermsAsync(key, terms, timeout) ?? Router.ReadOnTermsAsync(key, terms, timeout), timeout);
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout) =>
-        BoundAsync(_inKeyspace?.ScanOnTermsAsync(request, terms, timeout) ?? _router.ScanOnTermsAsync(request, terms, timeout), timeout);
+        BoundAsync(Keyed?.ScanOnTermsAsync(request, terms, timeout) ?? Router.ScanOnTermsAsync(request, terms, timeout), timeout);
 
     public ValueTask<RouterAnswer<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, TimeSpan timeout) =>
-        BoundAsync(_inKeyspace?.WriteAsync(transaction, callersId, timeout) ?? _router.WriteAsync(transaction, callersId, timeout), timeout);
+        BoundAsync(Keyed?.WriteAsync(transaction, callersId, timeout) ?? Router.WriteAsync(transaction, callersId, timeout), timeout);
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, TimeSpan timeout) =>
-        BoundAsync(_inKeyspace?.ScanAsync(request, timeout) ?? _router.ScanAsync(request, timeout), timeout);
+        BoundAsync(Keyed?.ScanAsync(request, timeout) ?? Router.ScanAsync(request, timeout), timeout);
 
     public ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) =>
-        BoundAsync(_inKeyspace?.DeletePrefixAsync(request, timeout) ?? _router.DeletePrefixAsync(request, timeout), timeout);
+        BoundAsync(Keyed?.DeletePrefixAsync(request, timeout) ?? Router.DeletePrefixAsync(request, timeout), timeout);
 
     public ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync(UInt128[] leases, TimeSpan timeout) =>
-        BoundAsync(_inKeyspace?.KeepLeasesAsync(leases, timeout) ?? _router.KeepLeasesAsync(leases, timeout), timeout);
+        BoundAsync(Keyed?.KeepLeasesAsync(leases, timeout) ?? Router.KeepLeasesAsync(leases, timeout), timeout);
 
     public ValueTask<RouterAnswer<OutcomeResult>> GetOutcomeAsync(StoreKey key, RequestId requestId, WallTime? firstSent, TimeSpan timeout) =>
-        BoundAsync(_inKeyspace?.GetOutcomeAsync(key, requestId, firstSent, timeout) ?? _router.GetOutcomeAsync(key, requestId, firstSent, timeout), timeout);
+        BoundAsync(Keyed?.GetOutcomeAsync(key, requestId, firstSent, timeout) ?? Router.GetOutcomeAsync(key, requestId, firstSent, timeout), timeout);
 
     public async ValueTask<RouterAnswer<TResult>> ExecuteAsync<TResult>(RouterRequest<TResult> request, TimeSpan timeout)
         where TResult : class

@@ -38,7 +38,8 @@ internal sealed class ClusterClientGate(StoreEngine engine)
     private void Report(AuditEventKind kind, IIncomingGrainCallContext call, string reason) => engine.Access?.Options.AuditLog?.Write(
         new AuditEvent(kind, engine.Datacenter.Name, "grain-call", AccessUser.AnonymousName)
         {
+            Right = "silo",
             Detail = $"{call.InterfaceName}.{call.MethodName}: {reason}",
-            Error = kind == AuditEventKind.Refused ? ErrorCode.Forbidden : null,
+            Error = ErrorCode.Forbidden,
         });
 }

@@ -121,7 +121,7 @@ public sealed class ProtectedCluster : IAsyncLifetime, IRootTokenSource, IAuditL
 
     private async Task SetModeAsync(AccessMode mode)
     {
-        Engine.Access!.SetStoredMode(mode);
-        await Engine.Access.GetCurrentTableAsync(CancellationToken.None);
+        await AsRootAsync(new SetAccessModeRequest(mode));
+        await Until.TrueAsync($"the silo is in mode {mode}", () => Engine.Access!.Mode == mode);
     }
 }
