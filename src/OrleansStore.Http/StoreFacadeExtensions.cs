@@ -44,8 +44,9 @@ public static class StoreFacadeExtensions
     /// facade nor another endpoint gets status 404.
     /// </summary>
     /// <remarks>
-    /// <para>Add authentication middleware before this call. The facade passes the authenticated user to the store. The server must not limit request bodies
-    /// itself (see <see cref="ConfigureOrleansStore(KestrelServerOptions)"/>).</para>
+    /// <para>The facade authenticates the credentials of the store's own users. For other requests it passes on the user that earlier middleware has
+    /// authenticated, whom access control treats as anonymous. The server must not limit request bodies itself
+    /// (see <see cref="ConfigureOrleansStore(KestrelServerOptions)"/>).</para>
     /// <para>When the application stops, <c>/health/ready</c> returns 503 immediately, and requests in flight finish within the shutdown timeout. The facade
     /// frees its resources when the application has stopped, so stop a started application before you dispose of it.</para>
     /// </remarks>

@@ -114,6 +114,16 @@ public sealed class WatchTests
         Assert.Empty(host.Complaints);
     }
 
+    [Theory]
+    [InlineData("text/event-stream", "event: unavailable\ndata: {\"detail\":\"stale\"}\n\n")]
+    [InlineData("application/x-ndjson", "{\"event\":\"unavailable\",\"detail\":\"stale\"}\n")]
+    public async Task Stream_CanBeResumed_WhenTheRightsCannotBeConfirmed(string accept, string end)
+    {
+        await using var host = await StartAsync(Change);
+        _events.Writer.Complete(new StoreException(ErrorCode.AccessStale, "stale", isTransient: true));
+        Assert.EndsWith(end, (await host.GetAsync("/v1/watch", ("Accept", accept))).Text, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Poll_ReturnsItsChanges_BeforeItReportsAFailure()
     {

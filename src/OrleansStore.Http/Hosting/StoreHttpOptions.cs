@@ -6,7 +6,7 @@ namespace OrleansStore.Http.Hosting;
 public sealed class StoreHttpOptions
 {
     /// <summary>The address and port to listen on. The default is 127.0.0.1:5101, where <c>ostore</c> looks first.</summary>
-    /// <remarks>The API has no authentication. Use an address other than loopback only in a trusted network.</remarks>
+    /// <remarks>Access control is off by default. Turn it on and set <see cref="Tls"/> before you use an address other than loopback.</remarks>
     public IPEndPoint Listen { get; set; } = new(IPAddress.Loopback, 5101);
 
     /// <summary>The certificate files for HTTPS. The default is null, for plain HTTP. The start fails if the files cannot be used.</summary>

@@ -145,6 +145,25 @@ public sealed class OpenIdTests(SecuredStore store) : IAsyncLifetime
         Assert.Equal(503, (await CallAsync(Sign())).Status);
     }
 
+    [Fact]
+    public async Task IssuerThatHangs_Gives503_BeforeItsFetchEnds()
+    {
+        var answer = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Issuer.Delay = answer.Task;
+        await StartAsync();
+
+        var call = CallAsync(Sign());
+        while (await Task.WhenAny(call, Task.Delay(10)) != call)
+        {
+            _time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        (await call).AssertProblem(503, "access-stale");
+        Assert.Empty(Host.Complaints);
+        answer.SetResult();
+        Assert.Equal(200, (await CallAsync(Sign())).Status);
+    }
+
     [Theory]
     [InlineData("""{"issuer":"other\nline","jwks_uri":"{url}/keys"}""", "names the issuer 'other\\nline'")]
     [InlineData("""{"issuer":"{url}","jwks_uri":"/keys"}""", "not an https address")]

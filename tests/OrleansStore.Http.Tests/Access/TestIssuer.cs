@@ -32,6 +32,9 @@ internal sealed class TestIssuer : IAsyncDisposable
 
     public bool IsDown { get; set; }
 
+    /// <summary>Responses wait for this task.</summary>
+    public Task Delay { get; set; } = Task.CompletedTask;
+
     /// <summary>Replaces the discovery document.</summary>
     public string? Discovery { get; set; }
 
@@ -71,12 +74,13 @@ internal sealed class TestIssuer : IAsyncDisposable
         static string Text(byte[]? bytes) => Base64Url.EncodeToString(bytes);
     }
 
-    private Task AnswerAsync(HttpContext http)
+    private async Task AnswerAsync(HttpContext http)
     {
         var isDiscovery = http.Request.Path == "/realm/.well-known/openid-configuration";
         Interlocked.Add(ref _fetches, isDiscovery ? 1 : 0);
+        await Delay;
         http.Response.StatusCode = IsDown ? 502 : isDiscovery || http.Request.Path == "/realm/keys" ? 200 : 404;
-        return http.Response.WriteAsync(isDiscovery
+        await http.Response.WriteAsync(isDiscovery
             ? Discovery ?? new JsonObject { ["issuer"] = Url, ["jwks_uri"] = $"{Url}/keys" }.ToJsonString()
             : new JsonObject { ["keys"] = new JsonArray([.. Keys.Select(Describe)]) }.ToJsonString());
     }
