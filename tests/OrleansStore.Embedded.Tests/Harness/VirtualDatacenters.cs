@@ -84,6 +84,9 @@ internal sealed class VirtualDatacenters : IDisposable
     /// <summary>The options of the routers, from their next start on.</summary>
     public RouterOptions Router { get; set; } = new();
 
+    /// <summary>The settings of access control, for the next starts.</summary>
+    public OrleansStore.Datacenters.Access.AccessControlOptions Access { get; set; } = new();
+
     /// <summary>A datacenter; null while it is down or starting.</summary>
     public StoreDatacenter? this[int number] => _datacenters[number - 1];
 
@@ -109,6 +112,7 @@ internal sealed class VirtualDatacenters : IDisposable
             Datacenter = _names[number - 1],
             Datacenters = _peers.GetValueOrDefault(number) ?? (number <= _founders ? _names[.._founders] : _names),
             Router = Router,
+            Access = Access,
             DataDirectory = "/data",
             BucketCount = isBucketCountSaid ? _buckets : null,
             Join = _joins[number - 1],
