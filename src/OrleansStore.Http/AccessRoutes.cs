@@ -24,6 +24,7 @@ internal static class AccessRoutes
         MapUsers(administration);
         MapRoles(administration);
         MapCredentials(administration);
+        MapMode(administration);
         MapCaller(api);
     }
 
@@ -71,6 +72,18 @@ internal static class AccessRoutes
             .With(id).Returns<CredentialAnswer>().Fails(NotFound);
         api.Delete("/v1/access/credentials/{id}", "deleteCredential", CredentialHandler.DeleteAsync, "Revokes a credential and the logins made with it.")
             .With(id).Returns(204, "Revoked.").Fails(NotFound, OutcomeUnknown);
+    }
+
+    private static void MapMode(RouteGroup api)
+    {
+        api.Get("/v1/access/mode", "getAccessMode", ModeHandler.ReadAsync, "Shows the access mode.").Returns<AccessModeAnswer>();
+        api.Put("/v1/access/mode", "setAccessMode", ModeHandler.PutAsync, "Changes the access mode of the store.")
+            .WithDescription("A process that was started with a stricter mode keeps obeying that one.")
+            .Body(typeof(AccessModeBody)).Returns<AccessModeAnswer>().Fails(Unsafe, NotUpgraded, OutcomeUnknown);
+        api.Get("/v1/access/status", "getAccessStatus", ModeHandler.ReadStatusAsync, "Sums up the requests that mode on would have refused.")
+            .WithDescription("The list covers only the process that responds.").Returns<AccessStatusAnswer>();
+        api.Delete("/v1/access/status", "resetAccessStatus", ModeHandler.ResetStatusAsync, "Returns the access status, and then empties its list.")
+            .Returns<AccessStatusAnswer>();
     }
 
     private static void MapCaller(RouteGroup api)

@@ -49,6 +49,7 @@ public sealed class PipelineCoverageTests
         ["revokeRoles"] = [("/v1/access/users/u/revoke", """{"roles":["r"]}""")],
         ["grantRights"] = [("/v1/access/roles/r/grant", """{"rights":["monitor"]}""")],
         ["revokeRights"] = [("/v1/access/roles/r/revoke", """{"rights":["monitor"]}""")],
+        ["setAccessMode"] = [("/v1/access/mode", """{"mode":"on"}""")],
         ["createCredential"] = [("/v1/access/credentials", """{"user":"u"}""")],
         ["getOperation"] = [("/v1/operations/4", null)],
     };

@@ -19,7 +19,7 @@ internal static class ProblemTypes
     public static readonly ProblemType NotFound = new("not-found", 404, "The resource does not exist.");
     public static readonly ProblemType MethodNotAllowed = new("method-not-allowed", 405, "The resource does not have this method.");
     public static readonly ProblemType NotANumber = new("not-a-number", 409, "The record holds no number; nothing changed.");
-    public static readonly ProblemType Unsafe = new("unsafe", 409, "The change would remove replicas that are needed; nothing changed.");
+    public static readonly ProblemType Unsafe = new("unsafe", 409, "The change would remove replicas that are needed, or is insecure; nothing changed.");
     public static readonly ProblemType KeyspaceNotFound = new("keyspace-not-found", 404, "There is no such keyspace.");
     public static readonly ProblemType KeyspaceDiffers = new("keyspace-differs", 409, "A different keyspace has this name; nothing changed.");
     public static readonly ProblemType KeyspaceDeleting = new("keyspace-deleting", 409, "The keyspace is being deleted.");
