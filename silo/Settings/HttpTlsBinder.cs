@@ -14,6 +14,13 @@ internal static class HttpTlsBinder
         var values = new ValueReader(raw);
         var (certificate, key) = (values.Text(SettingDefinitions.HttpCertificate), values.Text(SettingDefinitions.HttpKey));
         var authority = values.Text(SettingDefinitions.HttpClientAuthority);
+        if (authority is not null && authority == raw.Find(SettingDefinitions.PeerAuthority)?.Text)
+        {
+            raw.Errors.Add(
+                $"{raw.Find(SettingDefinitions.HttpClientAuthority)} is also the {SettingDefinitions.PeerAuthority.Flag}, so every client certificate would " +
+                "admit its holder as a peer. Use a separate authority for clients.");
+        }
+
         return certificate is null || key is null ? null : new HttpTlsOptions(certificate, key) { ClientAuthorityPath = authority };
 
         void Require(SettingDefinition given, SettingDefinition needed)

@@ -30,6 +30,7 @@ public sealed class MistakeTests
     [InlineData("--oidc-audience store", "--oidc-audience store needs --oidc-issuer URL")]
     [InlineData("--oidc-issuer http://login.example --oidc-audience store", "http is allowed only on loopback")]
     [InlineData("--oidc-issuer https://login.example?realm=a --oidc-audience store", "without a query")]
+    [InlineData("--http-certificate a --http-key b --http-client-authority ca --peer-authority ca", "Use a separate authority for clients")]
     [InlineData("--insecure-peers=maybe", "--insecure-peers maybe")]
     [InlineData("--datacenter dc1 --engine orleans --http 127.0.0.1:1 --clustering postgres", "--clustering postgres needs --storage postgres")]
     [InlineData(
