@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using System.Reflection;
+using OrleansStore.Cli.Access;
 using OrleansStore.Cli.Administration;
 using OrleansStore.Cli.Bench;
 using OrleansStore.Cli.Certificates;
@@ -114,6 +115,7 @@ internal static class CliApplication
             new ElectCommand(runner),
             new LeaseCommands(runner),
             new StatusCommand(runner),
+            new AccessCommands(runner),
             new CertificatesCommand(runner),
             new DatacenterCommands(runner),
             new KeyspaceCommands(runner),
@@ -157,16 +159,20 @@ internal static class CliApplication
         ["version", .. var rest] => ["--version", .. rest],
         ["-h", .. var rest] => ["--help", .. rest],
         [var command, "-h"] => [command, "--help"],
-        [var group, var command, "-h"] when root.Subcommands.Any(each => each is CommandGroup && each.Name == group) => [group, command, "--help"],
+        [.. var groups, var command, "-h"] when IsGroup(root, groups) => [.. groups, command, "--help"],
         _ => arguments,
     };
+
+    private static bool IsGroup(Command root, string[] path) =>
+        path.Aggregate((Command?)root, static (parent, name) => parent?.Subcommands.FirstOrDefault(each => each.Name == name)) is CommandGroup;
 
     private static async Task<int> RefuseAsync(ParseResult parsed, CliHost host)
     {
         // Read from the raw arguments, because the option itself may be wrong.
         var isJson = parsed.Tokens.Zip(parsed.Tokens.Skip(1)).Any(pair => pair is ({ Value: "--output" or "-o" }, { Value: "json" }));
         var message = string.Join(isJson ? " " : "\nostore: ", Explain(parsed));
-        return await new Failure(ExitCode.Usage, "usage", message, $"Try: {PathOf(parsed.CommandResult.Command)} --help").ReportAsync(host, isJson);
+        var hint = $"Try: {DocumentedCommand.PathOf(parsed.CommandResult.Command)} --help";
+        return await new Failure(ExitCode.Usage, "usage", message, hint).ReportAsync(host, isJson);
     }
 
     private static IEnumerable<string> Explain(ParseResult parsed)
@@ -177,12 +183,10 @@ internal static class CliApplication
         return (command, parsed.UnmatchedTokens) switch
         {
             ({ Subcommands.Count: > 0 }, [var unknown, ..]) => [$"There is no command or option '{unknown}'.{Suggest(unknown, words)} {list}"],
-            (CommandGroup, _) => [$"`{PathOf(command)}` needs a command. {list}"],
+            (CommandGroup, _) => [$"`{DocumentedCommand.PathOf(command)}` needs a command. {list}"],
             _ => parsed.Errors.Select(error => error.Message + SuggestOption(parsed, error.Message)),
         };
     }
-
-    private static string PathOf(Command command) => command.Parents.FirstOrDefault() is Command parent ? $"{PathOf(parent)} {command.Name}" : "ostore";
 
     private static string Suggest(string typed, IEnumerable<string> words) =>
         Spelling.FindClosest(typed, words) is { } word && word != typed ? $" Did you mean {word}?" : "";

@@ -75,6 +75,9 @@ public sealed partial class HttpStore : IStore, ILockSource, ILeaseSource, IForw
     {
     }
 
+    /// <summary>The administration of users, roles, credentials and the access mode.</summary>
+    public StoreAccess Access => new(_environment);
+
     /// <inheritdoc/>
     ITransport IForwardingStore.Transport => _transport;
 

@@ -12,8 +12,7 @@ public sealed class UsageTests
 {
     private static readonly Ostore Nowhere = new(new Uri("http://127.0.0.1:1"));
 
-    public static TheoryData<string> Commands => new(CreateRoot().Subcommands.SelectMany(
-        command => command.Subcommands.Select(inner => $"{command.Name} {inner.Name}").Prepend(command.Name)));
+    public static TheoryData<string> Commands => new(Below(CreateRoot()).Select(NameOf));
 
     [Theory]
     [InlineData("no command or option 'puut'. Did you mean put?", "puut", "a")]
@@ -25,6 +24,19 @@ public sealed class UsageTests
     [InlineData("prefix is given twice", "scan", "a", "--prefix", "b")]
     [InlineData("'Name: value'", "get", "a", "--header", "x")]
     [InlineData("--key can only be used with --cert", "get", "a", "--key", "x")]
+    [InlineData("--token and --user both", "get", "a", "--token", "t", "--user", "a:b")]
+    [InlineData("--token has no effect together with", "get", "a", "--token", "t", "--header", "Authorization: Basic x")]
+    [InlineData("token in --token is empty", "get", "a", "--token", "")]
+    [InlineData("`ostore access user` needs a command", "access", "user")]
+    [InlineData("--ttl can only be used with `ostore access token create`", "access", "token", "list", "--ttl", "1h")]
+    [InlineData("No right is given", "access", "grant", "a")]
+    [InlineData("not a pattern. Use 'app/'", "access", "role", "create", "a", "--read", "app/*")]
+    [InlineData("--right is 'read'", "access", "grant", "a", "--right", "read")]
+    [InlineData("name of a user or role", "access", "user", "delete", "a/b")]
+    [InlineData("not the token itself", "access", "token", "delete", "ost_abc")]
+    [InlineData("either --openid or --certificate", "access", "credential", "create", "a")]
+    [InlineData("with a key or prefix", "access", "can", "read")]
+    [InlineData("mode is 'yes'", "access", "mode", "yes")]
     [InlineData("key is missing", "get")]
     [InlineData("'--nothing'", "get", "a", "--nothing")]
     [InlineData("value is missing", "put", "a")]
@@ -91,8 +103,7 @@ public sealed class UsageTests
 
     [Fact]
     public void EveryCommand_HasAOneLineDescription() => Assert.All(
-        CreateRoot().Subcommands.SelectMany(command => command.Subcommands.Prepend(command)), command =>
-            Assert.Matches("^[A-Z].{15,100}\\.$", command.Description));
+        Below(CreateRoot()), command => Assert.Matches("^[A-Z].{15,100}\\.$", command.Description));
 
     [Theory]
     [InlineData("datacenter add", "--address --weight --region --instead-of --dry-run")]
@@ -137,6 +148,7 @@ public sealed class UsageTests
     [InlineData("ostore put", "help", "put")]
     [InlineData("ostore put", "put", "-h")]
     [InlineData("--instead-of <NAME>", "datacenter", "add", "-h")]
+    [InlineData("--issue-token", "access", "user", "create", "-h")]
     [InlineData("--instead-of <NAME>", "help", "datacenter", "add")]
     public async Task Help_IsWhatPeopleTypeForIt(string part, params string[] arguments) =>
         Assert.Contains(part, (await new Ostore().RunAsync(arguments)).Ends(ExitCode.Ok).Output);
@@ -212,10 +224,13 @@ public sealed class UsageTests
             Assert.Equal("ostore", words[0]);
             var parsed = CreateRoot().Parse(words[1..]);
             Assert.True(parsed.Errors.Count == 0, $"{example}: {string.Join(' ', parsed.Errors)}");
-            var command = parsed.CommandResult.Command;
-            return command.Parents.First() is RootCommand ? command.Name : $"{command.Parents.First().Name} {command.Name}";
+            return NameOf(parsed.CommandResult.Command);
         });
     }
+
+    private static IEnumerable<Command> Below(Command command) => command.Subcommands.SelectMany(inner => Below(inner).Prepend(inner));
+
+    private static string NameOf(Command command) => Cli.Commands.DocumentedCommand.PathOf(command)["ostore ".Length..];
 
     private static RootCommand CreateRoot() => CliApplication.CreateRoot(new CliHost { Input = Stream.Null, Output = Stream.Null, Error = TextWriter.Null });
 }

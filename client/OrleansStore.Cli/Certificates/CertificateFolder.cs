@@ -16,10 +16,13 @@ internal sealed class CertificateFolder(string folder, DateTimeOffset now, TimeS
     private readonly List<(string Path, string Text)> _files = [];
 
     /// <summary>The file that clients must trust.</summary>
-    public string AuthorityPath => PathOf(HttpAuthority, "pem");
+    public string AuthorityPath => AuthorityPathIn(folder);
 
     /// <summary>The paths of the new files.</summary>
     public IEnumerable<string> Paths => _files.Select(static file => file.Path);
+
+    /// <summary>Returns the file that clients must trust in a folder.</summary>
+    public static string AuthorityPathIn(string folder) => Path.Combine(folder, $"{HttpAuthority}.pem");
 
     /// <summary>Adds the HTTP and peer certificates of one process, and returns its flags.</summary>
     /// <param name="prefix">The start of the file names.</param>

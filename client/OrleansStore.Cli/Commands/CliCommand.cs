@@ -35,10 +35,10 @@ internal abstract class CliCommand : DocumentedCommand
         }
 
         MisspeltOptions.Refuse(arguments);
-        var topLevel = Parents.OfType<DocumentedCommand>().FirstOrDefault() ?? this;
-        foreach (var name in topLevel.UnusedGlobalOptions.Where(name => arguments.GetResult(name) is OptionResult { Implicit: false }))
+        var owner = UnusedGlobalOptions.Any() ? this : Parents.OfType<DocumentedCommand>().FirstOrDefault() ?? this;
+        foreach (var name in owner.UnusedGlobalOptions.Where(name => arguments.GetResult(name) is OptionResult { Implicit: false }))
         {
-            session.Notify($"ostore: {name} does not apply to `ostore {topLevel.Name}` and is ignored.");
+            session.Notify($"ostore: {name} does not apply to `{PathOf(owner)}` and is ignored.");
         }
 
         return RunAsync(session, arguments, cancellationToken);

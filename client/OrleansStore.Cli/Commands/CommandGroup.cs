@@ -82,7 +82,7 @@ internal abstract class CommandGroup(CommandRunner runner, string name, string h
         if (!result.Implicit && !isOff)
         {
             var owners = Subcommands.Where(command => command.Options.Any(option => option.Name == result.Option.Name));
-            result.AddError($"{result.Option.Name} can only be used with {string.Join(", ", owners.Select(command => $"`ostore {Name} {command.Name}`"))}.");
+            result.AddError($"{result.Option.Name} can only be used with {string.Join(", ", owners.Select(command => $"`{PathOf(command)}`"))}.");
         }
     }
 

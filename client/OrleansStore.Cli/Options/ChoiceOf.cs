@@ -27,6 +27,13 @@ internal static class ChoiceOf<T>
         return argument;
     }
 
+    public static Argument<T?> OptionalArgument(string name, string description)
+    {
+        var argument = new Argument<T?>(name) { Description = description, HelpName = Words, Arity = ArgumentArity.ZeroOrOne, CustomParser = Parser(name) };
+        Complete(argument.CompletionSources);
+        return argument;
+    }
+
     /// <summary>The word for a value.</summary>
     public static string WordOf(T value) =>
         string.Concat(value.ToString()

@@ -20,6 +20,8 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
 
     public bool KeepsContext => false;
 
+    public bool IsRepeatable => call.IsRepeatable;
+
     private TimeSpan Now => environment.Endpoints.Now;
 
     /// <inheritdoc cref="RetryLoop.RunAsync"/>

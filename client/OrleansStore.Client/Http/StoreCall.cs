@@ -19,6 +19,9 @@ internal abstract class StoreCall<TResult>
     /// <summary>The size limit of a response, in bytes. It is set before the first attempt.</summary>
     public int MaxAnswerBytes { get; set; }
 
+    /// <summary>Whether the request may be sent again after an attempt with an unknown outcome.</summary>
+    public bool IsRepeatable { get; init; } = true;
+
     /// <summary>Whether a valid response can exceed the size limit. Responses to writes are treated as short, so an oversized one counts as invalid.</summary>
     protected abstract bool HasLongAnswers { get; }
 

@@ -10,6 +10,9 @@ internal interface IAttempts<TResult>
     /// <summary>Whether every attempt must be sent from the caller's scheduler, as a grain requires.</summary>
     bool KeepsContext { get; }
 
+    /// <summary>Whether another attempt may follow one with an unknown outcome.</summary>
+    bool IsRepeatable => true;
+
     /// <summary>Sends one attempt. A failure of the transport is returned, not thrown.</summary>
     /// <param name="timeout">How long the client waits.</param>
     /// <param name="serverTimeout">How long the server may work. It is shorter, so that the server can respond before the client stops waiting.</param>

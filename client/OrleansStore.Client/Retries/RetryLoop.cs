@@ -57,7 +57,7 @@ internal sealed record RetryLoop(IRetryOptions Options, TimeProvider Time, Locke
             }
 
             mayBeUnderWay |= attempt.Verdict == AttemptVerdict.Lost;
-            if (attempt.Verdict == AttemptVerdict.Refused)
+            if (attempt.Verdict == AttemptVerdict.Refused || (mayBeUnderWay && !attempts.IsRepeatable))
             {
                 return attempts.GiveUp(mayBeUnderWay, attempt.Fault!);
             }

@@ -17,6 +17,9 @@ internal sealed class Ostore(params IEnumerable<Uri> endpoints)
     /// <summary>The value of <c>OSTORE_LOCK</c>, as under <c>ostore lock</c>; null for none.</summary>
     public string? Locks { get; init; }
 
+    /// <summary>Further environment variables.</summary>
+    public Dictionary<string, string> Variables { get; } = [];
+
     public Task<CliResult> RunAsync(params string[] arguments) => RunAsync([], CancellationToken.None, arguments);
 
     public Task<CliResult> RunAsync(byte[] input, CancellationToken cancellationToken, params string[] arguments) =>
@@ -35,7 +38,7 @@ internal sealed class Ostore(params IEnumerable<Uri> endpoints)
             IsInputRedirected = IsPiped,
             IsOutputTerminal = IsTerminal,
             IsErrorTerminal = IsTerminal,
-            Variable = name => name == "OSTORE_ENDPOINTS" ? _endpoints : name == "OSTORE_LOCK" ? Locks : null,
+            Variable = name => name == "OSTORE_ENDPOINTS" ? _endpoints : name == "OSTORE_LOCK" ? Locks : Variables.GetValueOrDefault(name),
             Time = Time,
 
             // On a busy machine even a refusal takes seconds.

@@ -1,0 +1,17 @@
+namespace OrleansStore.Client;
+
+/// <summary>Describes a new credential. The default is a token that does not expire.</summary>
+public sealed record CredentialOptions
+{
+    /// <summary>The kind. Default <see cref="CredentialKind.Token"/>.</summary>
+    public CredentialKind Kind { get; init; } = CredentialKind.Token;
+
+    /// <summary>The claim <c>sub</c> of an OpenID token, or the common name of a certificate. It must be null for a token.</summary>
+    public string? Subject { get; init; }
+
+    /// <summary>The time until the credential expires, at least 1 s; null if it does not expire.</summary>
+    public TimeSpan? TimeToLive { get; init; }
+
+    /// <summary>A note for administrators, of up to <see cref="AccessLimits.MaxTextLength"/> characters, or null.</summary>
+    public string? Description { get; init; }
+}

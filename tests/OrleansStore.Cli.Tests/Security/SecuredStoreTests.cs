@@ -1,0 +1,38 @@
+using OrleansStore.Cli.Tests.Support;
+using OrleansStore.Client.Tests.Support;
+
+namespace OrleansStore.Cli.Tests.Security;
+
+/// <summary>The server and the tool as processes, with TLS and access control.</summary>
+[Trait("Category", "Slow")]
+public sealed class SecuredStoreTests
+{
+    [ProgramFact("curl", "python3")]
+    public Task NewStore_IsSecuredWithThePrintedFlags_AndFourCommands() => BashScript.RunAsync($$"""
+        flags=$(ostore certificates tls --client alice | grep -e --http-certificate)
+        dotnet "$SILO" --datacenter dc1 --http 127.0.0.1:0 --engine orleans --silo-port {{FreePorts.Take()}} --gateway-port {{FreePorts.Take()}} \
+            --buckets 2 $flags > silo.log 2>&1 &
+        trap "kill $!; cat silo.log" EXIT
+        await 'grep -q "^ready: dc1 https://" silo.log'
+        export OSTORE_ENDPOINTS=$(grep -o -m1 'https://127[0-9.:]*' silo.log) OSTORE_CA=tls/ca.pem
+
+        export OSTORE_TOKEN=$(ostore access root-token data/root-token)
+        ostore access role create shop --write orders/ --lock orders/ --timeout 60s
+        ostore access user create shop --role shop --issue-token --timeout 60s > shop.token
+        ostore access mode on --timeout 60s
+
+        # The command under the lock acts as the user of the lock, although the environment has the root token.
+        ostore lock orders/1 --token-file shop.token -- sh -c 'cd /; ostore put orders/1 paid && { ostore put other x; [ $? = 8 ]; }'
+        ostore access credential create shop --certificate alice
+        [ "$(OSTORE_TOKEN= ostore get orders/1 --cert tls/alice-client.pem --key tls/alice-client.key)" = paid ]
+        [ "$(curl -s --cacert tls/ca.pem --cert tls/alice-client.pem --key tls/alice-client.key $OSTORE_ENDPOINTS/v1/kv/orders/1)" = paid ]
+        python3 -c 'import ssl, sys, urllib.request as web
+        trust = ssl.create_default_context(cafile="tls/ca.pem"); trust.verify_flags |= ssl.VERIFY_X509_STRICT
+        web.build_opener(web.ProxyHandler({}), web.HTTPSHandler(context=trust)).open(sys.argv[1])' $OSTORE_ENDPOINTS/health/live
+
+        exits 7 ostore watch --prefix orders/ --initial --token-file shop.token > watched & watching=$!
+        await 'grep -q orders/1 watched'
+        ostore access user delete shop
+        wait $watching
+        """);
+}
