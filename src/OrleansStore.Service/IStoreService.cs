@@ -8,9 +8,9 @@ namespace OrleansStore.Service;
 /// <summary>The store as one datacenter serves it. Any datacenter serves any key.</summary>
 /// <remarks>
 /// Expected outcomes are returned in the result. A method throws <see cref="StoreException"/> with <see cref="ErrorCode.CrossBucket"/> if a single-bucket
-/// operation has keys of several buckets, and with <see cref="ErrorCode.Forbidden"/> if the principal is not authorized. It throws
-/// <see cref="OperationCanceledException"/> if the caller stops waiting; a write in flight may still be applied. Methods without a principal act for the
-/// host process and are not authorized. Safe for concurrent use.
+/// operation has keys of several buckets, and with <see cref="ErrorCode.Forbidden"/> if the principal is not authorized. For access control, a principal
+/// that the store did not authenticate is anonymous. A method throws <see cref="OperationCanceledException"/> if the caller stops waiting; a write in flight
+/// may still be applied. Methods without a principal act for the host process and are not authorized. Safe for concurrent use.
 /// </remarks>
 public interface IStoreService
 {

@@ -154,7 +154,7 @@ internal sealed class Authenticator(TableFollower follower, RootLogins root, Fun
         var end = expiresAt is null || info.ExpiresAt < expiresAt ? info.ExpiresAt : expiresAt;
         if (end is { } time && time <= wall())
         {
-            return Caller.Rejected($"The credential expired at {time}.", info);
+            return Caller.Expired(credential, time);
         }
 
         return end == info.ExpiresAt ? cache.Of(credential) : Caller.Of(cache.Table, cache.Table.FindUser(credential.UserId)!, info, end);

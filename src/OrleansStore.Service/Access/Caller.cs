@@ -29,6 +29,9 @@ internal sealed class Caller : ClaimsPrincipal
     /// <summary>The id of the user; 0 for a caller that is not authenticated.</summary>
     public ulong UserId { get; private init; }
 
+    /// <summary>The id of the user whose credential has expired; 0 otherwise. A mode that serves the caller keeps its request ids.</summary>
+    public ulong ExpiredUserId { get; private init; }
+
     /// <summary>The stored credential, also if it has expired. Null if there is none.</summary>
     public AccessCredential? Credential { get; private init; }
 
@@ -66,6 +69,13 @@ internal sealed class Caller : ClaimsPrincipal
     /// <param name="credential">The stored credential, if it is known.</param>
     public static Caller Rejected(string reason, AccessCredential? credential = null) =>
         new(CallerKind.Rejected, null, Grants.None) { Rejection = reason, Credential = credential };
+
+    public static Caller Expired(StoredCredential credential, WallTime time) => new(CallerKind.Rejected, null, Grants.None)
+    {
+        Rejection = $"The credential expired at {time}.",
+        Credential = credential.Info,
+        ExpiredUserId = credential.UserId,
+    };
 
     public static Caller Unverified() =>
         Unverified("This datacenter does not know the credential, and cannot reach a majority of the datacenters to look it up. Try another datacenter.");

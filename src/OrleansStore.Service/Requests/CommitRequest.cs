@@ -23,19 +23,29 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     public override void RequireEntry(AccessCheck access)
     {
         base.RequireEntry(access);
-        if (transaction is not { NamesKeyspaces: true })
+        if (transaction is not ({ NamesKeyspaces: true } or { UsesLocks: true }))
         {
             return;
         }
 
-        foreach (var guard in transaction.Guards.Where(static guard => guard.Keyspace is not null))
+        foreach (var guard in transaction.Guards)
         {
-            RequireAccess(access.InUnopened(guard.Keyspace!), guard);
+            if (guard.Keyspace is not null)
+            {
+                RequireAccess(access.InUnopened(guard.Keyspace), guard);
+            }
+            else if (guard.Kind == GuardKind.HoldsLock)
+            {
+                access.LockOfOtherKeyspace(LockToken.OfKey(guard.Key));
+            }
         }
 
-        foreach (var step in transaction.AllOperations.Where(static step => step.Keyspace is not null))
+        foreach (var step in transaction.AllOperations)
         {
-            RequireAccess(access.InUnopened(step.Keyspace!), step);
+            if (step.Keyspace is not null)
+            {
+                RequireAccess(access.InUnopened(step.Keyspace), step);
+            }
         }
     }
 

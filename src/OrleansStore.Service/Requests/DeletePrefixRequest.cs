@@ -15,6 +15,15 @@ internal sealed class DeletePrefixRequest(PrefixDeletion deletion) : DataRequest
 
     protected override bool IsScan => true;
 
+    public override void RequireEntry(AccessCheck access)
+    {
+        base.RequireEntry(access);
+        foreach (var token in deletion?.Locks ?? [])
+        {
+            access.LockOfOtherKeyspace(token);
+        }
+    }
+
     public override async ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(deletion);

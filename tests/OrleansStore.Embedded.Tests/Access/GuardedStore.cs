@@ -89,6 +89,12 @@ internal sealed class GuardedStore : IAuditLog, IRootTokenSource, IDisposable
     public Task<T> Start<T>(ClaimsPrincipal caller, StoreRequest<T> request, int through = 1, string keyspace = "default", TimeSpan? timeout = null) =>
         Start(through, keyspace, store => store.ExecuteAsync(request, new(timeout ?? Timeout, caller), default).AsTask());
 
+    public Task<T> Start<T>(int through, string keyspace, Func<IStoreService, Task<T>> call) => Task.Factory.StartNew(
+        async () => await call(await Datacenters[through]!.Store.OpenKeyspaceAsync(keyspace, default)),
+        CancellationToken.None,
+        TaskCreationOptions.None,
+        Datacenters.ProcessOf(through).Scheduler).Unwrap();
+
     public T Execute<T>(ClaimsPrincipal caller, StoreRequest<T> request, int through = 1, string keyspace = "default") =>
         Finish(Start(caller, request, through, keyspace));
 
@@ -140,10 +146,4 @@ internal sealed class GuardedStore : IAuditLog, IRootTokenSource, IDisposable
     void IRootTokenSource.Reload()
     {
     }
-
-    public Task<T> Start<T>(int through, string keyspace, Func<IStoreService, Task<T>> call) => Task.Factory.StartNew(
-        async () => await call(await Datacenters[through]!.Store.OpenKeyspaceAsync(keyspace, default)),
-        CancellationToken.None,
-        TaskCreationOptions.None,
-        Datacenters.ProcessOf(through).Scheduler).Unwrap();
 }

@@ -106,6 +106,8 @@ public sealed class RangeRightsTests : IDisposable
     [Fact]
     public void CallerWithoutARule_CannotTellWhetherAKeyspaceExists()
     {
+        var writer = _store.AddUser("writer", AccessRule.Of("app/", KeyRights.Write));
+        var madeUp = new LockToken(Key("app/l"), new Revision(1), LockNonce.Create("orders", 5));
         var before = Probe();
         KeyspaceCalls.Put(_store.Datacenters, 1, new KeyspaceWish("orders") { Buckets = 1 });
         _store.SetMode(AccessMode.On);
@@ -117,6 +119,8 @@ public sealed class RangeRightsTests : IDisposable
         [
             Text(_store.Refuse(_app, new CommitRequest(Transaction.Of(PutOf("app/1").In("orders")), default))),
             Text(_store.Refuse(_app, new CommitRequest(Transaction.Of(PutOf("app/1"), Guard.Exists(Key("app/1")).In("orders")), default))),
+            Text(_store.Refuse(writer, new CommitRequest(Transaction.Of(PutOf("app/1"), Guard.HoldsLock(madeUp)), default))),
+            Text(_store.Refuse(writer, new DeletePrefixRequest(new(NamespaceId.Default, Bytes("app/")) { Lock = madeUp }))),
             Text(Assert.Throws<StoreException>(() => _store.Finish(_store.Start(1, "default", async store =>
             {
                 await store.RequireEntryAsync("read", "orders", new(GuardedStore.Timeout, _app), default);
@@ -224,6 +228,15 @@ public sealed class RangeRightsTests : IDisposable
 
         static CommitRequest Take(string name) =>
             new(Transaction.Of(Operation.Lock(new LockToken(Key(name), Revision.None, 5), TimeSpan.FromSeconds(30), 1, false, default)), default);
+    }
+
+    [Fact]
+    public void SystemNamespaceOfAnotherKeyspace_CanStillBeScanned_InModeOff()
+    {
+        KeyspaceCalls.Put(_store.Datacenters, 1, new KeyspaceWish("orders") { Buckets = 1 });
+        _store.SetMode(AccessMode.Off);
+
+        Assert.Equal(ReadStatus.Found, _store.Execute(_store.Anonymous, new ScanPageRequest(new(NamespaceId.System)), keyspace: "orders").Status);
     }
 
     [Fact]

@@ -84,6 +84,33 @@ public sealed class RequestScopeTests : IDisposable
     }
 
     [Fact]
+    public void ManyUsersAtOnce_OpenFewSessions_AndAllOfThemWrite()
+    {
+        var table = _store.AccessOf(1).Table;
+        var users = Enumerable.Range(1, 1100).Select(id => Caller.Of(table, new AccessUser($"u{id}") { Id = (ulong)id }, null, null)).ToList();
+
+        var replies = users.ConvertAll(user => _store.Start(user, Put("k"))).ConvertAll(_store.Finish);
+
+        Assert.All(replies, static reply => Assert.Equal(WriteStatus.Applied, reply.Result.Status));
+        Assert.InRange(replies.Count(static reply => reply.RequestId.Form == RequestIdForm.Session), 1, 16);
+        Assert.Equal(OutcomeStatus.Applied, Outcome(users[^1], replies[^1].RequestId));
+        Assert.Equal(replies[0].RequestId.Session, _store.Execute(users[0], Put("k")).RequestId.Session);
+    }
+
+    [Fact]
+    public void RetryAfterTheTokenHasExpired_WritesOnce_InModeOff()
+    {
+        var (token, id) = (_store.AddToken("alice", TimeSpan.FromSeconds(1)), RequestId.ForKey("once"));
+        var first = _store.Execute(_store.Authenticate(token), Put("k", id)).Result;
+        _store.RunFor(1);
+
+        var expired = _store.Authenticate(token);
+
+        Assert.Equal(CallerKind.Rejected, expired.Kind);
+        Assert.Equal(first.Revision, _store.Execute(expired, Put("k", id)).Result.Revision);
+    }
+
+    [Fact]
     public void TransactionOverBuckets_Deletion_LockAndLease_AreScopedToo()
     {
         var keys = Enumerable.Range(0, 8).Select(static i => $"t/{i}").ToList();

@@ -121,6 +121,16 @@ internal readonly ref struct AccessCheck
         }
     }
 
+    /// <summary>Refuses a token that names another keyspace before that is looked up. Otherwise a made-up token would reveal whether it exists.</summary>
+    public void LockOfOtherKeyspace(LockToken token)
+    {
+        if (LockNonce.MayNameKeyspace(token.Nonce) && !LockNonce.Names(token.Nonce, _keyspace.Name) && !Rights.MayLocate(token))
+        {
+            var denial = _decision.Lacks($"the right lock on the lock '{AccessTexts.Of(token.Name.Bytes)}' in the keyspace in which it was acquired");
+            _decision.Deny(denial with { Right = "lock", Key = token.Name.Bytes.ToArray() });
+        }
+    }
+
     public void ListLocks(ReadOnlyMemory<byte> prefix)
     {
         Consult(AccessScope.Lock, StoreAction.Scan, NamespaceId.Default, prefix);
@@ -310,7 +320,7 @@ internal readonly ref struct AccessCheck
     // The key is left out of the denial, because the key of a queue entry is the token of a lock.
     private void DenySystem(KeyRange range)
     {
-        var isTable = range.Start.Span.SequenceCompareTo(TableKeys.End.Span) < 0
+        var isTable = _keyspace.Name == Keyspace.DefaultName && range.Start.Span.SequenceCompareTo(TableKeys.End.Span) < 0
             && (range.End.IsEmpty || range.End.Span.SequenceCompareTo(TableKeys.Start.Span) > 0);
         if (isTable || IsChecking)
         {

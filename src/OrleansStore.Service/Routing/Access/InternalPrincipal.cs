@@ -26,9 +26,10 @@ internal sealed class InternalPrincipal : ClaimsPrincipal
     /// <summary>The principal for the steps of a request that was authorized as a whole. It keeps the caller's name for logs.</summary>
     public static InternalPrincipal OnBehalfOf(ClaimsPrincipal caller) => new(caller.Identities) { UserId = UserIdOf(caller) };
 
-    /// <summary>Returns the id of the user that a principal had when it was authenticated; 0 if it had none.</summary>
+    /// <summary>Returns the id of the user to which the request ids and new leases of a principal belong; 0 for none.</summary>
     public static ulong UserIdOf(ClaimsPrincipal principal) => principal switch
     {
+        Caller { Kind: CallerKind.Rejected } caller => caller.ExpiredUserId,
         Caller caller => caller.UserId,
         InternalPrincipal store => store.UserId,
         _ => 0,

@@ -14,6 +14,11 @@ internal readonly struct KeyspaceRights(Caller caller, string keyspace)
 
     public bool Covers(KeyRights right, KeyRange range) => caller.Grants.Covers(keyspace, right, range);
 
+    /// <summary>Whether the caller may have the keyspace of a lock looked up.</summary>
+    /// <remarks>A right in this keyspace is enough, because the random token of an earlier release can seem to name another one.</remarks>
+    public bool MayLocate(LockToken token) => caller.Grants.Has(StoreRights.Monitor) || Covers(KeyRights.Lock, token.Name.Bytes.Span)
+        || caller.Grants.Rules.Any(rule => rule.Keyspace == AccessRule.AnyKeyspace || LockNonce.Names(token.Nonce, rule.Keyspace));
+
     /// <summary>Whether a lease belongs to a user. Older leases, and those of anonymous callers and deleted users, do not.</summary>
     public bool HasOwner(LeaseId lease) => LeaseOwnership.OwnerOf(lease) is var id && (id == Caller.RootId || caller.Table?.FindUser(id) is not null);
 

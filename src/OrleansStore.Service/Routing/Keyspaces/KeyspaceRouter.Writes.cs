@@ -70,6 +70,12 @@ internal sealed partial class KeyspaceRouter
         {
             if (sessions.TryTake(_client.Now, _client.Wall) is not { } ticket)
             {
+                if (scope.UserId != 0)
+                {
+                    // Other users may have used up the allowance for new sessions.
+                    break;
+                }
+
                 return (RequestId.None, ThrottledWrite());
             }
 
@@ -99,7 +105,7 @@ internal sealed partial class KeyspaceRouter
             }
         }
 
-        // The local clock, or that of a former leader, is off by minutes. Use an idempotency key, which contains no timestamp.
+        // No session is available, or the local clock or that of a former leader is off by minutes. An idempotency key contains no timestamp.
         var id = sessions.MakeKey();
         return (id, await WriteAsync(write, new RequestIdentity(scope.Apply(id))));
     }

@@ -7,7 +7,7 @@ namespace OrleansStore.Service.Routing.Sessions;
 /// <para>New sessions are rate-limited, because the bucket remembers each until its idle timeout. If none may be created, a session with an unknown outcome
 /// stays in use. Its answered numbers stop below that write, so no outcome is forgotten, but its window fills up.</para>
 /// </remarks>
-internal sealed class SessionPool(RequestScope scope, RouterOptions options, IRandomSource random, RouterMetrics metrics)
+internal sealed class SessionPool(RequestScope scope, SessionAllowance allowance, RouterOptions options, IRandomSource random, RouterMetrics metrics)
 {
     // How long sessions are not used after the bucket has refused several new ones.
     private static readonly TimeSpan RefusalTime = TimeSpan.FromMinutes(1);
@@ -19,9 +19,6 @@ internal sealed class SessionPool(RequestScope scope, RouterOptions options, IRa
 
     // Until when no session is tried, in ticks of the monotonic clock. Every write reads it, without the lock.
     private long _refusedUntil;
-
-    // The time up to which the allowance for new sessions is used up.
-    private MonotonicTime _allowanceUsedUntil = MonotonicTime.Zero;
 
     /// <summary>Whether the bucket has just refused new sessions: their ids hold the time, and one of the two clocks is off.</summary>
     public bool AreRefused(MonotonicTime now) => now.Ticks < Volatile.Read(ref _refusedUntil);
@@ -100,14 +97,11 @@ internal sealed class SessionPool(RequestScope scope, RouterOptions options, IRa
 
     private RouterSession? TryCreate(MonotonicTime now, WallTime wall)
     {
-        // A token bucket of size MaxSessionsPerBucket, which gains one token per SessionInterval.
-        var from = _allowanceUsedUntil > now ? _allowanceUsedUntil : now;
-        if (from - now > options.SessionInterval * (options.MaxSessionsPerBucket - 1))
+        if (!allowance.TryTake(now))
         {
             return null;
         }
 
-        _allowanceUsedUntil = from + options.SessionInterval;
         if (_sessions.Count == options.MaxSessionsPerBucket)
         {
             var spent = _sessions.FindIndex(each => each.HasUnknown);

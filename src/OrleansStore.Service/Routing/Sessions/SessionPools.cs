@@ -8,6 +8,9 @@ internal sealed class SessionPools(int bucketCount, RouterOptions options, IRand
 {
     private readonly SessionPool?[] _anonymous = new SessionPool?[bucketCount];
     private readonly ConcurrentDictionary<(ulong UserId, uint Bucket), SessionPool> _ofUsers = new();
+
+    // All users share one allowance for each bucket, or many users would fill its table of sessions.
+    private readonly ConcurrentDictionary<uint, SessionAllowance> _allowances = new();
     private readonly Lock _sweepLock = new();
     private int _sweepAtCount = 1024;
 
@@ -20,7 +23,7 @@ internal sealed class SessionPools(int bucketCount, RouterOptions options, IRand
             return existing;
         }
 
-        var created = new SessionPool(default, options, random, metrics);
+        var created = new SessionPool(default, new SessionAllowance(options), options, random, metrics);
         return Interlocked.CompareExchange(ref pool, created, null) ?? created;
     }
 
@@ -37,7 +40,8 @@ internal sealed class SessionPools(int bucketCount, RouterOptions options, IRand
         }
 
         RemoveIdlePools(now);
-        return _ofUsers.GetOrAdd((scope.UserId, bucket.Number), new SessionPool(scope, options, random, metrics));
+        var allowance = _allowances.GetOrAdd(bucket.Number, static (_, options) => new SessionAllowance(options), options);
+        return _ofUsers.GetOrAdd((scope.UserId, bucket.Number), new SessionPool(scope, allowance, options, random, metrics));
     }
 
     // Users come and go. A write that still uses a removed pool is not affected, and the user's next write makes a new session.
@@ -50,9 +54,12 @@ internal sealed class SessionPools(int bucketCount, RouterOptions options, IRand
                 return;
             }
 
-            foreach (var entry in _ofUsers.Where(entry => entry.Value.IsIdle(now)))
+            foreach (var entry in _ofUsers)
             {
-                _ofUsers.TryRemove(entry);
+                if (entry.Value.IsIdle(now))
+                {
+                    _ofUsers.TryRemove(entry);
+                }
             }
 
             _sweepAtCount = Math.Max(_sweepAtCount, 2 * _ofUsers.Count);
