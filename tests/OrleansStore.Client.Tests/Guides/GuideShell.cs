@@ -53,7 +53,7 @@ internal sealed partial class GuideShell : IDisposable
         var server = $"dotnet '{BuiltFiles.Output("silo", "OrleansStore.Silo")}'";
         var ports = MovePorts(" --http-port 5101 --gateway-port 5201 --silo-port 5301");
         await InstallAsync("ostore", $"exec dotnet '{BuiltFiles.Output("client/OrleansStore.Cli", "ostore")}' \"$@\"");
-        await InstallAsync("ostore-server", $"[ $# -gt 0 ] || set --{ports}\nexec {server} \"$@\"");
+        await InstallAsync("ostore-server", $"[ \"$1\" = --datacenter ] || set --{ports} \"$@\"\nexec {server} \"$@\"");
     }
 
     private async Task InstallAsync(string name, string commands)

@@ -12,6 +12,7 @@ public sealed class GuideTests
     [InlineData("infra/docs/leases.md")]
     [InlineData("infra/docs/transactions.md")]
     [InlineData("infra/docs/keyspaces.md")]
+    [InlineData("infra/docs/security.md")]
     [InlineData("infra/docs/client.md")]
     [InlineData("client/OrleansStore.Client/README.md")]
     public async Task Examples_PrintWhatThePageSays(string page)
