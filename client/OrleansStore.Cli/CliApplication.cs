@@ -8,6 +8,7 @@ using OrleansStore.Cli.Bench;
 using OrleansStore.Cli.Certificates;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Databases;
+using OrleansStore.Cli.Encryption;
 using OrleansStore.Cli.Leases;
 using OrleansStore.Cli.Locks;
 using OrleansStore.Cli.Options;
@@ -121,6 +122,7 @@ internal static class CliApplication
             new KeyspaceCommands(runner),
             new BucketCommands(runner),
             new UpgradeCommands(runner),
+            new EncryptionCommands(runner),
             new ExportCommand(runner),
             new ImportCommand(runner),
             new BenchCommand(runner),

@@ -86,6 +86,10 @@ public sealed partial class HttpStore
     internal ValueTask<Contract.BucketAnswer> AdministerBucketAsync(int number, string? action, CancellationToken cancellationToken) =>
         _transport.ExecuteAsync(new Request.AdministerBucket(number, action), cancellationToken);
 
+    /// <summary>Shows the encryption at rest of the datacenter that answers, optionally after adding a data key.</summary>
+    internal ValueTask<Contract.EncryptionAnswer> AdministerEncryptionAsync(bool rotates, CancellationToken cancellationToken) =>
+        _transport.ExecuteAsync(new Request.AdministerEncryption(rotates), cancellationToken);
+
     private static string CheckName(string name)
     {
         ArgumentNullException.ThrowIfNull(name);

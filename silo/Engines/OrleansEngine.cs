@@ -28,7 +28,7 @@ internal sealed class OrleansEngine(OrleansDatacenter datacenter) : IDatacenterE
         settings.Engine.GatewayConnections = callers.Gateways.Bound;
         try
         {
-            return new OrleansEngine(await OrleansDatacenter.StartAsync(settings.Engine, loggers));
+            return new OrleansEngine(await OrleansDatacenter.StartAsync(settings.Engine, new QuietStartLoggers(loggers)));
         }
         catch (DbException reason) when (settings.Engine.Clustering is not null)
         {

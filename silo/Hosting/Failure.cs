@@ -1,3 +1,5 @@
+using OrleansStore.Storage.Encryption;
+
 namespace OrleansStore.Silo.Hosting;
 
 /// <summary>The exit code and message for an exception that ends the process.</summary>
@@ -11,6 +13,7 @@ internal readonly record struct Failure(ExitCode Code, string Message)
     public static Failure Of(Exception exception, bool isStarting) => exception switch
     {
         AggregateException { InnerExceptions.Count: 1 } aggregate => Of(aggregate.InnerException!, isStarting),
+        MasterKeyException => new Failure(ExitCode.BadSettings, exception.Message),
         CorruptionException { File: not null } => new Failure(
             ExitCode.DamagedData,
             $"Damaged data: {exception.Message}. None of the damaged data was served. If the other datacenters are healthy, remove this datacenter's folder " +

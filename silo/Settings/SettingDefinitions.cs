@@ -70,6 +70,10 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition Storage = new("Storage", "NAME", "Where the data is stored: files or postgres. Default: files.");
     public static readonly SettingDefinition Postgres = new(
         "Postgres", "CONNECTION", "With --storage postgres: the connection string. {datacenter} is replaced by the datacenter's name.");
+    public static readonly SettingDefinition EncryptionKeyFile = new(
+        "EncryptionKeyFile", "FILE", "Encrypt the data at rest with the master key in this file, from `ostore encryption new-key`. Cannot be undone.");
+    public static readonly SettingDefinition EncryptionKeyCommand = new(
+        "EncryptionKeyCommand", "COMMAND", "Like --encryption-key-file, but with a shell command that prints the master key within 30 s.");
     public static readonly SettingDefinition DiskReserve = new(
         "DiskReserve",
         "SIZE|PERCENT",
@@ -104,7 +108,7 @@ internal static class SettingDefinitions
         InsecureHttp, Access, AccessGrace, RootTokenFile, AuditLog,
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
-        Advertise, Remotes, Clustering, Storage, Postgres, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience,
-        LogLevel, LogFormat, Config,
+        Advertise, Remotes, Clustering, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
+        DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, LogLevel, LogFormat, Config,
     ];
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Embedded;
 using OrleansStore.Placement;
@@ -59,6 +60,11 @@ internal sealed class SettingsBinder
             })
         {
             Access = AccessBinder.Bind(_values),
+            Encryption = new EncryptionOptions
+            {
+                KeyFile = _values.Text(SettingDefinitions.EncryptionKeyFile),
+                KeyCommand = _values.Text(SettingDefinitions.EncryptionKeyCommand),
+            },
         };
         _isInsecureHttp = _values.Switch(SettingDefinitions.InsecureHttp);
     }
@@ -202,6 +208,7 @@ internal sealed class SettingsBinder
             Access = access,
             Postgres = _facts.Postgres,
             Storage = _facts.Storage,
+            Encryption = _facts.Encryption,
             Buckets = _facts.Buckets,
         };
         return new EmbeddedSettings(engine, http);

@@ -1,4 +1,5 @@
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Storage;
@@ -18,4 +19,7 @@ internal sealed record StoreFacts(
 {
     /// <summary>The settings of access control.</summary>
     public AccessControlOptions Access { get; init; } = new();
+
+    /// <summary>The source of the master key.</summary>
+    public required EncryptionOptions Encryption { get; init; }
 }

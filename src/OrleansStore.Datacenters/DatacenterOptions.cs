@@ -1,4 +1,5 @@
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Diagnostics;
@@ -57,6 +58,9 @@ public sealed class DatacenterOptions
     /// <summary>The timeouts and limits of the storage.</summary>
     public StorageOptions Storage { get; init; } = new();
 
+    /// <summary>The source of the master key for encryption at rest. By default, the data is not encrypted.</summary>
+    public EncryptionOptions Encryption { get; init; } = new();
+
     /// <summary>The timeouts and limits of the buckets.</summary>
     public SiloOptions Buckets { get; init; } = new();
 
@@ -88,6 +92,7 @@ public sealed class DatacenterOptions
         }
 
         errors.AddRange(Access.FindErrors(Security));
+        errors.AddRange(Encryption.Validate());
         errors.AddRange(Buckets.Validate());
         errors.AddRange(Router.Validate());
         return errors;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Datacenters.Topologies;
@@ -12,7 +13,8 @@ using OrleansStore.Service.Status;
 namespace OrleansStore.Datacenters;
 
 /// <summary>The status of a datacenter, which is available even before its store is formed.</summary>
-internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink, DatacenterAccess access, DatacenterOptions options, TimeProvider time)
+internal sealed class DatacenterStatus(
+    BucketSilo silo, IDatacenterUplink uplink, DatacenterAccess access, DatacenterEncryption encryption, DatacenterOptions options, TimeProvider time)
     : IStoreStatusSource
 {
     // An upgrade takes two rounds, in each of which all datacenters persist their agreement and notify each other.
@@ -52,6 +54,11 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
                     $"assigns.{estimate}");
             }
 
+            if (encryption.Problem is { } problem)
+            {
+                readiness = Warn(ReadinessCodes.EncryptionStalled, problem);
+            }
+
             readiness = access.AddTo(readiness);
             return uplink.PendingUpgrade is { } pending ? Warn(ReadinessCodes.UpgradePending, pending) : readiness;
 
@@ -60,6 +67,8 @@ internal sealed class DatacenterStatus(BucketSilo silo, IDatacenterUplink uplink
     }
 
     public string? Shortage => silo.Shortage;
+
+    IEncryptionControl IStoreStatusSource.Encryption => encryption;
 
     public ImmutableArray<LinkStatus> Links() => silo.Links();
 

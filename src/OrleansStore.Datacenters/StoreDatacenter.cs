@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.DataDirectories;
+using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Silos;
@@ -14,6 +15,7 @@ using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
 using OrleansStore.Service.Status;
 using OrleansStore.Storage;
+using OrleansStore.Storage.Encryption;
 
 namespace OrleansStore.Datacenters;
 
@@ -44,8 +46,10 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private readonly DatacenterAccess _access;
     private readonly FollowedTopology _topology;
     private readonly TaskScheduler _background;
+    private readonly DatacenterEncryption _encryption;
     private readonly CancellationTokenSource _stop = new();
     private Task _serving = Task.CompletedTask;
+    private Task _encrypting = Task.CompletedTask;
 
     // The state of the periodic storage check. Only its timer accesses it.
     private ITimer? _watch;
@@ -54,7 +58,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private long _appendsAtLastMarker;
 
     private StoreDatacenter(
-        DatacenterOptions options, DatacenterEnvironment environment, IDataDirectory home, IDatacenterUplink uplink, IActivationGate gate, uint? callTag)
+        DatacenterOptions options, DatacenterEnvironment environment, IDataDirectory home, IDatacenterUplink uplink, IActivationGate gate, uint? callTag,
+        InitialKeys? keys)
     {
         _options = options;
         _time = environment.Time;
@@ -85,7 +90,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
             options.Buckets);
         _topology = new FollowedTopology(topology);
         _access = new DatacenterAccess(options, environment, uplink, _silo);
-        var status = new DatacenterStatus(_silo, uplink, _access, options, environment.Time);
+        _encryption = new DatacenterEncryption(options.Datacenter, options.Encryption, keys);
+        var status = new DatacenterStatus(_silo, uplink, _access, _encryption, options, environment.Time);
         var access = _access.Complete(options.Router.Access) with { Environment = new(environment.Scheduler, environment.Logger) };
         var routing = options.Router with { Access = access };
         _router = new StoreRouter(_silo, _topology, options.Authorizer, status, environment.Time, environment.Random, routing);
@@ -123,6 +129,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     /// The data folder or database is in use, belongs to another datacenter, or holds a store that was created with different settings. Or the database cannot
     /// be reached or used.
     /// </exception>
+    /// <exception cref="MasterKeyException">The master key is missing or wrong. Nothing was changed.</exception>
     /// <exception cref="CorruptionException">A file is damaged. The message names the file and the offset.</exception>
     /// <exception cref="IOException">The folder cannot be used, or the transport cannot be opened.</exception>
     public static async Task<StoreDatacenter> StartAsync(
@@ -140,10 +147,11 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     internal static async Task<StoreDatacenter> StartAsync(
         DatacenterOptions options, Func<DatacenterMap, Task<IPeerTransport>> listen, IActivationGate gate, DatacenterEnvironment environment)
     {
+        var keys = await EncryptionStartup.ReadKeysAsync(options, environment);
         IDataDirectory home = options.Postgres is { } connectionString
             ? await PostgresDataDirectory.OpenAsync(options, connectionString, isShared: false, environment)
             : await FolderDataDirectory.OpenAsync(options, environment);
-        return await StartAsync(options, gate, callTag: null, environment, home, async (topology, local) =>
+        return await StartAsync(options, gate, callTag: null, environment, home, keys, async (topology, local) =>
             await OwnUplink.OpenAsync(home.Formation, topology, local, listen, options.Links, environment));
     }
 
@@ -158,6 +166,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     /// The database belongs to another datacenter, holds a store that was created with different settings, is claimed exclusively by another process, or cannot
     /// be reached or used.
     /// </exception>
+    /// <exception cref="MasterKeyException">The master key is missing or wrong. Nothing was changed.</exception>
     /// <exception cref="CorruptionException">The data is damaged. The message says where.</exception>
     public static async Task<StoreDatacenter> StartSharedAsync(
         DatacenterOptions options, Func<DatacenterMap, Task<IPeerTransport>> listen, IActivationGate gate, ISiloCluster cluster,
@@ -172,8 +181,9 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         var environment = CreateEnvironment(options, loggers, time);
         var connectionString = options.Postgres
             ?? throw new ArgumentException("Several silos in one datacenter need a shared database. Set a PostgreSQL connection string.", nameof(options));
+        var keys = await EncryptionStartup.ReadKeysAsync(options, environment);
         var home = await PostgresDataDirectory.OpenAsync(options, connectionString, isShared: true, environment);
-        return await StartAsync(options, gate, cluster.Self.Tag, environment, home, async (topology, local) =>
+        return await StartAsync(options, gate, cluster.Self.Tag, environment, home, keys, async (topology, local) =>
         {
             // Report inconsistencies at startup, not only when this silo takes over the links.
             var stored = await home.Formation.ReadAsync();
@@ -242,6 +252,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
         await ObserveAsync(_access.Raiser.Raising);
         await ObserveAsync(_freeingSpace);
+        await ObserveAsync(_encrypting);
         await ObserveAsync(_retiring ?? Task.CompletedTask);
         await _silo.DisposeAsync();
         (_background as IDisposable)?.Dispose();
@@ -254,15 +265,16 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         new(time, loggers.CreateLogger($"OrleansStore.{options.Datacenter}"));
 
     private static async Task<StoreDatacenter> StartAsync(
-        DatacenterOptions options, IActivationGate gate, uint? callTag, DatacenterEnvironment environment, IDataDirectory home,
+        DatacenterOptions options, IActivationGate gate, uint? callTag, DatacenterEnvironment environment, IDataDirectory home, InitialKeys? keys,
         Func<Topology, Datacenter, Task<IDatacenterUplink>> open)
     {
         try
         {
             await AccessStartup.CheckAsync(options, home.Formation, environment);
             var topology = await ProposeTopologyAsync(options, home.Formation);
+            await EncryptionStartup.UnlockAsync(home, keys?.Keys, options.Datacenter, environment);
             var uplink = await open(topology, topology.Datacenters.Single(datacenter => datacenter.Name == options.Datacenter));
-            var datacenter = new StoreDatacenter(options, environment, home, uplink, gate, callTag);
+            var datacenter = new StoreDatacenter(options, environment, home, uplink, gate, callTag, keys);
             datacenter.Start();
             return datacenter;
         }
@@ -368,6 +380,11 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         var own = await FormedAsync().WaitAsync(_stop.Token);
         await _access.Raiser.StartAsync(_stop.Token);
         var storage = await _home.OpenStorageAsync(_silo);
+        if (_home.Encryption is { } encrypted)
+        {
+            _encrypting = _encryption.RunAsync(new EncryptionContext(Name, encrypted, new BackgroundWork(_background, _stop.Token), _time, _logger));
+        }
+
         if (_access.WasTurnedOn)
         {
             // Requests that have been waiting for the store were admitted before an empty folder could know the mode.

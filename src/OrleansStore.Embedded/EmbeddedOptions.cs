@@ -1,5 +1,6 @@
 using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
@@ -60,6 +61,9 @@ public sealed class EmbeddedOptions
     /// <summary>The timeouts and limits of the storage.</summary>
     public StorageOptions Storage { get; init; } = new();
 
+    /// <summary>The source of the master key for encryption at rest. By default, the data is not encrypted.</summary>
+    public EncryptionOptions Encryption { get; init; } = new();
+
     /// <summary>The timeouts and limits of the buckets.</summary>
     public SiloOptions Buckets { get; init; } = new();
 
@@ -84,6 +88,7 @@ public sealed class EmbeddedOptions
         Access = Access,
         Links = Links,
         Storage = Storage,
+        Encryption = Encryption,
         Buckets = Buckets,
         Router = Router,
     };

@@ -33,6 +33,7 @@ internal static class StoreRoutes
         MapKeyspaces(api with { Tag = "keyspaces" });
         MapAdministration(api);
         MapBuckets(data);
+        MapEncryption(api);
         AccessRoutes.Map(api with { Tag = "access" });
         MapMonitoring(api with { IsGuarded = false }, metrics, openApi, stopping);
     }
@@ -175,6 +176,15 @@ internal static class StoreRoutes
         api.Post("/v1/buckets/{number}/transfer", "transferBucket", BucketHandler.TransferAsync, "Makes another datacenter the leader of a bucket.")
             .WithDescription("Responds when that datacenter leads. A healthy primary datacenter takes the leadership back after about a second.")
             .With(number, new ApiParameter("to", "The new leader.") { IsRequired = true }).Returns<BucketAnswer>().Fails(NotFound, OutcomeUnknown);
+    }
+
+    private static void MapEncryption(RouteGroup api)
+    {
+        api.Get("/v1/encryption", "getEncryption", EncryptionHandler.ReadAsync, "Shows this datacenter's encryption at rest, and the bytes of each data key.")
+            .Returns<EncryptionAnswer>();
+        api.Post("/v1/encryption/rotate", "rotateDataKey", EncryptionHandler.RotateAsync, "Adds a data key in this datacenter.")
+            .WithDescription("The datacenter first reads its master keys again. Afterwards it rewrites its older data, and drops the older data keys.")
+            .Returns<EncryptionAnswer>().Fails(PreconditionFailed);
     }
 
     // These routes answer even when the store is overloaded, and wake no bucket.

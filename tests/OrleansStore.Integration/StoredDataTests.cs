@@ -34,6 +34,59 @@ public sealed class StoredDataTests : IDisposable
     public Task Data_OfTheSecondRelease_AreOpened() =>
         CompareAsync(Path.Combine(ReleasedData.Folder, "aa8c726", "data-aa8c726-three.tgz"), 1000, ReleasedDigest, SecondReleaseContents.AssertPresentAsync);
 
+    [ReleasedDataFact, Trait("Category", "Slow")]
+    public Task Data_OfTheSecondRelease_GetEncrypted_AndStayWhole() =>
+        EncryptAndCompareAsync(Path.Combine(ReleasedData.Folder, "aa8c726", "data-aa8c726-three.tgz"), SecondReleaseContents.AssertPresentAsync);
+
+    [ReleasedDataFact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    public Task Data_OfTheFirstRelease_GetEncrypted_AndStayWhole() =>
+        EncryptAndCompareAsync(Path.Combine(ReleasedData.Folder, "d2e03e6", "data-d2e03e6-three.tgz"));
+
+    private async Task EncryptAndCompareAsync(string archive, Func<StoreClient, Task>? assertMore = null)
+    {
+        ReleasedData.Unpack(archive, _folder.Child("data"));
+        Encryption.WriteKey(_folder.Child("master.key"));
+        await using (var early = Start("--encryption-key-file master.key"))
+        {
+            Assert.Equal(2, await early.ExitAsync());
+            Assert.Contains("ostore upgrade finalize", early.Errors, StringComparison.Ordinal);
+        }
+
+        byte[][] samples;
+        await using (var plain = Start(string.Empty))
+        {
+            using var client = new StoreClient((await plain.ReadyAsync(Cluster.Size))[0]);
+            await Until.TrueAsync("the upgrade is finalized", async () => (await client.SendAsync("POST", "/v1/version/finalize")).Status == HttpStatusCode.OK);
+
+            // Shorter or more uniform texts also occur in headers, or in ciphertext by chance.
+            samples = [.. (await ReadAllAsync(client)).SelectMany(static record => (byte[][])[record.Key, record.Value])
+                .Select(static text => text.Take(32).ToArray()).Where(static text => text.Distinct().Count() >= 7)];
+            Assert.Equal(0, await plain.TerminateAsync());
+        }
+
+        Assert.InRange(Encryption.CountFound(_folder.Child("data"), samples), 500, int.MaxValue);
+        await using (var encrypting = Start("--encryption-key-file master.key"))
+        {
+            foreach (var address in await encrypting.ReadyAsync(Cluster.Size))
+            {
+                using var client = new StoreClient(address);
+                await Encryption.AwaitEncryptedAsync(client);
+            }
+        }
+
+        Assert.Equal(0, Encryption.CountFound(_folder.Child("data"), samples));
+        await using var encrypted = Start("--encryption-key-file master.key");
+        using var reader = new StoreClient((await encrypted.ReadyAsync(Cluster.Size))[1]);
+        Assert.Equal(ReleasedDigest, Digest(await ReadAllAsync(reader)));
+        await (assertMore?.Invoke(reader) ?? Task.CompletedTask);
+
+        SiloRun Start(string flags)
+        {
+            var port = FreePorts.Take(2 * Cluster.Size);
+            return new SiloRun(_folder.Path, $"--http-port 0 --gateway-port {port} --silo-port {port + Cluster.Size} --data data {flags}");
+        }
+    }
+
     private async Task CompareAsync(string archive, int count, string digest, Func<StoreClient, Task>? assertMore = null)
     {
         ReleasedData.Unpack(archive, _folder.Child("data"));

@@ -68,6 +68,9 @@ public sealed class MistakeTests
     [InlineData("--datacenter dc1 --http 127.0.0.1:1 --peers dc1=10.0.0.1:1", "need mutual TLS")]
     [InlineData(Reading.One + " --peer 0.0.0.0:1", "need mutual TLS")]
     [InlineData(Reading.One + " --peer-certificate c", "must be set together")]
+    [InlineData("--encryption-key-file a --encryption-key-command b", "only one source")]
+    [InlineData(Reading.One + " --encryption-key-file a --encryption-key-command b", "only one source")]
+    [InlineData("--encryption-key-file=", "--encryption-key-file (empty)")]
     public void Mistake_IsNamedWithItsValue(string arguments, string expected) =>
         Assert.Contains(expected, Reading.Complaint(arguments), StringComparison.Ordinal);
 

@@ -22,6 +22,8 @@ internal sealed class HttpAdministration(CallEnvironment environment)
         Request.AdvanceRevisions advance => advance.Return<T>(AdvanceRevisionsAsync(advance.Options, cancellationToken)),
         Request.AdministerBucket bucket =>
             bucket.Return<T>(environment.RunAsync(AdministrationCalls.AdministerBucket(bucket.Number, bucket.Action), (TimeSpan?)null, cancellationToken)),
+        Request.AdministerEncryption encryption =>
+            encryption.Return<T>(_storeWide.RunAsync(AdministrationCalls.AdministerEncryption(encryption.Rotates), (TimeSpan?)null, cancellationToken)),
         Request.GetVersion get => get.Return<T>(_storeWide.RunAsync(AdministrationCalls.GetVersion(), get.Timeout, cancellationToken)),
         Request.FinalizeUpgrade finalize => finalize.Return<T>(_storeWide.RunAsync(AdministrationCalls.FinalizeUpgrade(), finalize.Timeout, cancellationToken)),
         Request.GetTopology get => get.Return<T>(_storeWide.RunAsync(new TopologyCall(HttpMethod.Get, "/v1/topology"), get.Timeout, cancellationToken)),

@@ -74,6 +74,8 @@ internal static class Request
 
     public sealed record AdministerBucket(int Number, string? Action) : UnaryRequest<Contract.BucketAnswer>;
 
+    public sealed record AdministerEncryption(bool Rotates) : UnaryRequest<Contract.EncryptionAnswer>;
+
     public sealed record GetVersion(TimeSpan? Timeout) : UnaryRequest<StoreVersion>;
 
     public sealed record FinalizeUpgrade(TimeSpan? Timeout) : UnaryRequest<StoreVersion>;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Storage;
+using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Files;
 using OrleansStore.Storage.Folders;
 using OrleansStore.Storage.Log;
@@ -29,12 +30,18 @@ internal sealed partial class FolderDataDirectory : IDataDirectory
 
     public IFormationStorage Formation { get; }
 
+    public StorageEncryption? Encryption => _storage?.Encryption;
+
     /// <summary>Locks the folder.</summary>
     public static async ValueTask<FolderDataDirectory> OpenAsync(DatacenterOptions options, DatacenterEnvironment environment)
     {
         var folder = await DataFolder.OpenAsync(environment.Files, FilePath.Join(Path.GetFullPath(options.DataDirectory), options.Datacenter));
         return new FolderDataDirectory(options, environment, folder);
     }
+
+    public ValueTask<bool> IsEncryptedAsync() => _folder.IsEncryptedAsync();
+
+    public ValueTask UnlockAsync(MasterKeys? keys) => _folder.UnlockAsync(keys, _environment.Time);
 
     public async ValueTask<IReplicaStorage> OpenStorageAsync(ILogCompletions completions)
     {

@@ -1,5 +1,6 @@
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Storage;
+using OrleansStore.Storage.Encryption;
 
 namespace OrleansStore.Datacenters.DataDirectories;
 
@@ -8,6 +9,16 @@ internal interface IDataDirectory : IAsyncDisposable
 {
     /// <summary>The storage for the state of cluster bootstrap (formation).</summary>
     IFormationStorage Formation { get; }
+
+    /// <summary>The encryption of the open storage. Null before <see cref="OpenStorageAsync"/>, and if the data is not encrypted.</summary>
+    StorageEncryption? Encryption { get; }
+
+    /// <summary>Whether encryption was turned on at an earlier start. Changes nothing.</summary>
+    ValueTask<bool> IsEncryptedAsync();
+
+    /// <summary>Checks the keys against the keyring and changes nothing. Without keys, checks that the data is not encrypted.</summary>
+    /// <exception cref="MasterKeyException">The keys are missing or wrong. Nothing was changed.</exception>
+    ValueTask UnlockAsync(MasterKeys? keys);
 
     /// <summary>Reports that the datacenter has started. From now on calls wait for a database that is unavailable instead of failing.</summary>
     /// <param name="stopping">Cancelled when the datacenter stops; ends the waiting.</param>

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Storage;
 using OrleansStore.Storage.Databases;
+using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Postgres;
 
 namespace OrleansStore.Datacenters.DataDirectories;
@@ -33,6 +34,8 @@ internal sealed partial class PostgresDataDirectory : IDataDirectory
 
     public IFormationStorage Formation { get; }
 
+    public StorageEncryption? Encryption => _storage?.Encryption;
+
     /// <summary>Connects and acquires the claim. An exclusive claim first waits for the claim of a killed process to expire.</summary>
     /// <param name="options">The options of the datacenter.</param>
     /// <param name="connectionString">The connection string of the database.</param>
@@ -61,6 +64,10 @@ internal sealed partial class PostgresDataDirectory : IDataDirectory
     /// <summary>Tries to make this silo the one that holds the links and may bootstrap the store.</summary>
     /// <returns>Null if another silo holds the links.</returns>
     public async ValueTask<LinkHolding?> TryHoldLinksAsync(CancellationToken cancellationToken) => _links = await _home.TryHoldLinksAsync(cancellationToken);
+
+    public ValueTask<bool> IsEncryptedAsync() => _home.IsEncryptedAsync();
+
+    public ValueTask UnlockAsync(MasterKeys? keys) => _home.UnlockAsync(keys);
 
     public void OnStarted(CancellationToken stopping) => _retry.Enable(stopping);
 

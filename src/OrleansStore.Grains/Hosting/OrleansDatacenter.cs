@@ -247,7 +247,7 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         }
 
         (to.Datacenter, to.ServiceId, to.DataDirectory, to.Postgres) = (from.Datacenter, from.ServiceId, from.DataDirectory, from.Postgres);
-        (to.BucketCount, to.Primary, to.Join) = (from.BucketCount, from.Primary, from.Join);
+        (to.BucketCount, to.Primary, to.Join, to.Encryption) = (from.BucketCount, from.Primary, from.Join, from.Encryption);
         (to.StopPatience, to.Security, to.Access, to.Time) = (from.StopPatience, from.Security, from.Access, from.Time);
         (to.Links, to.Storage, to.Buckets, to.Router) = (from.Links, from.Storage, from.Buckets, from.Router);
     }

@@ -1,5 +1,6 @@
 using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
@@ -65,6 +66,9 @@ public sealed class OrleansStoreOptions
     /// <summary>The timeouts and limits of the storage.</summary>
     public StorageOptions Storage { get; set; } = new();
 
+    /// <summary>The source of the master key for encryption at rest. By default, the data is not encrypted.</summary>
+    public EncryptionOptions Encryption { get; set; } = new();
+
     /// <summary>The timeouts and limits of the buckets.</summary>
     public SiloOptions Buckets { get; set; } = new();
 
@@ -117,6 +121,7 @@ public sealed class OrleansStoreOptions
         Access = Access,
         Links = Links,
         Storage = Storage,
+        Encryption = Encryption,
         Buckets = Buckets,
         Router = Router,
         Authorizer = Authorizer,

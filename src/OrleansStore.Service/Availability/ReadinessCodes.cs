@@ -60,6 +60,9 @@ public static class ReadinessCodes
     /// <summary>Warns. The data is not upgraded to this release yet. A rollback is possible, and new features are refused.</summary>
     public const string UpgradePending = "upgrade-pending";
 
+    /// <summary>Warns. Older data cannot be rewritten with the newest data key, or the master keys cannot be reloaded.</summary>
+    public const string EncryptionStalled = "encryption-stalled";
+
     /// <summary>Warns. Buckets are moving to other datacenters after a topology change.</summary>
     public const string BucketsMoving = "buckets-moving";
 

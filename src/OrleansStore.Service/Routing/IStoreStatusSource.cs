@@ -26,6 +26,9 @@ public interface IStoreStatusSource
     /// <summary>The message with which requests are refused because this datacenter was removed from the store; null while it is a member.</summary>
     string? Removal => null;
 
+    /// <summary>The encryption at rest of this datacenter.</summary>
+    internal IEncryptionControl Encryption => throw new StoreException(ErrorCode.Unavailable, "This engine has no encryption at rest.");
+
     /// <summary>The links to the other datacenters, ordered by datacenter.</summary>
     ImmutableArray<LinkStatus> Links();
 

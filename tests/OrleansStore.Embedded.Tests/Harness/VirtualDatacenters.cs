@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using OrleansStore.Datacenters;
+using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Embedded.Testing;
@@ -35,6 +36,7 @@ internal sealed class VirtualDatacenters : IDisposable
     private readonly Task?[] _starts;
     private readonly string?[] _joins;
     private readonly Dictionary<int, string[]?> _peers = [];
+    private readonly Dictionary<int, EncryptionOptions> _encryption = [];
     private readonly Dictionary<int, RecordingLogger> _logs = [];
     private readonly int _founders;
     private ulong _startCount;
@@ -47,8 +49,9 @@ internal sealed class VirtualDatacenters : IDisposable
     /// <param name="program">What all run at first; the present one by default.</param>
     /// <param name="spares">Datacenters that have not joined yet; see <see cref="Join"/>.</param>
     /// <param name="settings">Those of all datacenters; the defaults by default.</param>
+    /// <param name="encryption">The encryption of all datacenters at first; none by default.</param>
     public VirtualDatacenters(int count, ulong seed, TimeSpan? latency = null, int? buckets = null, TimeSpan diskTime = default, ProgramRelease? program = null,
-        int spares = 0, SiloOptions? settings = null)
+        int spares = 0, SiloOptions? settings = null, EncryptionOptions? encryption = null)
     {
         _settings = settings ?? new SiloOptions();
         (_seed, _buckets, _diskTime, _founders) = (seed, buckets, diskTime, count);
@@ -66,6 +69,7 @@ internal sealed class VirtualDatacenters : IDisposable
         for (var number = 1; number <= count; number++)
         {
             _disks[number - 1].Put("/data/.keep", []);
+            SetEncryption(number, encryption ?? new EncryptionOptions());
             if (number <= _founders)
             {
                 Start(number);
@@ -117,6 +121,7 @@ internal sealed class VirtualDatacenters : IDisposable
             BucketCount = isBucketCountSaid ? _buckets : null,
             Join = _joins[number - 1],
             Buckets = _settings,
+            Encryption = _encryption[number],
         };
         var environment = new DatacenterEnvironment(process.Time, _logs[number] = new RecordingLogger())
         {
@@ -138,6 +143,9 @@ internal sealed class VirtualDatacenters : IDisposable
 
     /// <summary>Sets the datacenters that the settings of the next start name; null restores the default.</summary>
     public void SetPeers(int number, string[]? names) => _peers[number] = names;
+
+    /// <summary>Sets the encryption of the next start.</summary>
+    public void SetEncryption(int number, EncryptionOptions options) => _encryption[number] = options;
 
     /// <summary>The log of a datacenter since its last start.</summary>
     public RecordingLogger LogOf(int number) => _logs[number];

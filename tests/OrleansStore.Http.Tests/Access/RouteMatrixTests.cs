@@ -52,6 +52,8 @@ public sealed class RouteMatrixTests(SecuredStore store)
         ["getBucket"] = new(Monitors, "/v1/buckets/0"),
         ["snapshotBucket"] = new(Who.Admin, "/v1/buckets/0/snapshot"),
         ["transferBucket"] = new(Who.Admin, "/v1/buckets/0/transfer?to=secured"),
+        ["getEncryption"] = new(Monitors),
+        ["rotateDataKey"] = new(Who.Admin),
         ["listUsers"] = new(Who.Admin),
         ["getUser"] = new(Who.Admin, "/v1/access/users/none"),
         ["putUser"] = new(Who.Admin, "/v1/access/users/matrix"),

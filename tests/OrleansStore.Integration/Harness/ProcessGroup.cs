@@ -56,7 +56,9 @@ internal abstract class ProcessGroup : IAsyncDisposable
 
     public async Task KillAllAsync() => await Task.WhenAll(_runs.Select(run => run!.KillAsync()));
 
-    public void Wipe(int datacenter) => Directory.Delete(_folder.Child(Name(datacenter)), recursive: true);
+    public string FolderOf(int datacenter) => _folder.Child(Name(datacenter));
+
+    public void Wipe(int datacenter) => Directory.Delete(FolderOf(datacenter), recursive: true);
 
     public async ValueTask DisposeAsync()
     {

@@ -43,6 +43,11 @@ internal static class AdministrationCalls
         action is null ? new("bucket", HttpMethod.Get, $"/v1/buckets/{number}") : new("bucket", HttpMethod.Post, $"/v1/buckets/{number}/{action}"),
         static (_, body) => ContractJson.Read<BucketAnswer>(body));
 
+    /// <summary>A repeated rotation adds another data key, which is harmless.</summary>
+    public static JsonCall<EncryptionAnswer> AdministerEncryption(bool rotates) => new(
+        rotates ? new("rotate-data-key", HttpMethod.Post, "/v1/encryption/rotate") : new("encryption", HttpMethod.Get, "/v1/encryption"),
+        static (_, body) => ContractJson.Read<EncryptionAnswer>(body));
+
     public static JsonCall<StoreVersion> GetVersion() => new(new("version", HttpMethod.Get, "/v1/version"), ReadVersion);
 
     public static JsonCall<StoreVersion> FinalizeUpgrade() => new(new("finalize", HttpMethod.Post, "/v1/version/finalize"), ReadVersion);

@@ -1,0 +1,84 @@
+using OrleansStore.Service.Routing;
+using OrleansStore.Service.Status;
+using OrleansStore.Storage.Encryption;
+
+namespace OrleansStore.Datacenters.Encryption;
+
+/// <summary>The encryption at rest of a datacenter: runs its background work, and answers the operator's requests.</summary>
+/// <param name="datacenter">The name of the datacenter.</param>
+/// <param name="options">The options.</param>
+/// <param name="keys">The keys with which the storage was unlocked, or null if encryption is off.</param>
+internal sealed class DatacenterEncryption(string datacenter, EncryptionOptions options, InitialKeys? keys) : IEncryptionControl
+{
+    private volatile Running? _running;
+
+    /// <summary>What currently keeps the background work from making progress, or null.</summary>
+    public string? Problem => _running is { } running ? running.Watch.Problem ?? running.Job.Problem : null;
+
+    /// <summary>Runs the background work on the open storage until the datacenter stops.</summary>
+    public async Task RunAsync(EncryptionContext context)
+    {
+        var (source, applied) = keys ?? throw new InvalidOperationException("The storage is encrypted although there is no master key.");
+        var running = new Running(new RewriteJob(options, context), new MasterKeyWatch(source, applied, context));
+        using var metrics = new EncryptionMetrics(datacenter, running.Job, () => Problem is not null, context.Time);
+        _running = running;
+        try
+        {
+            await Task.WhenAll(context.Work.Start(running.Job.RunAsync), context.Work.Start(running.Watch.RunAsync));
+        }
+        finally
+        {
+            await context.Work.DrainAsync();
+        }
+    }
+
+    public async ValueTask<EncryptionStatus> GetStatusAsync(CancellationToken cancellationToken) => _running is { Job: var job }
+        ? await DescribeAsync(job, job.CountAsync())
+        : new EncryptionStatus(datacenter, keys is null ? EncryptionState.Off : EncryptionState.Starting);
+
+    public async ValueTask<EncryptionStatus> RotateAsync(CancellationToken cancellationToken)
+    {
+        if (keys is null)
+        {
+            throw new StoreException(
+                ErrorCode.PreconditionFailed,
+                $"{datacenter} does not encrypt its data, so it has no key to rotate. Restart it with --encryption-key-file or --encryption-key-command.");
+        }
+
+        var (job, watch) = _running ?? throw new StoreException(
+            ErrorCode.Unavailable, $"{datacenter} has not opened its storage yet. Try again when it is ready.", isTransient: true);
+        if (!await watch.TryReloadAsync())
+        {
+            throw new StoreException(ErrorCode.PreconditionFailed, $"No data key was added. {watch.Problem}");
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+        return await DescribeAsync(job, job.RotateAsync());
+    }
+
+    private async Task<EncryptionStatus> DescribeAsync(RewriteJob job, Task<KeyUsage> counting)
+    {
+        KeyUsage usage;
+        try
+        {
+            usage = await counting;
+        }
+        catch (Exception reason) when (reason is MasterKeyException or CorruptionException or IOException or OperationCanceledException
+            or StoreException { Code: not (ErrorCode.DiskFull or ErrorCode.Throttled) })
+        {
+            throw new StoreException(ErrorCode.Unavailable, $"{datacenter} cannot use its keyring: {reason.Message}", isTransient: true, reason);
+        }
+
+        var state = usage.IsComplete ? EncryptionState.Encrypted : usage.AllowsPlaintext ? EncryptionState.Encrypting : EncryptionState.Rotating;
+        return new EncryptionStatus(datacenter, state)
+        {
+            MasterKey = usage.MasterKeyId,
+            Keys = [.. usage.Keys.Select(static key => new DataKeyStatus(key.Id, key.CreatedAt, key.Bytes))],
+            PlaintextBytes = usage.PlaintextBytes,
+            NextRotation = job.NextRotation(usage),
+            Problem = Problem,
+        };
+    }
+
+    private sealed record Running(RewriteJob Job, MasterKeyWatch Watch);
+}
