@@ -1,0 +1,86 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Orleans.Serialization;
+using Orleans.Storage;
+using OrleansStore.Client;
+using OrleansStore.Client.Orleans;
+using OrleansStore.Integration.Harness;
+using OrleansStore.Orleans.Tests.Support;
+using OrleansStore.Orleans.TestSilo;
+
+namespace OrleansStore.Orleans.Tests;
+
+[Collection(StoreSilo.Collection), Trait("Category", "Integration")]
+public sealed class RegistrationTests(StoreSilo store)
+{
+    [Fact]
+    public async Task Grain_KeepsStateAndReminders_InTheStoreOfItsOwnSilo()
+    {
+        var key = StoreSilo.NewName();
+        var ledger = store.Services.GetRequiredService<IGrainFactory>().GetGrain<ILedgerGrain>(key);
+
+        await ledger.AppendAsync("tea");
+        await ledger.StartReminderAsync();
+
+        await Until.TrueAsync("the reminder has ticked", async () => (await ledger.ReadAsync()).Ticks > 0);
+        await ledger.StopReminderAsync();
+        Assert.Equal(["tea"], (await ledger.ReadAsync()).Entries);
+        Assert.Equal(2, (await store.ListKeysAsync($"orleans/state/default/Default/ledger/{key}/")).Count);
+    }
+
+    [Fact]
+    public async Task Failure_ReachesAClusterClient_WithItsCode()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        using var client = builder.UseOrleansClient(orleans => orleans.UseLocalhostClustering(store.GatewayPort)).Build();
+        await client.StartAsync();
+        var ledger = client.Services.GetRequiredService<IGrainFactory>().GetGrain<ILedgerGrain>(StoreSilo.NewName());
+
+        var error = await Assert.ThrowsAsync<OrleansException>(() => ledger.AppendAsync(new string('x', StoreLimits.MaxValueBytes)));
+
+        Assert.Equal(ErrorCode.ValueTooLarge, error.GetStoreErrorCode());
+        await client.StopAsync();
+    }
+
+    [Fact]
+    public async Task Options_SelectTheSerializer_AndReachTheClient()
+    {
+        var (options, handlers) = (store.ClientOptions(), 0);
+        options.ConfigureHandler = _ => handlers++;
+        var serializer = new OrleansGrainStorageSerializer(store.Services.GetRequiredService<Serializer>());
+        using var host = Build(silo => silo.AddOrleansStoreGrainStorage("binary", own => (own.Client, own.GrainStorageSerializer) = (options, serializer)));
+
+        await host.Services.GetRequiredKeyedService<IGrainStorage>("binary").WriteStateAsync("s", GrainId.Create("cart", "1"), new GrainState<int>(42));
+
+        Assert.Equal(serializer.Serialize(42).ToArray(), (await store.Http.GetAsync("orleans/state/default/binary/cart/1/s"))!.Value.ToArray());
+        Assert.Equal(1, handlers);
+    }
+
+    [Theory]
+    [InlineData("no store", "No store is configured for OrleansStore reminders")]
+    [InlineData("no endpoints", "Endpoints is empty")]
+    [InlineData("bad keyspace", "The options of OrleansStore reminders are invalid")]
+    [InlineData("clustering over grains", "cannot work before OrleansStore clustering")]
+    [InlineData("directory over grains", "cannot work before OrleansStore grain directory")]
+    public async Task Start_ExplainsAWrongConfiguration(string mistake, string expected)
+    {
+        using var host = Build(silo => _ = mistake switch
+        {
+            "no store" => silo.UseOrleansStoreReminders(),
+            "no endpoints" => silo.UseOrleansStoreReminders(options => options.Client = new()),
+            "bad keyspace" => silo.UseOrleansStoreReminders(options => (options.Client, options.Keyspace) = (store.ClientOptions(), "a/b")),
+            "clustering over grains" => silo.UseOrleansStoreClustering().ConfigureServices(services => services.AddOrleansStoreClient()),
+            _ => silo.UseOrleansStoreGrainDirectoryAsDefault().ConfigureServices(services => services.AddOrleansStoreClient()),
+        });
+
+        var error = await Assert.ThrowsAsync<OrleansConfigurationException>(() => host.StartAsync());
+
+        Assert.Contains(expected, error.Message, StringComparison.Ordinal);
+    }
+
+    private static IHost Build(Action<ISiloBuilder> configure)
+    {
+        var port = FreePorts.Take(2);
+        return Host.CreateEmptyApplicationBuilder(null).UseOrleans(silo => configure(silo.UseLocalhostClustering(port, port + 1))).Build();
+    }
+}
