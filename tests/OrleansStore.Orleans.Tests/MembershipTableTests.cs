@@ -31,7 +31,7 @@ public sealed class MembershipTableTests
     public async Task Insert_KeepsEveryField_AndAdvancesTheVersion()
     {
         var entry = Member(1);
-        (entry.SiloAddress, entry.RoleName, entry.UpdateZone, entry.FaultZone) = (SiloAddress.New(IPAddress.IPv6Loopback, 1, -5), "role", 2, 3);
+        (entry.SiloAddress, entry.RoleName, entry.UpdateZone, entry.FaultZone) = (SiloAddress.New(IPAddress.IPv6Loopback, 1, 5), "role", 2, 3);
         entry.AddSuspector(Silo(2), Noon.AddDays(1));
         var before = await InsertAsync(Member(3));
 

@@ -1,5 +1,7 @@
+using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Orleans.GrainDirectory;
 using Orleans.Serialization;
 using Orleans.Storage;
 using OrleansStore.Client;
@@ -26,6 +28,29 @@ public sealed class RegistrationTests(StoreSilo store)
         await ledger.StopReminderAsync();
         Assert.Equal(["tea"], (await ledger.ReadAsync()).Entries);
         Assert.Equal(2, (await store.ListKeysAsync($"orleans/state/default/Default/ledger/{key}/")).Count);
+    }
+
+    [Fact, Trait("Category", "Slow")]
+    public async Task Silo_UsesTheStoreOfAnotherSiloOfItsCluster()
+    {
+        var (port, grain) = (FreePorts.Take(2), Entries.NewGrain());
+        var builder = Host.CreateEmptyApplicationBuilder(null).UseOrleans(silo => silo
+            .UseLocalhostClustering(port, port + 1, new IPEndPoint(IPAddress.Loopback, store.SiloPort))
+            .AddOrleansStoreGrainStorageAsDefault(options => options.Keyspace = "default")
+            .AddOrleansStoreGrainDirectory("named")
+            .UseOrleansStoreReminders());
+        builder.Services.AddOrleansStoreClient(client => client.Timeout = TimeSpan.FromMinutes(1));
+        using var host = builder.Build();
+        await host.StartAsync();
+        var (read, address) = (Cart.State(), Entries.Activation(grain, 1));
+
+        await host.Services.GetRequiredService<IGrainStorage>().WriteStateAsync("s", grain, Cart.State("tea"));
+        await host.Services.GetRequiredKeyedService<IGrainDirectory>("named").Register(address);
+
+        await host.StopAsync();
+        await store.Services.GetRequiredService<IGrainStorage>().ReadStateAsync("s", grain, read);
+        Assert.Equal("tea", read.State!.Text);
+        Assert.Equal(address, await store.Services.GetRequiredKeyedService<IGrainDirectory>("named").Lookup(grain));
     }
 
     [Fact]

@@ -4,7 +4,7 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Orleans.Records;
 
-/// <summary>Writes and reads the JSON records of clustering, reminders and the directory. Unknown members are ignored, so later releases can add some.</summary>
+/// <summary>Writes and reads the JSON records of clustering, reminders and the directory. Unknown members are ignored.</summary>
 internal static class JsonRecord
 {
     private static readonly JsonSerializerOptions Options = new()

@@ -27,7 +27,7 @@ public sealed class StoreSilo : IAsyncLifetime, IDisposable
     public StoreSilo()
     {
         var port = FreePorts.Take(3);
-        (GatewayPort, Address) = (port + 1, $"http://127.0.0.1:{port + 2}");
+        (SiloPort, GatewayPort, Address) = (port, port + 1, $"http://127.0.0.1:{port + 2}");
         Http = new HttpStore(ClientOptions());
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.UseOrleans(silo => silo
@@ -44,6 +44,8 @@ public sealed class StoreSilo : IAsyncLifetime, IDisposable
     }
 
     public string Address { get; }
+
+    public int SiloPort { get; }
 
     public int GatewayPort { get; }
 
