@@ -3,8 +3,8 @@
 #
 #   infra/check-install.sh [FEED]
 #
-# FEED is a folder that `dotnet pack` has filled. Without it, this script packs the clone first. The server uses the ports 5101-5103, 5201-5203 and
-# 5301-5303 on loopback, because the examples do. Exit code: 0 if everything works, else 1.
+# FEED is a folder that `dotnet pack` has filled. Without it, this script packs the clone first. It uses the ports 5101-5103, 5201-5203,
+# 5301-5303, 11111 and 30000 on loopback, because the examples do. Exit code: 0 if everything works, else 1.
 set -euo pipefail
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -58,6 +58,8 @@ build_example console OrleansStore.Client
 quietly dotnet OrleansStore.Client.Example/out/OrleansStore.Client.Example.dll
 build_example console OrleansStore.Client.Orleans Microsoft.Orleans.Client
 expect hello dotnet OrleansStore.Client.Orleans.Example/out/OrleansStore.Client.Orleans.Example.dll
+build_example console OrleansStore.Orleans Microsoft.Orleans.Server
+expect 'visits: 1' dotnet OrleansStore.Orleans.Example/out/OrleansStore.Orleans.Example.dll
 stop
 rm -r data
 build_example console OrleansStore.Grains OrleansStore.Client.Orleans OrleansStore.Http

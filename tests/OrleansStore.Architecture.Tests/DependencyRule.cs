@@ -27,10 +27,12 @@ internal static class DependencyRule
         ["Client"] = ["Abstractions", "Client.Analyzers", "Contract", "Grains.Abstractions"],
         ["Client.Analyzers"] = [],
         ["Client.Orleans"] = ["Abstractions", "Client", "Grains.Abstractions"],
+        ["Orleans"] = ["Abstractions", "Client", "Client.Orleans"],
 
         // An application with a silo of its own: the engine comes with it.
         ["Samples.OrleansApp"] = ["Abstractions", "Client", "Client.Orleans", "Grains", "Grains.Abstractions"],
         ["Samples.ClusterClient"] = ["Abstractions", "Client", "Client.Orleans", "Grains.Abstractions"],
+        ["Samples.Providers"] = ["Abstractions", "Client", "Client.Orleans", "Orleans"],
         ["Samples.QuickStart"] = ["Abstractions", "Client"],
         ["Samples.Coordination"] = ["Abstractions", "Client"],
         ["Samples.Counter"] = ["Abstractions", "Client"],

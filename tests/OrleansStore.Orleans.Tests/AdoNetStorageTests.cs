@@ -55,7 +55,7 @@ public sealed class AdoNetStorageTests
         await host.StopAsync();
     }
 
-#pragma warning disable xUnit1000 // The runner must not discover this class.
+#pragma warning disable xUnit1000, xUnit1041 // The runner must not discover this class.
     private sealed class Suite(IGrainStorage storage) : GrainStorageBehaviour(storage);
-#pragma warning restore xUnit1000
+#pragma warning restore xUnit1000, xUnit1041
 }
