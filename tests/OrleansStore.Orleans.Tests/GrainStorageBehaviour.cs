@@ -110,7 +110,7 @@ public abstract class GrainStorageBehaviour(IGrainStorage storage)
         var (type, wide) = (StoreSilo.NewName(), new string('я', 2000));
         (string Key, string Name)[] states =
         [
-            ("a", "b"), ("a", "B"), ("a/b", "c"), ("a", "b/c"), ("a%2Fb", "c"), ("a", "{b}"), ("..", "."), ("a b", "c"), ("a+b", "c"), ("\\#?", "b"),
+            ("a", "b"), ("a", "B"), ("a/b", "c"), ("a", "b/c"), ("a%2Fb", "c"), ("a", "{b}"), (".", "."), ("a b", "c"), ("a+b", "c"), ("\\#?", "b"),
             (wide + "1", "b"), (wide + "2", "b"),
         ];
 
