@@ -153,11 +153,18 @@ public sealed class EncryptedFolderTests
                 operation.Path.Contains("snapshots", StringComparison.Ordinal) && ++seen == step ? new ValueTask(paused.Task) : ValueTask.CompletedTask;
             var rewrite = Start(host, async () => await host.Storage.Encryption!.RunAsync());
             isReached = !rewrite.IsCompleted;
-            disk.Latency = null;
+
+            // The removal stops between deleting the snapshot and deleting the copy, until the rewrite has gone on.
+            var resumed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            disk.Latency = operation => operation.Kind == DiskOperationKind.Delete && operation.Path.EndsWith(".tmp", StringComparison.Ordinal)
+                ? new ValueTask(resumed.Task)
+                : ValueTask.CompletedTask;
 
             host.Append(host.OpenReplica(Bucket).Log, new LogAppend { RemovesBucket = true });
             var removal = Start(host, async () => await host.Storage.Snapshots.RemoveAsync(Bucket));
             paused.SetResult();
+            host.Pump.RunAll();
+            resumed.SetResult();
 
             // The snapshot store's semaphore resumes a waiter through the thread pool.
             Assert.True(SpinWait.SpinUntil(() => !host.Pump.RunOne() && rewrite.IsCompleted && removal.IsCompleted, TimeSpan.FromMinutes(1)));

@@ -25,17 +25,16 @@ public sealed class PostgresEncryptionTests(PostgresFixture fixture)
     public async Task Silo_NeverWritesWithADroppedKey_AlthoughItHasNotSeenTheRotation()
     {
         _database = await fixture.Server.CreateStoreAsync();
-        await using (var rotating = await StartAsync(Keys))
+        await using (var unaware = await StartAsync(Keys))
         {
-            await using var unaware = await StartAsync(Keys);
             var log = (await unaware.OpenAsync(Bucket)).Log;
-            await RotateAsync(rotating);
+            await RotateAsync();
             await unaware.AppendAsync(log, Entries(1, 3));
-            await RotateAsync(rotating);
+            await RotateAsync();
             await unaware.TakeSnapshotAsync(Bucket, new Revision(1), At(1, term: 1), Content);
-            await RotateAsync(rotating);
+            await RotateAsync();
             await unaware.AppendAsync(log, Entries(3, 2, term: 2));
-            await RotateAsync(rotating);
+            await RotateAsync();
 
             Assert.Equal(4, (await unaware.OpenAsync(Bucket)).State.Entries.Count);
         }
@@ -197,8 +196,10 @@ public sealed class PostgresEncryptionTests(PostgresFixture fixture)
 
     private string DatabaseName => new NpgsqlConnectionStringBuilder(_database).Database!;
 
-    private static async Task RotateAsync(StorageProcess silo)
+    /// <summary>Rotates in a new silo, which cannot read rows with a key that was dropped earlier.</summary>
+    private async Task RotateAsync()
     {
+        await using var silo = await StartAsync(Keys);
         await silo.Encryption.AddKeyAsync();
         Assert.True((await silo.Encryption.RunAsync()).IsComplete);
     }
