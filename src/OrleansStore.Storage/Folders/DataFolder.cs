@@ -139,6 +139,7 @@ public sealed partial class DataFolder : IAsyncDisposable
         if (!_isIdentityEncrypted)
         {
             await WriteIdentityAsync(identity);
+            _isIdentityEncrypted = true;
         }
 
         return _keyring;
@@ -165,12 +166,8 @@ public sealed partial class DataFolder : IAsyncDisposable
         }
     }
 
-    private async ValueTask WriteIdentityAsync(StoreIdentity identity)
-    {
-        var bytes = StoreFile.Encode(identity);
-        await _files.ReplaceAsync(Path, StoreFile.Name, _hasKeyring ? StoreFile.ToEncrypted(bytes) : bytes);
-        _isIdentityEncrypted = _hasKeyring;
-    }
+    private ValueTask WriteIdentityAsync(StoreIdentity identity) =>
+        _files.ReplaceAsync(Path, StoreFile.Name, _hasKeyring ? StoreFile.ToEncrypted(StoreFile.Encode(identity)) : StoreFile.Encode(identity));
 
     private async ValueTask FinishMovingOutdatedAsync()
     {

@@ -74,28 +74,28 @@ internal sealed partial class FileSnapshotStore : ISnapshotStore, ISnapshotStagi
         CreateAsync(bucket, revision, metadata, expectedBytes: 0, cancellationToken);
 
     /// <inheritdoc/>
-    public async ValueTask<ISnapshotWriter> CreateAsync(
+    public ValueTask<ISnapshotWriter> CreateAsync(
         BucketId bucket, Revision revision, SnapshotMetadata metadata, long expectedBytes, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(metadata);
         cancellationToken.ThrowIfCancellationRequested();
         var header = new SnapshotHeader(_storeId, bucket, revision, metadata);
-        return new SnapshotWriter(this, await CreateTemporaryAsync(bucket, revision, expectedBytes), header);
+        return CreateTemporaryAsync<ISnapshotWriter>(bucket, revision, expectedBytes, file => new SnapshotWriter(this, file, header));
     }
 
-    /// <summary>Reserves space for a snapshot and creates its staged file.</summary>
-    internal async ValueTask<IFile> CreateTemporaryAsync(BucketId bucket, Revision revision, long expectedBytes)
+    /// <summary>Reserves space for a snapshot, creates its staged file, and returns the result of passing that file to a function.</summary>
+    internal async ValueTask<T> CreateTemporaryAsync<T>(BucketId bucket, Revision revision, long expectedBytes, Func<IFile, T> wrap)
     {
         var number = Interlocked.Increment(ref _lastTemporary);
         var path = FilePath.Join(DirectoryOf(bucket), $"{SnapshotNames.OfSnapshot(revision)}.{number}{SnapshotNames.TemporarySuffix}");
         await PromiseAsync(path, expectedBytes);
         try
         {
-            return await GuardWriteAsync(async () =>
+            return wrap(await GuardWriteAsync(async () =>
             {
                 await EnsureDirectoryAsync(bucket);
                 return await _files.OpenAsync(path, FileOpenMode.Create);
-            });
+            }));
         }
         catch
         {

@@ -62,7 +62,7 @@ internal sealed class SnapshotRewriter(FileSnapshotStore store, EncryptedFileSys
     private async ValueTask CopyAsync(SnapshotDescriptor snapshot, CancellationToken cancellationToken)
     {
         await using var source = await store.OpenAsync(snapshot, cancellationToken);
-        var copy = await store.CreateTemporaryAsync(snapshot.Bucket, snapshot.Revision, snapshot.SizeBytes);
+        var copy = await store.CreateTemporaryAsync(snapshot.Bucket, snapshot.Revision, snapshot.SizeBytes, static file => file);
         try
         {
             var buffer = new byte[EncryptedFile.FrameContentBytes];
