@@ -19,7 +19,7 @@ internal sealed record AccessModeAnswer(string Datacenter, string Mode, string S
 /// <param name="Pending">The datacenters that are not known to have stored that mode.</param>
 /// <param name="Warnings">Sentences for the operator.</param>
 /// <param name="Since">The start of the process, or the last reset of its list.</param>
-/// <param name="WouldRefuse">The requests that this process has served in mode <c>audit</c> and would refuse in mode <c>on</c>, the most frequent first.</param>
+/// <param name="WouldRefuse">The requests that this process served but would refuse in mode <c>on</c>, the most frequent first.</param>
 /// <param name="Omitted">The number of such requests that the list lacks, because it is full.</param>
 /// <param name="TableAgeMs">The milliseconds since the process last confirmed its users and roles, if it ever did.</param>
 internal sealed record AccessStatusAnswer(

@@ -13,7 +13,13 @@ public sealed class AccessSettingsTests
     public void Flags_ReachAllDatacenters_OnBothEngines()
     {
         const string Flags = "--access Audit --access-grace 90s --root-token-file root --audit-log audit.log";
-        var expected = new AccessControlOptions { Mode = AccessMode.Audit, Grace = TimeSpan.FromSeconds(90), RootTokenFile = "root", AuditLogFile = "audit.log" };
+        var expected = new AccessControlOptions
+        {
+            Mode = AccessMode.Audit,
+            Grace = TimeSpan.FromSeconds(90),
+            RootTokenFile = "root",
+            AuditLogFile = "audit.log",
+        };
 
         Assert.All(Reading.Settings(Flags).Datacenters, each => Assert.Equal(expected, each.Orleans().Store.Access));
         Assert.All(Reading.Settings($"{Flags} --engine embedded").Datacenters, each => Assert.Equal(expected, each.Engine().Access));

@@ -27,7 +27,8 @@ internal sealed class GatewayList(MembershipTable table, TimeSpan refreshPeriod)
                    select SiloAddress.New(new IPEndPoint(silo.SiloAddress.Endpoint.Address, silo.ProxyPort), silo.SiloAddress.Generation).ToGatewayUri(),
             ];
         }
-        catch (OrleansException error) when (ProviderFailure.CodeOf(error) is { } code and (ErrorCode.Unavailable or ErrorCode.Throttled or ErrorCode.AccessStale))
+        catch (OrleansException error)
+            when (ProviderFailure.CodeOf(error) is { } code and (ErrorCode.Unavailable or ErrorCode.Throttled or ErrorCode.AccessStale))
         {
             // A starting client retries after this exception, and gives up after a plain OrleansException.
             throw new SiloUnavailableException(error.Message).WithCode(code);

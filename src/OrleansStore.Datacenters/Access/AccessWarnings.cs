@@ -26,11 +26,12 @@ internal static class AccessWarnings
         $"The mode of the store is {AccessModeNames.Of(stored)}, but this process obeys {AccessModeNames.Of(setting)}, because of its setting --access. " +
         (isRaising ? "It has not been able to raise the mode of the store yet." : "Its next start raises the mode again, unless you remove the setting."));
 
-    /// <summary>Warns that the table is outdated. That does not block, because all datacenters are affected if the bucket of the table has no majority.</summary>
+    /// <summary>Warns that the table is outdated. It does not affect readiness, because a lost majority concerns all datacenters alike.</summary>
     public static ReadinessReason? OfAge(TableFreshness freshness, TimeSpan? age) => freshness == TableFreshness.Fresh ? null : Warn(
         ReadinessCodes.AccessStale,
         $"The users and roles have not been confirmed {(age is { } known ? $"for {known.TotalSeconds:0} s" : "since the start")}, because their bucket does " +
-        $"not respond. This datacenter serves only the root token{(freshness == TableFreshness.InGrace ? " and requests that need no other datacenter" : "")}.");
+        "not respond. This datacenter serves only the root token" +
+        (freshness == TableFreshness.InGrace ? " and requests that need no other datacenter." : "."));
 
     public static ReadinessReason? OfRecords(AccessTable table) => table.UnreadableRecords == 0 ? null : Warn(
         ReadinessCodes.AccessRecordsUnreadable,

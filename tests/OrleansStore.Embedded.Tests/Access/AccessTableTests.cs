@@ -130,7 +130,8 @@ public sealed class AccessTableTests : IDisposable
     private T Commit<T>(int number, Func<AccessTable, TableChange<T>> plan) =>
         _store.Run(number, (_, _) => TableWriter.CommitAsync(AccessOf(number), plan, Timeout, default));
 
-    private Caller Authenticate(int number, string token) => _store.Run(number, (_, _) => AccessOf(number).Authenticator.AuthenticateTokenAsync(token, default));
+    private Caller Authenticate(int number, string token) =>
+        _store.Run(number, (_, _) => AccessOf(number).Authenticator.AuthenticateTokenAsync(token, default));
 
     private T Execute<T>(int number, IssuedCredential credential, StoreRequest<T> request)
     {

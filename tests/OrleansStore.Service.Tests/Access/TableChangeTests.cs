@@ -95,7 +95,8 @@ public sealed class TableChangeTests
         Create(new("app", CredentialKind.OpenId, "s-1", TimeSpan.FromSeconds(1)));
         var later = Now + TimeSpan.FromHours(1);
 
-        Assert.Equal(ErrorCode.PreconditionFailed, _stored.Refusal(table => CredentialChanges.Create(table, new("other", CredentialKind.OpenId, "s-1"), later)));
+        Assert.Equal(
+            ErrorCode.PreconditionFailed, _stored.Refusal(table => CredentialChanges.Create(table, new("other", CredentialKind.OpenId, "s-1"), later)));
         _stored.Apply(table => CredentialChanges.Create(table, new("app", CredentialKind.OpenId, "s-1"), later));
 
         Assert.Null(Assert.Single(_stored.Table.Credentials).Info.ExpiresAt);

@@ -32,7 +32,7 @@ internal static class RoleChanges
     }
 
     /// <summary>Removes rights from the role of the same name.</summary>
-    /// <remarks>Each right must be in a rule with exactly that keyspace and prefix. Otherwise a typing error would leave the right in place unnoticed.</remarks>
+    /// <remarks>Each right must be in a rule with exactly that keyspace and prefix, or a typing error would leave the right in place unnoticed.</remarks>
     public static TableChange<(AccessRole Role, bool IsNew)> Revoke(AccessTable table, AccessRole rights)
     {
         CheckChangeable(rights.Name);

@@ -33,7 +33,7 @@ internal sealed class WhoAmIRequest : StoreRequest<CallerInfo>
     }
 }
 
-/// <summary>Exchanges the caller's credential for a token that expires within <see cref="AccessLimits.LoginDuration"/>, and ends with that credential.</summary>
+/// <summary>Exchanges the caller's credential for a token that ends with it, or after <see cref="AccessLimits.LoginDuration"/>.</summary>
 internal sealed class LoginRequest : StoreRequest<IssuedCredential>
 {
     public override string OperationName => "login";
