@@ -1,3 +1,4 @@
+using OrleansStore.Diagnostics;
 using OrleansStore.Storage.Encryption;
 using OrleansStore.Storage.Files;
 
@@ -20,7 +21,8 @@ internal sealed class SnapshotRewriter(FileSnapshotStore store, EncryptedFileSys
         }
 
         var directory = FilePath.Parent(path);
-        SnapshotNames.TryParseBucket(directory[(directory.LastIndexOf('/') + 1)..], out var bucket);
+        var isBucket = SnapshotNames.TryParseBucket(directory[(directory.LastIndexOf('/') + 1)..], out var bucket);
+        Invariant.Check(isBucket, $"the snapshot file {path} is not in the folder of a bucket");
         if (await store.DeleteUnlessNewestAsync(bucket, path, () => OutdatedBytesOf(path) > 0) is { } newest)
         {
             requireSpace();
