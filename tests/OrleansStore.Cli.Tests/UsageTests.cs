@@ -37,6 +37,7 @@ public sealed class UsageTests
     [InlineData("either --openid or --certificate", "access", "credential", "create", "a")]
     [InlineData("with a key or prefix", "access", "can", "read")]
     [InlineData("mode is 'yes'", "access", "mode", "yes")]
+    [InlineData("--secure has no effect", "verify", "--secure", "--endpoints", "http://127.0.0.1:1")]
     [InlineData("key is missing", "get")]
     [InlineData("'--nothing'", "get", "a", "--nothing")]
     [InlineData("value is missing", "put", "a")]

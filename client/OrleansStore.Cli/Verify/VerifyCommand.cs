@@ -28,6 +28,7 @@ internal sealed class VerifyCommand : CliCommand
             "ostore verify",
             "ostore verify --duration 10m --report verify.html",
             "ostore verify --faults kill,stop,blackhole,pair --clients 128 --load half",
+            "ostore verify --secure",
             "ostore verify --faults relocate --duration 2m",
             "ostore verify --delay 80ms --jitter 10ms --faults none --rate 500",
             "ostore verify --endpoints http://10.0.0.1:5101,http://10.0.1.1:5101 --rate 200 --output json",
@@ -37,9 +38,9 @@ internal sealed class VerifyCommand : CliCommand
     {
         var bits = RandomNumberGenerator.GetBytes(2 * sizeof(ulong));
         var plan = _options.Read(session, arguments, (BitConverter.ToUInt32(bits), BitConverter.ToUInt64(bits, sizeof(ulong))));
-        if ((session.Security.Headers.Count > 0 || session.Security.HasCredential) && plan.Endpoints is not null)
+        if (session.Security.Headers.Count > 0 && plan.Endpoints is not null)
         {
-            throw new UsageException("verify cannot send headers, a login or certificates. Give it the addresses of the datacenters, not of a proxy.");
+            throw new UsageException("verify cannot send headers or a proxy login. Give it the addresses of the datacenters, not of a proxy.");
         }
 
         if (plan.ReportFile is { } wanted)
@@ -48,7 +49,7 @@ internal sealed class VerifyCommand : CliCommand
         }
 
         var report = plan.Endpoints is { } endpoints
-            ? await VerifyAsync(session, plan, new AttachedCluster(endpoints), cancellationToken)
+            ? await VerifyAsync(session, plan, new AttachedCluster(endpoints), new AttachedSecurity(session.Security), cancellationToken)
             : await VerifyOwnAsync(session, plan, cancellationToken);
 
         // Print the verdict first, in case the page cannot be written.
@@ -77,10 +78,14 @@ internal sealed class VerifyCommand : CliCommand
 
     private static async Task<NemesisReport> VerifyOwnAsync(CliSession session, VerifyPlan plan, CancellationToken cancellationToken)
     {
+        var folder = Path.Combine(Path.GetTempPath(), $"ostore-{plan.Run.KeyPrefix.Trim('/').Split('/')[^1]}");
+        var secure = plan.IsSecure ? new SecureCluster(Path.Combine(folder, "secrets"), session.Host.Time) : null;
+        secure?.Prepare();
         var options = new OwnClusterOptions
         {
             Program = plan.Silo!,
-            Folder = Path.Combine(Path.GetTempPath(), $"ostore-{plan.Run.KeyPrefix.Trim('/').Split('/')[^1]}"),
+            Folder = folder,
+            Security = secure ?? ClusterSecurity.None,
             Buckets = plan.Buckets,
             Links = plan.Links,
             WantsSmallDisk = plan.Run.Faults.Contains(FaultKind.DiskFull),
@@ -98,7 +103,8 @@ internal sealed class VerifyCommand : CliCommand
             await using var cluster = started = plan.Run.Faults.SequenceEqual([FaultKind.Relocate])
                 ? await MovingCluster.StartAsync(options, random, session.Host.Time)
                 : await OwnCluster.StartAsync(options, random, session.Host.Time);
-            return await VerifyAsync(session, plan, cluster, cancellationToken);
+            secure?.Endpoints = cluster.Endpoints;
+            return await VerifyAsync(session, plan, cluster, options.Security, cancellationToken);
 
             void AbandonAtSecond(PosixSignalContext signal)
             {
@@ -119,14 +125,15 @@ internal sealed class VerifyCommand : CliCommand
         }
     }
 
-    private static async Task<NemesisReport> VerifyAsync(CliSession session, VerifyPlan plan, IFaultTarget target, CancellationToken cancellationToken)
+    private static async Task<NemesisReport> VerifyAsync(
+        CliSession session, VerifyPlan plan, IFaultTarget target, ClusterSecurity security, CancellationToken cancellationToken)
     {
         if (plan.Run.RequiresAllFaults && plan.Run.Faults.Where(target.Omitted.ContainsKey).ToList() is { Count: > 0 } impossible)
         {
             throw new UsageException($"--faults names {FaultList.Show(impossible)}: {target.Omitted[impossible[0]]}.");
         }
 
-        var run = new NemesisRun(plan.Run, target, session.Host.Time);
+        var run = new NemesisRun(plan.Run with { Security = security }, target, session.Host.Time);
         foreach (var (kind, reason) in run.LeftOut.OrderBy(left => left.Key))
         {
             session.Notify($"ostore: Left out {FaultList.WordOf(kind)}: {reason}.");

@@ -47,12 +47,15 @@ internal sealed class VerifyOptions
         "--recovery", "How soon after a fault all datacenters must be ready and all clients served. Also how long to wait for the store at the start.",
         TimeSpan.FromSeconds(30), TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1));
 
+    private readonly Option<bool> _secure = NewOption.Flag(
+        "--secure", "Run the temporary store with TLS for clients and peers, access control and encryption at rest.");
+
     private readonly Option<string?> _report = NewOption.Text("--report", "FILE", "Write an HTML report of the run to this file.");
     private readonly Option<ulong?> _seed = NewOption.Number<ulong>(
         "--seed", "NUMBER", "The seed for the choice of operations and faults. Default: random. The result shows the seed.");
 
     public VerifyOptions(Command command) =>
-        command.AddAll(_duration, _faults, _clients, _keys, _rate, _load, _silo, _buckets, _delay, _jitter, _bandwidth, _recovery, _report, _seed);
+        command.AddAll(_duration, _faults, _clients, _keys, _rate, _load, _silo, _buckets, _delay, _jitter, _bandwidth, _secure, _recovery, _report, _seed);
 
     /// <summary>Reads and validates the settings of the verification.</summary>
     /// <param name="session">Endpoints, deadline and namespace.</param>
@@ -95,7 +98,10 @@ internal sealed class VerifyOptions
             _buckets.Read(arguments),
             new LinkConditions { Delay = _delay.Read(arguments), Jitter = _jitter.Read(arguments), BytesPerSecond = arguments.GetValue(_bandwidth) * 1000 },
             arguments.GetValue(_report),
-            CommandOf(arguments, session, run, isAttached));
+            CommandOf(arguments, session, run, isAttached))
+        {
+            IsSecure = arguments.GetValue(_secure),
+        };
     }
 
     /// <summary>Fails before anything is started if the duration is too short for the faults, and reports the duration they need.</summary>
@@ -135,7 +141,8 @@ internal sealed class VerifyOptions
         }
 
         arguments.Refuse(
-            "with --endpoints, because it only applies to a store that verify starts", isAttached ? [_silo, _buckets, _delay, _jitter, _bandwidth] : []);
+            "with --endpoints, because it only applies to a store that verify starts",
+            isAttached ? [_silo, _buckets, _delay, _jitter, _bandwidth, _secure] : []);
     }
 
     // Returns a command line that repeats the run, including its seed.
@@ -157,6 +164,7 @@ internal sealed class VerifyOptions
         Add("--timeout", run.CallTimeout != new NemesisOptions { KeyPrefix = "-" }.CallTimeout, DurationOption.Show(run.CallTimeout));
         Add("--recovery", arguments.Has(_recovery), DurationOption.Show(run.RecoveryBound));
         Add("--keyspace", run.Keyspace != StoreKeyspace.DefaultName, run.Keyspace);
+        command.Append(arguments.GetValue(_secure) ? " --secure" : "");
         Add("--seed", true, run.Seed);
         return command.ToString();
 

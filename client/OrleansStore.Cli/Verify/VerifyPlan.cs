@@ -12,4 +12,8 @@ namespace OrleansStore.Cli.Verify;
 /// <param name="ReportFile">The path of the HTML report, or null for none.</param>
 /// <param name="Command">The command line that repeats the run.</param>
 internal sealed record VerifyPlan(
-    NemesisOptions Run, IReadOnlyList<Uri>? Endpoints, string? Silo, int Buckets, LinkConditions Links, string? ReportFile, string Command);
+    NemesisOptions Run, IReadOnlyList<Uri>? Endpoints, string? Silo, int Buckets, LinkConditions Links, string? ReportFile, string Command)
+{
+    /// <summary>Whether its own cluster runs with TLS, access control and encryption at rest.</summary>
+    public bool IsSecure { get; init; }
+}

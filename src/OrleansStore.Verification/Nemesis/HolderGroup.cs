@@ -38,7 +38,7 @@ internal sealed class HolderGroup : IAsyncDisposable
         (_mayLackLocks, _options, _clock, _leased) = (target.KeepsItsData, options, clock, $"{options.KeyPrefix}leased/");
         var endpoints = target.Endpoints.Distinct().ToList();
         _names = [.. Enumerable.Range(0, LockNames).Select(number => StoreKey.FromText($"{options.KeyPrefix}locked/{{{number}}}"))];
-        _connections = [.. endpoints.Select((_, first) => FailoverStore.Create(endpoints, first, options.CallTimeout, clock))];
+        _connections = [.. endpoints.Select((_, first) => FailoverStore.Create(endpoints, first, options.CallTimeout, clock, options.Security))];
         _stores = _connections.ConvertAll(store => store.InKeyspace(options.Keyspace));
 
         // Use a separate random source, so that a seed produces the same clients and faults with or without these workloads.

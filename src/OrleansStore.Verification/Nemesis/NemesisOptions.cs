@@ -64,6 +64,9 @@ public sealed record NemesisOptions
     /// <summary>The seed for the random choices of the clients and the fault schedule.</summary>
     public ulong Seed { get; init; }
 
+    /// <summary>The certificates, keys and tokens. Default: none.</summary>
+    internal ClusterSecurity Security { get; init; } = ClusterSecurity.None;
+
     /// <summary>Validates all options.</summary>
     /// <returns>One sentence per error, including the invalid value. Empty if the options are valid.</returns>
     public IReadOnlyList<string> FindErrors()

@@ -94,7 +94,7 @@ public sealed class NemesisRun
     /// <exception cref="OperationCanceledException">The token was cancelled before clients worked.</exception>
     public async Task<NemesisReport> RunAsync(CancellationToken cancellationToken)
     {
-        using var probe = new ReadinessProbe(_target.Endpoints, _clock);
+        using var probe = new ReadinessProbe(_target.Endpoints, _clock, _options.Security);
         Enter(NemesisPhase.Starting, null);
         if (await probe.AwaitAllAsync(_options.RecoveryBound, cancellationToken).ConfigureAwait(false) is { Count: > 0 } missing)
         {
@@ -331,7 +331,7 @@ public sealed class NemesisRun
 
         // Use a single endpoint: each client stays with its datacenter and reconnects soon after an outage.
         return new HttpStore(
-            new StoreClientOptions
+            _options.Security.ForWorkload(new StoreClientOptions
             {
                 Endpoints = [endpoint],
                 Timeout = _options.CallTimeout,
@@ -339,7 +339,7 @@ public sealed class NemesisRun
                 EndpointRest = TimeSpan.FromMilliseconds(50),
                 MaxEndpointRest = TimeSpan.FromMilliseconds(250),
                 MaxConnectionsPerEndpoint = _options.Clients + ReadersPerEndpoint + FinishersPerEndpoint,
-            },
+            }),
             _clock.Provider);
     }
 

@@ -1,6 +1,8 @@
 using System.Net;
+using System.Security.Authentication;
 using System.Text.Json;
 using OrleansStore.Client.Http;
+using OrleansStore.Client.Http.Answers;
 
 namespace OrleansStore.Verification.Nemesis;
 
@@ -8,7 +10,7 @@ namespace OrleansStore.Verification.Nemesis;
 /// Checks that datacenters are ready and that none of their replicas has failed. A failed replica needs its own check, because its process keeps running and
 /// other replicas serve its bucket.
 /// </summary>
-internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock clock) : IDisposable
+internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock clock, ClusterSecurity security) : IDisposable
 {
     private const int MaxReasonLength = 500;
     private const string OkToStop = "/health/ok-to-stop";
@@ -16,7 +18,7 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(1);
 
-    private readonly HttpMessageInvoker _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, ConnectTimeout = MaxWait });
+    private readonly HttpMessageInvoker _http = new(security.CreateHandler(clock.Provider, MaxWait));
 
     /// <summary>Waits until every datacenter is ready.</summary>
     /// <param name="bound">The maximum time to wait.</param>
@@ -95,9 +97,9 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
         {
             return await ask(either.Token).ConfigureAwait(false);
         }
-        catch (Exception e) when (TransportFailure.Is(e))
+        catch (Exception e) when (TransportFailure.Is(e) || e is StoreException)
         {
-            return e.Message;
+            return e.InnerException is AuthenticationException tls ? tls.Message : e.Message;
         }
         catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException)
         {
@@ -113,6 +115,11 @@ internal sealed class ReadinessProbe(IReadOnlyList<Uri> endpoints, NemesisClock 
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(endpoint, "/v1/status"));
         using var response = await _http.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        if (await RefusalAnswer.TryReadAsync(response, cancellationToken).ConfigureAwait(false) is { } refusal)
+        {
+            return refusal.Message;
+        }
+
         var content = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
         using var status = await JsonDocument.ParseAsync(content, cancellationToken: cancellationToken).ConfigureAwait(false);
         var stopped = status.RootElement.GetProperty("buckets"u8).EnumerateArray().Where(static bucket => bucket.GetProperty("state"u8).ValueEquals("failed"u8))

@@ -31,7 +31,7 @@ internal sealed class WatchGroup : IAsyncDisposable
     {
         (_endpoints, _mayLackWatches, _families, _options, _clock) = ([.. target.Endpoints.Distinct()], target.KeepsItsData, families, options, clock);
         var timeout = _mayLackWatches && options.CallTimeout > OpenTimeout ? OpenTimeout : options.CallTimeout;
-        _connections = [.. _endpoints.Select((_, first) => FailoverStore.Create(_endpoints, first, timeout, clock))];
+        _connections = [.. _endpoints.Select((_, first) => FailoverStore.Create(_endpoints, first, timeout, clock, options.Security))];
         _stores = _connections.ConvertAll(store => store.InKeyspace(options.Keyspace));
         _watches = [.. _stores.Select(store => new WatchClient(store, families, clock))];
     }

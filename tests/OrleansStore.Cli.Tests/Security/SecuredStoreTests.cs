@@ -35,4 +35,14 @@ public sealed class SecuredStoreTests
         ostore access user delete shop
         wait $watching
         """);
+
+    [Fact]
+    public async Task Verify_Passes_WithTlsAccessControlAndEncryption()
+    {
+        var verified = await new Ostore().RunAsync(
+            "verify", "--secure", "--faults", "none", "--duration", "2s", "--rate", "100", "--clients", "6", "--buckets", "4", "--recovery", "2m",
+            "--timeout", "60s");
+
+        Assert.Contains("with TLS, access control and encryption", verified.Ends(ExitCode.Ok).Output);
+    }
 }

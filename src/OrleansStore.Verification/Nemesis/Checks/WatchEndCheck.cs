@@ -24,7 +24,7 @@ internal sealed class WatchEndCheck(OwnCluster cluster, NemesisOptions options, 
     /// <returns>One sentence for each violation.</returns>
     public async Task<IReadOnlyList<string>> RunAsync(bool mayKill)
     {
-        using var store = FailoverStore.Create(cluster.Endpoints, 0, options.CallTimeout, clock);
+        using var store = FailoverStore.Create(cluster.Endpoints, 0, options.CallTimeout, clock, options.Security);
         try
         {
             await CheckDeletionAsync(store).ConfigureAwait(false);

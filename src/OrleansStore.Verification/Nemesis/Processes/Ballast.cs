@@ -7,7 +7,8 @@ namespace OrleansStore.Verification.Nemesis.Processes;
 /// <summary>Fills the memory of a store with records until it rejects writes, and deletes them afterwards.</summary>
 /// <param name="endpoints">The HTTP address of each datacenter.</param>
 /// <param name="time">The clock.</param>
-internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time) : IDisposable
+/// <param name="security">The token and certificates.</param>
+internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time, ClusterSecurity security) : IDisposable
 {
     private const int Writers = 12;
     private const int RecordBytes = 1 << 16;
@@ -21,7 +22,7 @@ internal sealed class Ballast(IReadOnlyList<Uri> endpoints, TimeProvider time) :
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
-    private readonly HttpMessageInvoker _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false });
+    private readonly HttpMessageInvoker _http = new(security.CreateHandler(time));
     private int _records;
     private int _refusals;
 

@@ -27,18 +27,19 @@ public sealed class MovingCluster : IStartedCluster
 
     private MovingCluster(OwnClusterOptions options, SplitMix64 random, TimeProvider time)
     {
-        (_options, _random, _time, _admin) = (options, random, time, new TopologyAdmin(time));
+        (_options, _random, _time, _admin) = (options, random, time, new TopologyAdmin(time, options.Security));
         for (var i = 0; i < OwnCluster.Size; i++)
         {
             _members.Add(CreateMember());
         }
 
         _entrances = [.. _members.Select(member => new LinkProxy(member.Http, new LinkConditions(), random.Fork(), time))];
-        Endpoints = [.. _entrances.Select(static entrance => new Uri($"http://{entrance.Address}"))];
+        Endpoints = [.. _entrances.Select(entrance => new Uri($"{options.Security.Scheme}://{entrance.Address}"))];
     }
 
     /// <inheritdoc/>
-    public string Description => $"{OwnCluster.Size} local processes, replaced by others during the run, {_options.Buckets} buckets";
+    public string Description =>
+        $"{OwnCluster.Size} local processes, replaced by others during the run, {_options.Buckets} buckets{_options.Security.Description}";
 
     /// <inheritdoc/>
     public IReadOnlyList<Uri> Endpoints { get; }
@@ -212,6 +213,7 @@ public sealed class MovingCluster : IStartedCluster
             "--peer", $"{member.Peer}",
             "--peers", string.Join(',', _members.Select(static each => $"{each.Name}={each.Peer}")),
             "--data", _options.Folder,
+            .. _options.Security.ArgumentsOf(member.Name),
         ];
         member.Process = new SiloProcess(
             _options.Program,

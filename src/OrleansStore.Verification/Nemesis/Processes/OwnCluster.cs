@@ -41,11 +41,11 @@ public sealed class OwnCluster : IStartedCluster
         _ports = FreePorts.Take(2 * Size, random);
         _links = new LinkMesh(
             [.. Enumerable.Range(0, Size).Select(i => new IPEndPoint(IPAddress.Loopback, _ports[Size + i]))], options.Links, random.Fork(), time);
-        Endpoints = [.. Enumerable.Range(0, Size).Select(i => new Uri($"http://127.0.0.1:{_ports[i]}"))];
+        Endpoints = [.. Enumerable.Range(0, Size).Select(i => new Uri($"{options.Security.Scheme}://127.0.0.1:{_ports[i]}"))];
     }
 
     /// <inheritdoc/>
-    public string Description => $"{Size} local processes, {_options.Buckets} buckets";
+    public string Description => $"{Size} local processes, {_options.Buckets} buckets{_options.Security.Description}";
 
     /// <inheritdoc/>
     public IReadOnlyList<Uri> Endpoints { get; }
@@ -126,7 +126,7 @@ public sealed class OwnCluster : IStartedCluster
                 await ReplaceAsync(fault.Victim).ConfigureAwait(false);
                 break;
             case FaultKind.SlowClients:
-                _slowClients = await SlowClients.StartAsync(Endpoints, _time, cancellationToken).ConfigureAwait(false);
+                _slowClients = await SlowClients.StartAsync(Endpoints, _time, _options.Security, cancellationToken).ConfigureAwait(false);
                 break;
             case FaultKind.MemoryFull:
                 await FillMemoryAsync(cancellationToken).ConfigureAwait(false);
@@ -284,6 +284,7 @@ public sealed class OwnCluster : IStartedCluster
             "--peers", string.Join(',', peers),
             "--data", DataOf(datacenter),
             "--buckets", _options.Buckets.ToString(CultureInfo.InvariantCulture),
+            .. _options.Security.ArgumentsOf($"dc{datacenter + 1}"),
         ], _maxHeapBytes);
     }
 
@@ -302,7 +303,7 @@ public sealed class OwnCluster : IStartedCluster
     /// <summary>Gives all processes a small heap, and fills that until the store refuses more.</summary>
     private async Task FillMemoryAsync(CancellationToken cancellationToken)
     {
-        _ballast = new Ballast(Endpoints, _time);
+        _ballast = new Ballast(Endpoints, _time, _options.Security);
         var maxHeapBytes = (long)(await _ballast.MeasureHeapAsync(cancellationToken).ConfigureAwait(false) * HeapShare) + SpareHeapBytes;
         await RestartEachAsync(maxHeapBytes, cancellationToken).ConfigureAwait(false);
         if (await _ballast.FillAsync(maxHeapBytes, StepTimeout, cancellationToken).ConfigureAwait(false) is { } reason)
@@ -330,7 +331,7 @@ public sealed class OwnCluster : IStartedCluster
     private async Task RestartEachAsync(long? maxHeapBytes, CancellationToken cancellationToken)
     {
         _maxHeapBytes = maxHeapBytes;
-        using var probe = new ReadinessProbe(Endpoints, new NemesisClock(_time));
+        using var probe = new ReadinessProbe(Endpoints, new NemesisClock(_time), _options.Security);
         for (var i = 0; i < Size; i++)
         {
             await EndAsync(i).ConfigureAwait(false);

@@ -14,6 +14,9 @@ public sealed record OwnClusterOptions
     /// <summary>How many buckets: a power of two. Default 64.</summary>
     public int Buckets { get; init; } = 64;
 
+    /// <summary>The certificates, keys and tokens. Default: none.</summary>
+    internal ClusterSecurity Security { get; init; } = ClusterSecurity.None;
+
     /// <summary>The latency and bandwidth of the links between the datacenters.</summary>
     public LinkConditions Links { get; init; } = new();
 

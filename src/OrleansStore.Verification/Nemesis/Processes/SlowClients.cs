@@ -1,7 +1,9 @@
 using System.Globalization;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
 using OrleansStore.Client;
+using OrleansStore.Client.Http;
 
 namespace OrleansStore.Verification.Nemesis.Processes;
 
@@ -24,20 +26,24 @@ internal sealed class SlowClients : IAsyncDisposable
     private static readonly TimeSpan PieceInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly TimeProvider _time;
+    private readonly StoreClientOptions _options;
     private readonly CancellationTokenSource _stop = new();
     private Task _work = Task.CompletedTask;
 
-    private SlowClients(TimeProvider time) => _time = time;
+    private SlowClients(TimeProvider time, StoreClientOptions options) => (_time, _options) = (time, options);
 
     /// <summary>Writes the records to be scanned and starts the clients.</summary>
     /// <param name="endpoints">The HTTP address of each datacenter.</param>
     /// <param name="time">The clock.</param>
+    /// <param name="security">The token and certificates.</param>
     /// <param name="cancellationToken">Cancels the preparation.</param>
     /// <exception cref="StoreException">The store did not take the records.</exception>
-    public static async Task<SlowClients> StartAsync(IReadOnlyList<Uri> endpoints, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task<SlowClients> StartAsync(
+        IReadOnlyList<Uri> endpoints, TimeProvider time, ClusterSecurity security, CancellationToken cancellationToken)
     {
         // The records need no cleanup, because the cluster's folder is deleted after the run.
-        using var store = new HttpStore(new StoreClientOptions { Endpoints = [.. endpoints], Timeout = CallOptions.MaxTimeout }, time);
+        var options = security.ForOperator(new StoreClientOptions { Endpoints = [.. endpoints], Timeout = CallOptions.MaxTimeout });
+        using var store = new HttpStore(options, time);
         for (var record = 0; record < Records; record++)
         {
             await store.PutAsync(
@@ -46,7 +52,7 @@ internal sealed class SlowClients : IAsyncDisposable
                 cancellationToken: cancellationToken).ConfigureAwait(false);
         }
 
-        var clients = new SlowClients(time);
+        var clients = new SlowClients(time, options);
         clients._work = Task.WhenAll(endpoints.SelectMany(endpoint =>
             Enumerable.Range(0, UploadsPerEndpoint).Select(i => clients.RepeatAsync(endpoint, UploadOf(i), UploadBytes))
                 .Concat(Enumerable.Range(0, ScansPerEndpoint).Select(_ => clients.RepeatAsync(endpoint, $"GET /v1/kv?prefix={Prefix}&values=true", 0)))));
@@ -71,7 +77,7 @@ internal sealed class SlowClients : IAsyncDisposable
             {
                 await RequestAsync(endpoint, request, bodyBytes).ConfigureAwait(false);
             }
-            catch (Exception e) when (e is SocketException or OperationCanceledException)
+            catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
             {
                 // The server may close a connection that is too slow. The client then reconnects.
             }
@@ -84,16 +90,44 @@ internal sealed class SlowClients : IAsyncDisposable
     {
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveBufferSize = PieceBytes, NoDelay = true };
         await socket.ConnectAsync(endpoint.Host, endpoint.Port, _stop.Token).ConfigureAwait(false);
-        var head = $"{request} HTTP/1.1\r\nHost: {endpoint.Authority}\r\nConnection: close\r\nContent-Length: {bodyBytes}\r\n\r\n";
-        await socket.SendAsync(Encoding.ASCII.GetBytes(head), _stop.Token).ConfigureAwait(false);
-        var piece = new byte[PieceBytes];
-        for (var sent = 0; sent < bodyBytes && socket.Available == 0; sent += PieceBytes)
+        using var stream = await OpenAsync(socket, endpoint).ConfigureAwait(false);
+        var authorization = _options.Token is { } token ? $"Authorization: Bearer {token}\r\n" : "";
+        var head = $"{request} HTTP/1.1\r\nHost: {endpoint.Authority}\r\n{authorization}Connection: close\r\nContent-Length: {bodyBytes}\r\n\r\n";
+        await stream.WriteAsync(Encoding.ASCII.GetBytes(head), _stop.Token).ConfigureAwait(false);
+        var reading = ReadAsync(stream);
+        try
         {
-            await socket.SendAsync(piece, _stop.Token).ConfigureAwait(false);
-            await Task.Delay(PieceInterval, _time, _stop.Token).ConfigureAwait(false);
+            var piece = new byte[PieceBytes];
+            for (var sent = 0; sent < bodyBytes && !reading.IsCompleted; sent += PieceBytes)
+            {
+                await stream.WriteAsync(piece, _stop.Token).ConfigureAwait(false);
+                await Task.Delay(PieceInterval, _time, _stop.Token).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            await reading.ConfigureAwait(false);
+        }
+    }
+
+    private async Task<Stream> OpenAsync(Socket socket, Uri endpoint)
+    {
+        var plain = new NetworkStream(socket);
+        if (endpoint.Scheme != Uri.UriSchemeHttps)
+        {
+            return plain;
         }
 
-        while (await socket.ReceiveAsync(piece, _stop.Token).ConfigureAwait(false) > 0)
+        var (secure, tls) = (new SslStream(plain), HandlerFactory.CreateTlsOptions(_options));
+        tls.TargetHost = endpoint.Host;
+        await secure.AuthenticateAsClientAsync(tls, _stop.Token).ConfigureAwait(false);
+        return secure;
+    }
+
+    private async Task ReadAsync(Stream stream)
+    {
+        var piece = new byte[PieceBytes];
+        while (await stream.ReadAsync(piece, _stop.Token).ConfigureAwait(false) > 0)
         {
             await Task.Delay(PieceInterval, _time, _stop.Token).ConfigureAwait(false);
         }

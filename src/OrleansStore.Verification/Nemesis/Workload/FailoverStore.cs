@@ -9,13 +9,14 @@ internal static class FailoverStore
     /// <param name="first">The index of the preferred datacenter. The others follow in order.</param>
     /// <param name="timeout">How long a call may take.</param>
     /// <param name="clock">The time of the run.</param>
-    public static HttpStore Create(IReadOnlyList<Uri> endpoints, int first, TimeSpan timeout, NemesisClock clock) => new(
-        new StoreClientOptions
+    /// <param name="security">The token and certificates.</param>
+    public static HttpStore Create(IReadOnlyList<Uri> endpoints, int first, TimeSpan timeout, NemesisClock clock, ClusterSecurity security) => new(
+        security.ForWorkload(new StoreClientOptions
         {
             Endpoints = [.. endpoints.Skip(first), .. endpoints.Take(first)],
             Timeout = timeout,
             EndpointRest = TimeSpan.FromMilliseconds(50),
             MaxEndpointRest = TimeSpan.FromMilliseconds(250),
-        },
+        }),
         clock.Provider);
 }
