@@ -19,6 +19,9 @@ internal static class IdTypesRule
         "OrleansStore.Diagnostics.Invariant", "OrleansStore.Diagnostics.InvariantMessage", "OrleansStore.CorruptionException",
         "OrleansStore.IRandomSource", "OrleansStore.RandomSourceExtensions",
 
+        // A setting that the topology stores.
+        "OrleansStore.AccessMode",
+
         // Pure functions that several projects share: the checksum of stored formats, and the collection of validation errors.
         "OrleansStore.Castagnoli", "OrleansStore.Diagnostics.Validation",
     ];

@@ -15,31 +15,31 @@ internal sealed class TokenClusterRouter(IGrainFactory grains, TimeProvider time
     public IStoreRouter WithToken(string token) => new TokenClusterRouter(grains, time, keyspace, new SecretToken(token));
 
     public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadConsistency consistency, TimeSpan timeout) =>
-        SendAsync(FindGrain()?.ReadAsync(token, key, consistency, terms: null, timeout), timeout);
+        SendAsync(grain => grain.ReadAsync(token, key, consistency, terms: null, timeout), timeout);
 
     public ValueTask<RouterAnswer<ReadResult>> ReadAsync(StoreKey key, ReadTerms terms, TimeSpan timeout) =>
-        SendAsync(FindGrain()?.ReadAsync(token, key, terms.Consistency, terms, timeout), timeout);
+        SendAsync(grain => grain.ReadAsync(token, key, terms.Consistency, terms, timeout), timeout);
 
     public ValueTask<RouterAnswer<WriteResult>> WriteAsync(Transaction transaction, RequestIdentity callersId, TimeSpan timeout) =>
-        SendAsync(FindGrain()?.WriteAsync(token, transaction, callersId, timeout), timeout);
+        SendAsync(grain => grain.WriteAsync(token, transaction, callersId, timeout), timeout);
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, TimeSpan timeout) =>
-        SendAsync(FindGrain()?.ScanAsync(token, request, terms: null, timeout), timeout);
+        SendAsync(grain => grain.ScanAsync(token, request, terms: null, timeout), timeout);
 
     public ValueTask<RouterAnswer<ScanAnswer>> ScanAsync(ScanRequest request, ReadTerms terms, TimeSpan timeout) =>
-        SendAsync(FindGrain()?.ScanAsync(token, request, terms, timeout), timeout);
+        SendAsync(grain => grain.ScanAsync(token, request, terms, timeout), timeout);
 
     public ValueTask<RouterAnswer<PrefixDeletionResult>> DeletePrefixAsync(PrefixDeletion request, TimeSpan timeout) =>
-        SendAsync(FindGrain()?.DeletePrefixAsync(token, request, timeout), timeout);
+        SendAsync(grain => grain.DeletePrefixAsync(token, request, timeout), timeout);
 
     public ValueTask<RouterAnswer<TimeSpan?[]>> KeepLeasesAsync(UInt128[] leases, TimeSpan timeout) =>
-        SendAsync(FindGrain()?.KeepLeasesAsync(token, leases, timeout), timeout);
+        SendAsync(grain => grain.KeepLeasesAsync(token, leases, timeout), timeout);
 
     public ValueTask<RouterAnswer<OutcomeResult>> GetOutcomeAsync(StoreKey key, RequestId requestId, WallTime? firstSent, TimeSpan timeout) =>
-        SendAsync(FindGrain()?.GetOutcomeAsync(token, key, requestId, firstSent, timeout), timeout);
+        SendAsync(grain => grain.GetOutcomeAsync(token, key, requestId, firstSent, timeout), timeout);
 
     public ValueTask<RouterAnswer<TResult>> ExecuteAsync<TResult>(RouterRequest<TResult> request, TimeSpan timeout)
-        where TResult : class => SendAsync(FindGrain()?.ExecuteAsync(token, request, timeout), timeout);
+        where TResult : class => SendAsync(grain => grain.ExecuteAsync(token, request, timeout), timeout);
 
     public IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync(WatchRequest request, CancellationToken cancellationToken) => FindGrain() is null
         ? new[] { NotUpgraded<WatchEvent>() }.ToAsyncEnumerable()
@@ -54,12 +54,12 @@ internal sealed class TokenClusterRouter(IGrainFactory grains, TimeProvider time
 
     private ITokenRouterGrain? FindGrain() => _grain ??= ClusterRouter.FindGrain<ITokenRouterGrain>(grains, keyspace);
 
-    private async ValueTask<RouterAnswer<T>> SendAsync<T>(ValueTask<RouterAnswer<T>>? call, TimeSpan timeout)
+    private async ValueTask<RouterAnswer<T>> SendAsync<T>(Func<ITokenRouterGrain, ValueTask<RouterAnswer<T>>> call, TimeSpan timeout)
         where T : class
     {
         try
         {
-            return call is { } sent ? await sent.AsTask().WaitAsync(timeout + ClusterRouter.AnswerGrace, time) : NotUpgraded<T>();
+            return FindGrain() is { } grain ? await call(grain).AsTask().WaitAsync(timeout + ClusterRouter.AnswerGrace, time) : NotUpgraded<T>();
         }
         catch (TypeLoadException)
         {

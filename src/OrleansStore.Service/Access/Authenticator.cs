@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Security.Claims;
 using OrleansStore.Service.Access.Tables;
 
@@ -163,14 +162,15 @@ internal sealed class Authenticator(TableFollower follower, RootLogins root, Fun
     /// <summary>The callers of one table, so that a request with a known token allocates none.</summary>
     private sealed class CallerCache(AccessTable table)
     {
-        private readonly ConcurrentDictionary<string, Caller> _byCredential = new(StringComparer.Ordinal);
+        private readonly Dictionary<string, Lazy<Caller>> _byCredential = table.Credentials.ToDictionary(
+            static each => each.Info.Id,
+            each => new Lazy<Caller>(() => Caller.Of(table, table.FindUser(each.UserId)!, each.Info, each.Info.ExpiresAt)),
+            StringComparer.Ordinal);
 
         public AccessTable Table => table;
 
         public Caller Anonymous { get; } = Caller.Anonymous(table);
 
-        public Caller Of(StoredCredential credential) => _byCredential.TryGetValue(credential.Info.Id, out var caller)
-            ? caller
-            : _byCredential[credential.Info.Id] = Caller.Of(table, table.FindUser(credential.UserId)!, credential.Info, credential.Info.ExpiresAt);
+        public Caller Of(StoredCredential credential) => _byCredential[credential.Info.Id].Value;
     }
 }

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace OrleansStore.Service.Access.Tables;
 
 /// <summary>All users, roles and credentials of a store at one version. Immutable.</summary>
@@ -12,8 +10,8 @@ internal sealed class AccessTable
     private readonly Dictionary<TokenHash, StoredCredential> _tokens = [];
     private readonly Dictionary<(CredentialKind, string), StoredCredential> _subjects = [];
 
-    // Filled on first use, because most users never call a given process.
-    private readonly ConcurrentDictionary<string, Grants> _grants = new(StringComparer.Ordinal);
+    // Computed on first use, because most users never call a given process.
+    private readonly Dictionary<string, Lazy<Grants>> _grants;
 
     public AccessTable(Revision version, IEnumerable<AccessUser> users, IEnumerable<AccessRole> roles, IEnumerable<StoredCredential> credentials)
     {
@@ -22,6 +20,7 @@ internal sealed class AccessTable
         _roles[AccessRole.AdminName] = new AccessRole(AccessRole.AdminName) { Rights = StoreRights.Admin };
         _users = users.ToDictionary(static user => user.Name, StringComparer.Ordinal);
         _users.TryAdd(AccessUser.AnonymousName, new AccessUser(AccessUser.AnonymousName));
+        _grants = _users.Values.ToDictionary(static user => user.Name, user => new Lazy<Grants>(() => Combine(user)), StringComparer.Ordinal);
         foreach (var user in _users.Values.Where(static user => user.Id != 0))
         {
             _usersById[user.Id] = user;
@@ -75,8 +74,7 @@ internal sealed class AccessTable
     public StoredCredential? FindSubject(CredentialKind kind, string subject) => _subjects.GetValueOrDefault((kind, subject));
 
     /// <summary>Returns the rights of a user of this table.</summary>
-    public Grants GrantsOf(AccessUser user) =>
-        _grants.GetOrAdd(user.Name, static (_, state) => state.Table.Combine(state.User), (Table: this, User: user));
+    public Grants GrantsOf(AccessUser user) => _grants[user.Name].Value;
 
     private Grants Combine(AccessUser user) => new([.. user.Roles.Select(FindRole).OfType<AccessRole>()]);
 }

@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Collections.Immutable;
 
 namespace OrleansStore.Service.Access.Tables;
@@ -10,7 +9,7 @@ internal sealed class Grants
     public const KeyRights AllKeyRights = KeyRights.Read | KeyRights.Write | KeyRights.Lock;
     public const StoreRights AllStoreRights = StoreRights.Monitor | StoreRights.Operate | StoreRights.Backup | StoreRights.Impersonate | StoreRights.Admin;
 
-    private readonly FrozenDictionary<string, KeyspaceGrants> _named;
+    private readonly Dictionary<string, KeyspaceGrants> _named;
     private readonly KeyspaceGrants _others;
 
     public Grants(IReadOnlyCollection<AccessRole> roles)
@@ -23,7 +22,7 @@ internal sealed class Grants
         Rules = [.. roles.SelectMany(static role => role.Rules).Distinct()];
         var rules = Rules.Add(new AccessRule(AccessRule.AnyKeyspace, default, everywhere)).ToLookup(static rule => rule.Keyspace, StringComparer.Ordinal);
         _others = new KeyspaceGrants([.. rules[AccessRule.AnyKeyspace]]);
-        _named = rules.Where(static group => group.Key != AccessRule.AnyKeyspace).ToFrozenDictionary(
+        _named = rules.Where(static group => group.Key != AccessRule.AnyKeyspace).ToDictionary(
             static group => group.Key, group => new KeyspaceGrants([.. group, .. rules[AccessRule.AnyKeyspace]]), StringComparer.Ordinal);
     }
 

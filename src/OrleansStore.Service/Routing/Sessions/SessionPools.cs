@@ -7,7 +7,7 @@ namespace OrleansStore.Service.Routing.Sessions;
 internal sealed class SessionPools(int bucketCount, RouterOptions options, IRandomSource random, RouterMetrics metrics)
 {
     private readonly SessionPool?[] _anonymous = new SessionPool?[bucketCount];
-    private readonly ConcurrentDictionary<(ulong UserId, uint Bucket), SessionPool> _ofUsers = new();
+    private readonly ConcurrentDictionary<PoolKey, SessionPool> _ofUsers = new();
 
     // All users share one allowance for each bucket, or many users would fill its table of sessions.
     private readonly ConcurrentDictionary<uint, SessionAllowance> _allowances = new();
@@ -34,14 +34,14 @@ internal sealed class SessionPools(int bucketCount, RouterOptions options, IRand
             return Of(bucket);
         }
 
-        if (_ofUsers.TryGetValue((scope.UserId, bucket.Number), out var existing))
+        if (_ofUsers.TryGetValue(new(scope.UserId, bucket.Number), out var existing))
         {
             return existing;
         }
 
         RemoveIdlePools(now);
         var allowance = _allowances.GetOrAdd(bucket.Number, static (_, options) => new SessionAllowance(options), options);
-        return _ofUsers.GetOrAdd((scope.UserId, bucket.Number), new SessionPool(scope, allowance, options, random, metrics));
+        return _ofUsers.GetOrAdd(new(scope.UserId, bucket.Number), new SessionPool(scope, allowance, options, random, metrics));
     }
 
     // Users come and go. A write that still uses a removed pool is not affected, and the user's next write makes a new session.
@@ -65,4 +65,6 @@ internal sealed class SessionPools(int bucketCount, RouterOptions options, IRand
             _sweepAtCount = Math.Max(_sweepAtCount, 2 * _ofUsers.Count);
         }
     }
+
+    private readonly record struct PoolKey(ulong UserId, uint Bucket);
 }
