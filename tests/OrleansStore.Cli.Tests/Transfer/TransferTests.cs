@@ -201,7 +201,7 @@ public sealed class TransferTests(RealStore real)
         await using var server = ScriptedServer.Answering(ScriptedReply.Problem(403, "forbidden"));
         using var input = new OpenPipe(Encoding.UTF8.GetBytes(Line("a", "1")));
 
-        var failed = (await new Ostore(server.Address).RunAsync(input, default, "import", "-").WaitAsync(TimeSpan.FromMinutes(1))).Ends(ExitCode.Failed);
+        var failed = (await new Ostore(server.Address).RunAsync(input, default, "import", "-").WaitAsync(TimeSpan.FromMinutes(1))).Ends(ExitCode.Forbidden);
 
         Assert.Contains("at line 1, a", failed.Errors);
         Assert.Contains("--skip 0", failed.Errors);
