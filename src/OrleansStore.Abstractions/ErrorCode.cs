@@ -78,7 +78,7 @@ public enum ErrorCode
     /// <summary>The number of records differs from the expected number; nothing changed. REST: <c>count-differs</c>.</summary>
     CountDiffers = 24,
 
-    /// <summary>The request would remove replicas that are still needed; nothing changed. REST: <c>unsafe</c>.</summary>
+    /// <summary>The request would remove replicas that are still needed, or is insecure; nothing changed. REST: <c>unsafe</c>.</summary>
     Unsafe = 25,
 
     /// <summary>The store has no keyspace of that name. REST: <c>keyspace-not-found</c>.</summary>

@@ -61,7 +61,7 @@ public sealed class AccessModeTests : IDisposable
         await cluster.ReadyAsync();
         Assert.Contains("not-upgraded", (await TurnOnAsync()).Body, StringComparison.Ordinal);
         await Until.TrueAsync("it is finalized", async () => (await cluster.Clients[0].SendAsync("POST", "/v1/version/finalize")).Status == HttpStatusCode.OK);
-        Assert.Equal("[]", (await TurnOnAsync())["pending"]);
+        await Until.TrueAsync("all have the mode", async () => await TurnOnAsync() is { Status: HttpStatusCode.OK } answer && answer["pending"] == "[]");
 
         await cluster[2].TerminateAsync();
         cluster.Program = older;

@@ -55,7 +55,7 @@ internal sealed partial class DatacenterAccess : IAccessModeStore, IAuditLog, ID
     /// <summary>Whether the mode is on, although it was not when the datacenter began to accept requests.</summary>
     public bool WasTurnedOn => _control.Mode == AccessMode.On && _modeAtStart != AccessMode.On;
 
-    /// <summary>Adds the settings and ports of this datacenter to the options of its router.</summary>
+    /// <summary>Adds the settings and ports of this datacenter to the options of its router. Values that a test has set there are kept.</summary>
     public AccessOptions Complete(AccessOptions router) => router with
     {
         Mode = _options.Access.Mode > router.Mode ? _options.Access.Mode : router.Mode,
@@ -75,6 +75,10 @@ internal sealed partial class DatacenterAccess : IAccessModeStore, IAuditLog, ID
         // The router adopts a topology in the background. The mode must not wait for that, because a joining datacenter opens its storage next.
         _uplink.TopologyChanged += (_, _) => _stored.Follow(OnStored);
         LogMode(isChange: false);
+        if (control.Mode != AccessMode.Off && _rootToken?.Warning is null)
+        {
+            LogNoRootToken(_logger, _options.Datacenter, _rootToken?.FilePath ?? "FILE", _rootToken is null ? " and restart with --root-token-file FILE" : "");
+        }
     }
 
     /// <summary>Notes that the storage is open, so that the table can be loaded.</summary>
@@ -89,7 +93,7 @@ internal sealed partial class DatacenterAccess : IAccessModeStore, IAuditLog, ID
 
     public async ValueTask<AccessModeStatus> ReadAsync()
     {
-        var pending = await _stored.ListPendingAsync();
+        ImmutableArray<string> pending = [.. (await _stored.ListPendingAsync()).Select(static datacenter => datacenter.Name)];
         return new AccessModeStatus(_options.Datacenter, _control.Mode, _stored.Current, pending, [.. ListWarnings().Select(static warning => warning.Text)]);
     }
 
@@ -180,6 +184,10 @@ internal sealed partial class DatacenterAccess : IAccessModeStore, IAuditLog, ID
 
     [LoggerMessage(6530, LogLevel.Information, "{Datacenter} obeys access mode {Mode}; the stored mode is {StoredMode}")]
     private static partial void LogObeys(ILogger logger, string datacenter, string mode, string storedMode);
+
+    [LoggerMessage(6532, LogLevel.Information,
+        "{Datacenter} has no root token. If the store has no administrator yet, run `ostore access root-token {Path}`{Restart}")]
+    private static partial void LogNoRootToken(ILogger logger, string datacenter, string path, string restart);
 
     [LoggerMessage(6531, LogLevel.Warning, "{Warning}")]
     private static partial void LogWarning(ILogger logger, string warning);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Datacenters.Uplinks;
+using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
 
 namespace OrleansStore.Datacenters.Access;
@@ -11,6 +12,7 @@ internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink
 {
     // A new store reaches the feature level of its release within moments.
     private static readonly TimeSpan UpgradeTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan StragglerTimeout = TimeSpan.FromSeconds(2);
 
     private readonly TopologyAgreement _agreement = new(silo, uplink, time);
     private readonly Lock _lock = new();
@@ -42,7 +44,7 @@ internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink
     }
 
     /// <summary>Lists the datacenters that are not known to have stored the current mode.</summary>
-    public async ValueTask<ImmutableArray<string>> ListPendingAsync()
+    public async ValueTask<ImmutableArray<Datacenter>> ListPendingAsync()
     {
         var answers = await silo.AskEpochsAsync();
         lock (_lock)
@@ -53,7 +55,7 @@ internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink
             }
 
             var others = uplink.Topology.Datacenters.Where(each => each.Id != uplink.Local.Id);
-            return [.. others.Where(each => _epochs.GetValueOrDefault(each.Id) < _since).Select(static each => each.Name)];
+            return [.. others.Where(each => _epochs.GetValueOrDefault(each.Id) < _since)];
         }
     }
 
@@ -77,7 +79,14 @@ internal sealed class StoredAccessMode(BucketSilo silo, IDatacenterUplink uplink
         }
 
         var next = await _agreement.ChangeAsync(topology => topology.WithAccessMode(mode), token);
-        await _agreement.AwaitReachableAsync(next.Epoch, token);
+        for (var since = time.GetTimestamp(); time.GetElapsedTime(since) < StragglerTimeout; await Task.Delay(TopologyAgreement.PollInterval, time, token))
+        {
+            if (!(await ListPendingAsync()).Any(each => silo.IsReachable(each.Id)))
+            {
+                break;
+            }
+        }
+
         return next;
     }, cancellationToken);
 

@@ -30,6 +30,7 @@ internal sealed partial class AuditLogFile : IAuditLog, IDisposable
 
     private volatile string? _failure;
     private long _reportedDrops;
+    private long _written;
 
     public AuditLogFile(string path, string datacenter, TimeProvider time, ILogger logger)
     {
@@ -99,11 +100,17 @@ internal sealed partial class AuditLogFile : IAuditLog, IDisposable
             Monitor.Pulse(_queue);
         }
 
-        if (!_thread.Join(StopTimeout))
+        // A slow file may take as long as it needs, but one that hangs must not block the stop.
+        for (var written = Volatile.Read(ref _written); !_thread.Join(StopTimeout); written = Volatile.Read(ref _written))
         {
-            LogAbandoned(_logger, _path, StopTimeout);
+            if (written == Volatile.Read(ref _written))
+            {
+                LogAbandoned(_logger, _path, StopTimeout);
+                return;
+            }
         }
-        else if (Dropped - _reportedDrops is > 0 and var lost)
+
+        if (Dropped - _reportedDrops is > 0 and var lost)
         {
             LogLost(_logger, _path, lost);
         }
@@ -179,6 +186,7 @@ internal sealed partial class AuditLogFile : IAuditLog, IDisposable
         while (First() is { } line)
         {
             file.Append(line.Entry.Encode(line.Time, line.Count));
+            Interlocked.Increment(ref _written);
             hasChanges |= line.Entry.IsChange;
             lock (_queue)
             {
