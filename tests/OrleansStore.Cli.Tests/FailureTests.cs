@@ -54,6 +54,17 @@ public sealed class FailureTests
     }
 
     [Fact]
+    public async Task Watch_EndsWith1_AsInEarlierReleases_WhenAProxyRefusesIt()
+    {
+        await using var server = Serving(ScriptedReply.Of(401));
+
+        var failed = (await Of(server).RunAsync("watch", "a")).Ends(ExitCode.Failed);
+
+        Assert.Contains("credentials for the proxy", failed.Errors);
+        Assert.DoesNotContain("OSTORE_TOKEN", failed.Errors);
+    }
+
+    [Fact]
     public async Task Failure_IsOneObjectOnStandardError_InJson()
     {
         await using var server = Serving(ScriptedReply.Problem(503, "throttled", ("Retry-After", "1")));

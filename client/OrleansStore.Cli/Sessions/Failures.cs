@@ -33,6 +33,12 @@ internal static class Failures
     /// <summary>Explains an error. If the store was unavailable, probes each endpoint to find the reason.</summary>
     public static async Task<Failure> ExplainAsync(StoreException error, CliSession session)
     {
+        if (error is { Code: ErrorCode.Forbidden, InnerException: HttpRequestException })
+        {
+            // A proxy refused the request, so the exit codes and hints for the store's access control do not apply.
+            return new Failure(ExitCode.Failed, NameOf(error.Code), error.Message);
+        }
+
         var failure = new Failure(ExitOf(error.Code), NameOf(error.Code), error.Message, HintOf(error.Code, session.Security));
         if (error.Code != ErrorCode.Unavailable)
         {

@@ -120,7 +120,8 @@ internal sealed class WatchConnection : IDisposable
         return (int)status switch
         {
             >= 500 or 408 or 425 or 429 => new StoreException(ErrorCode.Unavailable, answered, isTransient: true),
-            401 or 403 or 407 => new StoreException(ErrorCode.Forbidden, $"{answered} Check the credentials for the proxy."),
+            401 or 403 or 407 => new StoreException(
+                ErrorCode.Forbidden, $"{answered} Check the credentials for the proxy.", innerException: new HttpRequestException(answered, null, status)),
             414 or 431 => new StoreException(ErrorCode.BadRequest, $"{answered} Let the proxy accept longer request lines."),
             _ => new StoreException(ErrorCode.BadRequest, $"{answered} Check the address, and the proxy in front of the store."),
         };
