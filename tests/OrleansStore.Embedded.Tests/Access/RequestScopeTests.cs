@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using OrleansStore.Buckets.Identity;
 using OrleansStore.Service.Access;
+using OrleansStore.Service.Access.Tables;
 using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing.Sessions;
 using static OrleansStore.Embedded.Tests.Access.GuardedStore;
@@ -86,8 +87,9 @@ public sealed class RequestScopeTests : IDisposable
     [Fact]
     public void ManyUsersAtOnce_OpenFewSessions_AndAllOfThemWrite()
     {
-        var table = _store.AccessOf(1).Table;
-        var users = Enumerable.Range(1, 1100).Select(id => Caller.Of(table, new AccessUser($"u{id}") { Id = (ulong)id }, null, null)).ToList();
+        var stored = Enumerable.Range(1, 1100).Select(static id => new AccessUser($"u{id}") { Id = (ulong)id }).ToList();
+        var table = new AccessTable(Revision.None, stored, [], []);
+        var users = stored.ConvertAll(user => Caller.Of(table, user, null, null));
 
         var replies = users.ConvertAll(user => _store.Start(user, Put("k"))).ConvertAll(_store.Finish);
 

@@ -45,7 +45,7 @@ public sealed class EnvelopeTests
             byte[] altered = [.. envelope];
             altered[bit / 8] ^= (byte)(1 << (bit % 8));
             Assert.Null(reader.TryDecrypt(Key.Secret, altered, "here"u8));
-            Assert.Null(reader.TryDecrypt(Key.Secret, envelope.AsMemory(0, bit / 8), "here"u8));
+            Assert.Null(reader.TryDecrypt(Key.Secret, envelope.AsSpan(0, bit / 8).ToArray(), "here"u8));
         }
 
         Assert.Null(reader.TryDecrypt(Key.Secret, envelope.ToArray(), "there"u8));
