@@ -61,6 +61,10 @@ internal sealed record ExportPlan(IReadOnlyList<KeyspaceDefinition> Keyspaces)
             // The list needs a majority of datacenters, and release 0.1 does not have the route.
             return null;
         }
+        catch (StoreException e) when (e.Code == ErrorCode.Forbidden)
+        {
+            throw new FailureException(e.Code, e.Message, "That right is needed to list the keyspaces. To export only one, name it: --keyspace default.");
+        }
     }
 
     /// <summary>Takes the keyspaces from the datacenter with the latest topology among those that answer.</summary>

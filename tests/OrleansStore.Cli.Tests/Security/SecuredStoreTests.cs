@@ -23,6 +23,9 @@ public sealed class SecuredStoreTests
 
         # The command under the lock acts as the user of the lock, although the environment has the root token.
         ostore lock orders/1 --token-file shop.token -- sh -c 'cd /; ostore put orders/1 paid && { ostore put other x; [ $? = 8 ]; }'
+        exits 8 ostore export --prefix orders/ --token-file shop.token 2> refused
+        grep -q -e '--keyspace default' refused
+        ostore export --prefix orders/ --keyspace default --token-file shop.token | ostore import - --no-advance-revisions --expect 1 --token-file shop.token
         ostore access credential create shop --certificate alice
         [ "$(OSTORE_TOKEN= ostore get orders/1 --cert tls/alice-client.pem --key tls/alice-client.key)" = paid ]
         [ "$(curl -s --cacert tls/ca.pem --cert tls/alice-client.pem --key tls/alice-client.key $OSTORE_ENDPOINTS/v1/kv/orders/1)" = paid ]
