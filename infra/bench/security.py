@@ -5,19 +5,29 @@
 
 Four stores run side by side on loopback, each with three processes of the Orleans engine and default settings: a plain one, and one for each feature. wrk loads
 one store at a time, in short rounds and changing order, because the speed of a shared machine drifts. Each ratio compares two runs of the same round.
+The first seconds of a run are not counted, because connections are opened and buckets wake up in them.
 
 Needs wrk and the .NET SDK. --bin names a folder with published copies of the server and the command line in silo/ and cli/; by default they are published now.
 """
-import argparse, contextlib, os, pathlib, re, ssl, statistics, subprocess, sys, tempfile, time, urllib.request
+import argparse, contextlib, math, os, pathlib, re, ssl, statistics, subprocess, sys, tempfile, time, urllib.request
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 KEYS = 20_000
+SETUP_SECONDS = 2
 SCRIPT = """
-local threads = 0
-function setup(thread) thread:set("id", threads); threads = threads + 1 end
-function init(args) math.randomseed(os.time() * 31 + id * 7919); n = id; value = string.rep("v", 256) end
+local threads = {}
+function setup(thread) thread:set("id", #threads); table.insert(threads, thread) end
+function init(args)
+  math.randomseed(os.time() * 31 + id * 7919)
+  n, value, counted, first, last = id, string.rep("v", 256), 0, tonumber(args[1]), tonumber(args[2])
+end
 function path(number) return string.format("/v1/kv/app/key-%%08d", number) end
-function request() %s end
+function request()
+  local now = os.time()
+  if now >= first and now < last then counted = counted + 1 end
+  %s
+end
+function done() print("counted " .. threads[1]:get("counted") + threads[2]:get("counted")) end
 """
 LOADS = {
     "preload": f'n = (n + 2) % {KEYS}; return wrk.format("PUT", path(n), nil, value)',
@@ -67,12 +77,19 @@ class Store:
 
     def load(self, operation, connections, seconds):
         """Returns the number of requests, the requests per second, and the microseconds of processor time per request."""
-        before = self.processor_seconds()
-        report = run("wrk", "-t2", f"-c{connections}", f"-d{seconds}s", "--timeout", "10s", "-s", f"{operation}.lua", *self.headers, self.address)
-        if re.search("Non-2xx|Socket errors", report):
+        first = math.ceil(time.time() + SETUP_SECONDS)
+        last = first + seconds
+        options = ["-t2", f"-c{connections}", f"-d{math.ceil(last - time.time())}s", "--timeout", "10s", "-s", f"{operation}.lua", *self.headers]
+        with subprocess.Popen(["wrk", *options, self.address, "--", f"{first}", f"{last}"], stdout=subprocess.PIPE, text=True) as wrk:
+            used = []
+            for moment in (first, last):
+                time.sleep(max(0, moment - time.time()))
+                used.append(self.processor_seconds())
+            report = wrk.communicate()[0]
+        if wrk.returncode != 0 or re.search("Non-2xx|Socket errors", report):
             sys.exit(f"The {operation} load of the store '{self.name}' had errors:\n{report}")
-        count = int(re.search(r"(\d+) requests in", report)[1])
-        return count, float(re.search(r"Requests/sec:\s*([\d.]+)", report)[1]), (self.processor_seconds() - before) * 1e6 / count
+        count = int(re.search(r"counted (\d+)", report)[1])
+        return count, count / seconds, (used[1] - used[0]) * 1e6 / count
 
 
 def publish(folder):
@@ -102,8 +119,8 @@ def start(stack, programs, args):
             token = run(ostore, "access", "user", "create", "app", "--role", "app", "--issue-token", env=environment)
             store.headers = ["-H", f"Authorization: Bearer {token}"]
         # One run writes every key, and all of them warm up the processes.
-        seconds = 12
-        while store.load("preload", args.connections, seconds)[0] < KEYS * 1.3:
+        seconds = 20
+        while store.load("preload", args.connections, seconds)[0] < KEYS * 1.1:
             seconds += 4
         store.load("get", args.connections, 6)
         stores.append(store)
@@ -127,7 +144,7 @@ def measure(stores, args):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    for name, default in (("rounds", 12), ("seconds", 3), ("connections", 64), ("first-port", 15600)):
+    for name, default in (("rounds", 8), ("seconds", 3), ("connections", 64), ("first-port", 15600)):
         parser.add_argument(f"--{name}", type=int, default=default)
     parser.add_argument("--bin", type=lambda path: pathlib.Path(path).resolve())
     args = parser.parse_args()
