@@ -9,7 +9,7 @@ namespace OrleansStore.Contract;
 /// <param name="MasterKey">The fingerprint of the master key that wraps the data keys.</param>
 /// <param name="PlaintextBytes">The stored bytes that are not encrypted.</param>
 /// <param name="NextRotation">When the next data key is added automatically.</param>
-/// <param name="Problem">What currently keeps the datacenter from making progress.</param>
+/// <param name="Problem">The error that currently stops the background work of encryption.</param>
 internal sealed record EncryptionAnswer(
     string Datacenter, string State, IReadOnlyList<DataKeyEntry> Keys, string? MasterKey = null, long? PlaintextBytes = null,
     WallTime? NextRotation = null, string? Problem = null)

@@ -51,7 +51,7 @@ internal sealed class Route
     /// <summary>Whether requests count against the limit of concurrent requests, have a deadline, and are refused if they are cross-site writes.</summary>
     public bool IsGuarded { get; init; }
 
-    /// <summary>What a caller needs before its request is parsed.</summary>
+    /// <summary>The credential or right that a caller needs before its request is parsed.</summary>
     public RouteEntry Entry { get; init; } = RouteEntry.Store;
 
     /// <summary>Whether the path also exists for every keyspace, under <c>/v1/keyspaces/{name}</c>.</summary>

@@ -1,6 +1,6 @@
 namespace OrleansStore.Http;
 
-/// <summary>What a caller needs before the facade parses its request. The pipeline then checks the rights for the request itself.</summary>
+/// <summary>The credential or right that a caller needs before its request is parsed. The pipeline then checks the request itself.</summary>
 internal enum RouteEntry
 {
     /// <summary>In mode <see cref="AccessMode.On"/>, a valid credential, unless the anonymous user has rights.</summary>

@@ -5,7 +5,7 @@ namespace OrleansStore.Orleans.Reminders;
 /// <summary>The reminders of one service, each in its own record.</summary>
 internal sealed class ReminderTable(ProviderStore store, string serviceId) : IReminderTable, IDisposable
 {
-    // A silo reads all of its ranges at once. They wait here, where no timeout runs, instead of exceeding the store's limit on concurrent scans.
+    // A silo reads all of its ranges at once. The reads wait here without a timeout, so they stay within the store's limit on scans.
     private const int MaxConcurrentRangeReads = 8;
 
     private readonly ReminderKeys _keys = new(serviceId);

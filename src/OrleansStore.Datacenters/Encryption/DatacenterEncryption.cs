@@ -12,7 +12,7 @@ internal sealed class DatacenterEncryption(string datacenter, EncryptionOptions 
 {
     private volatile Running? _running;
 
-    /// <summary>What currently keeps the background work from making progress, or null.</summary>
+    /// <summary>The error that currently stops the background work, or null.</summary>
     public string? Problem => _running is { } running ? running.Watch.Problem ?? running.Job.Problem : null;
 
     /// <summary>Runs the background work on the open storage until the datacenter stops.</summary>

@@ -19,7 +19,7 @@ internal sealed record EncryptionStatus(string Datacenter, EncryptionState State
     /// <summary>When the next data key is added automatically.</summary>
     public DateTimeOffset? NextRotation { get; init; }
 
-    /// <summary>What currently keeps the datacenter from making progress, or null.</summary>
+    /// <summary>The error that currently stops the background work of encryption, or null.</summary>
     public string? Problem { get; init; }
 }
 

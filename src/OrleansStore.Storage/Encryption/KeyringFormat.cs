@@ -6,7 +6,7 @@ namespace OrleansStore.Storage.Encryption;
 
 /// <summary>Encodes and decodes the stored keyring.</summary>
 /// <remarks>
-/// Little-endian. The checksum needs no key, so damage is told apart from a wrong master key. The magic number, the version and the checksum have the same
+/// Little-endian. The checksum needs no key, so it distinguishes damage from a wrong master key. The magic number, the version and the checksum have the same
 /// positions in every version.
 /// <code>
 /// offset   0   8 bytes  magic "OSTOKEYS"

@@ -11,14 +11,14 @@ public sealed class MasterKeyException : Exception
     }
 
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">What happened, and what the operator must do.</param>
+    /// <param name="message">A description of the error and its remedy.</param>
     public MasterKeyException(string message)
         : base(message)
     {
     }
 
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">What happened, and what the operator must do.</param>
+    /// <param name="message">A description of the error and its remedy.</param>
     /// <param name="innerException">The exception that caused this one.</param>
     public MasterKeyException(string message, Exception innerException)
         : base(message, innerException)

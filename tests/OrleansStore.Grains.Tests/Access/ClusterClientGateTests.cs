@@ -8,7 +8,7 @@ using OrleansStore.Service.Access.Audit;
 
 namespace OrleansStore.Grains.Tests.Access;
 
-/// <summary>What a cluster client cannot do to bucket grains and to the watches of other callers.</summary>
+/// <summary>A cluster client cannot bypass access control through bucket grains or the watches of other callers.</summary>
 [Collection(ProtectedClusterCollection.Name), Trait("Category", "Integration")]
 public sealed class ClusterClientGateTests(ProtectedCluster cluster)
 {

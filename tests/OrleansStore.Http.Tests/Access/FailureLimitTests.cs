@@ -14,7 +14,7 @@ public sealed class FailureLimitTests(SecuredStore store)
     [Fact]
     public async Task LimitedAddress_Gets429ForBadTokens_ButKeepsItsValidOnes()
     {
-        // The limit ends on the facade's clock, which stands still here.
+        // The limit expires by the facade's clock, which this test does not advance.
         await using var host = await TestHost.StartAsync(store.Store, new() { MaxAuthenticationFailures = 2 }, time: new FakeTimeProvider());
         Assert.Equal(401, (await host.GetAsync("/v1/kv/a", SecuredStore.Bearer("wrong"))).Status);
         await LimitAsync(host);
