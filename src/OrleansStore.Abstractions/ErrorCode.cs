@@ -99,6 +99,21 @@ public enum ErrorCode
     /// <summary>The datacenter cannot confirm that its users and roles are current; nothing was proposed. REST: <c>access-stale</c>.</summary>
     AccessStale = 31,
 
+    /// <summary>Part of a file is damaged in all copies. REST: <c>file-damaged</c>.</summary>
+    FileDamaged = 32,
+
+    /// <summary>The bytes of a file do not have the checksum that the caller gave; nothing changed. REST: <c>checksum-mismatch</c>.</summary>
+    ChecksumMismatch = 33,
+
+    /// <summary>Another write changed the file during the request; nothing changed. REST: <c>file-changed</c>.</summary>
+    FileChanged = 34,
+
+    /// <summary>The upload is unknown, or has been committed, aborted or has expired. REST: <c>upload-not-found</c>.</summary>
+    UploadNotFound = 35,
+
+    /// <summary>A commit names a part that the upload does not have; nothing changed. REST: <c>invalid-part</c>.</summary>
+    InvalidPart = 36,
+
     /// <summary>A write or fsync of the store's own files failed. The storage accepts nothing until the process is restarted.</summary>
     StorageFailed = 100,
 

@@ -9,8 +9,15 @@ public readonly record struct NamespaceId(uint Value)
     /// <summary>The namespace that is used if the caller specifies none.</summary>
     public static readonly NamespaceId Default;
 
-    /// <summary>The namespace of the store's own records: locks, leases, intents, files.</summary>
+    /// <summary>The namespace of the store's own records: locks, leases and intents.</summary>
     public static readonly NamespaceId System = new(1);
+
+    /// <summary>The names of files. A key is a path, and its value is described by <see cref="FileRecordLayout"/>.</summary>
+    /// <remarks>Earlier releases let grain callers use any number, so the two namespaces of files have numbers that no program is likely to have chosen.</remarks>
+    internal static readonly NamespaceId Files = new(0x9F11E5A1);
+
+    /// <summary>All other records of files: uploads, blocks, trash and disks. Their keys are described by <see cref="ContentKeys"/>.</summary>
+    internal static readonly NamespaceId Contents = new(0x9F11E5A2);
 
     /// <summary>The number in decimal.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);

@@ -7,6 +7,7 @@ internal static class DependencyRule
 
     private static readonly string[] Cores = ["Abstractions", "Consensus", "Placement"];
     private static readonly string[] UpToService = [.. Cores, "Storage", "Buckets", "Service"];
+    private static readonly string[] UpToFiles = [.. UpToService, "Files"];
 
     /// <summary>The dependency table: project -> what it may reference. Everything is under the prefix <c>OrleansStore.</c></summary>
     private static readonly Dictionary<string, string[]> Table = new()
@@ -18,12 +19,13 @@ internal static class DependencyRule
         ["Storage"] = Cores,
         ["Buckets"] = Cores,
         ["Service"] = [.. Cores, "Storage", "Buckets"],
-        ["Datacenters"] = UpToService,
-        ["Embedded"] = [.. UpToService, "Datacenters"],
-        ["Grains"] = [.. UpToService, "Datacenters", "Grains.Abstractions"],
-        ["Http"] = [.. UpToService, "Contract"],
+        ["Files"] = UpToService,
+        ["Datacenters"] = UpToFiles,
+        ["Embedded"] = [.. UpToFiles, "Datacenters"],
+        ["Grains"] = [.. UpToFiles, "Datacenters", "Grains.Abstractions"],
+        ["Http"] = [.. UpToFiles, "Contract"],
         ["Grains.Abstractions"] = ["Abstractions"],
-        ["Silo"] = [.. UpToService, "Datacenters", "Embedded", "Grains", "Grains.Abstractions", "Http", "Verification"],
+        ["Silo"] = [.. UpToFiles, "Datacenters", "Embedded", "Grains", "Grains.Abstractions", "Http", "Verification"],
         ["Client"] = ["Abstractions", "Client.Analyzers", "Contract", "Grains.Abstractions"],
         ["Client.Analyzers"] = [],
         ["Client.Orleans"] = ["Abstractions", "Client", "Grains.Abstractions"],

@@ -189,6 +189,9 @@ public sealed class StoreRouter : IStoreService, IRequestExecutor, IErrandCarrie
     /// <inheritdoc/>
     public void Dispose() => _router.Dispose();
 
+    /// <summary>The router of the default keyspace, for the parts of the process that are built on records.</summary>
+    internal KeyspaceRouter DefaultKeyspace => _router;
+
     ValueTask<TResult> IRequestExecutor.ExecuteAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken) =>
         _pipeline.ExecuteAsync(request, context, cancellationToken);
 

@@ -101,11 +101,20 @@ internal sealed partial class KeyspaceRouter : ITopologyObserver, IDisposable
     /// <summary>The access control of this process, which all keyspaces share.</summary>
     public AccessControl Access { get; }
 
+    /// <summary>The file system of this process, which all keyspaces share; null until the engine has attached one.</summary>
+    public IFileLayer? Files
+    {
+        get => IsDefault ? field : _default.Files;
+        set;
+    }
+
     public RouterOptions Options => _options;
 
     public RouterMetrics Metrics => _metrics;
 
     public MonotonicTime Now => _client.Now;
+
+    public WallTime Wall => _client.Wall;
 
     public TimeProvider Time => _time;
 

@@ -1,0 +1,30 @@
+namespace OrleansStore.Files.Copies;
+
+/// <summary>What a disk last reported about itself.</summary>
+/// <param name="Id">The disk.</param>
+/// <param name="Datacenter">Its datacenter.</param>
+/// <param name="Silo">The name of the silo that serves it.</param>
+internal sealed record DiskReport(DiskId Id, DatacenterId Datacenter, string Silo)
+{
+    /// <summary>Whether this process can reach the disk now.</summary>
+    public bool IsReachable { get; init; }
+
+    public long CapacityBytes { get; init; }
+
+    public long FreeBytes { get; init; }
+
+    /// <summary>The number of bytes that are being written or read.</summary>
+    public long BusyBytes { get; init; }
+
+    /// <summary>Whether the disk has space for new copies and is not being drained.</summary>
+    public bool AcceptsCopies { get; init; }
+
+    /// <summary>Whether a write or a sync has failed, so that the disk should be drained.</summary>
+    public bool HasFailed { get; init; }
+
+    /// <summary>Whether the disk holds no copy and is writing none.</summary>
+    public bool IsEmpty { get; init; }
+
+    /// <summary>Whether the first sweep since the disk was opened has ended.</summary>
+    public bool IsSwept { get; init; }
+}

@@ -1,0 +1,22 @@
+using Microsoft.Extensions.Logging;
+using OrleansStore.Files.Copies;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Routing.Keyspaces;
+
+namespace OrleansStore.Files;
+
+/// <summary>What file requests need from their process. The engine creates it and sets it as <see cref="KeyspaceRouter.Files"/>.</summary>
+/// <param name="Blocks">Stores and reads blocks.</param>
+/// <param name="Disks">Gives orders to disks.</param>
+/// <param name="Options">The sizes and times of requests.</param>
+/// <param name="Random">The source of ids. It is safe for concurrent use, and in production it is unpredictable.</param>
+/// <param name="Logger">Receives the failures of work that no caller waits for.</param>
+internal sealed record FileRuntime(IBlockStore Blocks, IDiskControl Disks, FileRequestOptions Options, IRandomSource Random, ILogger Logger) : IFileLayer
+{
+    /// <summary>Is cancelled when the process stops. It ends the work that no caller waits for.</summary>
+    public CancellationToken Stopping { get; init; }
+
+    /// <exception cref="StoreException">The process has no file system.</exception>
+    public static FileRuntime Of(KeyspaceRouter router) =>
+        router.Files as FileRuntime ?? throw new StoreException(ErrorCode.Unavailable, "This process does not serve files yet.", isTransient: true);
+}
