@@ -96,4 +96,7 @@ internal static class ContractJson
 [JsonSerializable(typeof(KeepAlivesBody)), JsonSerializable(typeof(KeptLeasesAnswer))]
 [JsonSerializable(typeof(TransactionBody)), JsonSerializable(typeof(TransactionAnswer)), JsonSerializable(typeof(PrefixDeletionAnswer))]
 [JsonSerializable(typeof(OutcomeQueryBody)), JsonSerializable(typeof(OutcomeAnswer))]
+[JsonSerializable(typeof(FileWriteAnswer)), JsonSerializable(typeof(FileListAnswer)), JsonSerializable(typeof(FileBlocksAnswer))]
+[JsonSerializable(typeof(FileChangeEntry)), JsonSerializable(typeof(UploadBody)), JsonSerializable(typeof(CommitUploadBody))]
+[JsonSerializable(typeof(PageAnswer<UploadAnswer>))]
 internal sealed partial class ContractContext : JsonSerializerContext;

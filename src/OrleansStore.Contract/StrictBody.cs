@@ -6,7 +6,7 @@ namespace OrleansStore.Contract;
 /// <summary>Reads the body of a request, and rejects everything that its type does not declare.</summary>
 /// <remarks>
 /// The serializer's own messages name .NET types, and it accepts null for an optional member. So the structure of the body is checked first. The members of
-/// a request are numbers, booleans, strings or arrays of strings or objects.
+/// a request are numbers, booleans, strings, maps of strings, or arrays of strings or objects.
 /// </remarks>
 internal static class StrictBody
 {
@@ -60,6 +60,16 @@ internal static class StrictBody
         }
 
         var type = Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType;
+        if (type == typeof(IReadOnlyDictionary<string, string>))
+        {
+            for (var seen = json.StartObject(); json.TryReadName(seen, known: default, out _);)
+            {
+                json.ReadText();
+            }
+
+            return;
+        }
+
         if (type.IsGenericType)
         {
             var element = ContractJson.Options.GetTypeInfo(type.GenericTypeArguments[0]);

@@ -42,7 +42,7 @@ internal ref struct StrictJson
 
     /// <summary>Moves to the value of the next member of an object.</summary>
     /// <param name="seen">The names already seen.</param>
-    /// <param name="known">The names allowed.</param>
+    /// <param name="known">The names allowed; empty for a map, which may have any names.</param>
     /// <param name="name">The member's name, if the result is true.</param>
     /// <returns>False at the end of the object.</returns>
     public bool TryReadName(HashSet<string> seen, ReadOnlySpan<string> known, out string name)
@@ -54,10 +54,10 @@ internal ref struct StrictJson
         }
 
         name = ReadText();
-        _path.Add(known.Contains(name)
-            ? name
-            : throw Error($"The member '{string.Concat(name.EnumerateRunes().Take(MaxQuotedNameLength))}' is unknown. Use {string.Join(", ", known!)}."));
-        return seen.Add(name) ? Advance() : throw Error($"The member '{name}' is given twice.");
+        _path.Add(known.Contains(name) ? name
+            : known.IsEmpty ? Shorten(name).Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal)
+            : throw Error($"The member '{Shorten(name)}' is unknown. Use {string.Join(", ", known!)}."));
+        return seen.Add(name) ? Advance() : throw Error($"The member '{Shorten(name)}' is given twice.");
     }
 
     /// <summary>Moves to an element of an array. For index 0, the current value must be the array.</summary>
@@ -125,6 +125,8 @@ internal ref struct StrictJson
 
     /// <summary>Checks that nothing follows the value. The underlying reader throws if anything does.</summary>
     public void End() => Advance();
+
+    private static string Shorten(string name) => string.Concat(name.EnumerateRunes().Take(MaxQuotedNameLength));
 
     private bool MoveNext(bool isFirst)
     {
