@@ -45,6 +45,12 @@ internal static class ProblemTypes
     public static readonly ProblemType NotUpgraded = new("not-upgraded", 503, "Not all datacenters support this yet; nothing was proposed.");
     public static readonly ProblemType AccessStale = new("access-stale", 503, "The caller's rights cannot be confirmed now; nothing was proposed.");
     public static readonly ProblemType OutcomeUnknown = new("outcome-unknown", 504, "The request may or may not have taken effect.");
+    public static readonly ProblemType ChecksumMismatch = new("checksum-mismatch", 400, "The bytes do not have the given checksum; nothing changed.");
+    public static readonly ProblemType InvalidPart = new("invalid-part", 400, "The upload does not have a part that the commit names; nothing changed.");
+    public static readonly ProblemType UploadNotFound = new("upload-not-found", 404, "The upload does not exist, or has ended.");
+    public static readonly ProblemType FileChanged = new("file-changed", 409, "Another write changed the file during the request; nothing changed.");
+    public static readonly ProblemType RangeNotSatisfiable = new("range-not-satisfiable", 416, "The range starts after the end of the file.");
+    public static readonly ProblemType FileDamaged = new("file-damaged", 500, "Part of the file is damaged in all copies.");
 
     public static readonly ImmutableArray<ProblemType> All =
     [
@@ -52,6 +58,7 @@ internal static class ProblemTypes
         RequestExpired, Compacted, PreconditionFailed, CountDiffers, LockLost, LeaseEnded, OutOfRange,
         KeyspaceNotFound, KeyspaceDiffers, KeyspaceDeleting, QuotaExceeded, ValueTooLarge, UnsupportedEncoding, IdempotencyMismatch,
         TooManyFailures, Internal, Unavailable, Throttled, DiskFull, MemoryFull, NotUpgraded, AccessStale, OutcomeUnknown,
+        ChecksumMismatch, InvalidPart, UploadNotFound, FileChanged, RangeNotSatisfiable, FileDamaged,
     ];
 
     /// <summary>
