@@ -68,6 +68,18 @@ public sealed partial class Guard
         return new Guard(GuardKind.ValueEquals, key, [], value);
     }
 
+    /// <summary>The deadline of <see cref="GuardKind.Before"/>.</summary>
+    internal WallTime Deadline { get; private init; }
+
+    /// <summary>The applied time of the key's bucket is before a deadline. It needs feature level 3.</summary>
+    /// <remarks>
+    /// A transaction over several buckets checks it in the vote, and may commit after the deadline. Linearizable reads of its keys wait until then.
+    /// </remarks>
+    /// <exception cref="ArgumentException"><paramref name="key"/> is the default value, or <paramref name="deadline"/> cannot be stored.</exception>
+    internal static Guard Before(StoreKey key, WallTime deadline) => deadline.IsStorable
+        ? new Guard(GuardKind.Before, key, [], default) { Deadline = deadline }
+        : throw new ArgumentOutOfRangeException(nameof(deadline), deadline, "The deadline is out of range.");
+
     private static ImmutableArray<Revision> Validated(ReadOnlySpan<Revision> revisions)
     {
         if (revisions.Length is 0 or > StoreLimits.MaxGuardRevisions)

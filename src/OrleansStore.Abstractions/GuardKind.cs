@@ -28,4 +28,7 @@ public enum GuardKind : byte
 
     /// <summary>A field of every record with a key prefix, or the number of those records, satisfies a comparison.</summary>
     CompareRange = 8,
+
+    /// <summary>The time of the key's bucket is before a deadline. Only the store itself uses it, for the records of files.</summary>
+    Before = 9,
 }

@@ -21,6 +21,15 @@ public sealed record KeyspacePolicy
     /// <summary>The maximum of <see cref="HistoryBytes"/>.</summary>
     public const long MaxHistoryBytes = 1024 * 1024 * 1024;
 
+    /// <summary>The maximum of <see cref="FileCopies"/>.</summary>
+    public const int MaxFileCopies = 9;
+
+    /// <summary>The default of <see cref="InlineBytes"/>.</summary>
+    public const int DefaultInlineBytes = 4 * 1024;
+
+    /// <summary>The maximum of <see cref="InlineBytes"/>.</summary>
+    public const int MaxInlineBytes = 64 * 1024;
+
     /// <summary>
     /// The datacenters that vote and hold all records; by default the ring chooses them. The name of a region stands for the datacenters that it has at the
     /// time of the change.
@@ -51,6 +60,18 @@ public sealed record KeyspacePolicy
     /// <summary>How many reads, writes and scan pages each silo accepts per second. Further requests are throttled.</summary>
     public int? QuotaRequests { get; init; }
 
+    /// <summary>How many copies each block of a file has; by default as many as there are synchronous datacenters.</summary>
+    public int? FileCopies { get; init; }
+
+    /// <summary>The size up to which a file is kept in memory with its name, and not in blocks; 4 KiB by default.</summary>
+    public int? InlineBytes { get; init; }
+
+    /// <summary>Whether new blocks of files are compressed; true by default.</summary>
+    public bool? Compression { get; init; }
+
+    /// <summary>The total size of files at which writes that add to it are refused. Writes of the last second may exceed it.</summary>
+    public long? QuotaFileBytes { get; init; }
+
     private string? AcknowledgeText => Acknowledge switch { null => null, Acknowledgement.Quorum => "quorum", _ => "all-sync" };
 
     /// <summary>Writes the members that are not null into an open JSON object, as the HTTP interface names them.</summary>
@@ -66,13 +87,22 @@ public sealed record KeyspacePolicy
         WriteNumber(writer, "historyBytes", HistoryBytes);
         WriteNumber(writer, "quotaBytes", QuotaBytes);
         WriteNumber(writer, "quotaRequests", QuotaRequests);
+        WriteNumber(writer, "fileCopies", FileCopies);
+        WriteNumber(writer, "inlineBytes", InlineBytes);
+        if (Compression is { } compresses)
+        {
+            writer.WriteBoolean("compression", compresses);
+        }
+
+        WriteNumber(writer, "quotaFileBytes", QuotaFileBytes);
     }
 
     /// <inheritdoc/>
     public bool Equals(KeyspacePolicy? other) =>
         other is not null && AreEqual(Synchronous, other.Synchronous) && AreEqual(Asynchronous, other.Asynchronous)
         && (Witness, Acknowledge, DefaultTimeToLive, History, HistoryBytes, QuotaBytes, QuotaRequests)
-        == (other.Witness, other.Acknowledge, other.DefaultTimeToLive, other.History, other.HistoryBytes, other.QuotaBytes, other.QuotaRequests);
+        == (other.Witness, other.Acknowledge, other.DefaultTimeToLive, other.History, other.HistoryBytes, other.QuotaBytes, other.QuotaRequests)
+        && (FileCopies, InlineBytes, Compression, QuotaFileBytes) == (other.FileCopies, other.InlineBytes, other.Compression, other.QuotaFileBytes);
 
     /// <summary>Returns the settings in a short form for a table; empty if none is set.</summary>
     public override string ToString()
@@ -82,7 +112,8 @@ public sealed record KeyspacePolicy
             ("synchronous", Synchronous is null ? null : string.Join(',', Synchronous)),
             ("asynchronous", Asynchronous is null ? null : string.Join(',', Asynchronous)), ("witness", Witness),
             ("acknowledge", AcknowledgeText), ("default-ttl", Format(DefaultTimeToLive)), ("history", Format(History)), ("history-bytes", HistoryBytes),
-            ("quota-bytes", QuotaBytes), ("quota-requests", QuotaRequests),
+            ("quota-bytes", QuotaBytes), ("quota-requests", QuotaRequests), ("file-copies", FileCopies), ("inline-bytes", InlineBytes),
+            ("compression", Compression switch { null => null, true => "on", false => "off" }), ("quota-file-bytes", QuotaFileBytes),
         ];
         return string.Join(' ', members.Where(static member => member.Value is not null).Select(static member => $"{member.Name}={member.Value}"));
     }

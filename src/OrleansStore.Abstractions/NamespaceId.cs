@@ -19,6 +19,9 @@ public readonly record struct NamespaceId(uint Value)
     /// <summary>All other records of files: uploads, blocks, trash and disks. Their keys are described by <see cref="ContentKeys"/>.</summary>
     internal static readonly NamespaceId Contents = new(0x9F11E5A2);
 
+    /// <summary>Whether this is <see cref="Files"/> or <see cref="Contents"/>.</summary>
+    internal bool BelongsToFiles => this == Files || this == Contents;
+
     /// <summary>The number in decimal.</summary>
     public override string ToString() => Value.ToString(CultureInfo.InvariantCulture);
 }

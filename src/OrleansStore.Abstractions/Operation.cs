@@ -101,6 +101,23 @@ public sealed partial class Operation
         return moved;
     }
 
+    /// <summary>Whether the content that the former record owned gets another owner, so that the bucket writes no trash entry for it.</summary>
+    internal bool HandsOver { get; private set; }
+
+    /// <summary>Returns a copy with <see cref="HandsOver"/>. The transaction must compare the revision of the record. It needs feature level 3.</summary>
+    /// <exception cref="InvalidOperationException">The operation is neither a put nor a delete.</exception>
+    internal Operation HandingOver()
+    {
+        if (Kind is not (OperationKind.Put or OperationKind.Delete))
+        {
+            throw new InvalidOperationException($"Only a put or a delete can hand over a content, but this operation is a {Kind}.");
+        }
+
+        var marked = (Operation)MemberwiseClone();
+        marked.HandsOver = true;
+        return marked;
+    }
+
     /// <summary>Returns a copy for another key. The caller ensures that the key suits the kind of operation.</summary>
     internal Operation WithKey(StoreKey key)
     {

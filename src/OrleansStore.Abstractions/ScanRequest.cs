@@ -83,13 +83,36 @@ public sealed class ScanRequest
 
     /// <summary>Returns the same request with another consistency level.</summary>
     /// <param name="consistency">The consistency level of the read.</param>
-    public ScanRequest At(ReadConsistency consistency) =>
-        consistency == Consistency ? this : new ScanRequest(Namespace, Prefix, Start, End, Limit, MaxBytes, IncludeValues, consistency) { Moment = Moment };
+    public ScanRequest At(ReadConsistency consistency) => consistency == Consistency ? this : With(consistency, Moment);
 
     /// <summary>Returns the same request for another point in time.</summary>
     /// <param name="moment">The point in time to read at.</param>
-    public ScanRequest WithMoment(ReadMoment moment) => new(Namespace, Prefix, Start, End, Limit, MaxBytes, IncludeValues, Consistency) { Moment = moment };
+    public ScanRequest WithMoment(ReadMoment moment) => With(Consistency, moment);
 
     /// <summary>The point in time to read at; by default the present. Reads of the past require <see cref="ReadConsistency.Linearizable"/>.</summary>
     public ReadMoment Moment { get; init; }
+
+    /// <summary>
+    /// Keys that are equal up to the first delimiter after <see cref="Prefix"/> form a group, which a page shows as one of its records. Empty for no groups.
+    /// It has at most <see cref="StoreLimits.MaxKeyBytes"/> bytes, and needs feature level 3.
+    /// </summary>
+    internal ReadOnlyMemory<byte> Delimiter
+    {
+        get;
+        init
+        {
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(value.Length, StoreLimits.MaxKeyBytes, nameof(Delimiter));
+            field = value;
+        }
+    }
+
+    /// <summary>Returns the common prefix of the group of a key in the range, with the delimiter at its end; empty if the key is in no group.</summary>
+    internal ReadOnlyMemory<byte> GroupOf(ReadOnlyMemory<byte> key) =>
+        !Delimiter.IsEmpty && key.Span[Prefix.Length..].IndexOf(Delimiter.Span) is >= 0 and var at ? key[..(Prefix.Length + at + Delimiter.Length)] : default;
+
+    /// <summary>Returns the start of a page that begins with a key in the range, or with the whole group of that key.</summary>
+    internal ReadOnlyMemory<byte> StartOf(ReadOnlyMemory<byte> key) => GroupOf(key) is { IsEmpty: false } group ? group : key;
+
+    private ScanRequest With(ReadConsistency consistency, ReadMoment moment) =>
+        new(Namespace, Prefix, Start, End, Limit, MaxBytes, IncludeValues, consistency) { Moment = moment, Delimiter = Delimiter };
 }

@@ -52,6 +52,7 @@ public sealed class Transaction
         CheckOtherwise(guards, otherwise);
         UsesLocks = CheckLocks(guards, AllOperations);
         UsesLeases = CheckLeases(AllOperations);
+        UsesFiles = FindFiles(guards, AllOperations);
         HasOtherwise = !otherwise.IsDefault;
         Otherwise = HasOtherwise ? otherwise : [];
         IsExtended = HasOtherwise || FindExtension(guards, operations);
@@ -85,7 +86,10 @@ public sealed class Transaction
     public bool UsesLeases { get; }
 
     /// <summary>Whether it uses features that the first releases do not support.</summary>
-    public bool NeedsCoordination => UsesLocks || UsesLeases || IsExtended;
+    public bool NeedsCoordination => UsesLocks || UsesLeases || IsExtended || UsesFiles;
+
+    /// <summary>Whether it has a key, guard or mark that belongs to files, and so needs feature level 3.</summary>
+    internal bool UsesFiles { get; }
 
     /// <summary>The operations to apply if a guard fails; empty if there are none.</summary>
     public ImmutableArray<Operation> Otherwise { get; }
@@ -163,6 +167,10 @@ public sealed class Transaction
             ? throw new ArgumentException("A transaction cannot both revoke a lease and put records with a lease.", nameof(operations))
             : usesLeases || puts;
     }
+
+    private static bool FindFiles(ImmutableArray<Guard> guards, ImmutableArray<Operation> operations) =>
+        guards.Any(static guard => guard.Kind == GuardKind.Before || guard.Key.Namespace.BelongsToFiles)
+        || operations.Any(static operation => operation.HandsOver || operation.Key.Namespace.BelongsToFiles);
 
     private static bool FindExtension(ImmutableArray<Guard> guards, ImmutableArray<Operation> operations)
     {

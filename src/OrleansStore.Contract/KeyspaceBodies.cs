@@ -42,6 +42,18 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
     /// <summary>How many reads, writes and scan pages each silo accepts per second.</summary>
     public int? QuotaRequests { get; set => field = Limit(value); }
 
+    /// <summary>How many copies each block of a file has.</summary>
+    public int? FileCopies { get; set => field = Limit(value); }
+
+    /// <summary>The size up to which a file is kept in memory with its name.</summary>
+    public int? InlineBytes { get; set => field = Limit(value); }
+
+    /// <summary>Whether new blocks of files are compressed.</summary>
+    public bool? Compression { get; set => field = value ?? true; }
+
+    /// <summary>The total size of files at which writes that add to it are refused.</summary>
+    public long? QuotaFileBytes { get; set => field = Limit(value); }
+
     public KeyspacePolicy ToPolicy() => new()
     {
         Synchronous = Synchronous,
@@ -53,6 +65,10 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
         HistoryBytes = HistoryBytes,
         QuotaBytes = QuotaBytes,
         QuotaRequests = QuotaRequests,
+        FileCopies = FileCopies,
+        InlineBytes = InlineBytes,
+        Compression = Compression,
+        QuotaFileBytes = QuotaFileBytes,
     };
 
     private static IReadOnlyList<string> Names(IReadOnlyList<string>? names) =>
@@ -83,10 +99,17 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
 /// <param name="QuotaRequests">How many reads, writes and scan pages each silo accepts per second.</param>
 /// <param name="Bytes">With <c>usage=true</c>: the total size of its records.</param>
 /// <param name="Records">With <c>usage=true</c>: how many records it has.</param>
+/// <param name="FileCopies">How many copies each block of a file has.</param>
+/// <param name="InlineBytes">The size up to which a file is kept in memory with its name.</param>
+/// <param name="Compression">Whether new blocks of files are compressed.</param>
+/// <param name="QuotaFileBytes">The total size of files at which writes that add to it are refused.</param>
+/// <param name="Files">With <c>usage=true</c>: how many files it has, if any.</param>
+/// <param name="FileBytes">With <c>usage=true</c>: the total size of its files, if it has any.</param>
 internal sealed record KeyspaceAnswer(
     string Name, uint Id, int Buckets, string Primary, string State, bool FollowsCallers = false, IReadOnlyList<string>? Synchronous = null,
     IReadOnlyList<string>? Asynchronous = null, string? Witness = null, string? Acknowledge = null, TimeSpan? DefaultTtl = null, TimeSpan? History = null,
-    long? HistoryBytes = null, long? QuotaBytes = null, int? QuotaRequests = null, long? Bytes = null, long? Records = null)
+    long? HistoryBytes = null, long? QuotaBytes = null, int? QuotaRequests = null, long? Bytes = null, long? Records = null, int? FileCopies = null,
+    int? InlineBytes = null, bool? Compression = null, long? QuotaFileBytes = null, long? Files = null, long? FileBytes = null)
 {
     public const string Ring = "ring";
     public const string Deleting = "deleting";
@@ -102,6 +125,10 @@ internal sealed record KeyspaceAnswer(
         HistoryBytes = HistoryBytes,
         QuotaBytes = QuotaBytes,
         QuotaRequests = QuotaRequests,
+        FileCopies = FileCopies,
+        InlineBytes = InlineBytes,
+        Compression = Compression,
+        QuotaFileBytes = QuotaFileBytes,
     };
 }
 

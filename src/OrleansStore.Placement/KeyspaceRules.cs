@@ -29,7 +29,23 @@ public sealed record KeyspaceRules
     /// <summary>The number of requests per second that each silo accepts.</summary>
     public int QuotaRequests { get; init; }
 
-    internal bool IsValid => IsWhole(DefaultTimeToLive) && IsWhole(HistoryAge) && HistoryBytes >= 0 && QuotaBytes >= 0 && QuotaRequests >= 0;
+    /// <summary>How many copies each block of a file has.</summary>
+    public int FileCopies { get; init; }
+
+    /// <summary>The size up to which a file is stored in its name.</summary>
+    public int InlineBytes { get; init; }
+
+    /// <summary>Whether new blocks are stored without compression.</summary>
+    public bool SkipsCompression { get; init; }
+
+    /// <summary>How many bytes all files may have together.</summary>
+    public long QuotaFileBytes { get; init; }
+
+    /// <summary>Whether a setting of files differs from its default. Such rules need feature level 3.</summary>
+    internal bool HasFileSettings => (FileCopies, InlineBytes, SkipsCompression, QuotaFileBytes) != (0, 0, false, 0);
+
+    internal bool IsValid => IsWhole(DefaultTimeToLive) && IsWhole(HistoryAge) && HistoryBytes >= 0 && QuotaBytes >= 0 && QuotaRequests >= 0
+        && FileCopies is >= 0 and <= KeyspacePolicy.MaxFileCopies && InlineBytes is >= 0 and <= KeyspacePolicy.MaxInlineBytes && QuotaFileBytes >= 0;
 
     private static bool IsWhole(TimeSpan time) => time >= TimeSpan.Zero && time.Ticks % TimeSpan.TicksPerMillisecond == 0;
 }

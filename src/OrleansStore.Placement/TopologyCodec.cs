@@ -31,6 +31,7 @@ namespace OrleansStore.Placement;
 ///              5  regions: as addresses
 ///              6  founder tables of keyspaces, from feature level 3 on: as FounderTableCodec draws it
 ///              7  access mode unless it is off, from feature level 3 on: 2 for audit or 3 for on (1)
+///              8  settings of keyspaces for files, from feature level 3 on: as FilePolicyCodec draws it
 ///   last    4  CRC32C of everything before
 ///
 /// goal: offset size
@@ -55,6 +56,7 @@ internal static class TopologyCodec
     private const ushort RegionSection = 5;
     private const ushort FounderTableSection = 6;
     private const ushort AccessModeSection = 7;
+    private const ushort FilePolicySection = 8;
     private const int HeaderBytes = 24;
     private const int ChecksumBytes = 4;
 
@@ -257,8 +259,9 @@ internal static class TopologyCodec
         var hasPolicies = keyspaces.All.Any(PolicyCodec.HasPolicy);
         var hasTables = keyspaces.All.Any(FounderTableCodec.HasTable);
         var hasMode = mode != AccessMode.Off;
+        var hasFiles = keyspaces.All.Any(FilePolicyCodec.HasPolicy);
         ReadOnlySpan<bool> sections =
-            [draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0, hasTables, hasMode];
+            [draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0, hasTables, hasMode, hasFiles];
         writer.Write((ushort)sections.Count(true));
         if (draining.Length > 0)
         {
@@ -298,6 +301,12 @@ internal static class TopologyCodec
             writer.Write(sizeof(byte));
             writer.Write((byte)mode);
         }
+
+        if (hasFiles)
+        {
+            writer.Write(FilePolicySection);
+            FilePolicyCodec.Write(writer, keyspaces);
+        }
     }
 
     private static (DatacenterId Id, string Text)[] ListTexts(ImmutableArray<Datacenter> datacenters, Func<Datacenter, string?> textOf) =>
@@ -331,12 +340,13 @@ internal static class TopologyCodec
                 continue;
             }
 
-            if (kind is KeyspaceSection or PolicySection or FounderTableSection)
+            if (kind is KeyspaceSection or PolicySection or FounderTableSection or FilePolicySection)
             {
                 keyspaces = kind switch
                 {
                     KeyspaceSection => KeyspaceCodec.Read(reader, length),
                     PolicySection => PolicyCodec.Read(reader, length, keyspaces),
+                    FilePolicySection => FilePolicyCodec.Read(reader, length, keyspaces),
                     _ => FounderTableCodec.Read(reader, length, keyspaces),
                 };
                 continue;

@@ -27,7 +27,7 @@ internal sealed class KeyspaceCommands : CommandGroup
         "The datacenter that leads the buckets. Or ring (spread the leaders; the default for a new keyspace), here (the datacenter that receives this "
             + "command), or follow-callers (the datacenter that sends most requests).");
 
-    private readonly Option<bool> _usage = NewOption.Flag("--usage", "Also show the number of records and bytes. This wakes idle buckets.");
+    private readonly Option<bool> _usage = NewOption.Flag("--usage", "Also show the number and size of records and files. This wakes idle buckets.");
     private readonly Option<bool> _force = NewOption.Flag(
         "--force", "Delete it even if some of its buckets are lost. A running transaction that also writes to another keyspace may be applied only in part.");
 
@@ -123,12 +123,12 @@ internal sealed class KeyspaceCommands : CommandGroup
             return ExitCode.Ok;
         }
 
-        var usageColumns = keyspaces.Any(static keyspace => keyspace.Usage is not null) ? 2 : 0;
-        string[] usageNames = ["#records", "#bytes"];
+        var usageColumns = keyspaces.Select(static keyspace => keyspace.Usage switch { null => 0, { Files: 0 } => 2, _ => 4 }).DefaultIfEmpty().Max();
+        string[] usageNames = ["#records", "#bytes", "#files", "#file bytes"];
         var table = new TextTable(["keyspace", "#buckets", "primary", "state", .. usageNames[..usageColumns], "policy"]);
         foreach (var keyspace in keyspaces)
         {
-            string[] usage = [$"{keyspace.Usage?.Records}", $"{keyspace.Usage?.Bytes}"];
+            string[] usage = [$"{keyspace.Usage?.Records}", $"{keyspace.Usage?.Bytes}", $"{keyspace.Usage?.Files}", $"{keyspace.Usage?.FileBytes}"];
             table.Add(
             [
                 keyspace.Name, $"{keyspace.Buckets}", KeyspaceView.Describe(keyspace.Primary, keyspace.FollowsCallers), StateOf(keyspace),
@@ -158,6 +158,12 @@ internal sealed class KeyspaceCommands : CommandGroup
         {
             json.WriteNumber("bytes"u8, bytes);
             json.WriteNumber("records"u8, records);
+        }
+
+        if (keyspace.Usage is { Files: > 0 } usage)
+        {
+            json.WriteNumber("files"u8, usage.Files);
+            json.WriteNumber("fileBytes"u8, usage.FileBytes);
         }
     }
 

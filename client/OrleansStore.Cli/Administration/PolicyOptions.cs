@@ -35,7 +35,20 @@ internal sealed class PolicyOptions
 
     private readonly Option<string?> _quotaRequests = NewOption.Text("--quota-requests", "N", "The limit of requests per second for each silo, or none.");
 
-    public IEnumerable<Option> All => [_synchronous, _asynchronous, _witness, _acknowledge, _defaultTtl, _history, _historyBytes, _quotaBytes, _quotaRequests];
+    private readonly Option<string?> _fileCopies = NewOption.Text(
+        "--file-copies", "N", "How many copies each block of a file has. With none, as many as there are synchronous datacenters.");
+
+    private readonly Option<string?> _inlineBytes = NewOption.Text(
+        "--inline-bytes", "SIZE", "The size up to which a file is kept in memory with its name, at most 64KiB. Default: 4KiB.");
+
+    private readonly Option<string?> _compression = NewOption.Text("--compression", "on|off", "Whether new blocks of files are compressed. Default: on.");
+    private readonly Option<string?> _quotaFileBytes = NewOption.Text("--quota-file-bytes", "SIZE", "The limit for the total size of files, or none.");
+
+    public IEnumerable<Option> All =>
+    [
+        _synchronous, _asynchronous, _witness, _acknowledge, _defaultTtl, _history, _historyBytes, _quotaBytes, _quotaRequests, _fileCopies, _inlineBytes,
+        _compression, _quotaFileBytes,
+    ];
 
     /// <exception cref="UsageException">A value cannot be read.</exception>
     public KeyspacePolicy Read(ParseResult arguments) => new()
@@ -60,14 +73,28 @@ internal sealed class PolicyOptions
         History = ReadTime(arguments, _history),
         HistoryBytes = ReadSize(arguments, _historyBytes),
         QuotaBytes = ReadSize(arguments, _quotaBytes),
-        QuotaRequests = arguments.GetValue(_quotaRequests) switch
+        QuotaRequests = ReadCount(arguments, _quotaRequests),
+        FileCopies = ReadCount(arguments, _fileCopies),
+        InlineBytes = ReadSize(arguments, _inlineBytes) is var inline and not > KeyspacePolicy.MaxInlineBytes
+            ? (int?)inline
+            : throw Wrong(arguments, _inlineBytes, "at most 64KiB"),
+        Compression = arguments.GetValue(_compression) switch
         {
             null => null,
-            None => 0,
-            var text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count > 0
-                ? count
-                : throw Wrong(arguments, _quotaRequests, "a whole number above 0, or none"),
+            "on" => true,
+            "off" => false,
+            _ => throw Wrong(arguments, _compression, "on or off"),
         },
+        QuotaFileBytes = ReadSize(arguments, _quotaFileBytes),
+    };
+
+    private static int? ReadCount(ParseResult arguments, Option<string?> option) => arguments.GetValue(option) switch
+    {
+        null => null,
+        None => 0,
+        var text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count > 0
+            ? count
+            : throw Wrong(arguments, option, "a whole number above 0, or none"),
     };
 
     // An empty value usually comes from an unset shell variable, and must not move a keyspace.

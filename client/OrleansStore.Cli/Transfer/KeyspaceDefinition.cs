@@ -50,7 +50,9 @@ internal sealed record KeyspaceDefinition(string Name)
             json[member] = member switch
             {
                 "synchronous" or "asynchronous" => new JsonArray([.. value.Split(',').Select(static each => (JsonNode)each)]),
-                "historyBytes" or "quotaBytes" or "quotaRequests" => (JsonNode)long.Parse(value, CultureInfo.InvariantCulture),
+                "historyBytes" or "quotaBytes" or "quotaRequests" or "fileCopies" or "inlineBytes" or "quotaFileBytes" =>
+                    (JsonNode)long.Parse(value, CultureInfo.InvariantCulture),
+                "compression" => (JsonNode)(value != "off"),
                 _ => (JsonNode)value,
             };
         }
@@ -120,6 +122,10 @@ internal sealed record KeyspaceDefinition(string Name)
         "historyBytes" => policy with { HistoryBytes = JsonNumbers.Read(member.Value) },
         "quotaBytes" => policy with { QuotaBytes = JsonNumbers.Read(member.Value) },
         "quotaRequests" => policy with { QuotaRequests = (int)JsonNumbers.Read(member.Value, int.MaxValue) },
+        "fileCopies" => policy with { FileCopies = (int)JsonNumbers.Read(member.Value, int.MaxValue) },
+        "inlineBytes" => policy with { InlineBytes = (int)JsonNumbers.Read(member.Value, int.MaxValue) },
+        "compression" => policy with { Compression = member.Value.GetBoolean() ? null : false },
+        "quotaFileBytes" => policy with { QuotaFileBytes = JsonNumbers.Read(member.Value) },
         _ => throw new FormatException($"the keyspace setting {member} is not known"),
     };
 

@@ -14,10 +14,12 @@ namespace OrleansStore.Buckets.Commands;
 /// key           namespace 4 | length 2 (1..1,024) | bytes
 /// guard         kind 1 | key | RevisionIn, RevisionNotIn: count 1 (1..128), revisions 8 each
 ///                            | ValueEquals: length 4, bytes
+///                            | Before: deadline 8, Unix milliseconds
 /// put           kind 1 | key | flags 4 | expiry kind 1 | milliseconds 8 unless the expiry is Never
 ///               | owner kind 1, 0 for none | owner id 16 unless none | content type length 1, bytes | value length 4, bytes
 /// lock          as a put, without owner and content type; the key is the requested queue entry (LockToken)
 /// delete        kind 1 | key
+/// handing over  as a put or a delete, with 64 added to the kind
 /// increment     kind 1 | key | StepCodec; with an expiry: 132 | key | StepCodec | expiry as in a put, not Never
 /// others        StepCodec
 /// </code>
@@ -33,6 +35,9 @@ public static class TransactionCodec
     // The kind of an increment with an expiry. Release 0.2 refuses it as unknown.
     private const byte ExpiringIncrement = 0x80 | (byte)OperationKind.Increment;
 
+    // Added to the kind of a put or delete that hands over a content. Release 0.2 refuses the sum as unknown.
+    private const byte HandsOverFlag = 0x40;
+
     /// <summary>The length of the encoding in bytes.</summary>
     public static int Measure(Transaction transaction)
     {
@@ -45,6 +50,7 @@ public static class TransactionCodec
                 GuardKind.RevisionIn or GuardKind.RevisionNotIn => 1 + (sizeof(ulong) * guard.Revisions.Length),
                 GuardKind.ValueEquals => sizeof(uint) + guard.Value.Length,
                 GuardKind.Compare or GuardKind.CompareRange => StepCodec.Measure(guard),
+                GuardKind.Before => sizeof(long),
                 _ => 0,
             };
         }
@@ -138,8 +144,9 @@ public static class TransactionCodec
         }
     }
 
-    /// <summary>Whether the transaction has an increment with an expiry, which needs feature level 3.</summary>
-    internal static bool HasExpiringIncrement(Transaction transaction) => transaction.IsExtended && transaction.AllOperations.Any(IsExpiringIncrement);
+    /// <summary>Whether the transaction belongs to files or has an increment with an expiry. Both need feature level 3.</summary>
+    internal static bool NeedsLevel3(Transaction transaction) =>
+        transaction.UsesFiles || (transaction.IsExtended && transaction.AllOperations.Any(IsExpiringIncrement));
 
     private static bool IsExpiringIncrement(Operation operation) => operation is { Kind: OperationKind.Increment, Expiry.Kind: not ExpiryKind.Never };
 
@@ -174,6 +181,10 @@ public static class TransactionCodec
             writer.Write((uint)guard.Value.Length);
             writer.Write(guard.Value.Span);
         }
+        else if (guard.Kind == GuardKind.Before)
+        {
+            writer.Write((ulong)guard.Deadline.UnixMilliseconds);
+        }
         else
         {
             StepCodec.Write(ref writer, guard);
@@ -182,7 +193,7 @@ public static class TransactionCodec
 
     private static void WriteOperation(ref SpanWriter writer, Operation operation)
     {
-        writer.Write(IsExpiringIncrement(operation) ? ExpiringIncrement : (byte)operation.Kind);
+        writer.Write(IsExpiringIncrement(operation) ? ExpiringIncrement : (byte)((byte)operation.Kind | (operation.HandsOver ? HandsOverFlag : 0)));
         WriteKey(ref writer, operation.Key);
         if (operation.Kind is not (OperationKind.Put or OperationKind.Lock))
         {
@@ -250,7 +261,7 @@ public static class TransactionCodec
     {
         var kind = (GuardKind)reader.ReadByte("guard kind");
         reader.Require(kind != default, "guard kind", 0);
-        if (kind > GuardKind.CompareRange)
+        if (kind > GuardKind.Before)
         {
             throw new UnknownCommandException($"This release does not support guards of kind {(byte)kind}.");
         }
@@ -263,6 +274,7 @@ public static class TransactionCodec
             GuardKind.RevisionIn => Guard.RevisionIn(key, ReadRevisions(ref reader)),
             GuardKind.RevisionNotIn => Guard.RevisionNotIn(key, ReadRevisions(ref reader)),
             GuardKind.HoldsLock => Guard.HoldsLock(key),
+            GuardKind.Before => Guard.Before(key, reader.ReadWallTime("deadline")),
             GuardKind.Compare or GuardKind.CompareRange => StepCodec.ReadGuard(ref reader, bytes, kind, key),
             _ => Guard.ValueEquals(key, ReadValue(ref reader, bytes)),
         };
@@ -290,11 +302,18 @@ public static class TransactionCodec
             return increment;
         }
 
-        if (kind > OperationKind.DeleteRange)
+        if ((OperationKind)((byte)kind ^ HandsOverFlag) is var marked and (OperationKind.Put or OperationKind.Delete))
         {
-            throw new UnknownCommandException($"This release does not support operations of kind {(byte)kind}.");
+            return ReadOperation(ref reader, bytes, marked).HandingOver();
         }
 
+        return kind <= OperationKind.DeleteRange
+            ? ReadOperation(ref reader, bytes, kind)
+            : throw new UnknownCommandException($"This release does not support operations of kind {(byte)kind}.");
+    }
+
+    private static Operation ReadOperation(ref SpanReader reader, ReadOnlyMemory<byte> bytes, OperationKind kind)
+    {
         var key = ReadKey(ref reader, bytes);
         if (kind is not (OperationKind.Put or OperationKind.Lock))
         {

@@ -29,18 +29,8 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
             return new PageRead(ReadStatus.Compacted, revision, null) { Oldest = FindOldest(range) };
         }
 
-        var bounds = new PageBounds(request);
-        foreach (var record in request.Moment.ShowsDeleted ? past.Deleted() : past.Range(range)!)
-        {
-            if (!bounds.TryTake(record))
-            {
-                return new PageRead(ReadStatus.Found, moment, record.Key);
-            }
-
-            page.Add(record);
-        }
-
-        return new PageRead(ReadStatus.Found, moment, null);
+        var shown = request.Moment.ShowsDeleted ? past.Deleted() : past.Range(request);
+        return new PageRead(ReadStatus.Found, moment, PageCollector.Collect(shown, request, page));
     }
 
     /// <summary>Returns the revision that was current at a moment, or null if the history no longer covers it.</summary>

@@ -75,6 +75,11 @@ internal sealed class RecordsAsOf
             : Merge(_records.Range(range).Where(record => !_changed.ContainsKey(KeyOf(record))), previous);
     }
 
+    /// <summary>Returns the records that a scan selects, in key order. This view must come from <see cref="After"/> for the range of the scan.</summary>
+    public IEnumerable<PackedRecord> Range(ScanRequest request) => Merge(
+        _records.Range(request, _changed.Count == 0 ? null : record => _changed.ContainsKey(KeyOf(record))),
+        _changed.OrderBy(static change => change.Key).Select(static change => change.Value.First.Previous).Where(static record => record.IsValid));
+
     /// <summary>The records that were deleted since and are not there now, in key order, each as it was when it was deleted.</summary>
     public IEnumerable<PackedRecord> Deleted() =>
         _changed.Where(static change => change.Value.Last.Kind == ChangeKind.Delete).OrderBy(static change => change.Key)

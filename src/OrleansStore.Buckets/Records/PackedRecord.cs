@@ -154,6 +154,14 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
         Flags = Flags,
     };
 
+    /// <summary>The value that lists and watches show. It leaves out the bytes of an inline file.</summary>
+    internal ReadOnlyMemory<byte> ListedValue => Namespace == NamespaceId.Files ? FileRecordLayout.HeaderOf(Value) : Value;
+
+    /// <summary>As <see cref="ToRecord"/>, with <see cref="ListedValue"/>.</summary>
+    internal StoreRecord ToListedRecord(bool includeValue = true) => Namespace == NamespaceId.Files && ListedValue is var header
+        ? ToRecord() with { Value = includeValue ? header : default, ValueBytes = header.Length }
+        : ToRecord(includeValue);
+
     /// <summary>Whether both have the same bytes.</summary>
     public static bool operator ==(PackedRecord left, PackedRecord right) => left.Equals(right);
 

@@ -7,8 +7,6 @@ namespace OrleansStore.Buckets.Records;
 /// </summary>
 public readonly struct RecordReader
 {
-    private const int MaxMapKeyBytes = PackedRecord.NamespaceBytes + StoreLimits.MaxKeyBytes + 1;
-
     private readonly TreeView<ByKey> _records;
 
     internal RecordReader(TreeView<ByKey> records) => _records = records;
@@ -36,32 +34,33 @@ public readonly struct RecordReader
     {
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(page);
-        var prefix = request.Prefix.Span;
-        var first = request.Start.Span.SequenceCompareTo(prefix) > 0 ? request.Start.Span : prefix;
-        Span<byte> start = stackalloc byte[MaxMapKeyBytes];
-        start = start[..(PackedRecord.NamespaceBytes + first.Length)];
-        PackedRecord.WriteMapKey(start, request.Namespace, first);
+        return PageCollector.Collect(Range(request), request, page);
+    }
 
-        var bounds = new PageBounds(request);
-        var cursor = _records.Seek(start);
-        while (cursor.MoveNext())
+    /// <summary>Returns the records that a scan selects, in key order. After the first record of a group, it skips the others without reading them.</summary>
+    /// <param name="request">The range and the delimiter.</param>
+    /// <param name="isHidden">Tells records that count as missing.</param>
+    internal IEnumerable<PackedRecord> Range(ScanRequest request, Predicate<PackedRecord>? isHidden = null)
+    {
+        var range = KeyRange.Of(request.Namespace, request.Prefix, request.Start, request.End);
+        for (ReadOnlyMemory<byte>? start = range.Start; start is { } from;)
         {
-            var record = new PackedRecord(cursor.Current);
-            var key = record.Key;
-            if (record.Namespace != request.Namespace || !key.Span.StartsWith(prefix) || IsAtOrAfter(key.Span, request.End.Span))
+            start = null;
+            foreach (var record in Range(new KeyRange(range.Namespace, from, range.End)))
             {
-                return null;
-            }
+                if (isHidden?.Invoke(record) == true)
+                {
+                    continue;
+                }
 
-            if (!bounds.TryTake(record))
-            {
-                return key;
+                yield return record;
+                if (request.GroupOf(record.Key) is { IsEmpty: false } group)
+                {
+                    start = KeyRange.Of(range.Namespace, group).End is { IsEmpty: false } after ? after : default(ReadOnlyMemory<byte>?);
+                    break;
+                }
             }
-
-            page.Add(record);
         }
-
-        return null;
     }
 
     internal TreeCursor<ByKey> Seek(ReadOnlySpan<byte> mapKey) => _records.Seek(mapKey);

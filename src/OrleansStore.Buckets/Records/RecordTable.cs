@@ -14,12 +14,16 @@ internal sealed class RecordTable
     // Invariant: exactly the items of _records that have an owner.
     private OwnedRecords _owned = new();
     private SystemRecordCounts _own;
+    private FileRecordCounts _files;
 
     /// <summary>The bytes of all packed records.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>The counts of system records.</summary>
     public SystemRecordCounts Own => _own;
+
+    /// <summary>The counts of the records of files.</summary>
+    public FileRecordCounts Files => _files;
 
     /// <summary>The records that belong to leases.</summary>
     public OwnedRecords Owned => _owned;
@@ -35,7 +39,8 @@ internal sealed class RecordTable
     public TreeView<ByKey> View() => _records.View();
 
     /// <inheritdoc cref="ByteTree{TKey}.Fork"/>
-    public RecordTable Fork() => new() { _records = _records.Fork(), _expiring = _expiring.Fork(), _owned = _owned.Fork(), Bytes = Bytes, _own = _own };
+    public RecordTable Fork() =>
+        new() { _records = _records.Fork(), _expiring = _expiring.Fork(), _owned = _owned.Fork(), Bytes = Bytes, _own = _own, _files = _files };
 
     public PackedRecord? Find(ReadOnlySpan<byte> mapKey) => _records.Find(mapKey) is { } item ? new PackedRecord(item) : null;
 
@@ -48,6 +53,7 @@ internal sealed class RecordTable
 
         Bytes += record.Item.Length;
         _own.Count(record, 1);
+        _files.Count(record, 1);
         _owned.Add(record);
         if (PackedRecord.HasExpiry(record.Item))
         {
@@ -102,6 +108,7 @@ internal sealed class RecordTable
     {
         Bytes -= item.Length;
         _own.Count(new PackedRecord(item), -1);
+        _files.Count(new PackedRecord(item), -1);
         _owned.Remove(new PackedRecord(item));
         if (PackedRecord.HasExpiry(item))
         {

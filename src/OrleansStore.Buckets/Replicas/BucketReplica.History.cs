@@ -108,11 +108,11 @@ public sealed partial class BucketReplica
 
     private static RecordChange Describe(in ChangeEvent change)
     {
-        var record = change.Record.IsTombstone ? null : change.Record.ToRecord();
+        var record = change.Record.IsTombstone ? null : change.Record.ToListedRecord();
         var key = record?.Key ?? new StoreKey(change.Record.Namespace, change.Record.Key);
         return new RecordChange((RecordChangeKind)change.Kind, key, change.Revision, record)
         {
-            Previous = change.Previous.IsValid ? change.Previous.ToRecord() : null,
+            Previous = change.Previous.IsValid ? change.Previous.ToListedRecord() : null,
             LacksPrevious = change.LacksPrevious,
         };
     }

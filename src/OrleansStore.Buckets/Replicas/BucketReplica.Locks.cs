@@ -29,7 +29,7 @@ public sealed partial class BucketReplica
     // Locks that come and go quickly need not change the stored due time each time.
     private static readonly TimeSpan DueTimeDelay = TimeSpan.FromSeconds(1);
 
-    // A bucket with locks, leases or outbox messages is always due, because only an awake leader can expire or deliver them.
+    // A bucket with locks, leases, outbox messages or blocks of files is always due, because only an awake leader can look after them.
     private static readonly WallTime AlwaysDue = new(1);
 
     private readonly RecordDeadlines _lockDeadlines = new();
@@ -140,6 +140,10 @@ public sealed partial class BucketReplica
         foreach (ref readonly var change in events)
         {
             _lockCheckpoints.Observe(change, _time.Now);
+            if (change.Record.Namespace == NamespaceId.Contents && _core.Role == RaftRole.Leader)
+            {
+                Effects.ContentChanges.Add(change);
+            }
         }
 
         if (_lockTerm == Term.None)

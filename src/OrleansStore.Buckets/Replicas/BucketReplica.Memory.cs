@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Files;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Messages;
 
@@ -63,7 +64,8 @@ public sealed partial class BucketReplica
 
     // An increment counts only if it creates a record. The few digits it may add are ignored.
     private bool MakesLarger(Operation operation) =>
-        !operation.IsDeletion && !operation.IsRead && !(_state.Records.TryGet(operation.Key, out var record) && record.ValueBytes >= operation.Value.Length);
+        !operation.IsDeletion && !operation.IsRead && !FileGrowth.IsUpkeep(_state.Records, operation)
+        && !(_state.Records.TryGet(operation.Key, out var record) && record.ValueBytes >= operation.Value.Length);
 
     /// <inheritdoc/>
     RaftSnapshot? ISnapshotSource.Latest

@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Files;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.StateMachine;
 
@@ -36,7 +37,8 @@ public sealed partial class BucketReplica
 
     /// <summary>Whether a quota refuses a request. Locks and leases stay usable, so that their holders can clean up.</summary>
     private bool ExceedsQuota(BucketRequest request, Transaction transaction) =>
-        request.IsOverQuota && transaction.AllOperations.Any(operation => operation.Key.Namespace != NamespaceId.System && MakesLarger(operation));
+        (request.IsOverQuota && transaction.AllOperations.Any(operation => operation.Key.Namespace != NamespaceId.System && MakesLarger(operation)))
+        || (request.IsOverFileQuota && transaction.AllOperations.Any(operation => FileGrowth.AddsBytes(_state.Records, operation)));
 
     /// <summary>Answers a request whose entry is applied.</summary>
     private void Acknowledge(BucketRequest request, BucketReply reply)

@@ -192,7 +192,7 @@ public sealed partial class BucketReplica
 
         var page = new List<PackedRecord>();
         var shown = state.ReadPage(scan, page);
-        ImmutableArray<StoreRecord> records = [.. page.Select(record => record.ToRecord(scan.IncludeValues))];
+        ImmutableArray<StoreRecord> records = [.. page.Select(record => PageCollector.Show(record, scan))];
         Effects.Replies.Add(new BucketReply(token, Page: new ScanPage(shown.Status, records, shown.Next, shown.Revision, _applied) { Oldest = shown.Oldest }));
     }
 

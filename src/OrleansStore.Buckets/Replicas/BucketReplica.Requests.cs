@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Files;
 using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
@@ -167,7 +168,7 @@ public sealed partial class BucketReplica
         : null;
 
     private static ushort LevelOf(Transaction transaction) =>
-        TransactionCodec.HasExpiringIncrement(transaction) ? FeatureLevels.Restore : FeatureLevels.Coordination;
+        TransactionCodec.NeedsLevel3(transaction) ? FeatureLevels.Restore : FeatureLevels.Coordination;
 
     /// <summary>Whether another replica that takes writes is about to lead.</summary>
     private bool IsBeingRelieved()
@@ -369,11 +370,12 @@ public sealed partial class BucketReplica
             : new BucketReply(token, Outcome: new OutcomeResult(OutcomeStatus.Unknown), Leader: _core.Leader));
     }
 
-    private static bool OnlyDeletes(Transaction transaction)
+    // The upkeep of files counts as deleting, because it frees the space of their blocks.
+    private bool OnlyDeletes(Transaction transaction)
     {
         foreach (var operation in transaction.AllOperations)
         {
-            if (!operation.IsDeletion && !operation.IsRead)
+            if (!operation.IsDeletion && !operation.IsRead && !FileGrowth.IsUpkeep(_state.Records, operation))
             {
                 return false;
             }

@@ -104,6 +104,7 @@ public sealed partial class BucketReplica : ISnapshotSource
         HasNewerConfig = _core.HasNewerConfig,
         Stateless = _state.Stateless,
         IsHollow = _state.IsHollow,
+        NeedsKeeper = _state.NeedsKeeper,
     };
 
     /// <summary>The last log index that the state contains.</summary>

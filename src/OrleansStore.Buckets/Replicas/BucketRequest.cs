@@ -15,4 +15,7 @@ public abstract record BucketRequest(MonotonicTime Deadline)
     /// a retry from a new write.
     /// </summary>
     public bool IsOverQuota { get; init; }
+
+    /// <summary>As <see cref="IsOverQuota"/>, for the quota on the size of files. It is set only on requests that use files.</summary>
+    internal bool IsOverFileQuota { get; init; }
 }

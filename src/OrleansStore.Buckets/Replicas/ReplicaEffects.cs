@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Errands;
+using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Consensus.Messages;
 
@@ -22,11 +23,15 @@ public sealed class ReplicaEffects
     /// <summary>Cross-bucket transactions that the driver must commit or abort, because their sender has not.</summary>
     public List<PartSettlement> Settlements { get; } = [];
 
+    /// <summary>The changes in <see cref="NamespaceId.Contents"/> that this replica has applied as the leader.</summary>
+    internal List<ChangeEvent> ContentChanges { get; } = [];
+
     /// <summary>A snapshot to take; null for none.</summary>
     public SnapshotOrder? Snapshot { get; internal set; }
 
     /// <summary>Whether there is nothing to do.</summary>
-    public bool IsEmpty => Messages.Count == 0 && Writes.Count == 0 && Replies.Count == 0 && Errands.Count == 0 && Settlements.Count == 0 && Snapshot is null;
+    public bool IsEmpty => Messages.Count == 0 && Writes.Count == 0 && Replies.Count == 0 && Errands.Count == 0 && Settlements.Count == 0 && Snapshot is null
+        && ContentChanges.Count == 0;
 
     /// <summary>Empties all lists.</summary>
     public void Clear()
@@ -36,6 +41,7 @@ public sealed class ReplicaEffects
         Replies.Clear();
         Errands.Clear();
         Settlements.Clear();
+        ContentChanges.Clear();
         Snapshot = null;
     }
 }

@@ -15,8 +15,11 @@ public sealed partial class BucketState
     /// <summary>The number of leases that this bucket owns.</summary>
     public int LeaseCount => _records.Own.Leases;
 
-    /// <summary>Whether the bucket has locks, leases, outbox messages or prepared parts that only an awake leader can expire or complete.</summary>
-    internal bool NeedsLeader => _records.Own is { Locks: > 0 } or { OutboxMessages: > 0 } or { OpenLeases: > 0 } || _parts.Prepared.Count > 0;
+    /// <summary>Whether the bucket has locks, leases, outbox messages, prepared parts or blocks of files, which only an awake leader can look after.</summary>
+    internal bool NeedsLeader => _records.Own is { Locks: > 0 } or { OutboxMessages: > 0 } or { OpenLeases: > 0 } || _parts.Prepared.Count > 0 || NeedsKeeper;
+
+    /// <summary>Whether the bucket has block records, trash entries or leftovers.</summary>
+    internal bool NeedsKeeper => _records.Files.Kept > 0;
 
     /// <summary>Returns the leases that this bucket owns. Enumerate them before the next command.</summary>
     internal IEnumerable<PackedLease> ReadLeases() =>

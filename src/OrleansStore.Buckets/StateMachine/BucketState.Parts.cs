@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Files;
 using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Leases;
 using OrleansStore.Buckets.Parts;
@@ -31,9 +32,14 @@ public sealed partial class BucketState
 
     internal BucketSurvey GetStatistics() => new(
         RecordBytes - _records.Own.Bytes,
-        Records.Count - _records.Own.Records,
+        Records.Count - _records.Own.Records - _records.Files.Records,
         IsDetached: BucketSurvey.FindSeal(Records) is { } own
-            && !_parts.Prepared.Any(prepared => Leaves(own, prepared.Part.Others)) && !_parts.FindAllUnfinished().Any(part => Leaves(own, part.Others)));
+            && !_parts.Prepared.Any(prepared => Leaves(own, prepared.Part.Others)) && !_parts.FindAllUnfinished().Any(part => Leaves(own, part.Others)))
+    {
+        Files = _records.Files.Names,
+        FileBytes = _records.Files.FileBytes,
+        Time = AppliedTime,
+    };
 
     /// <summary>
     /// Whether a transaction needs a key that a prepared part has locked. If so, it has no effect and must be retried after the lock is released.
@@ -46,15 +52,18 @@ public sealed partial class BucketState
     internal bool IsPending(RequestId request) => _parts.Prepared.Count > 0 && _parts.IsPending(request);
 
     /// <summary>Whether a prepared part writes the key, so that the stored record may already be stale.</summary>
-    internal bool IsBeingChanged(StoreKey key) => !_parts.Locks.IsEmpty && _parts.Locks.IsWritten(key);
+    internal bool IsBeingChanged(StoreKey key) =>
+        !_parts.Locks.IsEmpty && (key.Namespace == NamespaceId.Contents ? IsBeingChanged(KeyRange.Of(key)) : _parts.Locks.IsWritten(key));
 
     /// <inheritdoc cref="IsBeingChanged(StoreKey)"/>
-    internal bool IsBeingChanged(KeyRange range) => !_parts.Locks.IsEmpty && _parts.Locks.AreWritten(range);
+    internal bool IsBeingChanged(KeyRange range) =>
+        !_parts.Locks.IsEmpty && (range.Namespace == NamespaceId.Contents ? !FindChanges(range).IsEmpty : _parts.Locks.AreWritten(range));
 
-    /// <summary>The prepared parts that change something in a range.</summary>
+    /// <summary>The prepared parts that change something in a range, themselves or by the trash entries that they will cause.</summary>
     internal ImmutableArray<PartId> FindChanges(KeyRange range) =>
         [.. _parts.Prepared
-            .Where(prepared => prepared.Part.Transaction.Operations.Any(operation => !operation.IsRead && range.Contains(operation.Key)))
+            .Where(prepared => prepared.Part.Transaction.Operations.Any(operation => !operation.IsRead && (range.Contains(operation.Key)
+                || (range.Namespace.BelongsToFiles && Records.TryGet(operation.Key, out var ended) && range.Contains(TrashRule.KeyOf(ended, operation))))))
             .Select(static prepared => prepared.Part.Id)];
 
     /// <summary>The prepared parts that change something that a transaction reads.</summary>

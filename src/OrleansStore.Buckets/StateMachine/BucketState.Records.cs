@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OrleansStore.Buckets.Files;
 using OrleansStore.Buckets.History;
 using OrleansStore.Buckets.Locks;
 using OrleansStore.Buckets.Records;
@@ -55,7 +56,7 @@ public sealed partial class BucketState
         var missing = 0;
         foreach (var operation in transaction.Operations)
         {
-            var outcome = operation.Kind == OperationKind.Put ? PutRecord(operation) : DeleteRecord(operation.Key);
+            var outcome = operation.Kind == OperationKind.Put ? PutRecord(operation) : DeleteRecord(operation.Key, operation);
             missing += outcome == OperationOutcome.Missing ? 1 : 0;
             outcomes.Add(outcome);
         }
@@ -70,6 +71,11 @@ public sealed partial class BucketState
         if (guard.Kind == GuardKind.HoldsLock)
         {
             return LockQueue.IsHeldFrom(Records, guard.Key);
+        }
+
+        if (guard.Kind == GuardKind.Before)
+        {
+            return AppliedTime < guard.Deadline;
         }
 
         if (guard.Kind is GuardKind.Compare or GuardKind.CompareRange)
@@ -107,26 +113,36 @@ public sealed partial class BucketState
         _records.Put(record);
         AddEvent(ChangeKind.Put, record, previous);
         FollowPut(put.Key, replaces);
+        MoveToTrash(previous, put);
         return replaces ? OperationOutcome.Replaced : OperationOutcome.Created;
     }
 
-    private OperationOutcome DeleteRecord(StoreKey key)
+    private OperationOutcome DeleteRecord(StoreKey key, Operation? step = null)
     {
         if (!Records.TryGet(key, out var record))
         {
             return OperationOutcome.Missing;
         }
 
-        RemoveRecord(record, ChangeKind.Delete);
+        RemoveRecord(record, ChangeKind.Delete, step);
         return OperationOutcome.Deleted;
     }
 
-    private void RemoveRecord(PackedRecord record, ChangeKind kind)
+    private void RemoveRecord(PackedRecord record, ChangeKind kind, Operation? step = null)
     {
         var mapKey = ByKey.Of(record.Item);
         _records.Remove(mapKey);
         AddEvent(kind, PackedRecord.PackTombstone(mapKey, BeginChange()), record);
         FollowRemoval(record);
+        MoveToTrash(record, step);
+    }
+
+    private void MoveToTrash(PackedRecord ended, Operation? step)
+    {
+        if (ended.IsValid && ended.Namespace.BelongsToFiles && TrashRule.EntryOf(ended, step, AppliedTime) is { } entry)
+        {
+            PutRecord(entry);
+        }
     }
 
     /// <summary>Raises the revision, once per command: expirations and operations of a command share it.</summary>

@@ -42,10 +42,11 @@ public sealed partial class BucketState
         }
     }
 
-    // The default time to live does not apply to leased records, which end with their lease, or to system records.
+    // The default time to live does not apply to leased records, which end with their lease, to system records, or to the contents of files.
     private Expiry ExpiryOf(Operation put) =>
         put.Expiry.IsPermanent && FeatureLevel >= FeatureLevels.Restore ? Expiry.Never
         : Policy.DefaultTimeToLive > TimeSpan.Zero && put is { Expiry.Kind: ExpiryKind.Never, Owner: null } && put.Key.Namespace != NamespaceId.System
+            && put.Key.Namespace != NamespaceId.Contents
             ? Expiry.After(Policy.DefaultTimeToLive)
             : put.Expiry;
 }

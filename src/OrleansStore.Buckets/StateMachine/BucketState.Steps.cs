@@ -175,7 +175,7 @@ public sealed partial class BucketState
     {
         if (operation.Kind != OperationKind.Increment)
         {
-            return operation.Kind == OperationKind.Put ? PutRecord(operation) : DeleteRecord(operation.Key);
+            return operation.Kind == OperationKind.Put ? PutRecord(operation) : DeleteRecord(operation.Key, operation);
         }
 
         var value = DecimalNumber.Format(result.Number!.Value);

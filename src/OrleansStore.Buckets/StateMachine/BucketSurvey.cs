@@ -4,19 +4,38 @@ using OrleansStore.Buckets.Records;
 namespace OrleansStore.Buckets.StateMachine;
 
 /// <summary>The statistics of a bucket, returned by a read of <see cref="Key"/>. No such record is stored.</summary>
-/// <param name="Bytes">The part of <see cref="BucketState.RecordBytes"/> that belongs to the user's records.</param>
+/// <param name="Bytes">The part of <see cref="BucketState.RecordBytes"/> that belongs to the user's records and files.</param>
 /// <param name="Records">The number of user records.</param>
 /// <param name="IsDetached">Whether it is sealed, and no bucket of another keyspace still needs one of its votes.</param>
 public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDetached)
 {
+    private const int ValueBytes = 41;
+
     /// <summary>The key to read, in every bucket.</summary>
     public static readonly StoreKey Key = new(NamespaceId.System, "survey"u8.ToArray());
 
     private static readonly StoreKey SealKey = new(NamespaceId.System, "sealed"u8.ToArray());
 
-    /// <summary>Reads the value of the record: bytes 8 | records 8 | detached 1, little-endian.</summary>
-    public static BucketSurvey Read(ReadOnlySpan<byte> value) =>
-        new(BinaryPrimitives.ReadInt64LittleEndian(value), BinaryPrimitives.ReadInt64LittleEndian(value[8..]), value[16] != 0);
+    internal long Files { get; init; }
+
+    /// <summary>The sum of the sizes of the files.</summary>
+    internal long FileBytes { get; init; }
+
+    /// <summary>The applied time; zero if release 0.2 answered.</summary>
+    internal WallTime Time { get; init; }
+
+    /// <summary>Reads the value of the record: bytes 8 | records 8 | detached 1 | files 8 | file bytes 8 | time 8, little-endian.</summary>
+    /// <remarks>Release 0.2 writes and reads only the first three fields.</remarks>
+    public static BucketSurvey Read(ReadOnlySpan<byte> value)
+    {
+        var survey = new BucketSurvey(BinaryPrimitives.ReadInt64LittleEndian(value), BinaryPrimitives.ReadInt64LittleEndian(value[8..]), value[16] != 0);
+        return value.Length < ValueBytes ? survey : survey with
+        {
+            Files = BinaryPrimitives.ReadInt64LittleEndian(value[17..]),
+            FileBytes = BinaryPrimitives.ReadInt64LittleEndian(value[25..]),
+            Time = new WallTime(BinaryPrimitives.ReadInt64LittleEndian(value[33..])),
+        };
+    }
 
     /// <summary>The write after which a bucket votes no on every transaction that has keys of another keyspace.</summary>
     /// <param name="own">The keyspace of the bucket, which its state does not know otherwise.</param>
@@ -29,10 +48,13 @@ public readonly record struct BucketSurvey(long Bytes, long Records, bool IsDeta
 
     internal StoreRecord ToRecord()
     {
-        var value = new byte[17];
+        var value = new byte[ValueBytes];
         BinaryPrimitives.WriteInt64LittleEndian(value, Bytes);
         BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(8), Records);
         value[16] = (byte)(IsDetached ? 1 : 0);
+        BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(17), Files);
+        BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(25), FileBytes);
+        BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(33), Time.UnixMilliseconds);
         return new StoreRecord
         {
             Key = Key,

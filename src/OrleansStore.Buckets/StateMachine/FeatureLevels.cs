@@ -11,6 +11,7 @@ public static class FeatureLevels
 
     /// <summary>
     /// The level of release 0.3. From here on a bucket can advance its revision, stores permanent records without an expiry, and knows increments with one.
+    /// It also accepts the records of files.
     /// </summary>
     public const ushort Restore = 3;
 

@@ -1,4 +1,5 @@
 using OrleansStore.Datacenters.Uplinks;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Status;
@@ -27,6 +28,14 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
         var next = await _agreement.ChangeAsync(topology =>
         {
             var granted = KeyspacePlan.Put(topology, spec, new MemberDirectory(uplink).Current);
+            if (granted.FindKeyspace(spec.Name) is { Rules.HasFileSettings: true } && uplink.FeatureFloor < FeatureLevels.Restore)
+            {
+                throw new StoreException(
+                    ErrorCode.NotUpgraded,
+                    $"Settings for files need feature level {FeatureLevels.Restore}, but the data are at level {uplink.FeatureFloor}. " +
+                    "Finalize the upgrade first.");
+            }
+
             isNew |= granted.LastKeyspace != topology.LastKeyspace;
             return granted;
         }, token);

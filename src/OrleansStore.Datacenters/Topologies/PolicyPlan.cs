@@ -39,6 +39,16 @@ internal static class PolicyPlan
                 $"{change.HistoryBytes} was requested.");
         }
 
+        if (change.FileCopies is < 0 or > KeyspacePolicy.MaxFileCopies)
+        {
+            throw Refuse($"A block can have from 1 to {KeyspacePolicy.MaxFileCopies} copies, but {change.FileCopies} were requested.");
+        }
+
+        if (change.InlineBytes is < 0 or > KeyspacePolicy.MaxInlineBytes)
+        {
+            throw Refuse($"The limit for inline files must be from 1 to {KeyspacePolicy.MaxInlineBytes} bytes, but {change.InlineBytes} was requested.");
+        }
+
         return present with
         {
             AwaitsAllVoters = change.Acknowledge is { } acknowledge ? acknowledge == Acknowledgement.AllSynchronous : present.AwaitsAllVoters,
@@ -47,6 +57,10 @@ internal static class PolicyPlan
             HistoryBytes = change.HistoryBytes ?? present.HistoryBytes,
             QuotaBytes = change.QuotaBytes ?? present.QuotaBytes,
             QuotaRequests = change.QuotaRequests ?? present.QuotaRequests,
+            FileCopies = change.FileCopies ?? present.FileCopies,
+            InlineBytes = change.InlineBytes ?? present.InlineBytes,
+            SkipsCompression = !change.Compression ?? present.SkipsCompression,
+            QuotaFileBytes = change.QuotaFileBytes ?? present.QuotaFileBytes,
         };
     }
 

@@ -80,10 +80,12 @@ internal static class KeyspaceHandler
     {
         var policy = keyspace.Policy;
         var acknowledge = policy.Acknowledge switch { null => null, Acknowledgement.Quorum => WireNames.Quorum, _ => WireNames.AllSynchronous };
+        var files = usage is { Files: > 0 } ? usage : null;
         return new(
             keyspace.Name, keyspace.Id.Value, keyspace.Buckets, keyspace.Primary ?? KeyspaceAnswer.Ring,
             keyspace.IsDeleting ? KeyspaceAnswer.Deleting : "active", keyspace.FollowsCallers, policy.Synchronous, policy.Asynchronous, policy.Witness,
-            acknowledge, policy.DefaultTimeToLive, policy.History, policy.HistoryBytes, policy.QuotaBytes, policy.QuotaRequests, usage?.Bytes, usage?.Records);
+            acknowledge, policy.DefaultTimeToLive, policy.History, policy.HistoryBytes, policy.QuotaBytes, policy.QuotaRequests, usage?.Bytes, usage?.Records,
+            policy.FileCopies, policy.InlineBytes, policy.Compression, policy.QuotaFileBytes, files?.Files, files?.FileBytes);
     }
 
     private static string NameOf(Exchange exchange) => Uri.UnescapeDataString(exchange.Target.Path[Route.KeyspacePrefix.Length..]);

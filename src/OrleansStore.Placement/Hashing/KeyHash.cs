@@ -22,10 +22,18 @@ public readonly record struct KeyHash(ulong Value)
     /// <summary>Hashes a key. Allocates nothing.</summary>
     /// <param name="space">The namespace of the key.</param>
     /// <param name="key">The whole key. The method extracts its partition key.</param>
-    /// <remarks>The record of a lock is placed by the lock's name, so that a write and the lock that protects it can share a bucket.</remarks>
-    public static KeyHash Of(NamespaceId space, ReadOnlySpan<byte> key) => space == NamespaceId.System && LockToken.TryGetName(key, out var name)
-        ? Of(NamespaceId.Default, name)
-        : new(SipHash24.Hash(Key0, Key1, space.Value, PartitionKey.Of(key)));
+    /// <remarks>
+    /// The record of a lock is placed by the lock's name, and the name of a file like the key with the same bytes, so that they can share a bucket. The other
+    /// records of files carry the top 16 bits of their hash in their key.
+    /// </remarks>
+    public static KeyHash Of(NamespaceId space, ReadOnlySpan<byte> key) =>
+        space == NamespaceId.System && LockToken.TryGetName(key, out var name) ? Of(NamespaceId.Default, name)
+        : space == NamespaceId.Contents ? FileHash.Expand(FileHash.BitsIn(key))
+        : new(SipHash24.Hash(Key0, Key1, space == NamespaceId.Files ? NamespaceId.Default.Value : space.Value, PartitionKey.Of(key)));
+
+    /// <summary>Whether all keys with a prefix have the hash of that prefix, so that they share a bucket.</summary>
+    internal static bool IsFixedBy(NamespaceId space, ReadOnlySpan<byte> prefix) =>
+        space == NamespaceId.Contents ? prefix.Length >= ContentKeys.HeadBytes : PartitionKey.IsNamedBy(prefix);
 
     /// <summary>The bucket that holds this hash: its top log2(<paramref name="count"/>) bits.</summary>
     public BucketId BucketOf(BucketCount count)

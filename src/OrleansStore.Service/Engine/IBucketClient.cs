@@ -1,4 +1,5 @@
 using OrleansStore.Buckets.Replicas;
+using OrleansStore.Buckets.StateMachine;
 
 namespace OrleansStore.Service.Engine;
 
@@ -14,6 +15,9 @@ public interface IBucketClient
 
     /// <summary>The wall clock.</summary>
     WallTime Wall { get; }
+
+    /// <inheritdoc cref="IMemberDirectory.FeatureFloor"/>
+    internal ushort FeatureFloor => FeatureLevels.Supported;
 
     /// <summary>Whether a datacenter can be reached directly now; true for the local one.</summary>
     bool IsReachable(DatacenterId datacenter);

@@ -34,6 +34,11 @@ internal sealed class GuardedWatch(KeyspaceRouter router, AccessGate gate, Watch
             throw new StoreException(ErrorCode.BadRequest, "The range to watch is empty: no key can be in it.");
         }
 
+        if (request.Range.Namespace.BelongsToFiles)
+        {
+            await router.RequireFilesAsync(cancellationToken);
+        }
+
         await gate.AuthorizeAsync(this, context, cancellationToken);
         gate.Audit.ReportUse(this, context);
         return router.WatchAsync(request, cancellationToken);

@@ -166,6 +166,7 @@ internal sealed partial class BucketHost
             _silo.Settle(this, settlement);
         }
 
+        _silo.Contents.Report(Bucket, effects.ContentChanges);
         if (effects.Snapshot is { } order)
         {
             _silo.SaveSnapshot(this, _log!.Writer, order);

@@ -24,8 +24,8 @@ public sealed partial class BucketSilo
     // The first feature level that supports history reads.
     private const uint HistoryLevel = 3;
 
-    // The first feature level that supports increments with an expiry.
-    private const uint ExpiringIncrementLevel = 4;
+    // The first feature level that supports increments with an expiry, and files.
+    private const uint FilesLevel = 4;
 
     // Calls that wait for an answer, by correlation id.
     private readonly ConcurrentDictionary<ulong, PendingCall> _calls = new();
@@ -176,8 +176,9 @@ public sealed partial class BucketSilo
     // Older releases treat a payload with an unknown kind or consistency as corrupt.
     private bool CanRead(DatacenterId to, BucketRequest request) => to == Local || _environment.Links.FeatureLevelOf(to) >= request switch
     {
-        WriteRequest write when TransactionCodec.HasExpiringIncrement(write.Transaction) => ExpiringIncrementLevel,
-        PartRequest { Command: PrepareCommand prepare } when TransactionCodec.HasExpiringIncrement(prepare.Part.Transaction) => ExpiringIncrementLevel,
+        WriteRequest write when TransactionCodec.NeedsLevel3(write.Transaction) => FilesLevel,
+        PartRequest { Command: PrepareCommand prepare } when TransactionCodec.NeedsLevel3(prepare.Part.Transaction) => FilesLevel,
+        QueryRequest { Transaction.UsesFiles: true } or PageRequest { Scan.Delimiter.IsEmpty: false } => FilesLevel,
         WriteRequest or PartRequest or QueryRequest when NeedsCoordination(request) => CoordinationLevel,
         { After.Value: > 0 } => CoordinationLevel,
         HistoryRequest or PageRequest { Scan.Moment.IsNow: false } => HistoryLevel,

@@ -77,6 +77,7 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
         _received = new TurnGroup(this);
         _completed = new TurnGroup(this);
         _watches = new WatchHub(this);
+        Contents = new ContentFeed(_active);
         _moveWaker = new MoveWaker(this, WakeInTurn);
         _clusterView = ClusterView.Refresh(null, environment, MayLead, refusesWritesWith: null, DatacenterCondition.None, MemoryState.Ample);
     }
@@ -121,6 +122,10 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
     internal PeerMessenger Messenger { get; }
 
     internal SiloMetrics Metrics { get; }
+
+    internal ContentFeed Contents { get; }
+
+    ushort IBucketClient.FeatureFloor => Members.FeatureFloor;
 
     internal IReplicaStorage Storage => _storage ?? throw new InvalidOperationException("The silo was not started.");
 

@@ -53,6 +53,11 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     {
         ArgumentNullException.ThrowIfNull(transaction);
         await base.ValidateAsync(router, context, cancellationToken);
+        if (transaction.UsesFiles)
+        {
+            await router.RequireFilesAsync(cancellationToken);
+        }
+
         _plan = await router.PlanWriteAsync(transaction, cancellationToken);
     }
 

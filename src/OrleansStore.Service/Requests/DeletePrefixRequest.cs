@@ -28,6 +28,11 @@ internal sealed class DeletePrefixRequest(PrefixDeletion deletion) : DataRequest
     {
         ArgumentNullException.ThrowIfNull(deletion);
         await base.ValidateAsync(router, context, cancellationToken);
+        if (deletion.Namespace.BelongsToFiles)
+        {
+            await router.RequireFilesAsync(cancellationToken);
+        }
+
         foreach (var token in deletion.Locks)
         {
             // Finding the keyspace of a lock can cost a request, which mode off does not need.
@@ -40,6 +45,11 @@ internal sealed class DeletePrefixRequest(PrefixDeletion deletion) : DataRequest
         if (deletion.Id is not null || deletion.From is not null)
         {
             access.OwnId();
+        }
+
+        if (deletion.Namespace.BelongsToFiles)
+        {
+            access.FileRecords();
         }
 
         access.Consult(AccessScope.Records, deletion.IsDryRun ? StoreAction.Scan : StoreAction.DeleteRange, deletion.Namespace, deletion.Prefix);

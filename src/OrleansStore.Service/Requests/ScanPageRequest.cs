@@ -18,6 +18,10 @@ internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
         ArgumentNullException.ThrowIfNull(scan);
         await base.ValidateAsync(router, context, cancellationToken);
         router.CheckMoment(scan);
+        if (scan.Namespace.BelongsToFiles || !scan.Delimiter.IsEmpty)
+        {
+            await router.RequireFilesAsync(cancellationToken);
+        }
     }
 
     public override void RequireAccess(AccessCheck access) =>

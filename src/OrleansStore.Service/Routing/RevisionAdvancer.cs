@@ -12,10 +12,6 @@ internal sealed class RevisionAdvancer(IErrandCarrier carrier, IStoreStatusSourc
 {
     private const int PageBuckets = 128;
 
-    // A new store reaches its feature level a moment after it begins to serve.
-    private static readonly TimeSpan LevelTimeout = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan LevelInterval = TimeSpan.FromMilliseconds(50);
-
     /// <summary>As <see cref="IStoreService.AdvanceRevisionsAsync"/>.</summary>
     public async ValueTask<(Revision Lowest, int? Next)> AdvanceAsync(PlacementMap map, int first, CancellationToken cancellationToken)
     {
@@ -25,7 +21,7 @@ internal sealed class RevisionAdvancer(IErrandCarrier carrier, IStoreStatusSourc
             throw new StoreException(ErrorCode.BadRequest, $"There is no bucket {first}: the keyspace has {count} buckets.");
         }
 
-        await RequireLevelAsync(cancellationToken);
+        await LevelGate.RequireAsync(status, time, "Advancing revisions", cancellationToken);
         var end = Math.Min(count, first + PageBuckets);
         var results = await Task.WhenAll(Enumerable.Range(first, end - first).Select(number =>
             carrier.DeliverAsync(new BucketId((uint)number) { Keyspace = map.Keyspace }, RevisionAdvance.Write, cancellationToken).AsTask()));
@@ -44,21 +40,5 @@ internal sealed class RevisionAdvancer(IErrandCarrier carrier, IStoreStatusSourc
         }
 
         return (results.Min(static result => result.Revision), end < count ? end : null);
-    }
-
-    private async ValueTask RequireLevelAsync(CancellationToken cancellationToken)
-    {
-        var started = time.GetTimestamp();
-        while (await status.GetVersionAsync() is { Level: < FeatureLevels.Restore } version)
-        {
-            if (version.RisesAt is not null || time.GetElapsedTime(started) > LevelTimeout)
-            {
-                throw new StoreException(
-                    ErrorCode.NotUpgraded,
-                    $"Advancing revisions needs feature level {FeatureLevels.Restore}, but the data are at level {version.Level}. Finalize the upgrade first.");
-            }
-
-            await Task.Delay(LevelInterval, time, cancellationToken);
-        }
     }
 }

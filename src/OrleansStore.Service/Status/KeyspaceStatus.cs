@@ -59,6 +59,10 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
         HistoryBytes = UnlessZero(rules.HistoryBytes),
         QuotaBytes = UnlessZero(rules.QuotaBytes),
         QuotaRequests = UnlessZero(rules.QuotaRequests),
+        FileCopies = UnlessZero(rules.FileCopies),
+        InlineBytes = UnlessZero(rules.InlineBytes),
+        Compression = rules.SkipsCompression ? false : null,
+        QuotaFileBytes = UnlessZero(rules.QuotaFileBytes),
     };
 
     private static string[]? NamesOf(Topology topology, ImmutableArray<DatacenterId> datacenters) =>

@@ -8,13 +8,14 @@ namespace OrleansStore.Service.Wire;
 /// <remarks>
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
-/// body      OverQuota 1, only if over quota | request kind 1 | by kind:
+/// body      OverFileQuota 1 and OverQuota 1, each only if over that quota | request kind 1 | by kind:
 /// Write     identity (Buckets' RequestIdCodec) | transaction (Buckets' TransactionCodec); RememberedWrite the same
 /// Outcome   identity of a form other than None, answered up to = 0 | first sent: 0, or 1 and 8, Unix milliseconds
 /// Read      consistency | key (RecordCodec)
 /// Page      consistency | options 1: bit 0 with values, bits 1 and 2 the moment: 0 now, 1 a revision v, 2 a time 8,
-///             3 what was deleted since a time 8 (from feature level 3 on), others 0 | namespace v | limit v (1..1,000) | bytes v (1..WireLimits.MaxPageBytes)
-///           | prefix: length v, bytes | start: length v, bytes | end: length v, bytes | moment
+///             3 what was deleted since a time 8 (from feature level 3 on), bit 3 with a delimiter (from feature level 4 on), others 0
+///           | namespace v | limit v (1..1,000) | bytes v (1..WireLimits.MaxPageBytes)
+///           | prefix: length v, bytes | start: length v, bytes | end: length v, bytes | moment | [delimiter: length v (1..1,024), bytes]
 /// History   HistoryCodec; from feature level 3 on
 /// consistency  1 (Uncommitted from feature level 2 on); or 4 and a log index v: an eventual read of at least that index (from feature level 3 on)
 /// Part      options 1: bit 0 waits, others 0 | a command of kind Prepare or Resolve (Buckets' CommandCodec); from feature level 3 on
@@ -28,12 +29,18 @@ internal static class RequestBodyCodec
     private const byte AtRevision = 1;
     private const byte AtTime = 2;
     private const byte DeletedSince = 3;
+    private const byte WithDelimiter = 8;
 
     // Used for bounded reads, and for eventual reads whose client passes the log index that it has seen.
     private const byte EventualAfter = (byte)ReadConsistency.Bounded;
 
     public static void Write(ref WireWriter writer, BucketRequest request)
     {
+        if (request.IsOverFileQuota)
+        {
+            writer.Byte((byte)RequestKind.OverFileQuota);
+        }
+
         if (request.IsOverQuota)
         {
             writer.Byte((byte)RequestKind.OverQuota);
@@ -95,11 +102,13 @@ internal static class RequestBodyCodec
     /// <exception cref="UnknownCommandException">A part of a transaction or request id is not known to this version.</exception>
     public static BucketRequest Read(ref WireReader reader, ReadOnlyMemory<byte> memory, MonotonicTime deadline)
     {
-        var kind = (RequestKind)reader.Enum("request kind", (byte)RequestKind.OverQuota);
+        var kind = (RequestKind)reader.Enum("request kind", (byte)RequestKind.OverFileQuota);
+        var isOverFileQuota = kind == RequestKind.OverFileQuota;
+        kind = isOverFileQuota ? (RequestKind)reader.Enum("request kind", (byte)RequestKind.OverQuota) : kind;
         var isOverQuota = kind == RequestKind.OverQuota;
-        if (isOverQuota)
+        kind = isOverQuota ? (RequestKind)reader.Enum("request kind", (byte)RequestKind.Query) : kind;
+        if (isOverQuota || isOverFileQuota)
         {
-            kind = (RequestKind)reader.Enum("request kind", (byte)RequestKind.Query);
             reader.Require(kind is RequestKind.Write or RequestKind.RememberedWrite or RequestKind.Part, "kind of a request over its quota", (ulong)kind);
         }
 
@@ -108,7 +117,8 @@ internal static class RequestBodyCodec
             var identity = ReadIdentity(ref reader);
             return new WriteRequest(identity, TransactionCodec.Decode(memory[reader.Offset..]), deadline, kind == RequestKind.RememberedWrite)
             {
-                IsOverQuota = isOverQuota
+                IsOverQuota = isOverQuota,
+                IsOverFileQuota = isOverFileQuota,
             };
         }
 
@@ -117,7 +127,7 @@ internal static class RequestBodyCodec
             var waits = reader.Options("part options", 1) == 1;
             var command = CommandCodec.Decode(memory[reader.Offset..]);
             reader.Require(command is PrepareCommand or ResolveCommand, "command kind", (ulong)command.Kind);
-            return new PartRequest(command, waits, deadline) { IsOverQuota = isOverQuota };
+            return new PartRequest(command, waits, deadline) { IsOverQuota = isOverQuota, IsOverFileQuota = isOverFileQuota };
         }
 
         if (kind == RequestKind.Query)
@@ -220,7 +230,7 @@ internal static class RequestBodyCodec
     {
         WriteConsistency(ref writer, scan.Consistency, after);
         var moment = scan.Moment.IsNow ? 0 : scan.Moment.Time is null ? AtRevision : scan.Moment.ShowsDeleted ? DeletedSince : AtTime;
-        writer.Byte((byte)((scan.IncludeValues ? WithValues : 0) | (moment << MomentShift)));
+        writer.Byte((byte)((scan.IncludeValues ? WithValues : 0) | (moment << MomentShift) | (scan.Delimiter.IsEmpty ? 0 : WithDelimiter)));
         writer.Varint(scan.Namespace.Value);
         writer.Varint((uint)scan.Limit);
         writer.Varint((uint)Math.Min(scan.MaxBytes, WireLimits.MaxPageBytes));
@@ -235,12 +245,17 @@ internal static class RequestBodyCodec
         {
             writer.Varint(scan.Moment.Revision.Value);
         }
+
+        if (!scan.Delimiter.IsEmpty)
+        {
+            writer.Counted(scan.Delimiter.Span);
+        }
     }
 
     private static PageRequest ReadPage(ref WireReader reader, MonotonicTime deadline)
     {
         var (consistency, after) = ReadConsistencyOf(ref reader);
-        var options = reader.Options("page options", WithValues | (DeletedSince << MomentShift));
+        var options = reader.Options("page options", WithValues | (DeletedSince << MomentShift) | WithDelimiter);
         var includeValues = (options & WithValues) != 0;
         var space = RecordCodec.ReadNamespace(ref reader);
         var limit = reader.Count("limit", 1, ScanRequest.MaxLimit);
@@ -250,7 +265,8 @@ internal static class RequestBodyCodec
         var end = reader.Counted("end", 0, StoreLimits.MaxKeyBytes + 1);
         var scan = new ScanRequest(space, prefix, start, end, limit, maxBytes, includeValues, consistency)
         {
-            Moment = ReadMomentOf(ref reader, options >> MomentShift)
+            Moment = ReadMomentOf(ref reader, (options & ~WithDelimiter) >> MomentShift),
+            Delimiter = (options & WithDelimiter) == 0 ? default : reader.Counted("delimiter", 1, StoreLimits.MaxKeyBytes),
         };
         return new PageRequest(scan, deadline) { After = after };
     }

@@ -24,4 +24,7 @@ internal enum RequestKind : byte
 
     /// <summary>A prefix to the kind of a write or transaction part whose keyspace has used up its quota. Requires feature level 3.</summary>
     OverQuota = 9,
+
+    /// <summary>As <see cref="OverQuota"/>, which it precedes if both apply, for the quota on the size of files. Requires feature level 4.</summary>
+    OverFileQuota = 10,
 }

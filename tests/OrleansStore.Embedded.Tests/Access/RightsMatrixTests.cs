@@ -41,6 +41,7 @@ public sealed class RightsMatrixTests : IDisposable
         (Admin, "ListCredentials GetCredential CreateCredential DeleteCredential GetAccessMode SetAccessMode AccessStatus"),
         (Users, "Endpoints Login Logout"),
         ($"none {Users}", "WhoAmI"),
+        ("", "BucketTime"),
     }.SelectMany(static row => row.Requests.Split(' ').Select(name => ($"{name}Request", row.Callers))).ToDictionary();
 
     // A value for each type of parameter that the constructor of a request has.
@@ -111,6 +112,7 @@ public sealed class RightsMatrixTests : IDisposable
                 GuardKind.HoldsLock => Guard.HoldsLock(Token),
                 GuardKind.Compare => Guard.Compare(Key, CompareField.Version, CompareOperator.Greater, 5),
                 GuardKind.CompareRange => Guard.CompareRange(Key, CompareField.Count, CompareOperator.Greater, 5),
+                GuardKind.Before => Guard.Before(Key, WallTime.Max),
                 _ => throw new InvalidOperationException($"Declare the right that the guard {kind} needs."),
             };
             Assert.Equal(kind, guard.Kind);

@@ -81,7 +81,9 @@ internal static class AdministrationCalls
         {
             FollowsCallers = answer.FollowsCallers,
             Policy = answer.ToPolicy(),
-            Usage = answer is { Bytes: { } bytes, Records: { } records } ? new KeyspaceUsage(bytes, records) : null,
+            Usage = answer is { Bytes: { } bytes, Records: { } records }
+                ? new KeyspaceUsage(bytes, records) { Files = answer.Files ?? 0, FileBytes = answer.FileBytes ?? 0 }
+                : null,
         };
 
     private static StoreVersion ReadVersion(HttpStatusCode status, ReadOnlySpan<byte> body)

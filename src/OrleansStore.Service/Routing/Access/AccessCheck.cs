@@ -47,6 +47,10 @@ internal readonly ref struct AccessCheck
         {
             DenySystem(KeyRange.Of(key));
         }
+        else if (key.Namespace.BelongsToFiles)
+        {
+            FileRecords();
+        }
         else if (action != StoreAction.SettleOutcome || !IsChecking || !Rights.Covers(KeyRights.Lock, key.Bytes.Span))
         {
             // The outcome of a request for a lock is found by the name of the lock.
@@ -62,16 +66,32 @@ internal readonly ref struct AccessCheck
     public void Records(
         StoreAction action, NamespaceId space, ReadOnlyMemory<byte> prefix, ReadOnlyMemory<byte> start = default, ReadOnlyMemory<byte> end = default)
     {
+        // A watch of names shows no more than a list of the files does.
+        space = space == NamespaceId.Files && action == StoreAction.Watch ? NamespaceId.Default : space;
         Consult(AccessScope.Records, action, space, prefix);
         if (space == NamespaceId.System)
         {
             DenySystem(KeyRange.Of(space, prefix, start, end));
+        }
+        else if (space.BelongsToFiles)
+        {
+            FileRecords();
         }
         else
         {
             In(action == StoreAction.Watch ? _keyspace with { IsServedInGrace = false } : _keyspace).Range(RightFor(action), prefix, start, end);
         }
     }
+
+    /// <summary>Requires for the path of a file the right that the key with the same bytes needs. The application's policy sees that key.</summary>
+    public void File(StoreAction action, StoreKey name) => Record(action, new StoreKey(NamespaceId.Default, name.Bytes));
+
+    /// <summary>As <see cref="File"/>, for all paths with a prefix.</summary>
+    public void Files(StoreAction action, ReadOnlyMemory<byte> prefix) => Records(action, NamespaceId.Default, prefix);
+
+    /// <summary>Refuses the direct use of the records of files, in every mode.</summary>
+    public void FileRecords() => _decision.Deny(
+        new Denial(_decision.Caller, ErrorCode.Forbidden, "Only the store can use the records of files. Use the file API.") { IsEnforced = true });
 
     /// <summary>Requires a right for one key or lock name, without consulting the policy.</summary>
     public void Key(KeyRights right, StoreKey key)

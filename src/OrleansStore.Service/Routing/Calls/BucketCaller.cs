@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Engine;
 
@@ -57,6 +58,15 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private static BucketRequest WithQuotas(BucketRequest request, RoutePlan plan)
+    {
+        var isOverFileQuota = plan.IsOverFileQuota
+            && request is WriteRequest { Transaction.UsesFiles: true } or PartRequest { Command: PrepareCommand { Part.Transaction.UsesFiles: true } };
+        return isOverFileQuota || (plan.IsOverQuota && request is WriteRequest or PartRequest)
+            ? request with { IsOverQuota = plan.IsOverQuota, IsOverFileQuota = isOverFileQuota }
+            : request;
+    }
+
     private async ValueTask<AttemptVerdict> TryAsync<TResult>(
         RoutePlan plan, RequestTracker<TResult> tracker, RouteHop hop, MonotonicTime now, RequestContext context, RequestClock clock)
         where TResult : class
@@ -64,8 +74,7 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
         var end = now + plan.TimeFor(hop, clock.LastAttempt - now);
         var deadline = end < clock.LastAttempt ? end : clock.LastAttempt;
         var request = tracker.CreateAttempt(deadline);
-        var call = await SendAsync(
-            hop, plan.Bucket, plan.IsOverQuota && request is WriteRequest or PartRequest ? request with { IsOverQuota = true } : request, context, clock);
+        var call = await SendAsync(hop, plan.Bucket, WithQuotas(request, plan), context, clock);
         var verdict = tracker.Judge(call);
         plan.Note(hop, verdict, new DatacenterId(call.Reply.Leader.Datacenter), usedItsTime: client.Now >= end);
         if (verdict == AttemptVerdict.Settled && (call.Reply.Applied != LogIndex.None || call.Reply is { Read: null, Page: null }))

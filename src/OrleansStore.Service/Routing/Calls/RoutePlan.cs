@@ -30,6 +30,9 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
     /// <inheritdoc cref="Buckets.Replicas.BucketRequest.IsOverQuota"/>
     public bool IsOverQuota { get; init; }
 
+    /// <inheritdoc cref="Buckets.Replicas.BucketRequest.IsOverFileQuota"/>
+    public bool IsOverFileQuota { get; init; }
+
     /// <summary>Whether to pause. After one attempt more than there are replicas, every replica was tried and one hint was followed.</summary>
     public bool IsPauseDue => _attemptsSincePause > (map.HasChanged ? map.Topology.Datacenters.Length : map.ReplicasPerBucket);
 

@@ -25,6 +25,7 @@ internal sealed partial class KeyspaceRouter
             (first._client, first._createService, first._status, first._time, first._options, first._metrics);
         (_caller, _random, RequestSlots, ScanSlots, Datacenter) = (first._caller, first._random, first.RequestSlots, first.ScanSlots, first.Datacenter);
         (_default, _map, Access, _byteQuota) = (first, map, first.Access, new ByteQuota(map.BucketCount.Value));
+        _fileQuota = new ByteQuota(map.BucketCount.Value, countsFiles: true);
         _hints = new LeaderHints(map.BucketCount.Value);
         _sessions = new SessionPools(map.BucketCount.Value, _options, _random, _metrics);
         Service = _createService(this);

@@ -15,9 +15,6 @@ internal sealed partial class KeyspaceRouter
 {
     private const int StatisticsParallelism = 64;
 
-    // The approximate size of a record without its key and value.
-    private const int RecordOverheadBytes = 64;
-
     private static readonly TimeSpan StatisticsTimeout = TimeSpan.FromSeconds(5);
 
     // Each router stores its request rate under this prefix, followed by its datacenter, a slash and a random number.
@@ -26,6 +23,7 @@ internal sealed partial class KeyspaceRouter
     private readonly RequestQuota _requestQuota = new();
     private readonly CallerCensus _callers = new();
     private readonly ByteQuota? _byteQuota;
+    private readonly ByteQuota? _fileQuota;
     private ulong? _censusId;
 
     // Null in the router of the default keyspace.
@@ -33,16 +31,31 @@ internal sealed partial class KeyspaceRouter
 
     private bool IsOverQuota => _keyspace is { Rules.QuotaBytes: > 0 and var quota } && _byteQuota!.Bytes >= quota;
 
+    private bool IsOverFileQuota => _keyspace is { Rules.QuotaFileBytes: > 0 and var quota } && _fileQuota!.Bytes >= quota;
+
+    /// <summary>The rules of this keyspace. The default keyspace has none.</summary>
+    public KeyspaceRules Rules => _keyspace?.Rules ?? KeyspaceRules.None;
+
+    /// <summary>Completes if the store has the feature level that files need.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/>.</exception>
+    public ValueTask RequireFilesAsync(CancellationToken cancellationToken) =>
+        _client.FeatureFloor >= FeatureLevels.Restore ? default : LevelGate.RequireAsync(_status, _time, "Using files", cancellationToken);
+
     public async ValueTask<KeyspaceUsage> GetUsageAsync(CancellationToken cancellationToken)
     {
         var surveys = await QueryAllBucketsAsync(
             bucket => ReadStatisticsAsync(bucket, ReadConsistency.Linearizable, cancellationToken), isFailure: static survey => survey is null);
         return surveys.Contains(null)
             ? throw new StoreException(ErrorCode.Unavailable, "Not all buckets of the keyspace reported their size in time.", isTransient: true)
-            : new KeyspaceUsage(surveys.Sum(static survey => survey!.Value.Bytes), surveys.Sum(static survey => survey!.Value.Records));
+            : new KeyspaceUsage(surveys.Sum(static survey => survey!.Value.Bytes), surveys.Sum(static survey => survey!.Value.Records))
+            {
+                Files = surveys.Sum(static survey => survey!.Value.Files),
+                FileBytes = surveys.Sum(static survey => survey!.Value.FileBytes),
+            };
     }
 
     /// <summary>Counts a request against the quota. Lock and lease requests are exempt, so that a busy keyspace cannot make holders lose them.</summary>
+    /// <remarks>The contents of files are exempt too, so that repair goes on. A request for a file counts by its name.</remarks>
     /// <returns>False if the keyspace has exceeded its request rate.</returns>
     public bool TryTakeQuota(NamespaceId space, bool needsLeader)
     {
@@ -57,32 +70,38 @@ internal sealed partial class KeyspaceRouter
             _ = FollowCallersAsync(keyspace, rate);
         }
 
-        return rules.QuotaRequests == 0 || space == NamespaceId.System || _requestQuota.TryTake(_client.Now, rules.QuotaRequests);
+        return rules.QuotaRequests == 0 || space == NamespaceId.System || space == NamespaceId.Contents
+            || _requestQuota.TryTake(_client.Now, rules.QuotaRequests);
     }
 
-    public bool TryTakeQuota(Transaction transaction) =>
-        _keyspace is null || TryTakeQuota(transaction.AllOperations is [var only] ? only.Key.Namespace : NamespaceId.Default, needsLeader: true);
+    public bool TryTakeQuota(Transaction transaction) => _keyspace is null || TryTakeQuota(
+        transaction.AllOperations is [var only] ? only.Key.Namespace
+        : transaction.UsesFiles && transaction.AllOperations.All(static step => step.Key.Namespace == NamespaceId.Contents) ? NamespaceId.Contents
+        : NamespaceId.Default,
+        needsLeader: true);
 
-    /// <summary>Refreshes <see cref="IsOverQuota"/> for a write, waiting for at most a tenth of its timeout.</summary>
+    /// <summary>Refreshes <see cref="IsOverQuota"/> and <see cref="IsOverFileQuota"/> for a write, waiting for at most a tenth of its timeout.</summary>
     private Task RefreshByteQuotaAsync(Transaction transaction, RequestContext context)
     {
-        if (_keyspace is not { Rules.QuotaBytes: > 0 and var quota })
-        {
-            return Task.CompletedTask;
-        }
+        var rules = Rules;
+        var records = rules.QuotaBytes > 0 ? RefreshAsync(_byteQuota!, rules.QuotaBytes, transaction, context) : Task.CompletedTask;
+        return rules.QuotaFileBytes > 0 && transaction.UsesFiles
+            ? Task.WhenAll(records, RefreshAsync(_fileQuota!, rules.QuotaFileBytes, transaction, context))
+            : records;
+    }
 
-        var bytes = transaction.AllOperations.Sum(
-            static operation => operation.IsRead || operation.IsDeletion ? 0L : RecordOverheadBytes + operation.Key.Bytes.Length + operation.Value.Length);
-        var (measures, awaited) = bytes == 0 ? default : _byteQuota!.Admit(_client.Now, bytes, quota);
+    private Task RefreshAsync(ByteQuota estimate, long quota, Transaction transaction, RequestContext context)
+    {
+        var (measures, awaited) = estimate.GrowthOf(transaction) is > 0 and var bytes ? estimate.Admit(_client.Now, bytes, quota) : default;
         if (measures)
         {
-            _ = MeasureAsync();
+            _ = MeasureAsync(estimate);
         }
 
         return awaited is null ? Task.CompletedTask : Task.WhenAny(awaited, Task.Delay(context.Timeout / 10, _time));
     }
 
-    private async Task MeasureAsync()
+    private async Task MeasureAsync(ByteQuota estimate)
     {
         List<BucketSurvey?> surveys = [];
         try
@@ -92,7 +111,7 @@ internal sealed partial class KeyspaceRouter
         }
         finally
         {
-            _byteQuota!.Complete(surveys);
+            estimate.Complete(surveys);
         }
     }
 
@@ -113,7 +132,8 @@ internal sealed partial class KeyspaceRouter
         return answers;
     }
 
-    private async Task<BucketSurvey?> ReadStatisticsAsync(BucketId bucket, ReadConsistency consistency, CancellationToken cancellationToken)
+    /// <summary>Reads the statistics of a bucket; null if it does not answer in time.</summary>
+    public async Task<BucketSurvey?> ReadStatisticsAsync(BucketId bucket, ReadConsistency consistency, CancellationToken cancellationToken)
     {
         var context = new RequestContext(StatisticsTimeout, InternalPrincipal.Store);
         using var clock = StartClock(_client.Now, context, cancellationToken);

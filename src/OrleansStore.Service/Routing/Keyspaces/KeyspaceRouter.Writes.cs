@@ -153,7 +153,7 @@ internal sealed partial class KeyspaceRouter
         void Join(StoreKey key, bool isPrefix)
         {
             // Keys are spread by hash: without a partition key a range lies in all buckets.
-            if (isPrefix && map.BucketCount.Value > 1 && !PartitionKey.IsNamedBy(key.Bytes.Span))
+            if (isPrefix && map.BucketCount.Value > 1 && !KeyHash.IsFixedBy(key.Namespace, key.Bytes.Span))
             {
                 throw new StoreException(
                     ErrorCode.CrossBucket,

@@ -234,7 +234,11 @@ internal sealed partial class KeyspaceRouter : ITopologyObserver, IDisposable
     }
 
     private RoutePlan PlanFor(PlacementMap map, BucketId bucket, ReadConsistency consistency) =>
-        new(map, bucket, anyReplica: consistency != ReadConsistency.Linearizable, _hints, _client, _options) { IsOverQuota = IsOverQuota };
+        new(map, bucket, anyReplica: consistency != ReadConsistency.Linearizable, _hints, _client, _options)
+        {
+            IsOverQuota = IsOverQuota,
+            IsOverFileQuota = IsOverFileQuota,
+        };
 
     private RequestClock StartClock(MonotonicTime now, RequestContext context, CancellationToken cancellationToken) =>
         new(now, context.Timeout, _options.AnswerMargin, _time, cancellationToken);

@@ -4,9 +4,13 @@ namespace OrleansStore.Service.Routing.Policies;
 
 /// <summary>A router's estimate of the size of a keyspace, and the schedule for measuring it. Safe for concurrent use.</summary>
 /// <param name="buckets">How many buckets the keyspace has.</param>
-internal sealed class ByteQuota(int buckets)
+/// <param name="countsFiles">Whether it measures the sizes of files, and not those of records.</param>
+internal sealed class ByteQuota(int buckets, bool countsFiles = false)
 {
     private const int StaleIntervals = 5;
+
+    // The approximate size of a record without its key and value.
+    private const int RecordOverheadBytes = 64;
 
     // A measurement asks every bucket, so large keyspaces are measured less often.
     private readonly TimeSpan _interval = TimeSpan.FromMilliseconds(Math.Max(1000, 2 * buckets));
@@ -21,6 +25,15 @@ internal sealed class ByteQuota(int buckets)
 
     /// <summary>The size as it was measured last.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
+
+    /// <summary>Returns an upper bound for the growth that a transaction causes.</summary>
+    public long GrowthOf(Transaction transaction) => transaction.AllOperations.Sum(operation =>
+        operation.IsRead || operation.IsDeletion ? 0
+        : !countsFiles ? RecordOverheadBytes + operation.Key.Bytes.Length + operation.Value.Length
+        : operation.Key.Namespace == NamespaceId.Files ? FileRecordLayout.SizeOf(operation.Value.Span)
+
+        // An upload must see a current measurement too, although only its commit adds to the size.
+        : operation.Key.Namespace == NamespaceId.Contents ? 1 : 0);
 
     /// <summary>Counts a write.</summary>
     /// <returns>
@@ -51,7 +64,7 @@ internal sealed class ByteQuota(int buckets)
         {
             for (var i = 0; i < surveys.Count; i++)
             {
-                _sizes[i] = surveys[i]?.Bytes ?? _sizes[i];
+                _sizes[i] = (countsFiles ? surveys[i]?.FileBytes : surveys[i]?.Bytes) ?? _sizes[i];
             }
 
             (_bytes, ended, _measurement) = (_sizes.Sum(), _measurement, null);

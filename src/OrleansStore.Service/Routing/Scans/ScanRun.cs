@@ -78,7 +78,7 @@ internal sealed class ScanRun(
         // If the prefix contains a whole partition key, all its keys have the same first '{' and next '}', and so the same partition key. Otherwise the rest of
         // each key decides its bucket.
         var prefix = request.Prefix.Span;
-        if (PartitionKey.Of(prefix).Length < prefix.Length)
+        if (KeyHash.IsFixedBy(request.Namespace, prefix))
         {
             return [map.BucketOf(request.Namespace, prefix)];
         }
@@ -88,8 +88,11 @@ internal sealed class ScanRun(
             return [map.BucketOf(request.Namespace, request.Start.Span)];
         }
 
-        var all = ImmutableArray.CreateBuilder<BucketId>(map.BucketCount.Value);
-        for (uint number = 0; number < map.BucketCount.Value; number++)
+        var (first, last) = request.Namespace == NamespaceId.Contents
+            ? FileHash.BucketsOf(KeyRange.Of(request.Namespace, request.Prefix, request.Start, request.End), map.BucketCount)
+            : (0, (uint)map.BucketCount.Value - 1);
+        var all = ImmutableArray.CreateBuilder<BucketId>((int)(last - first + 1));
+        for (var number = first; number <= last; number++)
         {
             all.Add(new BucketId(number) { Keyspace = map.Keyspace });
         }

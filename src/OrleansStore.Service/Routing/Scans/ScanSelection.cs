@@ -17,6 +17,9 @@ internal sealed class ScanSelection
     // The largest key comes first, so that records that no longer fit can be removed from the end.
     private readonly PriorityQueue<(BucketId Bucket, StoreRecord Record), StoreKey> _selected = new(
         Comparer<StoreKey>.Create((left, right) => right.CompareTo(left)));
+
+    // The groups that were ever selected. Several buckets have records of one group, and only the first to arrive counts.
+    private readonly HashSet<StoreKey> _groups = [];
     private int _begun;
     private long _bytes;
 
@@ -38,17 +41,20 @@ internal sealed class ScanSelection
     public ReadOnlyMemory<byte>? Bound { get; private set; }
 
     /// <summary>Whether records are only selected here and their values must be fetched.</summary>
-    public bool NeedsValues => _request.IncludeValues;
+    public bool NeedsValues => _request.IncludeValues && !SelectsValues;
+
+    // The listed values of names are short, so they do not justify a second round. That round also cannot tell groups.
+    private bool SelectsValues => _request.IncludeValues && (_request.Namespace == NamespaceId.Files || !_request.Delimiter.IsEmpty);
 
     /// <summary>Returns the next read. The caller passes the resulting page to <see cref="Add"/> and then calls this again.</summary>
     /// <param name="bucket">The bucket to ask.</param>
-    /// <param name="page">The request for the bucket, without values.</param>
+    /// <param name="page">The request for the bucket.</param>
     public bool TryTakeWork(out BucketId bucket, out ScanRequest page)
     {
         if (_begun < _buckets.Length)
         {
             bucket = _buckets[_begun++];
-            page = PageFrom(_request.Start);
+            page = PageFrom(_request.Start, _bucketLimit);
             return true;
         }
 
@@ -57,7 +63,9 @@ internal sealed class ScanSelection
             if (IsInPage(work.Start.Span))
             {
                 bucket = work.Bucket;
-                page = PageFrom(work.Start);
+
+                // Each group may be in every bucket, so a bucket's share of a page with groups can be the whole page.
+                page = PageFrom(work.Start, _request.Delimiter.IsEmpty ? _bucketLimit : _request.Limit);
                 return true;
             }
         }
@@ -77,7 +85,10 @@ internal sealed class ScanSelection
                 return;
             }
 
-            Select(bucket, record);
+            if (_request.GroupOf(record.Key.Bytes) is not { IsEmpty: false } group || _groups.Add(new StoreKey(_request.Namespace, group)))
+            {
+                Select(bucket, record);
+            }
         }
 
         if (page.Next is { } next && IsInPage(next.Span))
@@ -104,9 +115,9 @@ internal sealed class ScanSelection
 
     private bool IsInPage(ReadOnlySpan<byte> key) => Bound is not { } bound || key.SequenceCompareTo(bound.Span) < 0;
 
-    private ScanRequest PageFrom(ReadOnlyMemory<byte> start) => new(
-        _request.Namespace, _request.Prefix, start, Bound ?? _request.End, _bucketLimit, ScanRequest.MaxPageBytes, includeValues: false,
-        _request.Consistency) { Moment = _request.Moment };
+    private ScanRequest PageFrom(ReadOnlyMemory<byte> start, int limit) => new(
+        _request.Namespace, _request.Prefix, start, Bound ?? _request.End, limit, SelectsValues ? _request.MaxBytes : ScanRequest.MaxPageBytes, SelectsValues,
+        _request.Consistency) { Moment = _request.Moment, Delimiter = _request.Delimiter };
 
     private void Select(BucketId bucket, StoreRecord record)
     {
@@ -119,7 +130,7 @@ internal sealed class ScanSelection
         {
             var (_, last) = _selected.Dequeue();
             _bytes -= SizeOf(last, _request.IncludeValues);
-            Bound = last.Key.Bytes;
+            Bound = _request.StartOf(last.Key.Bytes);
         }
     }
 }

@@ -1,0 +1,35 @@
+namespace OrleansStore.Buckets.Records;
+
+/// <summary>Counts of the records that belong to a bucket's files.</summary>
+internal struct FileRecordCounts
+{
+    /// <summary>All records of both namespaces of files.</summary>
+    public int Records { get; private set; }
+
+    public int Names { get; private set; }
+
+    /// <summary>The sum of the file sizes in the names.</summary>
+    public long FileBytes { get; private set; }
+
+    /// <summary>The block records, trash entries and leftovers, which a keeper looks after.</summary>
+    public int Kept { get; private set; }
+
+    /// <summary>Counts a record that was added or removed.</summary>
+    /// <param name="record">The record.</param>
+    /// <param name="change">1 or -1.</param>
+    public void Count(PackedRecord record, int change)
+    {
+        var space = record.Namespace;
+        if (space == NamespaceId.Files)
+        {
+            Records += change;
+            Names += change;
+            FileBytes += change * FileRecordLayout.SizeOf(record.Value.Span);
+        }
+        else if (space == NamespaceId.Contents)
+        {
+            Records += change;
+            Kept += ContentKeys.KindOf(record.Key.Span) is ContentKind.Block or ContentKind.Trash or ContentKind.Leftover ? change : 0;
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using OrleansStore.Buckets.History;
+using OrleansStore.Consensus;
+
+namespace OrleansStore.Service.Replicas;
+
+/// <summary>Tells the file system which buckets of this process need a keeper, and what changes in them. It wakes no bucket. Safe for concurrent use.</summary>
+/// <remarks>A bucket that needs a keeper does not hibernate and is always due. So it gets a leader after a restart or a failure without any request.</remarks>
+/// <param name="loaded">The hosts whose replica is in memory.</param>
+internal sealed class ContentFeed(IReadOnlyDictionary<BucketId, BucketHost> loaded)
+{
+    /// <summary>
+    /// Raised when a leader has applied a change in <see cref="NamespaceId.Contents"/>, with the key and its new record, or null for a removal. Changes
+    /// before its term are not reported. Handlers run in the bucket's turn, and must not block or throw.
+    /// </summary>
+    public event Action<BucketId, StoreKey, StoreRecord?>? Changed;
+
+    /// <summary>Lists the buckets that this process leads and that have block records, trash entries or leftovers, in ascending order.</summary>
+    public List<(BucketId Bucket, Term Term)> ListLed()
+    {
+        List<(BucketId Bucket, Term Term)> led = [];
+        foreach (var (bucket, host) in loaded)
+        {
+            if (host.LastStatus is { Role: RaftRole.Leader, NeedsKeeper: true } status)
+            {
+                led.Add((bucket, status.Term));
+            }
+        }
+
+        led.Sort(static (left, right) => left.Bucket.CompareTo(right.Bucket));
+        return led;
+    }
+
+    public void Report(BucketId bucket, List<ChangeEvent> changes)
+    {
+        foreach (var change in changes)
+        {
+            Changed?.Invoke(bucket, change.StoreKey, change.Kind == ChangeKind.Put ? change.Record.ToRecord() : null);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+using OrleansStore.Buckets.StateMachine;
+
+namespace OrleansStore.Service.Routing;
+
+/// <summary>Refuses the features of level 3 in a store whose upgrade is not finalized.</summary>
+internal static class LevelGate
+{
+    // A new store reaches its feature level a moment after it begins to serve.
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Completes when the data are at level 3.</summary>
+    /// <param name="status">Reports the feature level of the store.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="subject">The action that needs the level, as the start of a sentence.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/>.</exception>
+    public static async ValueTask RequireAsync(IStoreStatusSource status, TimeProvider time, string subject, CancellationToken cancellationToken)
+    {
+        var started = time.GetTimestamp();
+        while (await status.GetVersionAsync() is { Level: < FeatureLevels.Restore } version)
+        {
+            if (version.RisesAt is not null || time.GetElapsedTime(started) > Timeout)
+            {
+                throw new StoreException(
+                    ErrorCode.NotUpgraded,
+                    $"{subject} needs feature level {FeatureLevels.Restore}, but the data are at level {version.Level}. Finalize the upgrade first.");
+            }
+
+            await Task.Delay(Interval, time, cancellationToken);
+        }
+    }
+}
