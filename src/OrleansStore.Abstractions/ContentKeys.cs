@@ -35,19 +35,20 @@ internal static class ContentKeys
 
     public static int PartNumberOf(ReadOnlySpan<byte> partKey) => BinaryPrimitives.ReadUInt16BigEndian(partKey[ContentKeyBytes..]);
 
-    /// <summary>Returns the key of the block that begins at an offset of a part. Part 0 holds the blocks of plain puts and of appends.</summary>
-    public static StoreKey Block(ContentId content, ulong part, long offset)
+    /// <summary>Returns the key of the block that ends at an offset of a part. Part 0 holds the blocks of plain puts and of appends.</summary>
+    /// <remarks>With the end in the key, the first record after any offset is the block that contains it.</remarks>
+    public static StoreKey Block(ContentId content, ulong part, long end)
     {
         var key = Begin(ContentKind.Block, content, 2 * sizeof(ulong));
         BinaryPrimitives.WriteUInt64BigEndian(key.AsSpan(ContentKeyBytes), part);
-        BinaryPrimitives.WriteInt64BigEndian(key.AsSpan(ContentKeyBytes + sizeof(ulong)), offset);
+        BinaryPrimitives.WriteInt64BigEndian(key.AsSpan(ContentKeyBytes + sizeof(ulong)), end);
         return Key(key);
     }
 
     /// <summary>Returns the prefix of the blocks of one part.</summary>
     public static StoreKey Blocks(ContentId content, ulong part) => Key(Block(content, part, 0).Bytes[..^sizeof(long)]);
 
-    public static (ulong Part, long Offset) PlaceOf(ReadOnlySpan<byte> blockKey) =>
+    public static (ulong Part, long End) PlaceOf(ReadOnlySpan<byte> blockKey) =>
         (BinaryPrimitives.ReadUInt64BigEndian(blockKey[ContentKeyBytes..]), BinaryPrimitives.ReadInt64BigEndian(blockKey[^sizeof(long)..]));
 
     /// <summary>Returns the key of the trash entry of a name. It is in the bucket of the name, and the newer entries of a path sort first.</summary>

@@ -6,9 +6,6 @@ internal sealed record FileRequestOptions
     /// <summary>The length at which a block is full.</summary>
     public int BlockBytes { get; init; } = FileLimits.MaxBlockBytes;
 
-    /// <summary>The largest file that is stored in its name, if the keyspace does not say otherwise.</summary>
-    public int InlineBytes { get; init; } = 4096;
-
     /// <summary>The time within which a new copy must be named.</summary>
     public TimeSpan CopyDeadline { get; init; } = TimeSpan.FromMinutes(5);
 

@@ -24,7 +24,7 @@ internal sealed class FileRecords(KeyspaceRouter router, RequestContext context)
 
     public KeyspaceId Keyspace => router.Map.Keyspace;
 
-    public KeyspaceRules Rules => router.Map.KeyspaceOf(new BucketId(0) { Keyspace = Keyspace })?.Rules ?? KeyspaceRules.None;
+    public KeyspaceRules Rules => router.Rules;
 
     /// <summary>Reads a record linearizably; null if there is none.</summary>
     public ValueTask<StoreRecord?> GetAsync(StoreKey key, CancellationToken cancellationToken) =>

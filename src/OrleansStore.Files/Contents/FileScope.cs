@@ -1,0 +1,68 @@
+using Microsoft.Extensions.Logging;
+using OrleansStore.Files.Records;
+using OrleansStore.Service;
+using OrleansStore.Service.Routing.Keyspaces;
+
+namespace OrleansStore.Files.Contents;
+
+/// <summary>The keyspace, the process and the timeout in which one file request runs.</summary>
+internal sealed partial class FileScope(KeyspaceRouter router, RequestContext context)
+{
+    private static readonly TimeSpan BackgroundTimeout = TimeSpan.FromSeconds(10);
+
+    public FileRuntime Runtime { get; } = FileRuntime.Of(router);
+
+    public FileRecords Records { get; } = new(router, context);
+
+    public KeyspaceRouter Router => router;
+
+    public FileRequestOptions Options => Runtime.Options;
+
+    public DateTimeOffset Now => DateTimeOffset.FromUnixTimeMilliseconds(router.Wall.UnixMilliseconds);
+
+    /// <summary>How far the time of the content's bucket was found to be ahead of our clock. Deadlines of copies are later by this much.</summary>
+    public TimeSpan BucketLead { get; set; }
+
+    /// <summary>How long the keyspace keeps what was replaced or deleted.</summary>
+    public TimeSpan History => router.Rules.HistoryAge is { Ticks: > 0 } age ? age : StoreLimits.MaxHistoryAge;
+
+    /// <summary>The size of the largest file that is stored in its name. Names are held in memory, so it is 0 during a shortage.</summary>
+    public int InlineBytes => router.Status.Shortage is not null ? 0 : router.Rules.InlineBytes is > 0 and var bytes ? bytes : KeyspacePolicy.DefaultInlineBytes;
+
+    /// <summary>Starts work that no caller waits for. It must only save time or space, because a failure is logged and nothing more.</summary>
+    /// <param name="purpose">What the work does, as a phrase that follows "Could not".</param>
+    /// <param name="work">The work.</param>
+    public void Start(string purpose, Func<FileRecords, CancellationToken, ValueTask> work) => _ = TryAsync(purpose, work);
+
+    /// <summary>Repeats work like that of <see cref="Start"/>, for the first time after one interval, until the result is disposed of.</summary>
+    public IDisposable Repeat(TimeSpan interval, string purpose, Func<FileRecords, CancellationToken, ValueTask> work)
+    {
+        var timer = new PeriodicTimer(interval, router.Time);
+        _ = RepeatAsync();
+        return timer;
+
+        async Task RepeatAsync()
+        {
+            while (await timer.WaitForNextTickAsync() && !Runtime.Stopping.IsCancellationRequested)
+            {
+                await TryAsync(purpose, work);
+            }
+        }
+    }
+
+    [LoggerMessage(Message = "Could not {Purpose}.")]
+    private static partial void LogFailure(ILogger logger, LogLevel level, Exception failure, string purpose);
+
+    private async Task TryAsync(string purpose, Func<FileRecords, CancellationToken, ValueTask> work)
+    {
+        try
+        {
+            await work(new FileRecords(router, BackgroundTimeout), Runtime.Stopping);
+        }
+        catch (Exception failure)
+        {
+            var isExpected = failure is StoreException || Runtime.Stopping.IsCancellationRequested;
+            LogFailure(Runtime.Logger, isExpected ? LogLevel.Debug : LogLevel.Error, failure, purpose);
+        }
+    }
+}

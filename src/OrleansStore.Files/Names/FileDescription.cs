@@ -1,0 +1,41 @@
+using System.Collections.Immutable;
+using System.Text;
+
+namespace OrleansStore.Files.Names;
+
+/// <summary>What a caller stores with the bytes of a file.</summary>
+internal sealed record FileDescription
+{
+    public static readonly FileDescription None = new();
+
+    public string ContentType { get; init; } = string.Empty;
+
+    /// <summary>The metadata, with names in lower case.</summary>
+    public IReadOnlyDictionary<string, string> Metadata { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>The attributes, unless the body or the commit supplies them.</summary>
+    public ProtocolAttributes Attributes { get; init; } = ProtocolAttributes.None;
+
+    /// <exception cref="StoreException">The attributes are too long.</exception>
+    public static ProtocolAttributes Checked(ProtocolAttributes attributes)
+    {
+        var utf8 = Encoding.UTF8;
+        var length = utf8.GetByteCount(attributes.EntityTag) + utf8.GetByteCount(attributes.Checksum)
+            + attributes.Headers.Sum(header => utf8.GetByteCount(header.Key) + utf8.GetByteCount(header.Value));
+        return length <= FileLimits.MaxAttributeBytes
+            ? attributes
+            : throw new StoreException(ErrorCode.BadRequest, $"The stored headers have {length} bytes; at most {FileLimits.MaxAttributeBytes} are allowed.");
+    }
+
+    /// <summary>Returns a file with this description.</summary>
+    /// <exception cref="StoreException">The description is invalid.</exception>
+    public StoreFileInfo ApplyTo(StoreFileInfo file)
+    {
+        FileLimits.CheckDescription(ContentType, Metadata);
+        return file with { ContentType = ContentType, Metadata = Metadata, Attributes = Checked(Attributes) };
+    }
+
+    /// <summary>Returns an empty file with this description.</summary>
+    /// <exception cref="StoreException">The description is invalid.</exception>
+    public StoreFileInfo ApplyTo(string path) => ApplyTo(new StoreFileInfo { Path = path, Size = 0 });
+}

@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+using System.Text;
+using OrleansStore.Files.Records;
+
+namespace OrleansStore.Files.Names;
+
+/// <summary>Reads one page of names. The buckets skip what lies below a subdirectory, so its size costs nothing.</summary>
+/// <param name="prefix">Only paths that begin with these bytes.</param>
+/// <param name="delimiter">Ends the name of a subdirectory; empty to list all files.</param>
+internal sealed class FileLister(byte[] prefix, byte[] delimiter)
+{
+    /// <summary>Returns a page. It has a next position only if another file or prefix follows.</summary>
+    /// <param name="records">The keyspace.</param>
+    /// <param name="after">The page begins after this text, and after the whole subdirectory in which it lies; empty for the first page.</param>
+    /// <param name="limit">The maximum number of files and prefixes.</param>
+    /// <param name="consistency">The read level.</param>
+    /// <param name="moment">The present, or the deleted names.</param>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    public async ValueTask<FilePage> ReadAsync(
+        FileRecords records, string after, int limit, ReadConsistency consistency, ReadMoment moment, CancellationToken cancellationToken)
+    {
+        var (items, prefixes) = (ImmutableArray.CreateBuilder<StoreFileInfo>(), ImmutableArray.CreateBuilder<string>());
+        var (start, last) = (after.Length == 0 ? [] : StartAfter(Encoding.UTF8.GetBytes(after)), after);
+        while (true)
+        {
+            var missing = Math.Min(limit - items.Count - prefixes.Count + 1, ScanRequest.MaxLimit);
+            var scan = new ScanRequest(NamespaceId.Files, prefix, start, limit: missing, consistency: consistency)
+            {
+                Delimiter = moment.IsNow ? delimiter : default,
+                Moment = moment,
+            };
+            var page = await records.ScanPageAsync(scan, cancellationToken);
+            foreach (var record in page.Records.Where(record => record.Key.Bytes.Span.SequenceCompareTo(start) >= 0))
+            {
+                if (items.Count + prefixes.Count == limit)
+                {
+                    return new FilePage(items.DrainToImmutable(), prefixes.DrainToImmutable(), last);
+                }
+
+                if (DirectoryLengthOf(record.Key.Bytes.Span) is > 0 and var length)
+                {
+                    prefixes.Add(last = Encoding.UTF8.GetString(record.Key.Bytes.Span[..length]));
+                }
+                else
+                {
+                    items.Add(FileRecordLayout.Decode(record));
+                    last = items[^1].Path;
+                }
+
+                start = StartAfter(record.Key.Bytes.Span);
+            }
+
+            if (page.Next is not { } next)
+            {
+                return new FilePage(items.DrainToImmutable(), prefixes.DrainToImmutable(), null);
+            }
+
+            start = next.Span.SequenceCompareTo(start) > 0 ? next.ToArray() : start;
+        }
+    }
+
+    /// <summary>Returns the length of the subdirectory in which a path lies, with its delimiter; 0 if it lies in none.</summary>
+    private int DirectoryLengthOf(ReadOnlySpan<byte> path) =>
+        delimiter.Length > 0 && path.StartsWith(prefix) && path[prefix.Length..].IndexOf(delimiter) is >= 0 and var index
+            ? prefix.Length + index + delimiter.Length
+            : 0;
+
+    private byte[] StartAfter(ReadOnlySpan<byte> path)
+    {
+        // No path is longer than this, so the rest of a longer text decides nothing.
+        path = path[..Math.Min(path.Length, FileLimits.MaxPathBytes)];
+
+        // UTF-8 has no byte 255, so the increment cannot overflow.
+        return DirectoryLengthOf(path) is > 0 and var length ? [.. path[..(length - 1)], (byte)(path[length - 1] + 1)] : [.. path, 0];
+    }
+}

@@ -1,0 +1,43 @@
+using OrleansStore.Files.Contents;
+using OrleansStore.Files.Names;
+using OrleansStore.Files.Uploads;
+
+namespace OrleansStore.Files.Requests;
+
+/// <summary>Makes a file of the parts of an upload. For the length of the keyspace's history, a repeated commit returns the same file.</summary>
+internal sealed class CommitUploadRequest(UploadCommit commit, FileTerms terms) : NameRequest(terms)
+{
+    private (StoreFileInfo File, bool IsCommitted) _found;
+
+    public override string OperationName => "upload-commit";
+
+    protected override async ValueTask<string> ResolveAsync(FileScope scope, CancellationToken cancellationToken)
+    {
+        _found = await commit.Upload.FindOpenOrCommittedAsync(scope.Records, cancellationToken);
+        return _found.File.Path;
+    }
+
+    protected override async ValueTask<FileWriteResult> RunAsync(FileScope scope, CancellationToken cancellationToken)
+    {
+        if (!_found.IsCommitted)
+        {
+            try
+            {
+                return await new NameCommit(scope, Name, Terms).RunAsync(
+                    $"commit|{commit.Upload.Id}", plan => commit.PlanAsync(plan, scope, _found.File, Terms, cancellationToken), cancellationToken);
+            }
+            catch (StoreException refusal) when (refusal.Code is ErrorCode.UploadNotFound or ErrorCode.PreconditionFailed)
+            {
+                // Another attempt of this commit may have been faster.
+                _found = await commit.Upload.FindOpenOrCommittedAsync(scope.Records, cancellationToken);
+                if (!_found.IsCommitted)
+                {
+                    throw;
+                }
+            }
+        }
+
+        var name = await scope.Records.GetAsync(Name, cancellationToken);
+        return new FileWriteResult(_found.File, name?.CreateRevision == _found.File.Revision, Durability: 0);
+    }
+}

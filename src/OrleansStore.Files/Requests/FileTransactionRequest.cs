@@ -1,0 +1,184 @@
+using System.Collections.Immutable;
+using OrleansStore.Files.Contents;
+using OrleansStore.Files.Names;
+using OrleansStore.Files.Uploads;
+using OrleansStore.Service;
+using OrleansStore.Service.Routing.Access;
+
+namespace OrleansStore.Files.Requests;
+
+/// <summary>Performs a transaction on files and records. The result has one outcome for each of the caller's steps, as for records.</summary>
+/// <remarks>
+/// A commit or a move needs further guards and steps. They follow those of the caller, so the caller's indexes stay valid. They would also choose the second
+/// branch, which is why such a transaction cannot have one.
+/// </remarks>
+/// <param name="guards">The guards. One with a key in <see cref="NamespaceId.Files"/> compares the existence or a number of a name.</param>
+/// <param name="steps">The steps.</param>
+/// <param name="otherwise">The second branch; the default value for none.</param>
+/// <param name="identity">The caller's id for all attempts, or the default value.</param>
+/// <param name="maxValueBytes">The maximum length of a record's value.</param>
+internal sealed class FileTransactionRequest(
+    ImmutableArray<Guard> guards, ImmutableArray<FileStep> steps, ImmutableArray<FileStep> otherwise, RequestIdentity identity, int maxValueBytes)
+    : FileRequest<StoreReply<WriteResult>>
+{
+    private const int MaxAttempts = 8;
+
+    private readonly RecordAccess _records = new(guards.RemoveAll(IsOnFile), OnRecords(steps), otherwise.IsDefault ? default : OnRecords(otherwise));
+    private readonly Dictionary<FileStep, (StoreFileInfo File, bool IsCommitted)> _uploads = new(ReferenceEqualityComparer.Instance);
+    private readonly List<(StoreAction Action, StoreKey Name)> _names = [];
+
+    public override string OperationName => "file-transaction";
+
+    private bool ReadsFirst => steps.Any(static step => step is FileStep.Commit or FileStep.Move);
+
+    public override void RequireEntry(AccessCheck access)
+    {
+        base.RequireEntry(access);
+        _records.RequireEntry(access);
+    }
+
+    public override void RequireAccess(AccessCheck access)
+    {
+        access.OwnId(identity.Id);
+        _records.RequireAccess(access);
+        foreach (var (action, name) in _names)
+        {
+            access.File(action, name);
+        }
+
+        foreach (var step in steps)
+        {
+            if (step is FileStep.Commit { Lease: { } lease })
+            {
+                access.Attach(lease);
+            }
+        }
+    }
+
+    public override string StatusOf(StoreReply<WriteResult> result) => result.Result.Status.ToString();
+
+    protected override async ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken)
+    {
+        await scope.Router.RequireFilesAsync(cancellationToken);
+        if (!otherwise.IsDefault && (ReadsFirst || otherwise.Any(static step => step is FileStep.Commit or FileStep.Move)))
+        {
+            throw new StoreException(ErrorCode.BadRequest, "A transaction that commits or moves a file cannot have a second branch.");
+        }
+
+        foreach (var guard in guards.Where(IsOnFile))
+        {
+            _names.Add(guard is { Keyspace: null } and ({ Kind: not (GuardKind.ValueEquals or GuardKind.Compare or GuardKind.CompareRange) }
+                or { Kind: GuardKind.Compare, Field: not CompareField.Value })
+                ? (StoreAction.Read, guard.Key)
+                : throw new StoreException(ErrorCode.BadRequest, "A transaction can compare only whether a file of its own keyspace exists, and its revisions."));
+        }
+
+        foreach (var step in otherwise.IsDefault ? steps : steps.AddRange(otherwise))
+        {
+            switch (step)
+            {
+                case FileStep.Commit commit:
+                    _uploads[step] = await new UploadName(commit.Upload).FindOpenOrCommittedAsync(scope.Records, cancellationToken);
+                    _names.Add((StoreAction.Write, FileLimits.KeyOf(_uploads[step].File.Path)));
+                    break;
+                case FileStep.Move move:
+                    var source = FileLimits.KeyOf(move.Source);
+                    _names.AddRange((StoreAction.Read, source), (StoreAction.Write, source), (StoreAction.Write, FileLimits.KeyOf(move.Target)));
+                    break;
+                case FileStep.Delete delete:
+                    _names.Add((StoreAction.Write, FileLimits.KeyOf(delete.Path)));
+                    break;
+            }
+        }
+
+        await _records.ValidateAsync(scope, cancellationToken);
+    }
+
+    protected override async ValueTask<StoreReply<WriteResult>> RunAsync(FileScope scope, CancellationToken cancellationToken)
+    {
+        var hasId = identity.Id != RequestId.None;
+        for (var attempt = 1; ; attempt++)
+        {
+            var plan = new FilePlan();
+            StoreReply<WriteResult> reply;
+            try
+            {
+                reply = await scope.Router.Service.WriteAsync(await PlanAsync(plan, scope, cancellationToken), identity, scope.Records.Context, cancellationToken);
+            }
+            catch (StoreException refusal) when (hasId && refusal.Code is ErrorCode.NotFound or ErrorCode.UploadNotFound)
+            {
+                if (await FindFirstAnswerAsync(scope, cancellationToken) is { } first)
+                {
+                    return first;
+                }
+
+                throw;
+            }
+
+            if (reply.Result.Status == WriteStatus.IdempotencyMismatch && ReadsFirst)
+            {
+                // The attempts of one request differ in what they have read.
+                return await FindFirstAnswerAsync(scope, cancellationToken) ?? reply;
+            }
+
+            if (reply.Result is not { Status: WriteStatus.PreconditionFailed, FailedGuard: { } failed } || failed < guards.Length)
+            {
+                return ForCaller(reply);
+            }
+
+            if (plan.FailureOf(failed - guards.Length) is var failure && (failure is not null || hasId || attempt == MaxAttempts))
+            {
+                throw failure ?? Changed();
+            }
+        }
+    }
+
+    private static bool IsOnFile(Guard guard) => guard.Key.Namespace == NamespaceId.Files;
+
+    private static ImmutableArray<Operation> OnRecords(ImmutableArray<FileStep> branch) => [.. branch.OfType<FileStep.OnRecords>().Select(step => step.Operation)];
+
+    private static StoreException Changed() => new(ErrorCode.FileChanged, "Another write changed a file of the transaction meanwhile. Nothing changed.");
+
+    private async ValueTask<Transaction> PlanAsync(FilePlan plan, FileScope scope, CancellationToken cancellationToken)
+    {
+        var first = await TranslateAsync(steps);
+        return new Transaction([.. guards, .. plan.Guards], [.. first, .. plan.Steps], otherwise.IsDefault ? default : await TranslateAsync(otherwise), maxValueBytes);
+
+        async ValueTask<ImmutableArray<Operation>> TranslateAsync(ImmutableArray<FileStep> branch)
+        {
+            var operations = ImmutableArray.CreateBuilder<Operation>();
+            foreach (var step in branch)
+            {
+                operations.Add(step switch
+                {
+                    FileStep.Commit commit => (await new UploadCommit(new UploadName(commit.Upload)) { Parts = commit.Parts, Crc32C = commit.Crc32C }.PlanAsync(
+                        plan, scope, _uploads[step].File, new FileTerms { Expiry = commit.Expiry, Lease = commit.Lease }, cancellationToken)).Step,
+                    FileStep.Move(var source, var target) => (await FileMove.PlanAsync(
+                        plan, scope, FileLimits.KeyOf(source), sourceRevision: null, target, FileTerms.None, cancellationToken)).Step,
+                    FileStep.Delete(var path) => Operation.Delete(FileLimits.KeyOf(path)),
+                    _ => ((FileStep.OnRecords)step).Operation,
+                });
+            }
+
+            return operations.DrainToImmutable();
+        }
+    }
+
+    /// <summary>Returns the answer to an earlier attempt; null if there was none. No attempt that is still under way takes effect afterwards.</summary>
+    private async ValueTask<StoreReply<WriteResult>?> FindFirstAnswerAsync(FileScope scope, CancellationToken cancellationToken)
+    {
+        var outcome = await scope.Router.Service.GetOutcomeAsync(_names[0].Name, identity.Id, firstSent: null, scope.Records.Context, cancellationToken);
+        return outcome.Result switch
+        {
+            { Result: { Status: WriteStatus.PreconditionFailed } result } when result.FailedGuard >= guards.Length => throw Changed(),
+            { Result: { } result } => ForCaller(new StoreReply<WriteResult>(outcome.Bucket, identity.Id, result)),
+            { Status: OutcomeStatus.NeverApplied or OutcomeStatus.Expired } => null,
+            _ => new StoreReply<WriteResult>(outcome.Bucket, identity.Id, new WriteResult(WriteStatus.OutcomeUnknown, Revision.None)),
+        };
+    }
+
+    private StoreReply<WriteResult> ForCaller(StoreReply<WriteResult> reply) => !ReadsFirst ? reply : reply with
+    {
+        Result = reply.Result with { Operations = [.. reply.Result.Operations.Take(steps.Length)], Steps = [.. reply.Result.Steps.Take(steps.Length)] },
+    };
+}

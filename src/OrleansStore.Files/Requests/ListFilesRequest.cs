@@ -1,0 +1,41 @@
+using OrleansStore.Files.Contents;
+using OrleansStore.Files.Names;
+using OrleansStore.Service.Routing.Access;
+
+namespace OrleansStore.Files.Requests;
+
+/// <summary>Reads one page of files in the byte order of their paths. It needs the right read on the whole prefix.</summary>
+/// <param name="prefix">Only paths that begin with this text.</param>
+internal sealed class ListFilesRequest(string prefix) : FileRequest<FilePage>
+{
+    private byte[] _prefix = [];
+
+    /// <summary>Ends the name of a subdirectory; empty to list all files below the prefix.</summary>
+    public string Delimiter { get; init; } = string.Empty;
+
+    /// <summary>Any text after which the page begins, such as <see cref="FilePage.Next"/>. If it lies in a subdirectory, all of that is skipped.</summary>
+    public string After { get; init; } = string.Empty;
+
+    public int Limit { get; init; } = FileLimits.MaxPageItems;
+
+    public ReadConsistency Consistency { get; init; } = ReadConsistency.Linearizable;
+
+    /// <summary>Whether to list the files that were deleted or moved away, as far as the history reaches, instead of the present ones.</summary>
+    public bool IsDeleted { get; init; }
+
+    public override string OperationName => "file-list";
+
+    public override void RequireAccess(AccessCheck access) => access.At(Consistency).Files(StoreAction.Scan, _prefix);
+
+    protected override ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken)
+    {
+        _prefix = FileLimits.Encode(prefix, "prefix");
+        return Limit is >= 1 and <= FileLimits.MaxPageItems
+            ? default
+            : throw new StoreException(ErrorCode.BadRequest, $"The limit must be from 1 to {FileLimits.MaxPageItems}, not {Limit}.");
+    }
+
+    protected override ValueTask<FilePage> RunAsync(FileScope scope, CancellationToken cancellationToken) =>
+        new FileLister(_prefix, FileLimits.Encode(Delimiter, "delimiter"))
+            .ReadAsync(scope.Records, After, Limit, Consistency, IsDeleted ? ReadMoment.KnownDeletedSince(WallTime.Zero) : default, cancellationToken);
+}

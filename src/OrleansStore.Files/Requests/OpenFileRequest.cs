@@ -1,0 +1,33 @@
+using OrleansStore.Files.Contents;
+using OrleansStore.Files.Names;
+using OrleansStore.Service.Routing.Access;
+
+namespace OrleansStore.Files.Requests;
+
+/// <summary>Opens a file for reading. The result is null if there is no file; otherwise the caller disposes of it.</summary>
+/// <param name="path">The path.</param>
+/// <param name="consistency">The read level of the name.</param>
+/// <param name="version">An exact version, which is read linearizably or fails with <see cref="ErrorCode.Compacted"/>; null for the present one.</param>
+internal sealed class OpenFileRequest(string path, ReadConsistency consistency = ReadConsistency.Linearizable, Revision? version = null)
+    : FileRequest<OpenedFile?>
+{
+    private StoreKey _name;
+
+    public override string OperationName => "file-read";
+
+    public override void RequireAccess(AccessCheck access) => access.At(consistency).File(StoreAction.Read, _name);
+
+    public override string StatusOf(OpenedFile? result) => result is null ? nameof(ReadStatus.NotFound) : nameof(ReadStatus.Found);
+
+    protected override ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken)
+    {
+        _name = FileLimits.KeyOf(path);
+        return version == Revision.None ? throw FileVersions.Gone() : default;
+    }
+
+    protected override async ValueTask<OpenedFile?> RunAsync(FileScope scope, CancellationToken cancellationToken)
+    {
+        var versions = new FileVersions(scope, _name);
+        return version is { } exact ? await versions.OpenAsync(exact, cancellationToken) : await versions.OpenAsync(consistency, cancellationToken);
+    }
+}
