@@ -12,7 +12,7 @@ public sealed class ProcessTests(ITestOutputHelper output)
     // What a machine that also builds and tests is granted; the gap itself is printed.
     private static readonly TimeSpan WorstGap = TimeSpan.FromSeconds(10);
 
-    [Fact]
+    [Fact, Trait("Category", "Long")]
     public async Task EveryDatacenter_MayDie_OneAfterTheOther()
     {
         await using var cluster = await OrleansProcesses.StartAsync();

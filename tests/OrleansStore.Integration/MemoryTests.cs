@@ -54,7 +54,7 @@ public sealed class MemoryTests : IDisposable
     }
 
     // Each write of a megabyte leaves several behind as garbage, in each of the three datacenters.
-    [LinuxFact]
+    [LinuxFact, Trait("Category", "Long")]
     public async Task LargeValues_ThatAreOverwritten_DoNotUseMemoryUp()
     {
         await using var run = Run(limit: 512 * Megabyte);

@@ -38,7 +38,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
         Assert.True(put.P50 >= TimeSpan.FromMilliseconds(80), $"Half of the puts took less than {put.P50}: the proxies are not between the datacenters.");
     }
 
-    [LinuxFact, Trait("Category", "Slow")]
+    [LinuxFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public async Task History_IsLinearizable_WhenAllDatacentersAreReplacedByOthers()
     {
         using var folder = new TestFolder();

@@ -14,7 +14,7 @@ public sealed class MillionRecordTests(ITestOutputHelper output)
     private const int ValueBytes = 256;
 
     // Counted in copied nodes, not in time: a view costs nothing, and a write after it the nodes on its way.
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public void TakeView_CopiesNothing_AndLaterWritesOnlyWhatTheyTouch()
     {
         var state = Fill(out _);
@@ -33,7 +33,7 @@ public sealed class MillionRecordTests(ITestOutputHelper output)
         Assert.Equal(Count, view.Records.Count);
     }
 
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public void Record_CostsItsValueAnd200BytesAtMost()
     {
         var before = GC.GetTotalMemory(forceFullCollection: true);

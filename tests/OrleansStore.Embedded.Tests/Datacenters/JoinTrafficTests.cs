@@ -9,7 +9,7 @@ namespace OrleansStore.Embedded.Tests.Datacenters;
 /// <summary>The cost of adding a datacenter, in virtual time. <c>JOIN_BUCKETS=1024,4096</c> measures two other sizes.</summary>
 public sealed class JoinTrafficTests(ITestOutputHelper output)
 {
-    [Fact, Trait("Category", "Slow")]
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public void Traffic_GrowsInProportionToTheBuckets()
     {
         var sizes = (Environment.GetEnvironmentVariable("JOIN_BUCKETS") ?? "512,2048").Split(',').Select(int.Parse).ToArray();

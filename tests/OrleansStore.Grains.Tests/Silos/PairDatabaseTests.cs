@@ -10,7 +10,7 @@ namespace OrleansStore.Grains.Tests.Silos;
 [Trait("Category", "Slow")]
 public sealed class PairDatabaseTests
 {
-    [PostgresFact]
+    [PostgresFact, Trait("Category", "Long")]
     public async Task Datacenter_KeepsItsMovedDatabase_AndDeletesTheRowsOfAKeyspaceThatWasDeletedMeanwhile()
     {
         await using var pairs = await SiloPairs.StartAsync();

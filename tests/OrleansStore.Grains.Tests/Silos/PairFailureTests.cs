@@ -73,7 +73,7 @@ public sealed class PairFailureTests(ITestOutputHelper output)
         await load.CaughtUpAsync(pairs.Store(0, 1));
     }
 
-    [PostgresFact]
+    [PostgresFact, Trait("Category", "Long")]
     public async Task WipedDatabase_HasJoined_ThoughASiloBreaksOffMeanwhile_WhetherOrNotItHoldsTheLinks()
     {
         await using var pairs = await SiloPairs.StartAsync(new SiloOptions { HibernateAfter = TimeSpan.FromSeconds(1) });
@@ -115,7 +115,7 @@ public sealed class PairFailureTests(ITestOutputHelper output)
         }
     }
 
-    [PostgresFact]
+    [PostgresFact, Trait("Category", "Long")]
     public async Task WipedDatabase_HasJoined_WhenAllItsReplicasVote_AndAHolderWithAFullDiskKeepsTheLinks()
     {
         // That a replica votes is durable at the latest when its bucket goes to sleep.
@@ -141,7 +141,7 @@ public sealed class PairFailureTests(ITestOutputHelper output)
         }
     }
 
-    [PostgresFact]
+    [PostgresFact, Trait("Category", "Long")]
     public async Task Holder_GivesTheLinksUp_WhenItCannotWriteWhatItLearns_AndLearnsItOnceItCan()
     {
         await using var pairs = await SiloPairs.StartAsync(new SiloOptions { HibernateAfter = TimeSpan.FromSeconds(1) });
@@ -152,7 +152,7 @@ public sealed class PairFailureTests(ITestOutputHelper output)
         await JoinedAsync(pairs);
     }
 
-    [PostgresFact]
+    [PostgresFact, Trait("Category", "Long")]
     public async Task Datacenter_JoinsAnew_ThoughOnlyTheSiloWithoutTheLinksNoticesWhatTheDatabaseForgot()
     {
         await using var pairs = await SiloPairs.StartAsync(new SiloOptions { HibernateAfter = TimeSpan.FromSeconds(1) });
@@ -229,7 +229,7 @@ public sealed class PairFailureTests(ITestOutputHelper output)
         }
     }
 
-    [PostgresFact]
+    [PostgresFact, Trait("Category", "Long")]
     public async Task WhatIsDue_IsWoken_ThoughTheSiloThatItSleptInIsGone()
     {
         await using var pairs = await SiloPairs.StartAsync(new SiloOptions { HibernateAfter = TimeSpan.FromMilliseconds(300) });

@@ -45,7 +45,7 @@ public sealed class PairTopologyTests
     }
 
     // Once buckets have moved, who votes in one is known only to a silo that has had it in memory. Nobody uses them here.
-    [PostgresFact]
+    [PostgresFact, Trait("Category", "Long")]
     public async Task Datacenter_IsCountedOnAgain_AfterItHasLostOneOfItsSilos()
     {
         await using var pairs = await SiloPairs.StartAsync(new SiloOptions { HibernateAfter = TimeSpan.FromSeconds(1) });
@@ -70,7 +70,7 @@ public sealed class PairTopologyTests
         await Until.TrueAsync("dc1 may stop", async () => (await asked.AdviseStopAsync()).IsSafe, seconds: 60);
     }
 
-    [PostgresFact]
+    [PostgresFact, Trait("Category", "Long")]
     public async Task DatacenterOfTwoSilos_IsReplaced_WhicheverSiloIsAsked()
     {
         await using var pairs = await SiloPairs.StartAsync();

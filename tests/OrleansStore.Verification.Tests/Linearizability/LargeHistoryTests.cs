@@ -53,7 +53,7 @@ public sealed class LargeHistoryTests
     public void Check_DividesByKey_WhenNoTransactionConnectsThem() =>
         Assert.Equal(50, CheckInTime(Large([.. Enumerable.Range(0, 50).Select(number => $"k{number}")]).Draw()).Components);
 
-    [Theory, Trait("Category", "Slow")]
+    [Theory, Trait("Category", "Slow"), Trait("Category", "Long")]
     [InlineData(true, 2)]
     [InlineData(false, 0)]
     public void Check_RefusesOneStaleRead_AmongTenThousandOperations(bool tellsRevisions, int unknownPercent)
