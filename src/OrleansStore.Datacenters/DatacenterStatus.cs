@@ -5,6 +5,7 @@ using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Datacenters.Topologies;
 using OrleansStore.Service.Availability;
+using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing;
@@ -67,6 +68,8 @@ internal sealed class DatacenterStatus(
     }
 
     public string? Shortage => silo.Shortage;
+
+    bool IStoreStatusSource.IsMemoryShort => silo.Memory.State >= MemoryState.Scarce;
 
     IEncryptionControl IStoreStatusSource.Encryption => encryption;
 

@@ -26,8 +26,8 @@ internal sealed partial class FileScope(KeyspaceRouter router, RequestContext co
     /// <summary>How long the keyspace keeps what was replaced or deleted.</summary>
     public TimeSpan History => router.Rules.HistoryAge is { Ticks: > 0 } age ? age : StoreLimits.MaxHistoryAge;
 
-    /// <summary>The size of the largest file that is stored in its name. Names are held in memory, so it is 0 during a shortage.</summary>
-    public int InlineBytes => router.Status.Shortage is not null ? 0 : router.Rules.InlineBytes is > 0 and var bytes ? bytes : KeyspacePolicy.DefaultInlineBytes;
+    /// <summary>The size of the largest file that is stored in its name. Names are held in memory, so it is 0 while that is short.</summary>
+    public int InlineBytes => router.Status.IsMemoryShort ? 0 : router.Rules.InlineBytes is > 0 and var bytes ? bytes : KeyspacePolicy.DefaultInlineBytes;
 
     /// <summary>Starts work that no caller waits for. It must only save time or space, because a failure is logged and nothing more.</summary>
     /// <param name="purpose">What the work does, as a phrase that follows "Could not".</param>

@@ -23,6 +23,9 @@ public interface IStoreStatusSource
     /// </summary>
     string? Shortage => null;
 
+    /// <summary>Whether this process has begun to save memory.</summary>
+    internal bool IsMemoryShort => false;
+
     /// <summary>The message with which requests are refused because this datacenter was removed from the store; null while it is a member.</summary>
     string? Removal => null;
 
