@@ -40,7 +40,8 @@ public sealed class StoreClientOptions : IRetryOptions
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The timeout for opening a connection, in [1 ms, 60 s]. Default 1 s. An address that drops packets delays each call that tries it by this long.
+    /// The timeout for opening a TCP connection, in [1 ms, 60 s]. Default 1 s. An address that drops packets delays each call that tries it by this long.
+    /// Together with its TLS handshake, a connection may take 10 s if that is longer. A call waits for it only within <see cref="AttemptTimeout"/>.
     /// </summary>
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(1);
 

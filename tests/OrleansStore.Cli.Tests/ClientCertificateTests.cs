@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using OrleansStore.Cli.Tests.Support;
+using OrleansStore.Client;
 using OrleansStore.Client.Tests.Support;
 
 namespace OrleansStore.Cli.Tests;
@@ -34,6 +35,30 @@ public sealed class ClientCertificateTests
         Assert.Contains("no endpoint begins with https://", plain.Ends(ExitCode.Usage).Errors);
     }
 
+    [LinuxFact]
+    public async Task Handshake_MayTakeLongerThanTheConnectTimeout()
+    {
+        using var root = Issue("root", issuer: null, isAuthority: true);
+        using var client = Issue("client", root, isAuthority: false);
+        using var serverCertificate = Issue("127.0.0.1", root, isAuthority: false);
+        var connectTimeout = TimeSpan.FromMilliseconds(300);
+        await using var server = new TlsServer(serverCertificate, root, handshakeDelay: 2 * connectTimeout);
+        var options = new StoreClientOptions
+        {
+            Endpoints = [new UriBuilder(server.Address) { Scheme = "https" }.Uri],
+            LearnsEndpoints = false,
+            ConnectTimeout = connectTimeout,
+            Timeout = TimeSpan.FromSeconds(15),
+            ClientCertificate = client,
+        };
+        options.TrustedAuthorities.Add(root);
+        using var store = new HttpStore(options);
+
+        var item = await store.GetAsync("a");
+
+        Assert.Equal("x"u8.ToArray(), item!.Value.ToArray());
+    }
+
     private static X509Certificate2 Issue(string name, X509Certificate2? issuer, bool isAuthority)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -48,10 +73,11 @@ public sealed class ClientCertificateTests
         return certificate.CopyWithPrivateKey(key);
     }
 
-    private sealed class TlsServer(X509Certificate2 certificate, X509Certificate2 root) : LoopbackServer
+    private sealed class TlsServer(X509Certificate2 certificate, X509Certificate2 root, TimeSpan handshakeDelay = default) : LoopbackServer
     {
         protected override async Task ServeAsync(TcpClient connection)
         {
+            await Task.Delay(handshakeDelay, Stopped);
             var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
             policy.CustomTrustStore.Add(root);
             await using var stream = new SslStream(connection.GetStream());

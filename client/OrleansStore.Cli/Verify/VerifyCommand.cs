@@ -15,6 +15,8 @@ namespace OrleansStore.Cli.Verify;
 /// <summary><c>ostore verify</c></summary>
 internal sealed class VerifyCommand : CliCommand
 {
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
+
     private readonly VerifyOptions _options;
 
     public VerifyCommand(CommandRunner runner)
@@ -140,14 +142,33 @@ internal sealed class VerifyCommand : CliCommand
         }
 
         var work = run.RunAsync(cancellationToken);
-        await new ProgressDisplay(session.Host).ShowPhasesAsync(() => Describe(run.Status), work);
+        await (session.Host.IsErrorTerminal
+            ? new ProgressDisplay(session.Host).ShowPhasesAsync(() => Describe(run.Status), work)
+            : LogProgressAsync(session, run, work));
         return await work;
+    }
+
+    /// <summary>Writes the state of the run at intervals, so that a log shows what a long run is doing.</summary>
+    private static async Task LogProgressAsync(CliSession session, NemesisRun run, Task work)
+    {
+        var (time, start) = (session.Host.Time, session.Host.Time.GetTimestamp());
+        while (true)
+        {
+            await work.WaitAsync(LogInterval, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (work.IsCompleted)
+            {
+                return;
+            }
+
+            session.Notify($"ostore: {time.GetElapsedTime(start).TotalSeconds:0} s: {Describe(run.Status).Title}");
+        }
     }
 
     private static (string Title, double? Share) Describe(NemesisStatus status)
     {
         var title = status.Phase switch
         {
+            _ when status.Awaited is { } awaited => $"waiting for {awaited}",
             NemesisPhase.Starting => "waiting for the datacenters",
             NemesisPhase.Measuring => $"measuring the load, {status.Answered:N0} operations",
             NemesisPhase.Faults => $"{status.Answered:N0} operations{(status.Fault is null ? "" : ", " + status.Fault)}",

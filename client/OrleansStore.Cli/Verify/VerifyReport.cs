@@ -83,6 +83,8 @@ internal static class VerifyReport
 
     private static string LoadOf(NemesisReport report) => report switch
     {
+        { MeasuredMaximum: { } maximum, Rate: { } rate } when rate > (maximum / 2) + 1 =>
+            $"up to {rate:N0} operations/s, with a measured maximum of {maximum:N0}",
         { MeasuredMaximum: { } maximum, Rate: { } rate } => $"{rate:N0} operations/s, half of {maximum:N0}",
         { Rate: { } rate } => $"{rate:N0} operations/s",
         _ => "no rate limit",

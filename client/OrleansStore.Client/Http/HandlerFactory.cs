@@ -46,6 +46,7 @@ internal sealed class HandlerFactory(StoreClientOptions options, TimeProvider ti
             ActivityHeadersPropagator = null,
         };
         options.ConfigureHandler?.Invoke(sockets);
+        ConnectTimeouts.Separate(sockets);
         HttpMessageHandler handler = options.Headers.Count == 0 ? sockets : new HeaderHandler(new Dictionary<string, string>(options.Headers), sockets);
         return _tokens is null ? handler : new TokenHandler(_tokens, handler);
     }

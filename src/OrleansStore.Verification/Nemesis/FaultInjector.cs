@@ -28,6 +28,9 @@ internal sealed class FaultInjector(
     /// <summary>A description of the active fault, or null if there is none. Safe to read at any time.</summary>
     public string? Current { get; private set; }
 
+    /// <summary>The recovery that the next fault waits for, or null. Safe to read at any time.</summary>
+    public string? Awaited { get; private set; }
+
     /// <summary>
     /// Injects and heals faults until the schedule ends, the cluster fails to recover, or the token is cancelled. Always heals the last fault.
     /// </summary>
@@ -59,12 +62,15 @@ internal sealed class FaultInjector(
                 }
             }
 
+            Awaited = _notRecovered.Count > 0 ? "the end of the duration, without further faults, because the cluster did not recover in time" : null;
             await clock.WaitUntilAsync(end, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             // The run was stopped early. StrikeAsync has already healed the fault.
         }
+
+        Awaited = null;
     }
 
     /// <summary>Replaces the datacenters one by one, like an operator who waits only for their health endpoints.</summary>
@@ -76,6 +82,7 @@ internal sealed class FaultInjector(
         {
             var next = (first.Victim + i) % target.Endpoints.Count;
             var fault = first with { Victim = next, Peer = next };
+            Awaited = $"dc{next + 1} to report that it can be stopped";
             if (await probe.AwaitNextStopAsync(started, next, recoveryBound, cancellationToken).ConfigureAwait(false) is { } reason)
             {
                 _notRecovered.Add($"Before \"{FaultText.Describe(fault)}\", {reason} for {recoveryBound.TotalSeconds:0} s.");
@@ -97,7 +104,7 @@ internal sealed class FaultInjector(
     private async Task<bool> StrikeAsync(FaultEvent fault, CancellationToken cancellationToken)
     {
         var injected = clock.Now;
-        Current = FaultText.Describe(fault);
+        (Current, Awaited) = (FaultText.Describe(fault), null);
         try
         {
             await target.InjectAsync(fault, cancellationToken).ConfigureAwait(false);
@@ -124,6 +131,7 @@ internal sealed class FaultInjector(
     private async Task<bool> RecoverAsync(FaultEvent fault, CancellationToken cancellationToken)
     {
         var healed = _windows[^1].Healed;
+        Awaited = $"the datacenters to be ready after \"{FaultText.Describe(fault)}\"";
         var missing = await probe.AwaitAllAsync(recoveryBound, cancellationToken).ConfigureAwait(false);
         if (missing.Count > 0)
         {
@@ -131,6 +139,7 @@ internal sealed class FaultInjector(
             return false;
         }
 
+        Awaited = $"every client to be served after \"{FaultText.Describe(fault)}\"";
         if (await service.FindUnservedAsync(
             [.. Enumerable.Range(0, target.Endpoints.Count)], recoveryBound / ReadyDivisor, cancellationToken).ConfigureAwait(false) is { } unserved)
         {
@@ -147,6 +156,7 @@ internal sealed class FaultInjector(
         }
 
         _windows[^1] = _windows[^1] with { Recovered = clock.Now };
+        Awaited = null;
         await Task.Delay(Calm, clock.Provider, cancellationToken).ConfigureAwait(false);
         return true;
     }

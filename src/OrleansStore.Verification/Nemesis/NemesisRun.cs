@@ -24,6 +24,9 @@ public sealed class NemesisRun
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Measurement = TimeSpan.FromSeconds(5);
 
+    // After each fault the run waits for an answer to every client, so a very low measurement must not make their pauses long.
+    private static readonly TimeSpan MaxMeasuredInterval = TimeSpan.FromSeconds(2);
+
     private readonly NemesisOptions _options;
     private readonly IFaultTarget _target;
     private NemesisClock _clock;
@@ -38,6 +41,7 @@ public sealed class NemesisRun
     private FaultInjector? _injector;
     private HistoryCheck? _check;
     private long _finalReads;
+    private string? _awaited;
 
     /// <summary>Creates the run.</summary>
     /// <param name="options">The settings of the run.</param>
@@ -85,7 +89,7 @@ public sealed class NemesisRun
             _ => _phaseDuration is { } duration ? Math.Clamp((_clock.Now - _phaseStart) / duration, 0, 1) : null,
         },
         _progress.Answered,
-        _injector?.Current);
+        _injector?.Current) { Awaited = _awaited ?? _injector?.Awaited };
 
     /// <summary>
     /// Performs the run. If it is cancelled during the workload, it heals the cluster, checks the history so far, and reports that it was stopped.
@@ -158,7 +162,9 @@ public sealed class NemesisRun
         await FinishAsync(finishers, "writes", KeyFamilies.Size, static (client, key) => client.PutAsync(key)).ConfigureAwait(false);
         var finalFrom = _clock.Now;
         await FinishAsync(finishers, "reads", 1, ReadAsync).ConfigureAwait(false);
+        _awaited = "the watches to receive the last changes";
         await watches.EndAsync([.. finishers.Select(client => client.Log)]).ConfigureAwait(false);
+        _awaited = "the last locks and leases to expire";
         _notRecovered.AddRange(await holders.EndAsync().ConfigureAwait(false));
         var keysLeft = 0;
         if (_target.KeepsItsData)
@@ -210,8 +216,9 @@ public sealed class NemesisRun
         }
 
         var restores = _planned.Contains(FaultKind.Kill) || _planned.Contains(FaultKind.AllKilled);
-        var violations = await new WatchEndCheck(cluster, _options, _clock).RunAsync(restores).ConfigureAwait(false);
         var ends = restores ? "a deleted keyspace and a restore" : "a deleted keyspace";
+        _awaited = $"watches to end after {ends}";
+        var violations = await new WatchEndCheck(cluster, _options, _clock).RunAsync(restores).ConfigureAwait(false);
         return verdict with { Violations = [.. verdict.Violations, .. violations], EndsChecked = ends };
     }
 
@@ -246,14 +253,17 @@ public sealed class NemesisRun
             return null;
         }
 
-        Enter(NemesisPhase.Measuring, WarmUp + Measurement);
+        Enter(NemesisPhase.Measuring, null);
         try
         {
+            // Opening the connections is not part of the measurement. If a client gets no answer here, the checks of recovery report it.
+            await _progress.AwaitAllSinceAsync(TimeSpan.Zero, _options.RecoveryBound, _clock, cancellationToken).ConfigureAwait(false);
+            Enter(NemesisPhase.Measuring, WarmUp + Measurement);
             await Task.Delay(WarmUp, _clock.Provider, cancellationToken).ConfigureAwait(false);
             var (before, start) = (_progress.Answered, _clock.Now);
             await Task.Delay(Measurement, _clock.Provider, cancellationToken).ConfigureAwait(false);
             var maximum = (_progress.Answered - before) / (_clock.Now - start).TotalSeconds;
-            _progress.Interval = IntervalOf(Math.Max(maximum * _options.LoadShare, 1));
+            _progress.Interval = IntervalOf(Math.Max(maximum * _options.LoadShare, _options.Clients / MaxMeasuredInterval.TotalSeconds));
             return maximum;
         }
         catch (OperationCanceledException)
@@ -345,5 +355,5 @@ public sealed class NemesisRun
 
     private TimeSpan IntervalOf(double rate) => TimeSpan.FromSeconds(_options.Clients / rate);
 
-    private void Enter(NemesisPhase phase, TimeSpan? duration) => (_phaseStart, _phaseDuration, _phase) = (_clock.Now, duration, phase);
+    private void Enter(NemesisPhase phase, TimeSpan? duration) => (_phaseStart, _phaseDuration, _phase, _awaited) = (_clock.Now, duration, phase, null);
 }

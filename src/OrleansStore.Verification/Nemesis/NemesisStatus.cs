@@ -5,4 +5,8 @@ namespace OrleansStore.Verification.Nemesis;
 /// <param name="Share">The completed fraction of the phase, from 0 to 1, or null if unknown.</param>
 /// <param name="Answered">How many operations have been answered.</param>
 /// <param name="Fault">A description of the active fault, or null if there is none.</param>
-public sealed record NemesisStatus(NemesisPhase Phase, double? Share, long Answered, string? Fault);
+public sealed record NemesisStatus(NemesisPhase Phase, double? Share, long Answered, string? Fault)
+{
+    /// <summary>The event that the run waits for, as the object of "waiting for". Null if the phase says it all.</summary>
+    internal string? Awaited { get; init; }
+}

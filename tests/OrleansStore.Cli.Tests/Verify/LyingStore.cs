@@ -32,6 +32,9 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
     /// <summary>Called at each write.</summary>
     public Action OnWrite { get; init; } = static () => { };
 
+    /// <summary>Awaited before each write.</summary>
+    public Func<Task> BeforeWrite { get; init; } = static () => Task.CompletedTask;
+
     /// <summary>How often it lied.</summary>
     public int Told => Volatile.Read(ref _told);
 
@@ -54,6 +57,7 @@ internal sealed class LyingStore(Lie lie, int oneOutOf, int most = int.MaxValue,
         Transaction transaction, RequestIdentity callersId, RequestContext context, CancellationToken cancellationToken)
     {
         OnWrite();
+        await BeforeWrite();
         if (lie == Lie.LostWrite && transaction is { Guards.IsEmpty: true, Operations: [{ Kind: OperationKind.Put } put] } && IsTime())
         {
             // It is decided as it would be, and not done.

@@ -32,6 +32,25 @@ public sealed class VerifyTests
         }
     }
 
+    [Fact, Trait("Category", "Slow")]
+    public async Task StoreThatStallsWhileItIsMeasured_DoesNotSlowDownTheRun_WhichLogsItsProgress()
+    {
+        // The stall begins in the warm-up and outlasts the measurement.
+        var firstWrite = new Lazy<long>(TimeProvider.System.GetTimestamp);
+        var store = new LyingStore(Lie.None, 1)
+        {
+            BeforeWrite = () => TimeProvider.System.GetElapsedTime(firstWrite.Value).TotalSeconds is > 2 and < 9.5 and var age
+                ? Task.Delay(TimeSpan.FromSeconds(9.5 - age))
+                : Task.CompletedTask,
+        };
+        await using var web = await LyingStore.ServeAsync(store);
+
+        var result = await new Ostore().RunAsync(["verify", "--duration", "2s", "--clients", "48", "--keys", "24", "--endpoints", web.Urls.First()]);
+
+        Assert.Contains("up to 24 operations/s, with a measured maximum of", result.Ends(ExitCode.Ok).Output);
+        Assert.Matches(@"ostore: 1\d s: \w+", result.Errors);
+    }
+
     [Theory, Trait("Category", "Slow")]
     [InlineData(Lie.LostWrite)]
     [InlineData(Lie.StaleRead)]

@@ -22,12 +22,16 @@ internal sealed class SlowClients : IAsyncDisposable
     private const int UploadBytes = 1 << 20;
     private const string Prefix = "slow-clients/";
 
+    // Hundreds of TLS handshakes at once would use all processor time for seconds, which is another fault than slow clients.
+    private const int MaxOpening = 2;
+
     private const int PieceBytes = 1024;
     private static readonly TimeSpan PieceInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly TimeProvider _time;
     private readonly StoreClientOptions _options;
     private readonly CancellationTokenSource _stop = new();
+    private readonly SemaphoreSlim _opening = new(MaxOpening);
     private Task _work = Task.CompletedTask;
 
     private SlowClients(TimeProvider time, StoreClientOptions options) => (_time, _options) = (time, options);
@@ -64,6 +68,7 @@ internal sealed class SlowClients : IAsyncDisposable
         await _stop.CancelAsync().ConfigureAwait(false);
         await _work.ConfigureAwait(false);
         _stop.Dispose();
+        _opening.Dispose();
     }
 
     private static string UploadOf(int number) => string.Create(CultureInfo.InvariantCulture, $"PUT /v1/kv/{Prefix}upload-{number}");
@@ -89,7 +94,6 @@ internal sealed class SlowClients : IAsyncDisposable
     private async Task RequestAsync(Uri endpoint, string request, int bodyBytes)
     {
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveBufferSize = PieceBytes, NoDelay = true };
-        await socket.ConnectAsync(endpoint.Host, endpoint.Port, _stop.Token).ConfigureAwait(false);
         using var stream = await OpenAsync(socket, endpoint).ConfigureAwait(false);
         var authorization = _options.Token is { } token ? $"Authorization: Bearer {token}\r\n" : "";
         var head = $"{request} HTTP/1.1\r\nHost: {endpoint.Authority}\r\n{authorization}Connection: close\r\nContent-Length: {bodyBytes}\r\n\r\n";
@@ -112,6 +116,20 @@ internal sealed class SlowClients : IAsyncDisposable
 
     private async Task<Stream> OpenAsync(Socket socket, Uri endpoint)
     {
+        await _opening.WaitAsync(_stop.Token).ConfigureAwait(false);
+        try
+        {
+            return await ConnectAsync(socket, endpoint).ConfigureAwait(false);
+        }
+        finally
+        {
+            _opening.Release();
+        }
+    }
+
+    private async Task<Stream> ConnectAsync(Socket socket, Uri endpoint)
+    {
+        await socket.ConnectAsync(endpoint.Host, endpoint.Port, _stop.Token).ConfigureAwait(false);
         var plain = new NetworkStream(socket);
         if (endpoint.Scheme != Uri.UriSchemeHttps)
         {
