@@ -1,6 +1,6 @@
 namespace OrleansStore.Contract;
 
-// These records declare the members of a transaction for TransactionReader and for the OpenAPI document. They are never instantiated.
+// These records declare the members of a transaction for TransactionReader and for the OpenAPI document. Only steps on files are written from them.
 
 /// <summary>Operations that are applied atomically if all conditions hold.</summary>
 /// <param name="Guards">The conditions in the older format. Use either this member or <c>if</c>.</param>
@@ -35,12 +35,15 @@ internal sealed record GuardBody(
 /// <param name="Lease">Compares the lease of the record. Null stands for no lease.</param>
 /// <param name="Op">The operator: <c>=</c> (the default), <c>!=</c>, <c>&lt;</c> or <c>&gt;</c>.</param>
 /// <param name="Keyspace">The keyspace of the key, if it is not that of the request.</param>
+/// <param name="File">The path of a file, in place of <c>key</c>. Its <c>version</c> is its revision, and its bytes cannot be compared.</param>
 internal sealed record CompareBody(
     StoreKey? Key = null, StoreKey? Prefix = null, Revision? CreateRevision = null, Revision? Revision = null, ulong? Version = null, byte[]? Value = null,
-    string? Text = null, bool? Exists = null, int? Count = null, LeaseId? Lease = null, string? Op = null, string? Keyspace = null);
+    string? Text = null, bool? Exists = null, int? Count = null, LeaseId? Lease = null, string? Op = null, string? Keyspace = null, string? File = null);
 
 /// <summary>One operation of a transaction. It has exactly one member.</summary>
-internal sealed record StepBody(PutBody? Put = null, DeleteBody? Delete = null, GetBody? Get = null, IncrementBody? Increment = null);
+internal sealed record StepBody(
+    PutBody? Put = null, DeleteBody? Delete = null, GetBody? Get = null, IncrementBody? Increment = null, CommitFileBody? CommitFile = null,
+    MoveFileBody? MoveFile = null, DeleteFileBody? DeleteFile = null);
 
 /// <summary>Writes a record.</summary>
 /// <param name="Key">The key, percent-encoded.</param>
@@ -79,3 +82,20 @@ internal sealed record GetBody(StoreKey? Key = null, StoreKey? Prefix = null, in
 /// <param name="Keyspace">The keyspace of the key, if it is not that of the request.</param>
 internal sealed record IncrementBody(
     StoreKey Key, long? By = null, long? Min = null, long? Max = null, string? Ttl = null, WallTime? Expires = null, string? Keyspace = null);
+
+/// <summary>Makes a file of an upload.</summary>
+/// <param name="Upload">The id of the upload.</param>
+/// <param name="Parts">The parts, in rising order of their numbers. The default is all parts.</param>
+/// <param name="Crc32c">The checksum that the whole file must have.</param>
+/// <param name="Ttl">The time to live of the file, such as <c>30s</c>, or <c>never</c>.</param>
+/// <param name="Lease">The lease to attach the file to.</param>
+internal sealed record CommitFileBody(string Upload, IReadOnlyList<PartBody>? Parts = null, string? Crc32c = null, string? Ttl = null, LeaseId? Lease = null);
+
+/// <summary>Moves a file, and replaces a file at the target.</summary>
+/// <param name="From">The path of the file, percent-encoded.</param>
+/// <param name="To">Its new path.</param>
+internal sealed record MoveFileBody(string From, string To);
+
+/// <summary>Deletes a file.</summary>
+/// <param name="Path">The path, percent-encoded.</param>
+internal sealed record DeleteFileBody(string Path);

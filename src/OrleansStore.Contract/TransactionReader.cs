@@ -16,7 +16,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
 {
     private const int DefaultLimit = 100;
     private const int MaxKeyspaceLength = 63;
-    private const string OneOperation = "An operation must have exactly one of put, delete, get and increment.";
+    private const string OneOperation = "An operation must have exactly one of put, delete, get, increment, commitFile, moveFile and deleteFile.";
 
     private static readonly string[] BodyNames = ContractJson.NamesOf<TransactionBody>();
     private static readonly string[] GuardNames = ContractJson.NamesOf<GuardBody>();
@@ -26,7 +26,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
     private static readonly string[] DeleteNames = ContractJson.NamesOf<DeleteBody>();
     private static readonly string[] GetNames = ContractJson.NamesOf<GetBody>();
     private static readonly string[] IncrementNames = ContractJson.NamesOf<IncrementBody>();
-    private static readonly string[] ComparedNames = [.. CompareNames.Except(["key", "prefix", "op", "keyspace"])];
+    private static readonly string[] ComparedNames = [.. CompareNames.Except(["key", "prefix", "op", "keyspace", "file"])];
 
     private readonly List<Guard> _locks = [];
     private readonly List<Guard> _guards = [];
@@ -66,7 +66,9 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
             : null;
 
         // Locks are checked first. A lost lock has its own error, so it needs no index among the guards.
-        var transaction = mistake is null ? new Transaction([.. _locks, .. _guards], operations, otherwise, maxValueBytes) : throw json.Error(mistake);
+        var transaction = mistake is null
+            ? new Transaction([.. _locks, .. _guards], operations, otherwise, StoreLimits.MaxValueBytes)
+            : throw json.Error(mistake);
         var hasOperations = !seen.Contains("if") && !transaction.IsExtended;
         return new ParsedTransaction(transaction, [.. new int[_locks.Count], .. _places], hasOperations, !hasOperations || !seen.Contains("guards"));
     }
@@ -107,9 +109,10 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
             while (json.TryReadName(seen, StepNames, out var name))
             {
                 operation = operation is null ? ReadOperation(ref json, name) : throw json.Error(OneOperation);
-                if (!operation.IsRead && !changed.Add((operation.Key, operation.Keyspace)))
+                if ((!operation.IsRead && !changed.Add((operation.Key, operation.Keyspace)))
+                    || (name == "moveFile" && !changed.Add((new StoreKey(NamespaceId.Files, operation.Value), null))))
                 {
-                    throw json.Error("The key is changed twice. Only one operation of a branch may change it.");
+                    throw json.Error($"The {(operation.Key.Namespace.BelongsToFiles ? "file" : "key")} is changed twice. Only one operation of a branch may change it.");
                 }
             }
 
@@ -122,6 +125,12 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
 
     private Operation ReadOperation(ref StrictJson json, string name)
     {
+        if (FileStepJson.TryRead(ref json, name, parseTimeToLive) is { } onFile)
+        {
+            Count(json, onFile.Key.Bytes.Length + onFile.Value.Length);
+            return onFile;
+        }
+
         var members = ReadMembers(ref json, name switch { "put" => PutNames, "delete" => DeleteNames, "get" => GetNames, _ => IncrementNames });
         var key = members.Key;
         Count(json, key.Bytes.Length);
@@ -168,6 +177,9 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         return members.Compared switch
         {
             null => throw json.Error($"The compare has no field. Add one of {string.Join(", ", ComparedNames)}."),
+            "value" or "text" or "count" when key.Namespace == NamespaceId.Files =>
+                throw json.Error($"'{members.Compared}' cannot be compared for a file. Use exists, revision, createRevision or lease."),
+            "version" when key.Namespace == NamespaceId.Files => CompareNumber(CompareField.Revision),
             "lease" or "exists" when op is not (CompareOperator.Equal or CompareOperator.NotEqual) =>
                 throw json.Error($"'{members.Compared}' can only be compared with = or !=."),
             "lease" => isPrefix ? Guard.CompareRangeLease(key, op, members.Lease) : Guard.CompareLease(key, op, members.Lease),
@@ -202,7 +214,10 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
 
     private Members ReadMember(in StrictJson json, string name, in Members members) => name switch
     {
-        "key" or "prefix" when !members.Key.IsDefault => throw json.Error("Give either 'key' or 'prefix', not both."),
+        "key" or "prefix" or "file" when !members.Key.IsDefault => throw json.Error(
+            name == "file" || members.Key.Namespace == NamespaceId.Files ? "'file' takes the place of 'key' or 'prefix'. Give only one of them."
+            : "Give either 'key' or 'prefix', not both."),
+        "file" => members with { Key = FileLimits.KeyOf(json.ReadText(FileText.ParsePath)) },
         "key" or "prefix" => members with { Key = json.ReadText(parseKey), IsPrefix = name == "prefix" },
         "value" or "text" when members.Value is not null => throw json.Error("The value is given twice. Give either 'value' or 'text'."),
         "value" => members with { Value = CheckValue(json, json.ReadBytes()) },

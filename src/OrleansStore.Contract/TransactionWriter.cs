@@ -24,9 +24,10 @@ internal static class TransactionWriter
         json.WriteStartObject();
 
         // Use the older format if it is sufficient, because every release of the store accepts it.
+        var isExtended = transaction.IsExtended || transaction.UsesFiles;
         var locks = guards.RemoveAll(static guard => guard.Kind != GuardKind.HoldsLock);
         var conditions = guards.RemoveAll(static guard => guard.Kind == GuardKind.HoldsLock);
-        WriteArray(json, transaction.IsExtended ? "if"u8 : "guards"u8, conditions, (json, guard) => WriteGuard(json, guard, transaction.IsExtended));
+        WriteArray(json, isExtended ? "if"u8 : "guards"u8, conditions, (json, guard) => WriteGuard(json, guard, isExtended));
         if (!locks.IsEmpty)
         {
             WriteArray(json, "lock"u8, locks, WriteLock);
@@ -99,6 +100,12 @@ internal static class TransactionWriter
 
     private static void WriteOperation(Utf8JsonWriter json, Operation step)
     {
+        if (step.Key.Namespace.BelongsToFiles)
+        {
+            FileStepJson.Write(json, step.ToStep());
+            return;
+        }
+
         json.WriteStartObject();
         json.WriteStartObject(
             step.Kind switch { OperationKind.Put => "put"u8, OperationKind.Delete => "delete"u8, OperationKind.Increment => "increment"u8, _ => "get"u8 });
@@ -146,7 +153,7 @@ internal static class TransactionWriter
 
     private static void WriteKey(Utf8JsonWriter json, StoreKey key, bool isPrefix, string? keyspace)
     {
-        json.WriteString(isPrefix ? "prefix"u8 : "key"u8, PercentEncoding.Encode(key.Bytes.Span));
+        json.WriteString(isPrefix ? "prefix"u8 : key.Namespace == NamespaceId.Files ? "file"u8 : "key"u8, PercentEncoding.Encode(key.Bytes.Span));
         WriteIfAny(json, "keyspace"u8, keyspace);
     }
 
