@@ -113,6 +113,7 @@ internal sealed class OpenedFile : IDisposable
         var home = new BlockHome(_scope.Records.Keyspace, Info.Content);
         return _scope.Runtime.Blocks.ReadAsync(home, block.Record, (int)(offset - block.Offset), (int)(end - offset), ReportDamage, cancellationToken);
 
-        void ReportDamage(BlockCopy copy) => _scope.Start("mark a damaged copy", (records, token) => records.MarkDamagedAsync(block.Key, copy.Id, token));
+        void ReportDamage(BlockCopy copy) =>
+            _scope.Start("mark a damaged copy", async (records, token) => await records.MarkDamagedAsync(block.Key, copy.Id, token));
     }
 }

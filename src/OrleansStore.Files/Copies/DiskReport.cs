@@ -11,6 +11,7 @@ internal sealed record DiskReport(DiskId Id, DatacenterId Datacenter, string Sil
 
     public long CapacityBytes { get; init; }
 
+    /// <summary>The space that copies may still use, without the reserve.</summary>
     public long FreeBytes { get; init; }
 
     /// <summary>The number of bytes that are being written or read.</summary>
@@ -27,4 +28,13 @@ internal sealed record DiskReport(DiskId Id, DatacenterId Datacenter, string Sil
 
     /// <summary>Whether the first sweep since the disk was opened has ended.</summary>
     public bool IsSwept { get; init; }
+
+    /// <summary>The number of copies that the last sweep left in place.</summary>
+    public long SweptCopies { get; init; }
+
+    /// <summary>How far the running scrub has come, from 0 to 100; null if none is running.</summary>
+    public byte? ScrubPercent { get; init; }
+
+    /// <summary>When the last complete scrub ended; null if none has.</summary>
+    public WallTime? ScrubbedAt { get; init; }
 }

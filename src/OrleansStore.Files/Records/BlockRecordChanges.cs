@@ -6,22 +6,25 @@ namespace OrleansStore.Files.Records;
 internal static class BlockRecordChanges
 {
     /// <summary>Marks a copy as damaged, so that the keeper replaces it. Does nothing if the record no longer names the copy.</summary>
-    public static async ValueTask MarkDamagedAsync(this FileRecords records, StoreKey key, CopyId copy, CancellationToken cancellationToken)
+    /// <returns>Whether this call marked it.</returns>
+    public static async ValueTask<bool> MarkDamagedAsync(this FileRecords records, StoreKey key, CopyId copy, CancellationToken cancellationToken)
     {
         while (await records.GetAsync(key, cancellationToken) is { } record)
         {
             var block = BlockRecord.Decode(record.Value);
             if (!block.Copies.Any(named => named.Id == copy && !named.IsDamaged))
             {
-                return;
+                return false;
             }
 
             var marked = block with { Copies = [.. block.Copies.Select(named => named.Id == copy ? named with { IsDamaged = true } : named)] };
             var change = Transaction.Of(Operation.Put(key, marked.Encode()), Guard.RevisionIn(key, record.ModifyRevision));
             if (await records.TryWriteAsync(change, cancellationToken))
             {
-                return;
+                return true;
             }
         }
+
+        return false;
     }
 }

@@ -32,4 +32,9 @@ public interface IFile : IAsyncDisposable
     /// Makes all previous writes and the file length durable. The file's name is durable only after <see cref="IFileSystem.SyncDirectoryAsync"/>.
     /// </summary>
     ValueTask SyncAsync();
+
+    /// <summary>Asks the operating system to forget its cached pages of the file, so that the next read reaches the device. It may decline.</summary>
+    internal void DropCache()
+    {
+    }
 }

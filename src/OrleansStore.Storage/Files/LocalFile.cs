@@ -59,6 +59,8 @@ internal sealed class LocalFile(string path, SafeFileHandle handle) : IFile
         return ValueTask.CompletedTask;
     }
 
+    void IFile.DropCache() => NativeCache.Drop(handle);
+
     public ValueTask DisposeAsync()
     {
         handle.Dispose();

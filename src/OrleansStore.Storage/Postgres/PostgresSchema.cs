@@ -11,6 +11,7 @@ public static class PostgresSchema
 
     private const string RolesScript = "roles.sql";
     private const string KeyringScript = "keyring.sql";
+    private const string BlocksScript = "blocks.sql";
 
     /// <summary>Returns the schema version of a database, or 0 if it has no schema.</summary>
     /// <param name="connectionString">The connection string of the database.</param>
@@ -24,7 +25,7 @@ public static class PostgresSchema
 
     /// <summary>
     /// Upgrades a database to <see cref="Version"/>. It creates the runtime role if the role is missing and the login may create it, then runs every script
-    /// that has not been applied yet. It also adds the table for the keyring, which has no version.
+    /// that has not been applied yet. It also adds the tables for the keyring and for the blocks of files, which have no version.
     /// </summary>
     /// <param name="connectionString">
     /// A connection string whose login may create a schema in the database. That login becomes the schema's owner and should not be used to run stores.
@@ -76,8 +77,22 @@ public static class PostgresSchema
             await ExecuteAsync(connection, ReadScript(KeyringScript), cancellationToken);
         }
 
+        if (!await HasBlockTablesAsync(connection, cancellationToken))
+        {
+            await ExecuteAsync(connection, ReadScript(BlocksScript), cancellationToken);
+        }
+
         return applied;
     }
+
+    /// <summary>Returns whether a database has the tables that make it a disk for the blocks of files.</summary>
+    internal static Task<bool> HasBlockTablesAsync(string connectionString, CancellationToken cancellationToken) =>
+        RunAsync(connectionString, connection => HasBlockTablesAsync(connection, cancellationToken), cancellationToken);
+
+    internal static async Task<bool> HasBlockTablesAsync(NpgsqlConnection connection, CancellationToken cancellationToken) => await ScalarAsync(
+        connection,
+        "SELECT to_regclass('orleansstore.block_disk') IS NOT NULL AND to_regclass('orleansstore.block_chunk') IS NOT NULL",
+        cancellationToken) is true;
 
     internal static async Task<bool> HasKeyringTableAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>
         await ScalarAsync(connection, "SELECT to_regclass('orleansstore.keyring') IS NOT NULL", cancellationToken) is true;

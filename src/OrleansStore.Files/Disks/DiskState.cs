@@ -1,0 +1,162 @@
+using OrleansStore.Files.Copies;
+using OrleansStore.Storage.Space;
+
+namespace OrleansStore.Files.Disks;
+
+/// <summary>The space, load and state of a disk, and the decision whether it accepts a copy. It performs no IO. Safe for concurrent use.</summary>
+/// <param name="location">The folder or database, for messages.</param>
+internal sealed class DiskState(string location)
+{
+    private readonly Lock _gate = new();
+    private long _capacityBytes;
+    private long _freeBytes;
+    private long _reserveBytes;
+    private long _writingBytes;
+    private long _readingBytes;
+    private bool _isDraining;
+    private bool _isEmpty;
+    private string? _failure;
+    private string? _outage;
+
+    // Counts the copies that were begun or ended, so that a listing can tell whether a writer overlapped it.
+    private long _writerEvents;
+
+    /// <summary>Raised when <see cref="IsDraining"/> has changed.</summary>
+    public event Action? DrainingChanged;
+
+    public string Location => location;
+
+    /// <summary>Whether this process created the disk, so that no copy can have gone missing while it was closed.</summary>
+    public bool IsNew { get; set; }
+
+    /// <summary>Whether the last listing found no copy, and none has been begun since. False until the first listing.</summary>
+    public bool IsEmpty => Volatile.Read(ref _isEmpty);
+
+    /// <summary>Whether the disk refuses new copies so that it can be emptied. Ending a drain also clears <see cref="Failure"/>.</summary>
+    public bool IsDraining
+    {
+        get => Volatile.Read(ref _isDraining);
+        set
+        {
+            lock (_gate)
+            {
+                if (_isDraining == value)
+                {
+                    return;
+                }
+
+                (_isDraining, _failure) = (value, value ? _failure : null);
+            }
+
+            DrainingChanged?.Invoke();
+        }
+    }
+
+    /// <summary>The error of the first write or sync that failed; null if none has. A disk that has failed still serves reads.</summary>
+    public string? Failure => Volatile.Read(ref _failure);
+
+    /// <summary>Whether the free space is so near the reserve that copies should not lie aside.</summary>
+    public bool IsShortOfSpace
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return SpareBytes < (_reserveBytes / 2) + FileLimits.MaxBlockBytes;
+            }
+        }
+    }
+
+    private long SpareBytes => _freeBytes - _writingBytes - _reserveBytes;
+
+    /// <summary>Fills in what the disk knows about itself. The free bytes are those that copies may still use.</summary>
+    public DiskReport Describe(DiskReport report)
+    {
+        lock (_gate)
+        {
+            return report with
+            {
+                IsReachable = report.IsReachable && _outage is null,
+                CapacityBytes = _capacityBytes,
+                FreeBytes = Math.Max(0, SpareBytes),
+                BusyBytes = _writingBytes + Volatile.Read(ref _readingBytes),
+                AcceptsCopies = !_isDraining && _failure is null && _outage is null && SpareBytes > 0,
+                HasFailed = _failure is not null,
+                IsEmpty = _isEmpty,
+            };
+        }
+    }
+
+    /// <summary>Records a measurement.</summary>
+    /// <param name="capacityBytes">The size of the volume.</param>
+    /// <param name="freeBytes">Its free space.</param>
+    /// <param name="reserveBytes">The free space that copies must leave.</param>
+    public void NoteSpace(long capacityBytes, long freeBytes, long reserveBytes)
+    {
+        lock (_gate)
+        {
+            (_capacityBytes, _freeBytes, _reserveBytes, _outage) = (capacityBytes, freeBytes, reserveBytes, null);
+        }
+    }
+
+    /// <summary>Records that a measurement failed. The disk refuses copies until the next <see cref="NoteSpace"/>.</summary>
+    /// <returns>Whether the previous measurement had succeeded.</returns>
+    public bool NoteOutage(string reason) => Interlocked.Exchange(ref _outage, reason) is null;
+
+    /// <summary>Records that a write or a sync failed.</summary>
+    /// <returns>Whether it is the first failure.</returns>
+    public bool NoteFailure(string reason) => Interlocked.CompareExchange(ref _failure, reason, null) is null;
+
+    /// <summary>Admits a copy and sets space aside for it, until <see cref="EndWrite"/>.</summary>
+    /// <exception cref="StoreException">The disk refuses the copy.</exception>
+    public void BeginWrite(long bytes)
+    {
+        lock (_gate)
+        {
+            if ((_failure ?? _outage ?? (_isDraining ? "It is being drained." : null)) is { } reason)
+            {
+                throw new StoreException(ErrorCode.Unavailable, $"The disk {location} accepts no new blocks. {reason}", isTransient: true);
+            }
+
+            if (bytes > SpareBytes)
+            {
+                throw new StoreException(
+                    ErrorCode.DiskFull,
+                    $"The disk {location} has {ByteText.Of(Math.Max(0, _freeBytes - _writingBytes))} free and keeps {ByteText.Of(_reserveBytes)} in reserve, "
+                    + $"so it cannot store {ByteText.Of(bytes)}. Delete files or add a disk.",
+                    isTransient: true);
+            }
+
+            _writingBytes += bytes;
+            _writerEvents++;
+            _isEmpty = false;
+        }
+    }
+
+    /// <param name="bytes">The argument of <see cref="BeginWrite"/>.</param>
+    /// <param name="storedBytes">The space that the copy took, which counts as used until the next measurement.</param>
+    public void EndWrite(long bytes, long storedBytes)
+    {
+        lock (_gate)
+        {
+            _writingBytes -= bytes;
+            _freeBytes -= storedBytes;
+            _writerEvents++;
+        }
+    }
+
+    /// <summary>Adds the bytes of a read that begins, or subtracts those of one that has ended.</summary>
+    public void CountReading(long bytes) => Interlocked.Add(ref _readingBytes, bytes);
+
+    /// <summary>Returns the ticket for <see cref="NoteListing"/>. Call it before the listing begins.</summary>
+    public long BeginListing() => Volatile.Read(ref _writerEvents);
+
+    /// <summary>Records the result of listing the whole disk. The disk counts as empty only if no writer overlapped the listing.</summary>
+    public void NoteListing(long ticket, bool hasCopies)
+    {
+        lock (_gate)
+        {
+            _isEmpty = !hasCopies && ticket == _writerEvents && _writingBytes == 0;
+        }
+    }
+}
