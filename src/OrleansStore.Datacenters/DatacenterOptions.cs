@@ -1,4 +1,5 @@
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Topologies;
@@ -58,6 +59,9 @@ public sealed class DatacenterOptions
     /// <summary>The timeouts and limits of the storage.</summary>
     public StorageOptions Storage { get; init; } = new();
 
+    /// <summary>The folders for the blocks of files. By default, a datacenter on files keeps them in its data folder.</summary>
+    public BlockOptions Blocks { get; init; } = new();
+
     /// <summary>The source of the master key for encryption at rest. By default, the data is not encrypted.</summary>
     public EncryptionOptions Encryption { get; init; } = new();
 
@@ -92,6 +96,7 @@ public sealed class DatacenterOptions
         }
 
         errors.AddRange(Access.FindErrors(Security));
+        errors.AddRange(Blocks.Validate());
         errors.AddRange(Encryption.Validate());
         errors.AddRange(Buckets.Validate());
         errors.AddRange(Router.Validate());

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.DataDirectories;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Identity;
@@ -96,6 +97,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         var routing = options.Router with { Access = access };
         _router = new StoreRouter(_silo, _topology, options.Authorizer, status, environment.Time, environment.Random, routing);
         _access.Attach(((IRequestExecutor)_router).Access!);
+        Files = new DatacenterFiles(options, environment, uplink, _topology, isEncrypted: keys is not null);
+        _router.DefaultKeyspace.Files = Files.Runtime;
     }
 
     /// <summary>The store, through this datacenter.</summary>
@@ -112,6 +115,9 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
     /// <summary>Completes when the datacenter has stopped. Faults if it cannot continue, in which case the process must exit.</summary>
     public Task Completion { get; private set; } = Task.CompletedTask;
+
+    /// <summary>The disks and transfers of this process.</summary>
+    internal DatacenterFiles Files { get; }
 
     /// <summary>The links to other datacenters.</summary>
     internal IDatacenterUplink Uplink => _uplink;
@@ -245,6 +251,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
         // Wait for this first, because a recovery that is still running would start the silo afterwards.
         await ObserveAsync(_serving);
+        await Files.DisposeAsync();
         if (_watch is { } watch)
         {
             await watch.DisposeAsync();
@@ -385,6 +392,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
             _encrypting = _encryption.RunAsync(new EncryptionContext(Name, encrypted, new BackgroundWork(_background, _stop.Token), _time, _logger));
         }
 
+        await Files.StartAsync(own.StoreId);
         if (_access.WasTurnedOn)
         {
             // Requests that have been waiting for the store were admitted before an empty folder could know the mode.

@@ -1,5 +1,6 @@
 using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Replicas;
@@ -61,6 +62,9 @@ public sealed class EmbeddedOptions
     /// <summary>The timeouts and limits of the storage.</summary>
     public StorageOptions Storage { get; init; } = new();
 
+    /// <summary>The folders for the blocks of files. By default, a datacenter on files keeps them in its data folder.</summary>
+    public BlockOptions Blocks { get; init; } = new();
+
     /// <summary>The source of the master key for encryption at rest. By default, the data is not encrypted.</summary>
     public EncryptionOptions Encryption { get; init; } = new();
 
@@ -88,6 +92,7 @@ public sealed class EmbeddedOptions
         Access = Access,
         Links = Links,
         Storage = Storage,
+        Blocks = Blocks,
         Encryption = Encryption,
         Buckets = Buckets,
         Router = Router,

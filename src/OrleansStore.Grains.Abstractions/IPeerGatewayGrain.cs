@@ -27,6 +27,15 @@ public interface IPeerGatewayGrain : IGrainWithIntegerKey
     [ResponseTimeout("00:00:01")]
     ValueTask<bool> OpenAsync(StreamId stream, string from, string to, bool isBulk);
 
+    /// <summary>Opens a stream for the blocks of files. Older releases lack this method.</summary>
+    /// <param name="stream">The stream id, chosen by the caller.</param>
+    /// <param name="from">The caller's datacenter, to which the opposite direction is sent.</param>
+    /// <param name="to">The datacenter that the caller means to reach.</param>
+    /// <returns>As <see cref="OpenAsync"/>. It is also false until the client for the opposite direction has connected.</returns>
+    [Alias("open-blocks")]
+    [ResponseTimeout("00:00:03")]
+    ValueTask<bool> OpenBlocksAsync(StreamId stream, string from, string to);
+
     /// <summary>Delivers bytes of a stream from the caller's datacenter to this one.</summary>
     /// <param name="batch">The bytes and their position in the stream.</param>
     /// <returns>True once the bytes are accepted and the reader has capacity for more. False if the stream no longer exists.</returns>

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using OrleansStore.Datacenters;
+using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Silos;
@@ -55,6 +56,9 @@ internal sealed partial class StoreEngine(
     /// <summary>The buckets of this silo; null before the store has started.</summary>
     public BucketSilo? Buckets => _datacenter?.Buckets;
 
+    /// <summary>The disks and transfers of this silo; null before the store has started.</summary>
+    public DatacenterFiles? Files => _datacenter?.Files;
+
     /// <summary>The access control of this silo; null before the store has started.</summary>
     public AccessControl? Access => _datacenter?.Store.FindAccessControl();
 
@@ -83,6 +87,7 @@ internal sealed partial class StoreEngine(
             var datacenter = _options.IsShared
                 ? await StoreDatacenter.StartSharedAsync(settings, ListenAsync, bucketGrains, cluster, loggers, time)
                 : await StoreDatacenter.StartAsync(settings, ListenAsync, bucketGrains, loggers, time);
+            datacenter.Files.Network.Silos = _options.IsShared ? services.GetRequiredService<ISiloDialer>() : null;
             bucketGrains.Replicas = datacenter.Buckets;
             topology.BucketCount = datacenter.BucketCount;
             (_datacenter, _gateways) = (datacenter, gateways);

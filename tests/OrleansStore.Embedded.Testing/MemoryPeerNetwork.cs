@@ -14,6 +14,8 @@ public sealed class MemoryPeerNetwork(VirtualWorld world, TimeSpan latency)
     private readonly Dictionary<DatacenterId, MemoryPeerTransport> _listeners = [];
     private readonly HashSet<(DatacenterId From, DatacenterId To)> _dead = [];
     private readonly HashSet<(DatacenterId From, DatacenterId To)> _bulkDead = [];
+    private readonly HashSet<(DatacenterId From, DatacenterId To)> _blocksDead = [];
+    private readonly Dictionary<(DatacenterId From, DatacenterId To), long> _blockRates = [];
     private readonly List<MemoryWire> _wires = [];
 
     internal VirtualWorld World => world;
@@ -37,11 +39,19 @@ public sealed class MemoryPeerNetwork(VirtualWorld world, TimeSpan latency)
     /// <summary>Makes the bulk connections from one datacenter to another carry nothing.</summary>
     public void CutBulk(DatacenterId from, DatacenterId to) => _bulkDead.Add((from, to));
 
+    /// <summary>Makes the connections for blocks from one datacenter to another carry nothing.</summary>
+    public void CutBlocks(DatacenterId from, DatacenterId to) => _blocksDead.Add((from, to));
+
+    /// <summary>Limits the bytes per second of each connection for blocks from one datacenter to another.</summary>
+    public void SlowBlocks(DatacenterId from, DatacenterId to, long bytesPerSecond) => _blockRates[(from, to)] = bytesPerSecond;
+
     /// <summary>Makes the line carry again; what waited on it goes on.</summary>
     public void Heal(DatacenterId from, DatacenterId to)
     {
         _dead.Remove((from, to));
         _bulkDead.Remove((from, to));
+        _blocksDead.Remove((from, to));
+        _blockRates.Remove((from, to));
         foreach (var wire in _wires)
         {
             wire.Wake();
@@ -60,7 +70,11 @@ public sealed class MemoryPeerNetwork(VirtualWorld world, TimeSpan latency)
     }
 
     internal bool IsDead(DatacenterId from, DatacenterId to, LinkClass linkClass) =>
-        _dead.Contains((from, to)) || (linkClass == LinkClass.Bulk && _bulkDead.Contains((from, to)));
+        _dead.Contains((from, to)) || (linkClass == LinkClass.Bulk && _bulkDead.Contains((from, to)))
+        || (linkClass == LinkClass.Blocks && _blocksDead.Contains((from, to)));
+
+    internal TimeSpan TravelTime(DatacenterId from, DatacenterId to, LinkClass linkClass, long bytes) =>
+        linkClass == LinkClass.Blocks && _blockRates.TryGetValue((from, to), out var rate) ? latency + TimeSpan.FromSeconds((double)bytes / rate) : latency;
 
     internal MemoryPeerTransport? Find(DatacenterId datacenter) => _listeners.GetValueOrDefault(datacenter);
 

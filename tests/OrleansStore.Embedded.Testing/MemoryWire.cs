@@ -61,7 +61,7 @@ internal sealed class MemoryWire
             while (!_isAborted)
             {
                 var read = await Stay(_sending.Reader.ReadAsync());
-                await Task.Delay(_network.Latency, _network.World.Outside.Time);
+                await Task.Delay(_network.TravelTime(_line.From, _line.To, _line.LinkClass, read.Buffer.Length), _network.World.Outside.Time);
                 await AliveAsync();
                 if (_isAborted)
                 {
@@ -69,7 +69,9 @@ internal sealed class MemoryWire
                 }
 
                 var bytes = read.Buffer.ToArray();
-                _network.World.Observe(bytes);
+
+                // Blocks are large, and each frame begins with its checksum.
+                _network.World.Observe(_line.LinkClass == LinkClass.Blocks ? bytes.AsSpan(0, Math.Min(bytes.Length, 64)) : bytes);
                 _receiving.Writer.Write(bytes);
                 _network.DeliveredBytes += read.Buffer.Length;
                 _sending.Reader.AdvanceTo(read.Buffer.End);

@@ -28,6 +28,9 @@ public sealed record PeerIdentity
     /// <summary>The link feature level of release 0.3. Programs below it know at most feature level 2 of the data.</summary>
     internal const uint RestoreLevel = 4;
 
+    /// <summary>The first feature level at which datacenters accept connections for the blocks of files.</summary>
+    internal const uint BlocksLevel = 4;
+
     /// <summary>The first feature level at which datacenters exchange their histories.</summary>
     internal const uint HistoryLevel = 2;
 

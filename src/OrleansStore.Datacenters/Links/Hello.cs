@@ -16,7 +16,7 @@ namespace OrleansStore.Datacenters.Links;
 /// offset size
 ///      0    4  "OSHI"
 ///      4    2  protocol version, 1
-///      6    1  link class: 1 control, 2 bulk
+///      6    1  link class: 1 control, 2 bulk, 3 blocks
 ///      7    1  phase of the sender's folder: 1 empty, 2 promised, 3 member, 4 joining
 ///      8    4  feature level
 ///     12    2  number of the sender's datacenter
@@ -100,7 +100,7 @@ internal sealed record Hello(LinkClass LinkClass, DatacenterId To, LinkSessionId
         }
 
         var linkClass = (LinkClass)source[6];
-        if (linkClass is not (LinkClass.Control or LinkClass.Bulk))
+        if (linkClass is not (LinkClass.Control or LinkClass.Bulk or LinkClass.Blocks))
         {
             throw new CorruptionException($"a hello has the unknown link class {(byte)linkClass}");
         }

@@ -14,6 +14,7 @@ internal sealed class LinkSession : IFrameSink
     private readonly LinkConnection _control;
     private readonly LinkLiveness _liveness;
     private readonly MonotonicTime _openedAt;
+    private readonly CancellationTokenSource _closed = new();
     private LinkConnection? _bulk;
     private Task _bulkRun = Task.CompletedTask;
     private PeerIdentity _announced;
@@ -74,6 +75,9 @@ internal sealed class LinkSession : IFrameSink
 
     /// <summary>Completes with the reason once both connections are closed and freed.</summary>
     public Task<Goodbye> Ended { get; }
+
+    /// <summary>Is cancelled when the session is closed.</summary>
+    public CancellationToken Closed => _closed.Token;
 
     /// <summary>Sends our hello on a control connection that the peer dialled. It goes through the queue, so no other frame can overtake it.</summary>
     public void Answer(Hello hello) => Invariant.Check(_control.Queue.TryWrite(FrameType.Hello, hello.Encode()), "an empty queue has room for a hello");
@@ -195,6 +199,7 @@ internal sealed class LinkSession : IFrameSink
         _end = reason;
         _control.Close();
         _bulk?.Close();
+        _closed.Cancel();
         _link.OnSessionClosed(this, reason);
     }
 

@@ -7,7 +7,7 @@ namespace OrleansStore.Datacenters.Links;
 /// <summary>Accepts incoming connections, identifies the peer, and passes each connection to that peer's link.</summary>
 internal sealed partial class PeerAcceptor(
     Func<PeerLink[]> links, DatacenterId self, string name, IPeerTransport transport, IHelloExchange exchange, LinkOptions options, LinkEnvironment environment,
-    Action<Exception> onDefect)
+    Action<Exception> onDefect, Func<BlockConnection, bool> tryAcceptBlocks)
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(1);
 
@@ -141,6 +141,11 @@ internal sealed partial class PeerAcceptor(
             return await RefuseAsync(connection, refusal.Reason, cancellationToken);
         }
 
+        if (hello.LinkClass == LinkClass.Blocks)
+        {
+            return await AdmitBlocksAsync(link, connection, hello, answer, cancellationToken);
+        }
+
         if (FindDisorder(link, hello) is { } disorder)
         {
             Log(connection.Remote, disorder);
@@ -151,6 +156,19 @@ internal sealed partial class PeerAcceptor(
         return hello.LinkClass == LinkClass.Control
             ? Begin(link, connection, hello, answer)
             : await CompleteAsync(link, connection, hello, answer, cancellationToken);
+    }
+
+    // Only the two ends of a link know the random id of its session. So the hello proves its sender, even if the transport does not.
+    private async Task<bool> AdmitBlocksAsync(PeerLink link, IPeerConnection connection, Hello hello, Hello answer, CancellationToken cancellationToken)
+    {
+        if (link.State != LinkState.Up || link.Session is not { } session || session.Id != hello.Session)
+        {
+            await Handshake.SendGoodbyeAsync(connection, new Goodbye(IsRefusal: false, "the link is not up in that session"), cancellationToken);
+            return false;
+        }
+
+        await Handshake.SendAsync(connection, answer, cancellationToken);
+        return tryAcceptBlocks(new BlockConnection(connection, session));
     }
 
     private string? FindDisorder(PeerLink link, Hello hello)

@@ -20,6 +20,26 @@ internal sealed class PeerDialer(PeerLink link, DatacenterId self, IPeerTranspor
         }
     }
 
+    /// <summary>Opens a connection for blocks within the current session. Either side of a link may do so.</summary>
+    /// <exception cref="IOException">The link is not up, or the peer did not accept the connection.</exception>
+    public async Task<BlockConnection> DialBlocksAsync(CancellationToken cancellationToken)
+    {
+        if (link.Session is not { } session || link.FeatureLevel < PeerIdentity.BlocksLevel)
+        {
+            throw new IOException($"the link to {link.Peer.Name} is not up, or its release has no files");
+        }
+
+        try
+        {
+            var (connection, _) = await OpenAsync(new Hello(LinkClass.Blocks, link.Peer.Datacenter, session.Id, exchange.Own), cancellationToken);
+            return new BlockConnection(connection, session);
+        }
+        catch (Exception reason) when (reason is PeerGoodbyeException or CorruptionException || ConnectionFailure.Is(reason))
+        {
+            throw new IOException(reason.Message, reason);
+        }
+    }
+
     private async Task<Goodbye> DialAsync(CancellationToken stop)
     {
         var id = new LinkSessionId(process, ++_attempts);

@@ -96,6 +96,9 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
 
     internal LinkMetrics Metrics => _metrics;
 
+    /// <summary>Takes over an incoming connection for blocks, or returns false to have it closed.</summary>
+    internal Func<BlockConnection, bool>? TryAcceptBlocks { get; set; }
+
     /// <summary>
     /// Completes when the links have been disposed of, and faults immediately on a bug in the links or the handler. The host must observe it, because the links
     /// are unreliable after a fault.
@@ -153,6 +156,14 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
 
     /// <inheritdoc/>
     public IReadOnlyList<LinkStatus> Status() => [.. _links.Select(link => link.Status)];
+
+    /// <summary>As <see cref="PeerDialer.DialBlocksAsync"/>; safe from any thread.</summary>
+    internal async Task<BlockConnection> DialBlocksAsync(DatacenterId peer, CancellationToken cancellationToken)
+    {
+        var dialer = new PeerDialer(Find(peer) ?? throw new IOException($"datacenter {peer} is not a peer"), _self, _transport, _exchange, _process);
+        return await await Task.Factory.StartNew(
+            () => dialer.DialBlocksAsync(cancellationToken), CancellationToken.None, TaskCreationOptions.DenyChildAttach, _environment.Scheduler);
+    }
 
     /// <summary>Changes the set of peers: creates links to new datacenters and ends the links to removed ones. Called on the links' scheduler.</summary>
     /// <param name="peers">The other datacenters, with their addresses if the topology has them.</param>
@@ -223,7 +234,7 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
     {
         _exchange.OwnChanged += OnOwnChanged;
         _process = _environment.Random.NextUInt64();
-        var acceptor = new PeerAcceptor(() => _links, _self, _name, _transport, _exchange, _options, _environment, Fail);
+        var acceptor = new PeerAcceptor(() => _links, _self, _name, _transport, _exchange, _options, _environment, Fail, AcceptsBlocks);
         _loops.AddRange([GuardAsync(TickAsync), GuardAsync(acceptor.RunAsync)]);
         foreach (var link in _links)
         {
@@ -241,6 +252,8 @@ public sealed partial class PeerLinks : IPeerLinks, IAsyncDisposable
         await (_probe?.Idle ?? Task.CompletedTask);
         _exchange.OwnChanged -= OnOwnChanged;
     }
+
+    private bool AcceptsBlocks(BlockConnection connection) => TryAcceptBlocks?.Invoke(connection) == true;
 
     private void Dial(PeerLink link)
     {

@@ -1,4 +1,5 @@
 using OrleansStore.Datacenters.Identity;
+using OrleansStore.Datacenters.Links;
 using OrleansStore.Placement;
 using OrleansStore.Service;
 using OrleansStore.Service.Availability;
@@ -54,6 +55,12 @@ internal interface IDatacenterUplink : IMemberDirectory, IAsyncDisposable
 
     /// <summary>The links.</summary>
     IPeerLinks Links { get; }
+
+    /// <summary>The links while this process holds them; otherwise null.</summary>
+    PeerLinks? HeldLinks { get; }
+
+    /// <summary>As <see cref="PeerLinks.TryAcceptBlocks"/>. It is set before <see cref="Start"/>.</summary>
+    Func<BlockConnection, bool>? TryAcceptBlocks { get; set; }
 
     /// <summary>Completes when the uplink is disposed of. Fails if the uplink cannot continue.</summary>
     Task Completion { get; }

@@ -67,7 +67,15 @@ internal sealed class OwnUplink : IDatacenterUplink
 
     public PeerLinks PeerLinks => _links;
 
+    public Func<BlockConnection, bool>? TryAcceptBlocks
+    {
+        get => _links.TryAcceptBlocks;
+        set => _links.TryAcceptBlocks = value;
+    }
+
     IPeerLinks IDatacenterUplink.Links => _links;
+
+    PeerLinks IDatacenterUplink.HeldLinks => _links;
 
     /// <summary>Reads the identity of the local storage and opens the transport.</summary>
     /// <exception cref="StoreException">

@@ -90,6 +90,13 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
     public IPeerLinks Links => _switch;
 
+    public PeerLinks? HeldLinks => _sole?.PeerLinks;
+
+    public Func<BlockConnection, bool>? TryAcceptBlocks { get; set; }
+
+    /// <summary>This silo.</summary>
+    public SiloName Silo => _cluster.Self;
+
     public SiloSwitch Switch => _switch;
 
     public Task Completion => _completion.Task;
@@ -323,6 +330,7 @@ internal sealed partial class SharedUplink : IDatacenterUplink
 
         var opened = await OwnUplink.OpenAsync(_home.Formation, Topology, Local, _listen, _options, _environment);
         opened.TopologyChanged += (_, _) => Follow(opened.Topology);
+        opened.TryAcceptBlocks = TryAcceptBlocks;
         opened.ReportSupport(_switch.FindCommonSupport());
         (_sole, _holding) = (opened, holding);
         _switch.Hold(opened.PeerLinks, holding.Number);

@@ -9,6 +9,15 @@ internal sealed record DiskReport(DiskId Id, DatacenterId Datacenter, string Sil
     /// <summary>Whether this process can reach the disk now.</summary>
     public bool IsReachable { get; init; }
 
+    /// <summary>Whether every silo of the datacenter serves the disk.</summary>
+    public bool IsShared { get; init; }
+
+    /// <summary>Whether two folders have this id. Neither accepts copies.</summary>
+    public bool IsDuplicate { get; init; }
+
+    /// <summary>When its silo opened the disk, in milliseconds since 1970.</summary>
+    public long OpenedAt { get; init; }
+
     public long CapacityBytes { get; init; }
 
     /// <summary>The space that copies may still use, without the reserve.</summary>

@@ -249,7 +249,7 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
         (to.Datacenter, to.ServiceId, to.DataDirectory, to.Postgres) = (from.Datacenter, from.ServiceId, from.DataDirectory, from.Postgres);
         (to.BucketCount, to.Primary, to.Join, to.Encryption) = (from.BucketCount, from.Primary, from.Join, from.Encryption);
         (to.StopPatience, to.Security, to.Access, to.Time) = (from.StopPatience, from.Security, from.Access, from.Time);
-        (to.Links, to.Storage, to.Buckets, to.Router) = (from.Links, from.Storage, from.Buckets, from.Router);
+        (to.Links, to.Storage, to.Blocks, to.Buckets, to.Router) = (from.Links, from.Storage, from.Blocks, from.Buckets, from.Router);
     }
 
     [LoggerMessage(20, LogLevel.Warning, "The silo could not leave its cluster within {Timeout} and stops without waiting any longer")]

@@ -1,5 +1,6 @@
 using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Replicas;
@@ -66,6 +67,9 @@ public sealed class OrleansStoreOptions
     /// <summary>The timeouts and limits of the storage.</summary>
     public StorageOptions Storage { get; set; } = new();
 
+    /// <summary>The folders for the blocks of files. By default, a datacenter on files keeps them in its data folder.</summary>
+    public BlockOptions Blocks { get; set; } = new();
+
     /// <summary>The source of the master key for encryption at rest. By default, the data is not encrypted.</summary>
     public EncryptionOptions Encryption { get; set; } = new();
 
@@ -121,6 +125,7 @@ public sealed class OrleansStoreOptions
         Access = Access,
         Links = Links,
         Storage = Storage,
+        Blocks = Blocks,
         Encryption = Encryption,
         Buckets = Buckets,
         Router = Router,

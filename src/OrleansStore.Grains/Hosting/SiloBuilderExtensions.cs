@@ -2,10 +2,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
+using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Access;
 using OrleansStore.Grains.Buckets;
+using OrleansStore.Grains.Disks;
 using OrleansStore.Grains.Links;
 using OrleansStore.Grains.Placement;
 using OrleansStore.Grains.Routing;
@@ -41,10 +43,13 @@ public static class SiloBuilderExtensions
         services.TryAddSingleton(static provider =>
             ActivatorUtilities.CreateInstance<BucketGrains>(provider, provider.GetRequiredService<IOptions<OrleansStoreOptions>>().Value.IsShared));
         services.TryAddSingleton<SiloServiceClient>();
+        services.TryAddSingleton<DiskServiceClient>();
+        services.TryAddSingleton<ISiloDialer>(static provider => provider.GetRequiredService<DiskServiceClient>());
         services.TryAddSingleton<ISiloCluster, SiloCluster>();
         services.TryAddSingleton<IStoreRouter, LocalRouter>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(static provider => provider.GetRequiredService<StoreEngine>());
         silo.AddGrainService<SiloService>();
+        silo.AddGrainService<DiskService>();
         services.AddPlacementDirector<BucketPlacement, BucketPlacementDirector>();
         return silo;
     }

@@ -6,7 +6,7 @@ using OrleansStore.Grains.Abstractions;
 namespace OrleansStore.Grains.Links;
 
 /// <summary>
-/// A byte stream to another datacenter, carried by calls to its gateway grain. Each flush is sent as a batch, and several batches can be in flight.
+/// A byte stream to another datacenter or silo, carried by grain calls. Each flush is sent as a batch, and several batches can be in flight.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -26,22 +26,30 @@ internal sealed class GatewayStream : IPeerConnection
     /// <summary>The maximum number of unacknowledged batches.</summary>
     public const int MaxUnderWay = 8;
 
-    // The limit for batches that arrive out of order. They are acknowledged immediately, so the sender's limit does not bound them.
-    private const int MaxEarly = 64;
+    /// <summary>The same for a stream of blocks: 16 MiB, which keeps a long and fast line busy.</summary>
+    public const int MaxBlocksUnderWay = 256;
+
+    // The limit for batches that arrive out of order, as a multiple of those in flight. They are acknowledged immediately, so the sender's limit does not
+    // bound them.
+    private const int EarlyFactor = 8;
 
     private static readonly PipeOptions Bounded = new(
         pauseWriterThreshold: 512 << 10, resumeWriterThreshold: 256 << 10, minimumSegmentSize: 16 << 10, useSynchronizationContext: false);
 
-    private readonly Pipe _input = new(Bounded);
-    private readonly Pipe _output = new(Bounded);
-    private readonly SemaphoreSlim _underWay = new(MaxUnderWay);
+    private static readonly PipeOptions Wide = new(
+        pauseWriterThreshold: 2 << 20, resumeWriterThreshold: 1 << 20, minimumSegmentSize: MaxBatchBytes, useSynchronizationContext: false);
+
+    private readonly Pipe _input;
+    private readonly Pipe _output;
+    private readonly SemaphoreSlim _underWay;
+    private readonly int _maxEarly;
     private readonly SemaphoreSlim _receiving = new(1);
     private readonly SortedDictionary<long, StreamBatch> _early = [];
 
     // It has no timer, so it holds no resources. It is not disposed of, because late callers may still read its token.
     private readonly CancellationTokenSource _broken = new();
     private readonly string _local;
-    private readonly RemoteGateway _gateway;
+    private readonly IStreamCarrier _gateway;
     private readonly GatewayStreams _streams;
     private Task _pump = Task.CompletedTask;
     private long _nextReceived;
@@ -50,11 +58,14 @@ internal sealed class GatewayStream : IPeerConnection
 
     /// <summary>Creates a stream that sends nothing until <see cref="OpenAsync"/> is called.</summary>
     /// <param name="id">Its id.</param>
-    /// <param name="local">The name of this datacenter.</param>
-    /// <param name="gateway">The other cluster.</param>
+    /// <param name="local">The name of this end.</param>
+    /// <param name="gateway">Calls the other end.</param>
     /// <param name="streams">The registry from which the stream is removed when it ends.</param>
-    public GatewayStream(StreamId id, string local, RemoteGateway gateway, GatewayStreams streams)
+    /// <param name="isForBlocks">Whether the stream carries the blocks of files.</param>
+    public GatewayStream(StreamId id, string local, IStreamCarrier gateway, GatewayStreams streams, bool isForBlocks = false)
     {
+        var (pipes, underWay) = isForBlocks ? (Wide, MaxBlocksUnderWay) : (Bounded, MaxUnderWay);
+        (_input, _output, _underWay, _maxEarly) = (new Pipe(pipes), new Pipe(pipes), new SemaphoreSlim(underWay), underWay * EarlyFactor);
         Id = id;
         _local = local;
         _gateway = gateway;
@@ -67,7 +78,7 @@ internal sealed class GatewayStream : IPeerConnection
 
     public PipeWriter Output => _output.Writer;
 
-    public string Remote => _gateway.Datacenter;
+    public string Remote => _gateway.Remote;
 
     public ValueTask OpenAsync(CancellationToken cancellationToken)
     {
@@ -107,7 +118,7 @@ internal sealed class GatewayStream : IPeerConnection
         await _receiving.WaitAsync();
         try
         {
-            if (_isBroken != 0 || batch.Sequence < _nextReceived || _early.Count >= MaxEarly)
+            if (_isBroken != 0 || batch.Sequence < _nextReceived || _early.Count >= _maxEarly)
             {
                 Break("the peer sent an invalid batch");
                 return false;

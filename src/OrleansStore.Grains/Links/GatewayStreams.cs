@@ -39,7 +39,14 @@ internal sealed class GatewayStreams
             return false;
         }
 
-        var stream = new GatewayStream(id, transport.Local, remote, this);
+        // The client for blocks starts on demand. Until it has connected, no answer could be sent.
+        var isForBlocks = linkClass == LinkClass.Blocks;
+        if (isForBlocks && !remote.IsConnected)
+        {
+            return false;
+        }
+
+        var stream = new GatewayStream(id, transport.Local, remote, this, isForBlocks);
         if (!_streams.TryAdd(id, stream))
         {
             return false;

@@ -74,11 +74,12 @@ internal sealed class GatewayTransport : IPeerTransport, IRosterTransport
     public async ValueTask<IPeerConnection> DialAsync(DatacenterId peer, LinkClass linkClass, CancellationToken cancellationToken)
     {
         var gateway = _gateways.Find(_names[peer], linkClass) ?? throw new IOException($"no gateway of {_names[peer]} is known");
-        var stream = new GatewayStream(new StreamId(new UInt128(_random.NextUInt64(), _random.NextUInt64())), Local, gateway, _streams);
+        var id = new StreamId(new UInt128(_random.NextUInt64(), _random.NextUInt64()));
+        var stream = new GatewayStream(id, Local, gateway, _streams, isForBlocks: linkClass == LinkClass.Blocks);
         _streams.Add(stream);
         try
         {
-            await gateway.OpenAsync(stream.Id, Local, linkClass == LinkClass.Bulk, cancellationToken);
+            await gateway.OpenAsync(stream.Id, Local, linkClass, cancellationToken);
             return stream;
         }
         catch (Exception reason) when (RemoteGateway.IsFailure(reason))

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Service.Peers;
 
 namespace OrleansStore.Grains.Links;
 
@@ -11,7 +12,7 @@ namespace OrleansStore.Grains.Links;
 /// dropped, would keep the link down until TCP gives up after about 15 minutes. A client whose calls time out is therefore replaced, and the gateways are
 /// temporarily left out in rotation.</para> <para>Safe for concurrent use. Calls fail with the exceptions that <see cref="IsFailure"/> recognizes.</para>
 /// </remarks>
-internal sealed partial class RemoteGateway : IAsyncDisposable
+internal sealed partial class RemoteGateway : IStreamCarrier, IAsyncDisposable
 {
     /// <summary>The number of consecutive timeouts after which the gateway is considered unresponsive.</summary>
     internal const int MissedCallLimit = 2;
@@ -41,6 +42,11 @@ internal sealed partial class RemoteGateway : IAsyncDisposable
     /// <summary>The name of the remote datacenter.</summary>
     public string Datacenter { get; }
 
+    /// <summary>Whether calls can be made.</summary>
+    public bool IsConnected => _client is not null;
+
+    string IStreamCarrier.Remote => Datacenter;
+
     /// <summary>Returns whether an exception indicates a failed call rather than a bug.</summary>
     public static bool IsFailure(Exception exception) =>
         exception is OrleansException or TimeoutException or IOException or OperationCanceledException or ObjectDisposedException or InvalidOperationException;
@@ -51,10 +57,13 @@ internal sealed partial class RemoteGateway : IAsyncDisposable
 
     /// <summary>Opens a stream.</summary>
     /// <exception cref="IOException">The other side refuses the stream or cannot be reached yet.</exception>
-    public async ValueTask OpenAsync(StreamId stream, string from, bool isBulk, CancellationToken cancellationToken)
+    public async ValueTask OpenAsync(StreamId stream, string from, LinkClass linkClass, CancellationToken cancellationToken)
     {
         var client = Client();
-        if (!await client.CallAsync(client.Gateway.OpenAsync(stream, from, Datacenter, isBulk)).AsTask().WaitAsync(cancellationToken))
+        var opening = linkClass == LinkClass.Blocks
+            ? client.Gateway.OpenBlocksAsync(stream, from, Datacenter)
+            : client.Gateway.OpenAsync(stream, from, Datacenter, linkClass == LinkClass.Bulk);
+        if (!await client.CallAsync(opening).AsTask().WaitAsync(cancellationToken))
         {
             throw new IOException($"{Datacenter} does not accept connections from {from} yet");
         }

@@ -10,13 +10,13 @@ namespace OrleansStore.Grains.Links;
 /// </summary>
 /// <remarks>
 /// The clients live as long as the store in this silo, whether or not it holds the links. A client takes seconds to start, which would delay taking over the
-/// links from a dead silo.
+/// links from a dead silo. Only the client for blocks starts on demand, so that a store without files does not pay for it.
 /// </remarks>
 internal sealed class RemoteGateways : IAsyncDisposable
 {
-    private static readonly LinkClass[] Classes = [LinkClass.Control, LinkClass.Bulk];
-
-    private readonly ConcurrentDictionary<(string, LinkClass), RemoteGateway> _gateways = new();
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, IReadOnlyList<PeerEndpoint>> _endpoints = [];
+    private readonly Dictionary<(string, LinkClass), RemoteGateway> _gateways = [];
     private readonly ConcurrentQueue<Task> _ending = [];
     private readonly Func<string, IReadOnlyList<PeerEndpoint>, LinkClass, RemoteGateway> _connect;
 
@@ -34,41 +34,55 @@ internal sealed class RemoteGateways : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns the gateway of a datacenter, or null if the datacenter is not a known peer.</summary>
-    public RemoteGateway? Find(string datacenter, LinkClass linkClass) => _gateways.GetValueOrDefault((datacenter, linkClass));
-
-    /// <summary>Starts connecting to a datacenter that has joined the store, unless it is already known. Calls must not overlap.</summary>
-    public void Add(string datacenter, IReadOnlyList<PeerEndpoint> endpoints)
+    /// <summary>Returns the gateway of a datacenter, which begins to connect if it is new. Returns null if the datacenter is not a known peer.</summary>
+    public RemoteGateway? Find(string datacenter, LinkClass linkClass)
     {
-        foreach (var linkClass in Classes)
+        lock (_gate)
         {
-            if (!_gateways.ContainsKey((datacenter, linkClass)))
+            if (!_gateways.TryGetValue((datacenter, linkClass), out var gateway) && _endpoints.TryGetValue(datacenter, out var endpoints))
             {
-                var gateway = _connect(datacenter, endpoints, linkClass);
-                _gateways[(datacenter, linkClass)] = gateway;
+                _gateways[(datacenter, linkClass)] = gateway = _connect(datacenter, endpoints, linkClass);
                 gateway.Start();
             }
+
+            return gateway;
+        }
+    }
+
+    /// <summary>Starts connecting to a datacenter that has joined the store, unless it is already known.</summary>
+    public void Add(string datacenter, IReadOnlyList<PeerEndpoint> endpoints)
+    {
+        lock (_gate)
+        {
+            _endpoints.TryAdd(datacenter, endpoints);
+            Find(datacenter, LinkClass.Control);
+            Find(datacenter, LinkClass.Bulk);
         }
     }
 
     /// <summary>Ends the connections to a datacenter that has left the store.</summary>
     public void Remove(string datacenter)
     {
-        foreach (var linkClass in Classes)
+        lock (_gate)
         {
-            if (_gateways.TryRemove((datacenter, linkClass), out var gateway))
+            _endpoints.Remove(datacenter);
+            foreach (var linkClass in Enum.GetValues<LinkClass>())
             {
-                _ending.Enqueue(gateway.DisposeAsync().AsTask());
+                if (_gateways.Remove((datacenter, linkClass), out var gateway))
+                {
+                    _ending.Enqueue(gateway.DisposeAsync().AsTask());
+                }
             }
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(_ending);
-        foreach (var gateway in _gateways.Values)
+        lock (_gate)
         {
-            await gateway.DisposeAsync();
+            _endpoints.Keys.ToList().ForEach(Remove);
         }
+
+        await Task.WhenAll(_ending);
     }
 }

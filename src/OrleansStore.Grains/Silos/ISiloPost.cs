@@ -44,6 +44,10 @@ internal interface ISiloPost : IGrainService
     [ResponseTimeout("00:00:01")]
     ValueTask<bool> OpenAsync(StreamId stream, string from, string to, bool isBulk);
 
+    /// <summary>As <see cref="IPeerGatewayGrain.OpenBlocksAsync"/>.</summary>
+    [ResponseTimeout("00:00:03")]
+    ValueTask<bool> OpenBlocksAsync(StreamId stream, string from, string to);
+
     /// <summary>As <see cref="IPeerGatewayGrain.SendAsync"/>.</summary>
     [ResponseTimeout("00:00:05")]
     ValueTask<bool> SendAsync([Immutable] StreamBatch batch);

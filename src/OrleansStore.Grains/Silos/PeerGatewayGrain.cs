@@ -17,6 +17,9 @@ internal sealed class PeerGatewayGrain(StoreEngine engine, ISiloCluster cluster,
     public ValueTask<bool> OpenAsync(StreamId stream, string from, string to, bool isBulk) =>
         OtherHolder?.OpenAsync(stream, from, to, isBulk) ?? new(streams.TryAccept(stream, from, to, isBulk ? LinkClass.Bulk : LinkClass.Control));
 
+    public ValueTask<bool> OpenBlocksAsync(StreamId stream, string from, string to) =>
+        OtherHolder?.OpenBlocksAsync(stream, from, to) ?? new(streams.TryAccept(stream, from, to, LinkClass.Blocks));
+
     public ValueTask<bool> SendAsync(StreamBatch batch) => OtherHolder?.SendAsync(batch) ?? streams.ReceiveAsync(batch);
 
     public ValueTask AbortAsync(StreamId stream, string from)

@@ -48,6 +48,8 @@ internal sealed class SiloService(GrainId id, Silo silo, ILoggerFactory loggers,
     public ValueTask<bool> OpenAsync(StreamId stream, string from, string to, bool isBulk) =>
         new(streams.TryAccept(stream, from, to, isBulk ? LinkClass.Bulk : LinkClass.Control));
 
+    public ValueTask<bool> OpenBlocksAsync(StreamId stream, string from, string to) => new(streams.TryAccept(stream, from, to, LinkClass.Blocks));
+
     public ValueTask<bool> SendAsync(StreamBatch batch) => streams.ReceiveAsync(batch);
 
     public ValueTask AbortAsync(StreamId stream, string from)

@@ -1,0 +1,65 @@
+using OrleansStore.Datacenters.Links;
+using OrleansStore.Datacenters.Uplinks;
+using OrleansStore.Files;
+using OrleansStore.Files.Blocks;
+using OrleansStore.Files.Transfer;
+using OrleansStore.Placement;
+
+namespace OrleansStore.Datacenters.Blocks;
+
+/// <summary>The file system of one process: its disks, its transfers, and the runtime for its requests.</summary>
+internal sealed class DatacenterFiles : IAsyncDisposable
+{
+    private readonly LocalDisks _disks;
+
+    /// <param name="options">The options of the datacenter.</param>
+    /// <param name="environment">The clocks, scheduler, randomness and files.</param>
+    /// <param name="uplink">The links, which have not started yet.</param>
+    /// <param name="topology">The topology that the router follows.</param>
+    /// <param name="isEncrypted">Whether the datacenter encrypts its data.</param>
+    public DatacenterFiles(DatacenterOptions options, DatacenterEnvironment environment, IDatacenterUplink uplink, ITopologySource topology, bool isEncrypted)
+    {
+        var available = environment.Scheduler is null ? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes : long.MaxValue;
+        var poolBytes = options.Blocks.PoolBytes ?? BlockPool.CapacityFor(Math.Min(options.Buckets.MemoryLimitBytes ?? available, available));
+        Network = new BlockNetwork(uplink);
+        Node = new TransferNode(new TransferEnvironment
+        {
+            Local = uplink.Local,
+            Silo = (uplink as SharedUplink)?.Silo.Text ?? options.Datacenter,
+            Topology = topology,
+            Network = Network,
+            Pool = new BlockPool(poolBytes, environment.Time),
+            Scheduler = environment.TurnScheduler,
+            Time = environment.Time,
+            Random = environment.Random,
+            Logger = environment.Logger,
+            Encrypts = isEncrypted,
+            CopyBytesPerSecond = options.Buckets.CopyBytesPerSecond,
+        });
+        Runtime = new FileRuntime(Node.Blocks, Node.Control, options.Blocks.Requests, environment.Random, environment.Logger)
+        {
+            Stopping = Node.Context.Tasks.Stopping,
+        };
+        _disks = new LocalDisks(options, environment, Node);
+        uplink.TryAcceptBlocks = connection => Node.TryAccept(connection, isSilo: false);
+    }
+
+    public BlockNetwork Network { get; }
+
+    public TransferNode Node { get; }
+
+    public FileRuntime Runtime { get; }
+
+    /// <summary>As <see cref="LocalDisks.OpenAsync"/>, once the store is formed.</summary>
+    public Task StartAsync(StoreId store) => _disks.OpenAsync(store);
+
+    /// <summary>Takes over an open connection from another silo of this datacenter, or returns false if this process is stopping.</summary>
+    public bool TryAcceptFromSilo(IPeerConnection connection) => Node.TryAccept(new BlockConnection(connection, session: null), isSilo: true);
+
+    /// <summary>Ends all transfers and closes the disks. <see cref="StartAsync"/> must not be running.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await Node.DisposeAsync();
+        await _disks.DisposeAsync();
+    }
+}

@@ -1,0 +1,45 @@
+namespace OrleansStore.Files.Channels;
+
+/// <summary>Wakes the tasks that wait for a change. Take <see cref="Next"/>, check the condition, and then wait. Safe for concurrent use.</summary>
+/// <remarks>Semaphores and <c>Task.WaitAsync</c> continue on the thread pool, which a simulated run cannot repeat. This class stays on the caller's scheduler.</remarks>
+internal sealed class Signal(TimeProvider time)
+{
+    private static readonly TimeSpan MinTimeout = TimeSpan.FromMilliseconds(1);
+
+    private TaskCompletionSource? _next;
+
+    /// <summary>Completes at the next <see cref="Set"/>.</summary>
+    public Task Next
+    {
+        get
+        {
+            if (Volatile.Read(ref _next) is { } next)
+            {
+                return next.Task;
+            }
+
+            next = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            return (Interlocked.CompareExchange(ref _next, next, null) ?? next).Task;
+        }
+    }
+
+    public void Set() => Interlocked.Exchange(ref _next, null)?.SetResult();
+
+    /// <summary>Waits for a change or a timeout. It may return early, so the caller checks its condition again.</summary>
+    /// <param name="next">The value of <see cref="Next"/> from before the check.</param>
+    /// <param name="timeout">The longest wait, or null for no limit.</param>
+    /// <param name="cancellationToken">Ends the wait with an exception.</param>
+    public async ValueTask WaitAsync(Task next, TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        if (!next.IsCompleted)
+        {
+            using var timer = timeout is { } due ? time.CreateTimer(Wake, this, due > MinTimeout ? due : MinTimeout, Timeout.InfiniteTimeSpan) : null;
+            using var registration = cancellationToken.UnsafeRegister(Wake, this);
+            await next;
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    private static void Wake(object? signal) => ((Signal)signal!).Set();
+}

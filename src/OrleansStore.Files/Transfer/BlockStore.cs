@@ -1,0 +1,77 @@
+using System.Runtime.CompilerServices;
+using OrleansStore.Files.Blocks;
+using OrleansStore.Files.Copies;
+
+namespace OrleansStore.Files.Transfer;
+
+/// <summary>Stores and reads blocks for the callers of this process.</summary>
+internal sealed class BlockStore(TransferContext context) : IBlockStore
+{
+    public IBlockDraft Begin(KeyspaceId keyspace, int maxBytes, bool isFirst)
+    {
+        if (isFirst)
+        {
+            context.Pool.ThrowIfExhausted(PoolShare.Upload);
+        }
+
+        var environment = context.Environment;
+        var compress = WritePolicy.Find(environment.Topology.Current, keyspace)?.Rules.SkipsCompression != true;
+        var builder = new BlockBuilder(context.Pool, new BlockId(environment.Random.NextUInt64()), maxBytes, compress, environment.Encrypts);
+        return new Draft(context, keyspace, builder);
+    }
+
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(
+        BlockHome home, BlockRecord block, int offset, int length, Action<BlockCopy> reportDamage, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(offset);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(length);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(length, block.Length - offset);
+        var (end, first) = (offset + length, offset / FrameFormat.PlainBytes);
+        var request = new DiskRequest(DiskRequestKind.Read, home, BlockShape.Of(block), block.Copies)
+        {
+            FirstFrame = first,
+            FrameCount = ((end - 1) / FrameFormat.PlainBytes) - first + 1,
+        };
+        using var decoder = new FrameDecoder(context.Pool, block);
+        using var reader = new FrameReader(context, request, PoolShare.Read, reportDamage);
+        while (offset < end)
+        {
+            using var frame = await reader.ReadAsync(cancellationToken);
+            if (!decoder.TryDecode(frame, offset / FrameFormat.PlainBytes, out var plain))
+            {
+                reader.Reject();
+                continue;
+            }
+
+            var piece = plain[(offset % FrameFormat.PlainBytes)..];
+            piece = piece[..Math.Min(piece.Length, end - offset)];
+            offset += piece.Length;
+            context.Metrics.Read.Add(piece.Length);
+            yield return piece;
+        }
+    }
+
+    private sealed class Draft(TransferContext context, KeyspaceId keyspace, BlockBuilder builder) : IBlockDraft
+    {
+        private EncodedBlock? _block;
+
+        public int Length => builder.Length;
+
+        public ValueTask<Memory<byte>> GetMemoryAsync(CancellationToken cancellationToken) => builder.GetMemoryAsync(cancellationToken);
+
+        public void Advance(int count) => builder.Advance(count);
+
+        public async ValueTask<StoredBlock> StoreAsync(ContentId content, WallTime deadline, CancellationToken cancellationToken)
+        {
+            // A caller that gives up may dispose of the draft before this call has noticed.
+            using var block = (_block ??= builder.Seal()).Retain();
+            return await new BlockReplication(context, block, new BlockHome(keyspace, content), deadline).RunAsync(cancellationToken);
+        }
+
+        public void Dispose()
+        {
+            builder.Dispose();
+            Interlocked.Exchange(ref _block, null)?.Dispose();
+        }
+    }
+}
