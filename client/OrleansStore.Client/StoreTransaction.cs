@@ -19,6 +19,9 @@ public sealed class StoreTransaction
 
     internal StoreTransaction(TransactRound round, string? keyspace) => (_round, _keyspace) = (round, keyspace);
 
+    private TransactRound FileRound =>
+        _keyspace is null ? _round : throw new InvalidOperationException("A transaction can use only the files of its own keyspace.");
+
     /// <summary>The same round with the keys of another keyspace.</summary>
     /// <param name="keyspace">The keyspace name. It must not be the store's own keyspace, because a key must have only one name in a round.</param>
     /// <exception cref="ArgumentException"><paramref name="keyspace"/> is empty.</exception>
@@ -97,4 +100,34 @@ public sealed class StoreTransaction
         ArgumentNullException.ThrowIfNull(guard);
         _round.AddGuard(guard.In(guard.Keyspace ?? _keyspace));
     }
+
+    /// <summary>Describes a file, or returns null if there is none. The round is repeated if another caller changes the file.</summary>
+    /// <remarks>The result does not reflect the file changes of this round.</remarks>
+    /// <param name="path">The path.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="ArgumentException">The path is invalid, or the round reads too much.</exception>
+    /// <exception cref="StoreException">The read was not served in time, or was refused.</exception>
+    public ValueTask<StoreFileInfo?> GetFileInfoAsync(string path, CancellationToken cancellationToken = default) =>
+        FileRound.GetFileAsync(FileSteps.KeyOf(path), cancellationToken);
+
+    /// <summary>Commits an upload when the round has ended, with its time to live and lease. Its condition is added as by <see cref="When"/>.</summary>
+    /// <param name="upload">An upload from the same view of the store. Write it before the transaction, because rounds may be repeated.</param>
+    /// <exception cref="ArgumentException">The round already changes the file, or writes too many keys.</exception>
+    /// <exception cref="InvalidOperationException"><see cref="StoreUpload.WriteAsync"/> has not completed.</exception>
+    public void Commit(StoreUpload upload)
+    {
+        FileRound.WriteFile(FileSteps.Commit(Arguments.NotNull(upload), _round.Store), upload.Path);
+        if (FileSteps.GuardOf(upload.Path, upload.Options.Condition) is { } guard)
+        {
+            _round.AddGuard(guard);
+        }
+    }
+
+    /// <summary>Moves a file, which must exist, when the round has ended.</summary>
+    /// <exception cref="ArgumentException">A path is invalid, or the round already changes one of the files or writes too many keys.</exception>
+    public void MoveFile(string source, string target) => FileRound.WriteFile(FileSteps.Move(source, target), target, source);
+
+    /// <summary>Deletes a file when the round has ended. A missing file is not a failure.</summary>
+    /// <exception cref="ArgumentException">The path is invalid, or the round already changes the file or writes too many keys.</exception>
+    public void DeleteFile(string path) => FileRound.WriteFile(FileSteps.Delete(path), path);
 }

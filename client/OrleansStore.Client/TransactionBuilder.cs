@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using OrleansStore.Client.Transactions;
 
 namespace OrleansStore.Client;
 
@@ -92,6 +93,24 @@ public sealed class TransactionBuilder
     /// <param name="key">The key; no other operation may have it.</param>
     /// <exception cref="ArgumentException"><paramref name="key"/> is not a valid key.</exception>
     public TransactionBuilder Delete(StoreKey key) => Then(Operation.Delete(key));
+
+    /// <summary>Adds a condition on a file.</summary>
+    /// <exception cref="ArgumentException">The path is invalid, or the condition compares a value.</exception>
+    public TransactionBuilder WhenFile(string path, WriteCondition condition) => FileSteps.GuardOf(path, condition) is { } guard ? When(guard) : this;
+
+    /// <summary>Adds the commit of an upload, with its condition, time to live and lease. The transaction cannot have a second branch.</summary>
+    /// <param name="upload">An upload from the same view of the store as the transaction. It stays open if the transaction fails.</param>
+    /// <exception cref="InvalidOperationException"><see cref="StoreUpload.WriteAsync"/> has not completed.</exception>
+    public TransactionBuilder Commit(StoreUpload upload) =>
+        Then(FileSteps.Commit(Arguments.NotNull(upload), _store)).WhenFile(upload.Path, upload.Options.Condition);
+
+    /// <summary>Adds the move of a file, which must exist. The transaction cannot have a second branch.</summary>
+    /// <exception cref="ArgumentException">A path is invalid.</exception>
+    public TransactionBuilder MoveFile(string source, string target) => Then(FileSteps.Move(source, target));
+
+    /// <summary>Adds the deletion of a file. A missing file is not a failure.</summary>
+    /// <exception cref="ArgumentException">The path is invalid.</exception>
+    public TransactionBuilder DeleteFile(string path) => Then(FileSteps.Delete(path));
 
     /// <summary>Returns the transaction.</summary>
     /// <exception cref="ArgumentException">There are no guards and no operations, there are too many, or a key is changed twice.</exception>

@@ -49,11 +49,22 @@ public readonly struct WriteCondition
     /// <typeparam name="T">The type of the value.</typeparam>
     public static WriteCondition Unchanged<T>(StoreItem<T>? item) => item is null ? NotExists : RevisionIs(item.Revision);
 
+    /// <summary>The kind of the condition; 0 for none.</summary>
+    internal GuardKind Kind => _kind;
+
+    /// <summary>The revision that <see cref="RevisionIs"/> requires.</summary>
+    internal Revision Revision => _revision;
+
+    /// <summary>Returns this condition if it can apply to a file.</summary>
+    /// <exception cref="ArgumentException">It compares a value.</exception>
+    internal WriteCondition ForFile() =>
+        _kind != GuardKind.ValueEquals ? this : throw new ArgumentException("A condition cannot compare the bytes of a file. Compare its revision instead.");
+
     /// <summary>The transaction of one operation under this condition.</summary>
     /// <exception cref="ArgumentException">Key, value or condition are out of their range.</exception>
     internal Transaction Guarding(Operation operation) => new(ToGuards(operation.Key), [operation], StoreLimits.MaxValueBytes);
 
-    private ImmutableArray<Guard> ToGuards(StoreKey key) => _kind switch
+    internal ImmutableArray<Guard> ToGuards(StoreKey key) => _kind switch
     {
         0 => [],
         GuardKind.Exists => [Guard.Exists(key)],

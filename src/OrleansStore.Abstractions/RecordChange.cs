@@ -13,6 +13,9 @@ public sealed record RecordChange(RecordChangeKind Kind, StoreKey Key, Revision 
     /// <summary>Whether a previous record existed but is unavailable, because the change predates the store's retention of previous records.</summary>
     public bool LacksPrevious { get; init; }
 
+    /// <summary>In a client's watch of files, the file after a put. It takes the place of the record's value.</summary>
+    internal StoreFileInfo? File { get; init; }
+
     /// <summary>Omits values or the previous record. Returns this instance if there is nothing to omit.</summary>
     internal RecordChange Reduce(bool includeValues, bool includePrevious)
     {

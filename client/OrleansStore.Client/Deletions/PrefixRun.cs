@@ -7,9 +7,12 @@ internal static class PrefixRun
     /// <param name="prefix">The key prefix.</param>
     /// <param name="options">The options of the deletion.</param>
     /// <param name="sendAsync">Sends a request, with retries.</param>
+    /// <param name="noun">What is removed, for messages.</param>
+    /// <param name="keepsContext">Whether every request is sent from the caller's scheduler.</param>
     /// <exception cref="StoreException">A request was refused, or not served in time; the message says how many records had been removed.</exception>
     public static async ValueTask<DeletePrefixOutcome> RunAsync(
-        ReadOnlyMemory<byte> prefix, DeletePrefixOptions options, Func<PrefixDeletion, ValueTask<PrefixDeletionResult>> sendAsync)
+        ReadOnlyMemory<byte> prefix, DeletePrefixOptions options, Func<PrefixDeletion, ValueTask<PrefixDeletionResult>> sendAsync,
+        string noun = "records", bool keepsContext = false)
     {
         var request = new PrefixDeletion(NamespaceId.Default, prefix)
         {
@@ -24,12 +27,12 @@ internal static class PrefixRun
             try
             {
                 // Progress is reported on the caller's scheduler.
-                answer = await sendAsync(request).ConfigureAwait(options.Progress is not null);
+                answer = await sendAsync(request).ConfigureAwait(keepsContext || options.Progress is not null);
             }
             catch (StoreException fault) when (count > 0)
             {
                 throw new StoreException(
-                    fault.Code, $"{fault.Message} {count} records had been removed. Repeat the call to continue.", fault.IsTransient, fault);
+                    fault.Code, $"{fault.Message} {count} {noun} had been removed. Repeat the call to continue.", fault.IsTransient, fault);
             }
 
             if (answer.Status == WriteStatus.PreconditionFailed)

@@ -22,6 +22,8 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
 
     public bool IsRepeatable => call.IsRepeatable;
 
+    public TimeSpan TransferTime { get; private set; }
+
     private TimeSpan Now => environment.Endpoints.Now;
 
     /// <inheritdoc cref="RetryLoop.RunAsync"/>
@@ -61,7 +63,12 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
         using var message = CreateMessage(endpoint, serverTimeout);
         var sentAt = Now;
         var (isProbe, blame) = (endpoint.Health.Enter(sentAt), Blame.Undecided);
-        using var timer = environment.Timers.Start(timeout, cancellationToken);
+        using var timer = environment.Timers.Start(timeout + call.WorkTime, cancellationToken);
+        if (message.Content is RequestBody { IsTransfer: true } transfer)
+        {
+            TrackProgress(transfer, timer, timeout);
+        }
+
         try
         {
             using var response = await environment.Invoker.SendAsync(message, timer.Token).ConfigureAwait(false);
@@ -100,7 +107,11 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
         }
         finally
         {
-            environment.Endpoints.Report(endpoint, isProbe, blame, Now - sentAt);
+            // The duration of a transfer says nothing about the latency of the endpoint.
+            var (elapsed, body) = (Now - sentAt, message.Content as RequestBody);
+            body?.OnProgress = null;
+            TransferTime += elapsed < call.WorkTime ? elapsed : call.WorkTime;
+            environment.Endpoints.Report(endpoint, isProbe, blame, body is { IsTransfer: true } || call.WorkTime > TimeSpan.Zero ? null : elapsed);
         }
     }
 
@@ -114,6 +125,16 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
     public TimeSpan GetRemainingDelay() => _route.WaitFor(_route.Next(Now), Now);
 
     public TResult GiveUp(bool mayBeUnderWay, StoreException fault) => call.GiveUp(mayBeUnderWay, fault);
+
+    private void TrackProgress(RequestBody transfer, TimerPool.Timer timer, TimeSpan timeout)
+    {
+        var (earlier, startedAt) = (TransferTime, Now);
+        transfer.OnProgress = () =>
+        {
+            timer.Restart(timeout);
+            TransferTime = earlier + (Now - startedAt);
+        };
+    }
 
     private HttpRequestMessage CreateMessage(Endpoint endpoint, TimeSpan serverTimeout)
     {

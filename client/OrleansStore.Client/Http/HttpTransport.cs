@@ -1,4 +1,5 @@
 using OrleansStore.Client.Deletions;
+using OrleansStore.Client.Http.Files;
 using OrleansStore.Client.Http.Requests;
 using OrleansStore.Client.Http.Watches;
 using OrleansStore.Client.Pipeline;
@@ -14,6 +15,8 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
     private readonly WriteTickets _tickets = new(environment.Retries);
     private readonly LeaseKeeper _leaseKeeper = new(store);
     private readonly HttpAdministration _administration = new(environment);
+
+    public FileScope Files { get; } = new(new HttpFiles(environment));
 
     public ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch
     {

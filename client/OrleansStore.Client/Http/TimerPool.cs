@@ -41,6 +41,9 @@ internal sealed class TimerPool(TimeProvider time)
     {
         public CancellationToken Token => source.Token;
 
+        /// <summary>Sets the deadline again, unless it has passed.</summary>
+        public void Restart(TimeSpan delay) => source.CancelAfter(delay);
+
         public void Dispose()
         {
             // Waits for a running callback, so that it cannot cancel the source for its next user.

@@ -10,6 +10,8 @@ internal sealed class FencingInterceptor(IStore store, LockToken token, Func<Tas
 {
     private readonly Guard _guard = Guard.HoldsLock(token);
 
+    public override FileScope Files => Next.Files with { Locks = Next.Files.Locks.Add((token, onLost)) };
+
     public override ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch
     {
         Request.Commit commit => commit.Return<T>(WriteAsync(commit with { Transaction = Fence(commit.Transaction) }, cancellationToken)),

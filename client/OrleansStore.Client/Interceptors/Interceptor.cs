@@ -11,6 +11,8 @@ internal abstract class Interceptor(IStore store) : IForwardingStore, ITransport
 
     public TimeProvider LeaseClock => LeaseExtensions.SourceOf(store).LeaseClock;
 
+    public virtual FileScope Files => Next.Files;
+
     protected ITransport Next { get; } = store is IForwardingStore own ? own.Transport : new CustomStoreTransport(store);
 
     public IStore InKeyspace(string name) => Wrap(store.InKeyspace(name));

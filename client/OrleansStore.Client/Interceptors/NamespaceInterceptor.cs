@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using System.Text;
 using OrleansStore.Client.Pipeline;
 
 namespace OrleansStore.Client.Interceptors;
@@ -8,6 +9,10 @@ namespace OrleansStore.Client.Interceptors;
 /// <remarks>Leases belong to the whole store. One lease may have records in several namespaces, and each view shows only its own.</remarks>
 internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) : Interceptor(store)
 {
+    public override FileScope Files => Next.Files with { Prefix = Next.Files.Prefix + PathPrefix };
+
+    private string PathPrefix => Encoding.ASCII.GetString(space.Prefix.Span);
+
     public override ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch
     {
         Request.Get get => get.Return<T>(GetAsync(get, cancellationToken)),
@@ -148,7 +153,16 @@ internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) :
 
     private Operation Qualify(Operation operation) => operation.Kind == OperationKind.Lock
         ? throw new ArgumentException($"An operation of kind {operation.Kind} cannot be used in a namespace.", nameof(operation))
+        : operation.Key.Namespace.BelongsToFiles ? Qualify(operation.ToStep()).ToOperation()
         : operation.WithKey(space.Qualify(operation.Key)).In(null);
+
+    // An upload already has its whole path.
+    private FileStep Qualify(FileStep step) => step switch
+    {
+        FileStep.Move move => new FileStep.Move(FileScope.CheckPath(PathPrefix + move.Source), FileScope.CheckPath(PathPrefix + move.Target)),
+        FileStep.Delete delete => new FileStep.Delete(FileScope.CheckPath(PathPrefix + delete.Path)),
+        _ => step,
+    };
 
     private byte[] Bound(ReadOnlyMemory<byte> bytes, int maxBytes)
     {

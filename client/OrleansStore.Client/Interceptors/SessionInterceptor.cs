@@ -10,6 +10,8 @@ internal sealed class SessionInterceptor(IStore store, StorePosition position) :
     // The queue entries that are still waiting for their locks.
     private readonly ConcurrentDictionary<LockToken, bool> _waiting = new();
 
+    public override FileScope Files => Next.Files with { Session = (position, Track) };
+
     // Until a response has identified the store, the position has no token that could request linearizable reads.
     private bool MustReadFromLeaders => position.HasForgotten && position.ToString().Length == 0;
 

@@ -3,6 +3,10 @@ namespace OrleansStore.Client.Pipeline;
 /// <summary>Executes requests: over HTTP, through grains, or by passing them to another transport. Safe for concurrent use.</summary>
 internal interface ITransport
 {
+    /// <summary>The transport for files, with what this transport and those below it add to each request.</summary>
+    /// <exception cref="NotSupportedException">This transport does not serve files.</exception>
+    FileScope Files => throw new NotSupportedException("This store does not support files. Use the Files of a store of this library, or of a view of one.");
+
     /// <summary>Executes a request, with all its retries.</summary>
     /// <exception cref="NotSupportedException">This transport does not serve the request.</exception>
     ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken);

@@ -13,6 +13,9 @@ internal interface IAttempts<TResult>
     /// <summary>Whether another attempt may follow one with an unknown outcome.</summary>
     bool IsRepeatable => true;
 
+    /// <summary>The time that the attempts have spent on moving the bytes of a file. It does not count towards the timeout of the call.</summary>
+    TimeSpan TransferTime => TimeSpan.Zero;
+
     /// <summary>Sends one attempt. A failure of the transport is returned, not thrown.</summary>
     /// <param name="timeout">How long the client waits.</param>
     /// <param name="serverTimeout">How long the server may work. It is shorter, so that the server can respond before the client stops waiting.</param>

@@ -50,7 +50,9 @@ internal sealed record RetryLoop(IRetryOptions Options, TimeProvider Time, Locke
                 return attempt.Answer!;
             }
 
-            if (Time.GetElapsedTime(sentAt) >= serverTimeout && ++slowAttempts % attempts.EndpointCount == 0)
+            var earlierLimit = limit;
+            limit = (timeout ?? Options.Timeout) + attempts.TransferTime;
+            if (Time.GetElapsedTime(sentAt) - (limit - earlierLimit) >= serverTimeout && ++slowAttempts % attempts.EndpointCount == 0)
             {
                 // The request timed out at every endpoint. A large or distant request needs more time, or it would never complete.
                 attemptTimeout *= 2;

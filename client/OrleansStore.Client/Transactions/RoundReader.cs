@@ -9,12 +9,18 @@ namespace OrleansStore.Client.Transactions;
 /// <param name="cancellationToken">The cancellation token of the whole transaction.</param>
 internal sealed class RoundReader(IStore store, RoundsDeadline deadline, StorePosition? seen, CancellationToken cancellationToken)
 {
+    public IStore Store => store;
+
     // A session reads from a nearby replica by default, and a round that reads one key has no commit that would detect a stale record.
     public async Task<StoreItem?> GetAsync(RoundKey key) => key.Keyspace is null
         ? await store.GetAsync(
             key.Key, new ReadOptions { Consistency = ReadConsistency.Linearizable, Timeout = deadline.Remaining(), Seen = seen }, cancellationToken)
             .ConfigureAwait(false)
         : (await PerformAsync(Operation.Get(key.Key).In(key.Keyspace)).ConfigureAwait(false)).Items.FirstOrDefault();
+
+    public Task<StoreFileInfo?> GetFileAsync(RoundKey name) => store.Files.GetInfoAsync(
+        name.Key.GetText(), new ReadOptions { Consistency = ReadConsistency.Linearizable, Timeout = deadline.Remaining(), Seen = seen }, cancellationToken)
+        .AsTask();
 
     public async Task<ImmutableArray<StoreItem>> ListAsync(RoundKey prefix)
     {

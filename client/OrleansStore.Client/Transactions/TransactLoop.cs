@@ -58,11 +58,16 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         try
         {
             var transaction = round.End(isAbandoned: false);
-            return (transaction is null || await TryCommitAsync(transaction, cancellationToken).ConfigureAwait(false), result);
+            return (transaction is null || await TryCommitAsync(transaction, round.FirstChangedFile, cancellationToken).ConfigureAwait(false), result);
         }
         catch (StoreException e) when (e.Code == ErrorCode.LeaseEnded && round.HasOnlyKeptLeases())
         {
             // An updated record ends with its lease, so the next round finds it missing.
+            return (false, default);
+        }
+        catch (StoreException e) when (e.Code == ErrorCode.FileChanged || (e.Code == ErrorCode.NotFound && round.HasSeenAllSources()))
+        {
+            // The store reads the files of a step before it checks the guards, so a conflict can also take this form.
             return (false, default);
         }
     }
@@ -71,7 +76,7 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
     {
         try
         {
-            return await TryCommitAsync(reads, cancellationToken).ConfigureAwait(false);
+            return await TryCommitAsync(reads, changedFile: null, cancellationToken).ConfigureAwait(false);
         }
         catch (StoreException refusal)
         {
@@ -84,7 +89,7 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
     }
 
     /// <returns>False if the round has changed nothing and never will.</returns>
-    private async ValueTask<bool> TryCommitAsync(Transaction transaction, CancellationToken cancellationToken)
+    private async ValueTask<bool> TryCommitAsync(Transaction transaction, string? changedFile, CancellationToken cancellationToken)
     {
         var write = new WriteOptions { Timeout = _deadline.Remaining(), Seen = options?.Seen };
         var outcome = await store.CommitAsync(transaction, write, cancellationToken).ConfigureAwait(false);
@@ -92,16 +97,19 @@ internal sealed class TransactLoop<T>(IStore store, Func<StoreTransaction, Value
         {
             WriteOutcome.Applied => true,
             WriteOutcome.PreconditionFailed => false,
-            _ => await SettleAsync(transaction, outcome, cancellationToken).ConfigureAwait(false),
+            _ => await SettleAsync(transaction, changedFile, outcome, cancellationToken).ConfigureAwait(false),
         };
     }
 
-    private async ValueTask<bool> SettleAsync(Transaction transaction, WriteOutcome unknown, CancellationToken cancellationToken)
+    private async ValueTask<bool> SettleAsync(Transaction transaction, string? changedFile, WriteOutcome unknown, CancellationToken cancellationToken)
     {
         // The outcome query gets its own timeout, because the transaction's is usually used up.
         var (key, keyspace) = transaction.Operations is [var first, ..]
             ? (first.Key, first.Keyspace)
             : (transaction.Guards[0].Key, transaction.Guards[0].Keyspace);
+
+        // The name of a file is in the bucket of the key that equals its path.
+        key = key.Namespace.BelongsToFiles ? StoreKey.FromText(changedFile ?? key.GetText()) : key;
         try
         {
             var query = new OutcomeOptions { Timeout = options?.Timeout, Keyspace = keyspace, Seen = options?.Seen };

@@ -16,7 +16,14 @@ internal sealed class TransactRound(RoundReader reader)
     private readonly Dictionary<RoundKey, Task<ImmutableArray<StoreItem>>> _lists = [];
     private readonly Dictionary<RoundKey, Operation> _written = [];
     private readonly List<Guard> _guards = [];
+    private readonly Dictionary<RoundKey, Task<StoreFileInfo?>> _files = [];
+    private readonly List<string> _changedFiles = [];
     private bool _isOver;
+
+    public IStore Store => reader.Store;
+
+    /// <summary>The path of the first file that the round changes; null if there is none.</summary>
+    public string? FirstChangedFile => _changedFiles.FirstOrDefault();
 
     public async ValueTask<StoreItem?> GetAsync(RoundKey key, CancellationToken cancellationToken)
     {
@@ -48,6 +55,39 @@ internal sealed class TransactRound(RoundReader reader)
 
         var stored = await read.WaitAsync(cancellationToken).ConfigureAwait(false);
         return own.Count == 0 ? stored : [.. stored.Where(item => !own.ContainsKey(item.Key)).Concat(own.Values.OfType<StoreItem>()).Order(ByKey)];
+    }
+
+    public async ValueTask<StoreFileInfo?> GetFileAsync(StoreKey name, CancellationToken cancellationToken)
+    {
+        Task<StoreFileInfo?> read;
+        lock (_gate)
+        {
+            ThrowIfOver();
+            read = ReadOnce(_files, new RoundKey(null, name), 1, reader.GetFileAsync);
+        }
+
+        return await read.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Adds a step that changes the given files. Unlike for a record, a later step cannot replace it.</summary>
+    public void WriteFile(Operation step, params string[] paths)
+    {
+        lock (_gate)
+        {
+            Write(paths.Any(_changedFiles.Contains) ? throw new ArgumentException("A transaction can change each file only once.", nameof(paths)) : step);
+            _changedFiles.AddRange(paths);
+        }
+    }
+
+    /// <summary>Whether the round moves files, and has seen each of them exist.</summary>
+    public bool HasSeenAllSources()
+    {
+        lock (_gate)
+        {
+            var moves = _written.Values.Select(static write => write.ToStep()).OfType<FileStep.Move>().ToList();
+            return moves.Count > 0 && moves.TrueForAll(move =>
+                _files.GetValueOrDefault(new RoundKey(null, FileLimits.KeyOf(move.Source))) is { IsCompletedSuccessfully: true, Result: not null });
+        }
     }
 
     public void Write(Operation operation)
@@ -110,21 +150,23 @@ internal sealed class TransactRound(RoundReader reader)
             // The caller has seen nothing of a read that failed or is still under way.
             var gets = _gets.Where(static each => each.Value.IsCompletedSuccessfully).ToList();
             var lists = _lists.Where(static each => each.Value.IsCompletedSuccessfully).ToList();
+            var files = _files.Where(static each => each.Value.IsCompletedSuccessfully).ToList();
             ImmutableArray<Guard> guards = isAbandoned ? [] : [.. _guards];
             ImmutableArray<Operation> writes = isAbandoned ? [] : [.. _written.Values];
-            return writes.IsEmpty && guards.IsEmpty && gets.Count + lists.Count <= 1
+            return writes.IsEmpty && guards.IsEmpty && gets.Count + lists.Count + files.Count <= 1
                 ? null
                 : new Transaction(
                     [
-                        .. gets.Select(static each => GuardOf(each.Key, each.Value.Result)),
+                        .. gets.Select(static each => GuardOf(each.Key, each.Value.Result?.Revision)),
                         .. lists.SelectMany(static each => GuardsOf(each.Key, each.Value.Result)),
+                        .. files.Select(static each => GuardOf(each.Key, each.Value.Result?.Revision)),
                         .. guards
                     ], writes, StoreLimits.MaxValueBytes);
         }
     }
 
-    private static Guard GuardOf(RoundKey key, StoreItem? item) =>
-        (item is null ? Guard.NotExists(key.Key) : Guard.RevisionIn(key.Key, item.Revision)).In(key.Keyspace);
+    private static Guard GuardOf(RoundKey key, Revision? read) =>
+        (read is { } revision ? Guard.RevisionIn(key.Key, revision) : Guard.NotExists(key.Key)).In(key.Keyspace);
 
     private static Guard[] GuardsOf(RoundKey prefix, ImmutableArray<StoreItem> items) =>
     [
@@ -164,7 +206,7 @@ internal sealed class TransactRound(RoundReader reader)
 
     private void CheckGuardLimit(int guards)
     {
-        if (_gets.Count + (GuardsPerList * _lists.Count) + _guards.Count + guards > StoreLimits.MaxGuards)
+        if (_gets.Count + _files.Count + (GuardsPerList * _lists.Count) + _guards.Count + guards > StoreLimits.MaxGuards)
         {
             throw new ArgumentException(
                 $"A transaction reads and compares at most {StoreLimits.MaxGuards} keys; a list counts as {GuardsPerList}, however many records it has.");

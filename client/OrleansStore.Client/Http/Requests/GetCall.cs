@@ -14,6 +14,23 @@ internal sealed class GetCall(StoreKey key, ReadOptions? options) : ReadCall<Sto
 
     public override HttpRequestMessage CreateMessage(Endpoint endpoint) => new(HttpMethod.Get, endpoint.Address(_target));
 
+    public static Revision RevisionOf(HttpResponseMessage response) =>
+        response.Headers.NonValidated.TryGetValues(HeaderNames.EntityTag, out var values) && values.ToString() is ['"', .. var digits, '"'] &&
+        ulong.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? new Revision(number)
+            : throw new FormatException("The ETag of the response is missing or is not a revision.");
+
+    public static DateTimeOffset? ExpiryOf(HttpResponseMessage response) =>
+        response.Headers.NonValidated.TryGetValues(HeaderNames.Expires, out var values) ? JsonFields.ToTime(values.ToString()) : null;
+
+    public static LeaseId? LeaseOf(HttpResponseMessage response) =>
+        !response.Headers.NonValidated.TryGetValues(HeaderNames.Lease, out var values) ? null
+        : LeaseId.TryParse(values.ToString(), out var lease) ? lease
+        : throw new FormatException("The response has an invalid lease id.");
+
+    public static string ContentTypeOf(HttpResponseMessage response) =>
+        response.Content.Headers.NonValidated.TryGetValues(HeaderNames.ContentType, out var values) ? values.ToString() : StoreItem.DefaultContentType;
+
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;
 
     protected override async ValueTask<StoreItem?> ReadAnswerAsync(HttpResponseMessage response, CancellationToken cancellationToken)
@@ -41,25 +58,8 @@ internal sealed class GetCall(StoreKey key, ReadOptions? options) : ReadCall<Sto
         (var query, { } shown) => $"{query}&revision={shown}",
     };
 
-    private static Revision RevisionOf(HttpResponseMessage response) =>
-        response.Headers.NonValidated.TryGetValues(HeaderNames.EntityTag, out var values) && values.ToString() is ['"', .. var digits, '"'] &&
-        ulong.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? new Revision(number)
-            : throw new FormatException("The ETag of the response is missing or is not a revision.");
-
-    private static DateTimeOffset? ExpiryOf(HttpResponseMessage response) =>
-        response.Headers.NonValidated.TryGetValues(HeaderNames.Expires, out var values) ? JsonFields.ToTime(values.ToString()) : null;
-
-    private static LeaseId? LeaseOf(HttpResponseMessage response) =>
-        !response.Headers.NonValidated.TryGetValues(HeaderNames.Lease, out var values) ? null
-        : LeaseId.TryParse(values.ToString(), out var lease) ? lease
-        : throw new FormatException("The response has an invalid lease id.");
-
     private static uint FlagsOf(HttpResponseMessage response) =>
         !response.Headers.NonValidated.TryGetValues(HeaderNames.Flags, out var values) ? 0
         : uint.TryParse(values.ToString(), NumberStyles.None, CultureInfo.InvariantCulture, out var flags) ? flags
         : throw new FormatException($"The header {HeaderNames.Flags} of the response is not a 32-bit number.");
-
-    private static string ContentTypeOf(HttpResponseMessage response) =>
-        response.Content.Headers.NonValidated.TryGetValues(HeaderNames.ContentType, out var values) ? values.ToString() : StoreItem.DefaultContentType;
 }

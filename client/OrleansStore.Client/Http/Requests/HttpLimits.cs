@@ -17,7 +17,7 @@ internal static class HttpLimits
     {
         foreach (var guard in transaction.Guards)
         {
-            if (guard.Kind != GuardKind.HoldsLock)
+            if (guard.Kind != GuardKind.HoldsLock && guard.Key.Namespace != NamespaceId.Files)
             {
                 Check(guard.Key);
             }
@@ -25,7 +25,11 @@ internal static class HttpLimits
 
         foreach (var operation in transaction.AllOperations)
         {
-            Check(operation.Key);
+            if (!operation.Key.Namespace.BelongsToFiles)
+            {
+                Check(operation.Key);
+            }
+
             if (operation.Kind == OperationKind.DeleteRange)
             {
                 throw new ArgumentException("Over HTTP, a transaction cannot delete a range. Use DeletePrefixAsync.", nameof(transaction));

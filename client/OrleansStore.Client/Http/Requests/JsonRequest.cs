@@ -20,9 +20,15 @@ internal sealed record JsonRequest(string Operation, HttpMethod Method, string T
     /// <summary>An additional header, or null if there is none.</summary>
     public (string Name, string? Value)? Header { get; init; }
 
+    /// <summary>The bytes of a file and their content type, which are sent in place of a JSON body; null for none.</summary>
+    public (ReadOnlyMemory<byte> Bytes, string Type)? FileContent { get; init; }
+
     public HttpRequestMessage CreateMessage(Endpoint endpoint)
     {
-        var message = new HttpRequestMessage(Method, endpoint.Address(Target)) { Content = Body is null ? null : new RequestBody(Body, RequestBody.Json) };
+        var content = FileContent is var (bytes, type) ? new RequestBody(bytes, type) { IsTransfer = true }
+            : Body is null ? null
+            : new RequestBody(Body, RequestBody.Json);
+        var message = new HttpRequestMessage(Method, endpoint.Address(Target)) { Content = content };
         if (Header is var (name, value))
         {
             message.Headers.TryAddWithoutValidation(name, value);

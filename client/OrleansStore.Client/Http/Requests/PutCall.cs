@@ -40,7 +40,8 @@ internal sealed class PutCall : WriteCall
     /// <summary>Creates the call for a transaction; null if a plain put with a header cannot express it.</summary>
     public static PutCall? TryCreate(Transaction transaction, WriteTicket ticket, bool isDefaultKeyspace)
     {
-        if (transaction.IsExtended || transaction.NamesKeyspaces || transaction.Operations is not [{ Kind: OperationKind.Put, Flags: 0 } put])
+        if (transaction.IsExtended || transaction.NamesKeyspaces || transaction.UsesFiles
+            || transaction.Operations is not [{ Kind: OperationKind.Put, Flags: 0 } put])
         {
             return null;
         }

@@ -12,14 +12,14 @@ internal static class RecordCalls
         new(new("outcome", HttpMethod.Post, "/v1/outcomes", ContractJson.Write(new OutcomeQueryBody(key, requestId.ToString(), firstSent))), ReadOutcome);
 
     /// <summary>Deletes records with a prefix. The id of the request ensures that each record is deleted and counted once.</summary>
-    public static JsonCall<PrefixDeletionResult> DeletePrefix(PrefixDeletion request)
+    public static JsonCall<PrefixDeletionResult> DeletePrefix(PrefixDeletion request, string operation = "delete-prefix", string route = "/v1/kv")
     {
         var mode = request.IsDryRun ? "&dry-run=true"
             : request.Expected is { } expected ? string.Create(CultureInfo.InvariantCulture, $"&expect={expected}")
             : "";
         var locks = string.Concat(request.Locks.Select(static held => $"&lock={held}"));
-        var target = $"/v1/kv?prefix={PercentEncoding.Encode(request.Prefix.Span)}{mode}{locks}{(request.From is { } cursor ? $"&cursor={cursor}" : "")}";
-        return new(new("delete-prefix", HttpMethod.Delete, target) { Header = (HeaderNames.IdempotencyKey, request.Id) }, ReadDeletion)
+        var target = $"{route}?prefix={PercentEncoding.Encode(request.Prefix.Span)}{mode}{locks}{(request.From is { } cursor ? $"&cursor={cursor}" : "")}";
+        return new(new(operation, HttpMethod.Delete, target) { Header = (HeaderNames.IdempotencyKey, request.Id) }, ReadDeletion)
         {
             ExpectedError = (ErrorCode.CountDiffers, static problem => new PrefixDeletionResult(WriteStatus.PreconditionFailed, problem.Count ?? 0)),
         };

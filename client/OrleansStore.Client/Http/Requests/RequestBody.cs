@@ -11,6 +11,8 @@ internal sealed class RequestBody : HttpContent
 {
     public const string Json = "application/json";
 
+    private const int TransferChunkBytes = 256 * 1024;
+
     private readonly ReadOnlyMemory<byte> _bytes;
     private volatile bool _hasLeft;
 
@@ -29,17 +31,32 @@ internal sealed class RequestBody : HttpContent
     /// <summary>Whether the attempt may have been sent.</summary>
     public bool HasLeft => _hasLeft;
 
+    /// <summary>Whether the bytes are those of a file. The timeout of a transfer counts from its last progress.</summary>
+    public bool IsTransfer { get; init; }
+
+    /// <summary>Called whenever a chunk of a transfer has been sent.</summary>
+    public Action? OnProgress { get; set; }
+
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) => SerializeToStreamAsync(stream, context, CancellationToken.None);
 
     protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context, CancellationToken cancellationToken)
     {
         _hasLeft = true;
-        return stream.WriteAsync(_bytes, cancellationToken).AsTask();
+        return IsTransfer ? TransferAsync(stream, cancellationToken) : stream.WriteAsync(_bytes, cancellationToken).AsTask();
     }
 
     protected override bool TryComputeLength(out long length)
     {
         length = _bytes.Length;
         return true;
+    }
+
+    private async Task TransferAsync(Stream stream, CancellationToken cancellationToken)
+    {
+        for (var sent = 0; sent < _bytes.Length; sent += TransferChunkBytes)
+        {
+            await stream.WriteAsync(_bytes.Slice(sent, Math.Min(TransferChunkBytes, _bytes.Length - sent)), cancellationToken).ConfigureAwait(false);
+            OnProgress?.Invoke();
+        }
     }
 }

@@ -123,6 +123,7 @@ internal static class WatchLine
         string? type = null;
         StoreKey key = default;
         StoreRecord? previous = null;
+        StoreFileInfo? file = null;
         var record = EmptyRecord;
         while (JsonFields.Next(ref reader))
         {
@@ -134,6 +135,14 @@ internal static class WatchLine
             {
                 JsonFields.Advance(ref reader);
                 key = KeyText.Decode(System.Text.Encoding.UTF8.GetBytes(reader.GetString() ?? string.Empty));
+            }
+            else if (reader.ValueTextEquals("path"u8))
+            {
+                key = FileLimits.KeyOf(FileText.ParsePath(JsonFields.Text(ref reader)));
+            }
+            else if (reader.ValueTextEquals("file"u8))
+            {
+                file = JsonSerializer.Deserialize(ref reader, ContractJson.TypeOf<FileEntry>())?.ToInfo();
             }
             else if (reader.ValueTextEquals("previous"u8))
             {
@@ -155,7 +164,8 @@ internal static class WatchLine
         key = key.IsDefault ? throw new FormatException("A change has no key.") : key;
         return new RecordChange(kind, key, record.ModifyRevision, kind == RecordChangeKind.Put ? record with { Key = key } : null)
         {
-            Previous = previous is null ? null : previous with { Key = key }
+            Previous = previous is null ? null : previous with { Key = key },
+            File = file,
         };
     }
 

@@ -11,7 +11,8 @@ internal static class WatchTarget
     /// <param name="token">The token to resume from; null to start from the beginning.</param>
     public static string Of(WatchRequest request, string? token)
     {
-        var target = new StringBuilder("/v1/watch?values=").Append(request.IncludeValues ? "true" : "false");
+        var target = new StringBuilder("/v1/watch?")
+            .Append(request.Range.Namespace == NamespaceId.Files ? "files=true" : request.IncludeValues ? "values=true" : "values=false");
         target.Append(request.IncludePrevious ? "&previous=true" : "");
         if (request.Range.IsOneKey)
         {
