@@ -9,6 +9,7 @@ using OrleansStore.Cli.Certificates;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Databases;
 using OrleansStore.Cli.Encryption;
+using OrleansStore.Cli.Files;
 using OrleansStore.Cli.Leases;
 using OrleansStore.Cli.Locks;
 using OrleansStore.Cli.Options;
@@ -111,6 +112,7 @@ internal static class CliApplication
             new WatchCommand(runner),
             new TxnCommand(runner),
             new OutcomeCommand(runner),
+            new FileCommands(runner),
             new LockCommand(runner),
             new LocksCommand(runner),
             new ElectCommand(runner),

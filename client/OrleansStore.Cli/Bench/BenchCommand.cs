@@ -6,6 +6,7 @@ using OrleansStore.Cli.Keys;
 using OrleansStore.Cli.Records;
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
+using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Bench;
 
@@ -26,6 +27,7 @@ internal sealed class BenchCommand : CliCommand
             "ostore bench mixed --ratio 0.9 --distribution zipf --keys 1000000",
             "ostore bench cas --keys 100 --output json",
             "ostore bench put --spread first --callers 256 --value-size 1024",
+            "ostore bench put --files --value-size 8388608 --callers 4 --keys 16",
             "ostore bench put --driver client --allow-errors") => _options = new BenchOptions(this);
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
@@ -45,7 +47,7 @@ internal sealed class BenchCommand : CliCommand
             cancellationToken.ThrowIfCancellationRequested();
             if (_options.RemovesKeys(arguments))
             {
-                await RemoveKeysAsync(session, prefix, cancellationToken);
+                await RemoveKeysAsync(session, plan, prefix, cancellationToken);
             }
 
             throw new StoreException(
@@ -63,7 +65,7 @@ internal sealed class BenchCommand : CliCommand
         BenchReport.Write(session, result);
         if (_options.RemovesKeys(arguments) && !result.WasUnavailable)
         {
-            await RemoveKeysAsync(session, prefix, cancellationToken);
+            await RemoveKeysAsync(session, plan, prefix, cancellationToken);
         }
 
         if (result.WasStopped)
@@ -87,18 +89,22 @@ internal sealed class BenchCommand : CliCommand
     }
 
     // The results are already printed and remain valid, so a failure here only causes a message.
-    private static async Task RemoveKeysAsync(CliSession session, string prefix, CancellationToken cancellationToken)
+    private static async Task RemoveKeysAsync(CliSession session, BenchPlan plan, string prefix, CancellationToken cancellationToken)
     {
         session.Flush();
         var bytes = KeyText.Decode(prefix);
         var deletion = new RecordRemoval(session.Store, bytes, session.PageTimeout, key => BenchKeys.IsOne(key, bytes.Length));
         try
         {
-            await new ProgressDisplay(session.Host).ShowAsync("removing keys", total: null, () => deletion.Deleted, deletion.RunAsync(cancellationToken));
+            var running = plan.UsesFiles
+                ? session.Store.Files.DeletePrefixAsync(prefix, new() { Timeout = session.PageTimeout }, cancellationToken).AsTask()
+                : deletion.RunAsync(cancellationToken);
+            await new ProgressDisplay(session.Host).ShowAsync("removing keys", total: null, () => deletion.Deleted, running);
         }
         catch (Exception e) when (e is StoreException or OperationCanceledException)
         {
-            session.Notify($"ostore: Some keys under {prefix} were not deleted. Delete them with `ostore del --prefix {prefix}`.");
+            var command = plan.UsesFiles ? "file rm -r" : "del --prefix";
+            session.Notify($"ostore: Some keys under {prefix} were not deleted. Delete them with `ostore {command} {prefix}`.");
         }
     }
 

@@ -26,6 +26,7 @@ internal sealed record BenchOutput(
     IReadOnlyDictionary<string, LatencyOutput> LatencyMs,
     long Conflicts,
     IReadOnlyDictionary<string, long> Errors,
-    long WarmUpErrors);
+    long WarmUpErrors,
+    double? FileMebibytesPerSecond);
 
 internal sealed record LatencyOutput(long Count, double Mean, double P50, double P90, double P99, double P999, double Max);

@@ -13,6 +13,8 @@ internal sealed class BenchOptions
     public const string DefaultPrefix = "bench/";
 
     private const int MaxCallers = 65_536;
+    private const int MaxFileBytes = 1 << 30;
+    private const int DefaultFileCount = 1000;
 
     private readonly Argument<BenchMix> _mix = ChoiceOf<BenchMix>.Argument(
         "mix", "The workload: put, get (linearizable), mixed (puts and gets), or cas (a get, then a put that is conditional on the revision read).");
@@ -47,7 +49,10 @@ internal sealed class BenchOptions
     private readonly DefaultedOption<TimeSpan> _warmUp = DurationOption.Create(
         "--warm-up", "How long to run before the measurement starts.", TimeSpan.FromSeconds(2), TimeSpan.Zero, TimeSpan.FromHours(1));
 
-    private readonly DefaultedOption<int> _valueBytes = CountOption.Create("--value-size", "The size of a value in bytes.", 256, 0, StoreLimits.MaxValueBytes);
+    private readonly DefaultedOption<int> _valueBytes = CountOption.Create("--value-size", "The size of a value or a file in bytes.", 256, 0, MaxFileBytes);
+    private readonly Option<bool> _files = NewOption.Flag(
+        "--files", "Write and read files instead of records, with the driver client. The default of --keys is then 1000.");
+
     private readonly DefaultedOption<EndpointSpread> _spread = ChoiceOf<EndpointSpread>.Option(
         "--spread", "Spread the connections over all endpoints, or use only the first endpoint.", EndpointSpread.RoundRobin);
 
@@ -59,7 +64,7 @@ internal sealed class BenchOptions
     private readonly Option<bool> _keep = NewOption.Flag("--keep", "Do not delete the keys at the end. They are also kept with --prefix or --preload false.");
 
     public BenchOptions(Command command) => command.AddAll(
-        _mix, _callers, _connections, _duration, _warmUp, _keys, _distribution, _ratio, _valueBytes, _spread, _driver,
+        _mix, _callers, _connections, _duration, _warmUp, _keys, _distribution, _ratio, _valueBytes, _files, _spread, _driver,
         _preload, _prefix, _seed, _allowErrors, _keep);
 
     public bool AllowsErrors(ParseResult arguments) => arguments.GetValue(_allowErrors);
@@ -102,6 +107,14 @@ internal sealed class BenchOptions
             throw new UsageException("--driver wire cannot send headers or a proxy login. Use --driver client.");
         }
 
+        var usesFiles = arguments.GetValue(_files);
+        if (usesFiles ? arguments.GetValue(_driver) == BenchDriverKind.Wire : _valueBytes.Read(arguments) > StoreLimits.MaxValueBytes)
+        {
+            throw new UsageException(usesFiles
+                ? "--driver wire cannot send files. Use --driver client."
+                : $"--value-size is {_valueBytes.Read(arguments)}; without --files it must be from 0 to {StoreLimits.MaxValueBytes}.");
+        }
+
         var connections = arguments.GetValue(_connections);
         var callers = connections is not null && !arguments.Has(_callers) ? connections.Value : _callers.Read(arguments);
         if (connections > callers)
@@ -114,7 +127,7 @@ internal sealed class BenchOptions
             Mix = arguments.GetValue(_mix),
             ReadRatio = ratio,
             Distribution = _distribution.Read(arguments),
-            KeyCount = _keys.Read(arguments),
+            KeyCount = usesFiles && !arguments.Has(_keys) ? DefaultFileCount : _keys.Read(arguments),
             KeyPrefix = BytesOf(session, prefix),
             Keyspace = session.Keyspace,
             Callers = callers,
@@ -124,7 +137,8 @@ internal sealed class BenchOptions
             Duration = _duration.Read(arguments),
             Endpoints = _spread.Read(arguments) == EndpointSpread.First ? [session.Endpoints[0]] : session.Endpoints,
             Timeout = session.Timeout,
-            Driver = _driver.Read(arguments),
+            UsesFiles = usesFiles,
+            Driver = usesFiles ? BenchDriverKind.Client : _driver.Read(arguments),
             Seed = arguments.GetValue(_seed) ?? randomSeed,
         };
     }

@@ -38,6 +38,9 @@ internal sealed record BenchPlan
     /// <summary>How long a request may take.</summary>
     public required TimeSpan Timeout { get; init; }
 
+    /// <summary>Whether the keys are the paths of files instead of records.</summary>
+    public bool UsesFiles { get; init; }
+
     public required BenchDriverKind Driver { get; init; }
 
     /// <summary>The seed for the random choice of operations and keys.</summary>

@@ -29,7 +29,8 @@ internal static class BenchReport
             LatencyMs: Rows(result).Where(static row => row.Histogram.Count > 0).ToDictionary(static row => row.Name, static row => Summarize(row.Histogram)),
             Conflicts: result.Tally.Conflicts,
             Errors: result.Tally.Errors,
-            WarmUpErrors: result.Tally.WarmUpErrors);
+            WarmUpErrors: result.Tally.WarmUpErrors,
+            FileMebibytesPerSecond: plan.UsesFiles ? Math.Round(result.OperationsPerSecond * plan.ValueBytes / (1 << 20), 2) : null);
         session.WriteResult(output, BenchJson.Default.BenchOutput, Lines(result, output));
     }
 
@@ -44,12 +45,14 @@ internal static class BenchReport
         var errors = output.Errors.Select(static error => $"{error.Value:N0} {error.Key}")
             .Concat(output.WarmUpErrors > 0 ? [$"{output.WarmUpErrors:N0} during the warm-up"] : []);
         string[] conflicts = result.Plan.Mix == BenchMix.Cas ? [$"conflicts: {output.Conflicts:N0}"] : [];
+        string[] throughput = output.FileMebibytesPerSecond is { } rate ? [$"{rate:N2} MiB/s of files"] : [];
         return
         [
             $"{output.Mix}: {output.Callers} callers on {output.Connections} connections to {string.Join(", ", output.Endpoints)} ({output.Driver}); "
                 + $"{output.Keys:N0} keys, {output.Distribution}; values of {output.ValueBytes:N0} bytes",
             $"{result.OperationsPerSecond:N0} operations/s: {output.Operations:N0} in {result.Counted.TotalSeconds:F2} s"
                 + $"{(result.WasStopped ? ", stopped early" : "")}; this tool used {result.ProcessorMicroseconds:F1} us of processor time per operation",
+            .. throughput,
             "",
             .. table.Lines(),
             "",

@@ -29,20 +29,28 @@ internal sealed class ClientDriver : IBenchDriver
     public Task RunAsync(IReadOnlyList<ICallerScript> callers)
     {
         var random = new SplitMix64(_plan.Seed);
+
+        // A file can be too large for each caller to have its own.
+        var content = _plan.UsesFiles ? CreateValue(random) : null;
         return Task.WhenAll(callers.Select((caller, index) =>
         {
-            var value = new byte[_plan.ValueBytes];
-            for (var i = 0; i < value.Length; i++)
-            {
-                value[i] = (byte)random.Next(256);
-            }
-
             var store = _stores[index % _stores.Count];
-            return RunAsync(caller, _plan.Keyspace is { } keyspace ? store.InKeyspace(keyspace) : store, value);
+            return RunAsync(caller, _plan.Keyspace is { } keyspace ? store.InKeyspace(keyspace) : store, content ?? CreateValue(random));
         }));
     }
 
     public void Dispose() => _stores.ForEach(store => store.Dispose());
+
+    private byte[] CreateValue(SplitMix64 random)
+    {
+        var value = new byte[_plan.ValueBytes];
+        for (var i = 0; i < value.Length; i++)
+        {
+            value[i] = (byte)random.Next(256);
+        }
+
+        return value;
+    }
 
     private async Task RunAsync(ICallerScript caller, HttpStore store, byte[] value)
     {
@@ -55,17 +63,22 @@ internal sealed class ClientDriver : IBenchDriver
     private async ValueTask<BenchReply> SendAsync(HttpStore store, BenchRequest request, byte[] value)
     {
         var key = BenchKeys.Of(_plan.KeyPrefix, request.Key);
+        var condition = request.Operation != BenchOperation.ConditionalPut ? WriteCondition.None
+            : request.Revision == 0 ? WriteCondition.NotExists
+            : WriteCondition.RevisionIs(new Revision(request.Revision));
         try
         {
+            if (_plan.UsesFiles)
+            {
+                return await FileRequests.SendAsync(store.Files, key, request.Operation, condition, value);
+            }
+
             if (request.Operation == BenchOperation.Get)
             {
                 var item = await store.GetAsync(key);
                 return item is null ? BenchReply.Failed(BenchReply.NotFound) : BenchReply.Served(item.Revision.Value);
             }
 
-            var condition = request.Operation == BenchOperation.Put ? WriteCondition.None
-                : request.Revision == 0 ? WriteCondition.NotExists
-                : WriteCondition.RevisionIs(new Revision(request.Revision));
             return await store.PutAsync(key, value, condition) switch
             {
                 WriteOutcome.Applied applied => BenchReply.Served(applied.Revision.Value),

@@ -14,9 +14,11 @@ internal sealed class ConditionOptions
     public ConditionOptions(Command command, bool canBeAbsent) => command.AddAll(canBeAbsent ? [_revision, _exists, _absent] : [_revision, _exists]);
 
     /// <exception cref="UsageException">More than one condition is given.</exception>
-    public WriteCondition Read(ParseResult arguments)
+    public WriteCondition Read(ParseResult arguments) => Combine(arguments.GetValue(_revision), arguments.GetValue(_exists), arguments.GetValue(_absent));
+
+    /// <inheritdoc cref="Read"/>
+    public static WriteCondition Combine(ulong? revision, bool exists, bool absent)
     {
-        var (revision, exists, absent) = (arguments.GetValue(_revision), arguments.GetValue(_exists), arguments.GetValue(_absent));
         if ((revision is null ? 0 : 1) + (exists ? 1 : 0) + (absent ? 1 : 0) > 1)
         {
             throw new UsageException("Give only one of --if-revision, --if-exists and --if-absent.");

@@ -59,7 +59,7 @@ internal sealed class PrefixDeletionOptions
                 return Write(session, "counted", prefix, count, $"would delete {count} records under {KeyText.Show(prefix)}");
             }
 
-            if (count > 0 && !await ConfirmAsync(session, prefix, count, cancellationToken))
+            if (count > 0 && !await ConfirmAsync(session, $"Remove {count} records under {KeyText.Show(prefix)}?", cancellationToken))
             {
                 throw new FailureException(new Failure(ExitCode.Failed, "cancelled", "Nothing changed."));
             }
@@ -90,9 +90,10 @@ internal sealed class PrefixDeletionOptions
         return ExitCode.PreconditionFailed;
     }
 
-    private static async Task<bool> ConfirmAsync(CliSession session, byte[] prefix, long count, CancellationToken cancellationToken)
+    /// <summary>Asks the user at the terminal, and returns whether the answer is yes.</summary>
+    public static async Task<bool> ConfirmAsync(CliSession session, string question, CancellationToken cancellationToken)
     {
-        await session.Host.Error.WriteAsync(TerminalText.Plain($"Remove {count} records under {KeyText.Show(prefix)}? [y/N] "));
+        await session.Host.Error.WriteAsync(TerminalText.Plain($"{question} [y/N] "));
         using var answer = new StreamReader(session.Host.Input, leaveOpen: true);
         return await answer.ReadLineAsync(cancellationToken).AsTask().WaitAsync(cancellationToken) is { } line
             && line.Trim().ToUpperInvariant() is "Y" or "YES";

@@ -18,9 +18,9 @@ internal static class Failures
     /// <summary>Returns the exit code for an error code.</summary>
     public static ExitCode ExitOf(ErrorCode code) => code switch
     {
-        ErrorCode.NotFound or ErrorCode.KeyspaceNotFound => ExitCode.NotFound,
+        ErrorCode.NotFound or ErrorCode.KeyspaceNotFound or ErrorCode.UploadNotFound => ExitCode.NotFound,
         ErrorCode.PreconditionFailed or ErrorCode.OutOfRange or ErrorCode.LockLost or ErrorCode.LockHeld or ErrorCode.LeaseEnded
-            or ErrorCode.LeaseLimit or ErrorCode.CountDiffers or ErrorCode.KeyspaceDiffers => ExitCode.PreconditionFailed,
+            or ErrorCode.LeaseLimit or ErrorCode.CountDiffers or ErrorCode.KeyspaceDiffers or ErrorCode.FileChanged => ExitCode.PreconditionFailed,
         ErrorCode.OutcomeUnknown => ExitCode.OutcomeUnknown,
         ErrorCode.Unavailable or ErrorCode.Throttled or ErrorCode.DiskFull or ErrorCode.MemoryFull or ErrorCode.NotUpgraded or ErrorCode.QuotaExceeded
             or ErrorCode.AccessStale => ExitCode.Unavailable,

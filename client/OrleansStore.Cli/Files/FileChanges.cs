@@ -1,0 +1,123 @@
+using System.CommandLine;
+using OrleansStore.Cli.Options;
+using OrleansStore.Cli.Rendering;
+using OrleansStore.Cli.Sessions;
+using OrleansStore.Client;
+
+namespace OrleansStore.Cli.Files;
+
+/// <summary><c>ostore file mv</c>, <c>cp</c>, <c>mkdir</c> and <c>undelete</c></summary>
+internal sealed class FileChanges(FileArguments shared)
+{
+    private readonly Argument<string> _source = new("source") { Description = "The present path." };
+    private readonly Argument<string> _target = new("target") { Description = "The new path, or a directory with a slash at its end. Conditions apply to it." };
+    private readonly Option<ulong?> _sourceRevision = NewOption.Number<ulong>("--source-revision", "REVISION", "Only if the source has this revision.");
+
+    private delegate ValueTask<FileWriteResult> Transfer(string source, string target, string? id, CancellationToken cancellationToken);
+
+    public Symbol[] MoveSymbols => [_source, _target, shared.Recursive, _sourceRevision, .. shared.ForWrite];
+
+    public Symbol[] CopySymbols => [.. MoveSymbols, shared.TimeToLive, shared.Lease];
+
+    public Symbol[] UndeleteSymbols => [shared.Path, shared.Recursive, shared.Revision, .. shared.ForWrite];
+
+    public Task<ExitCode> MoveAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var files = session.Store.Files;
+        var options = new FileMoveOptions { Condition = shared.ReadCondition(arguments), SourceRevision = ReadSource(arguments) };
+        return TransferAsync(
+            session, arguments, "moved", (source, target, id, end) => files.MoveAsync(source, target, options with { IdempotencyKey = id }, end),
+            cancellationToken);
+    }
+
+    public Task<ExitCode> CopyAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var files = session.Store.Files;
+        var options = new FileCopyOptions
+        {
+            Condition = shared.ReadCondition(arguments),
+            SourceRevision = ReadSource(arguments),
+            TimeToLive = arguments.GetValue(shared.TimeToLive),
+            Lease = arguments.GetValue(shared.Lease),
+        };
+        return TransferAsync(
+            session, arguments, "copied", (source, target, id, end) => files.CopyAsync(source, target, options with { IdempotencyKey = id }, end),
+            cancellationToken);
+    }
+
+    public async Task<ExitCode> MakeDirectoryAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var (path, status) = (FileArguments.AsDirectory(arguments.GetRequiredValue(shared.Path)), "created");
+        try
+        {
+            await session.Store.Files.WriteAsync(path, ReadOnlyMemory<byte>.Empty, new() { Condition = WriteCondition.NotExists }, cancellationToken);
+        }
+        catch (StoreException e) when (e.Code == ErrorCode.PreconditionFailed)
+        {
+            status = "exists";
+        }
+
+        return session.WriteResult(new FileOutput(path, status, Directory: true), FileJson.Default.FileOutput, $"{status} {TerminalText.Plain(path)}");
+    }
+
+    public async Task<ExitCode> UndeleteAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var (files, path) = (session.Store.Files, arguments.GetRequiredValue(shared.Path));
+        if (shared.IsRecursive(arguments))
+        {
+            var run = new DirectoryRun(session, FileArguments.AsDirectory(path), "restored");
+            var deleted = files.ListAsync(FileArguments.AsDirectory(path), new() { ListsDeleted = true, Timeout = session.PageTimeout }, cancellationToken);
+            return await run.RunAsync(
+                deleted.Select(static entry => entry.Path),
+                (each, end) => CountAsync(run, each, () => files.UndeleteAsync(each, options: null, end)),
+                cancellationToken);
+        }
+
+        var report = new FileChangeReport(session, shared.ReadId(arguments));
+        var options = new FileUndeleteOptions
+        {
+            Revision = shared.ReadRevision(arguments),
+            Condition = shared.ReadCondition(arguments),
+            IdempotencyKey = report.Id,
+        };
+        return report.Write(await report.RunAsync(() => files.UndeleteAsync(path, options, cancellationToken), cancellationToken), "restored");
+    }
+
+    // A file can go away between the list and its turn, and its new path can be too long. Neither is a reason to leave the other files behind.
+    private static async ValueTask CountAsync(DirectoryRun run, string path, Func<ValueTask<FileWriteResult>> write)
+    {
+        try
+        {
+            await run.CountAsync(write());
+        }
+        catch (Exception e) when (e is ArgumentException or StoreException { Code: ErrorCode.NotFound or ErrorCode.Compacted or ErrorCode.FileDamaged })
+        {
+            run.Skip(path, e.Message);
+        }
+    }
+
+    private Revision? ReadSource(ParseResult arguments) => arguments.GetValue(_sourceRevision) is { } number ? new Revision(number) : null;
+
+    private async Task<ExitCode> TransferAsync(CliSession session, ParseResult arguments, string status, Transfer transfer, CancellationToken cancellationToken)
+    {
+        var (source, target) = (arguments.GetRequiredValue(_source), arguments.GetRequiredValue(_target));
+        if (!shared.IsRecursive(arguments, _sourceRevision))
+        {
+            var (report, path) = (new FileChangeReport(session, shared.ReadId(arguments)), FileArguments.TargetOf(target, FileArguments.NameOf(source)));
+            return report.Write(await report.RunAsync(() => transfer(source, path, report.Id, cancellationToken), cancellationToken), status);
+        }
+
+        var (from, to) = (FileArguments.AsDirectory(source), FileArguments.AsDirectory(target));
+        if (from.StartsWith(to, StringComparison.Ordinal) || to.StartsWith(from, StringComparison.Ordinal))
+        {
+            // A file could land on one that is still waiting for its turn, or be listed again at its new path.
+            throw new UsageException($"One of the directories '{from}' and '{to}' contains the other. Go through a directory outside both.");
+        }
+
+        var run = new DirectoryRun(session, from, status);
+        return await run.RunAsync(
+            session.Store.Files.ListAsync(from, new() { Timeout = session.PageTimeout }, cancellationToken),
+            (entry, end) => CountAsync(run, entry.Path, () => transfer(entry.Path, to + entry.Path[from.Length..], id: null, end)),
+            cancellationToken);
+    }
+}

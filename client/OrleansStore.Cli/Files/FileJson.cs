@@ -1,0 +1,29 @@
+using System.Text.Json.Serialization;
+using OrleansStore.Contract;
+
+namespace OrleansStore.Cli.Files;
+
+/// <summary>The JSON output of the file commands. Scripts rely on the names. Paths are plain text, and members that are null are omitted.</summary>
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(FileOutput)), JsonSerializable(typeof(DirectoryOutput)), JsonSerializable(typeof(FileWatchOutput))]
+[JsonSerializable(typeof(UploadOutput))]
+internal sealed partial class FileJson : JsonSerializerContext;
+
+internal sealed record FileOutput(
+    string Path, string? Status = null, bool? Directory = null, ulong? Revision = null, long? Size = null, string? Crc32c = null, string? ContentType = null,
+    string? Modified = null, IReadOnlyDictionary<string, string>? Metadata = null, string? Expires = null, string? Lease = null, int? Durability = null,
+    string? IdempotencyKey = null, IReadOnlyList<BlockEntry>? Blocks = null)
+{
+    public static FileOutput Of(StoreFileInfo file) => new(
+        file.Path, Revision: file.Revision.Value, Size: file.Size, Crc32c: FileText.FormatChecksum(file.Crc32C), ContentType: file.ContentType,
+        Modified: Show(file.Modified), Metadata: file.Metadata.Count > 0 ? file.Metadata : null, Expires: file.ExpiresAt is { } end ? Show(end) : null,
+        Lease: file.Lease?.ToString());
+
+    public static string Show(DateTimeOffset time) => FileEntries.TimeOf(time).ToString();
+}
+
+internal sealed record DirectoryOutput(string Path, string Status, long Files, long? Bytes = null, long? Kept = null, long? Skipped = null);
+
+internal sealed record FileWatchOutput(string Event, string? Token, IEnumerable<FileOutput>? Changes);
+
+internal sealed record UploadOutput(string Upload, string Path, string Created, string Expires, string? Status);
