@@ -15,6 +15,7 @@ namespace OrleansStore.Http.Authentication;
 internal sealed class RequestAuthenticator : IDisposable
 {
     private const string BearerPrefix = "Bearer ";
+    private const string OpenIdCredential = "openid";
 
     private static readonly Caller BadHeader = Caller.Rejected("Send the Authorization header once, with the word Bearer, a space and the token.");
     private static readonly Caller NoLogin = Caller.Rejected("The cookie must hold the token of a login. Send other tokens in the Authorization header.");
@@ -86,8 +87,12 @@ internal sealed class RequestAuthenticator : IDisposable
             _refused.Add(http);
         }
 
+        // A credential that the table could not confirm may be valid. Counting it would limit every client of a store that starts without a majority.
+        // OpenID tokens with unknown keys do count, because each can cause a request to the issuer.
+        var isCounted = caller.Kind != CallerKind.Unverified || credential == OpenIdCredential;
+
         // Without the wait, a valid credential may have been too new. Its caller must get 429 and retry, even if the limit has just ended.
-        (exchange.Caller, exchange.HasTooManyFailures) = (caller, !_limiter.TryCount(http.Connection.RemoteIpAddress) || isLimited);
+        (exchange.Caller, exchange.HasTooManyFailures) = (caller, isCounted && (!_limiter.TryCount(http.Connection.RemoteIpAddress) || isLimited));
         var result = caller.Kind == CallerKind.Unverified ? "unverified" : exchange.HasTooManyFailures ? "limited" : "rejected";
         _failures.Add(1, new KeyValuePair<string, object?>("credential", credential), new KeyValuePair<string, object?>("result", result));
     }
@@ -104,7 +109,7 @@ internal sealed class RequestAuthenticator : IDisposable
                 return _access.Authenticator.AuthenticateTokenAsync(token, lookup, http.RequestAborted);
             }
 
-            credential = "openid";
+            credential = OpenIdCredential;
             return _openId.AuthenticateAsync(http, header, lookup);
         }
 

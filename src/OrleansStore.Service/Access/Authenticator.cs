@@ -136,7 +136,7 @@ internal sealed class Authenticator(TableFollower follower, RootLogins root, Fun
     // Another datacenter may have created the credential a moment ago.
     private async ValueTask<Caller> FindAfterRefreshAsync(Func<Caller?> find, string rejection, CancellationToken cancellationToken)
     {
-        var isCurrent = await follower.RefreshAsync(isUrgent: false).WaitAsync(cancellationToken);
+        var isCurrent = await follower.RefreshForLookupAsync(cancellationToken);
         return find() ?? (isCurrent ? Caller.Rejected(rejection) : Caller.Unverified());
     }
 
@@ -144,7 +144,9 @@ internal sealed class Authenticator(TableFollower follower, RootLogins root, Fun
     private Caller RejectAndRefresh(string rejection)
     {
         _ = follower.RefreshAsync(isUrgent: false);
-        return Caller.Rejected(rejection);
+
+        // A process that has no table yet, or cannot refresh it, does not know that the credential is bad.
+        return follower.HasFailed || follower.Current.ConfirmedAt is null ? Caller.Unverified() : Caller.Rejected(rejection);
     }
 
     private Caller CallerOf(CallerCache cache, StoredCredential credential, WallTime? expiresAt)

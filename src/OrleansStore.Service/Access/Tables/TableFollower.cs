@@ -18,6 +18,7 @@ internal sealed partial class TableFollower(
     public static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(100);
 
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WaitAfterFailure = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _lock = new();
     private volatile TableSnapshot _current = new(AccessTable.Empty, ConfirmedAt: null);
@@ -65,6 +66,21 @@ internal sealed partial class TableFollower(
 
         // A caller's WaitAsync on the shared task itself would continue on the thread pool instead of the caller's scheduler.
         return await next;
+    }
+
+    /// <summary>Waits for a refresh on behalf of a caller with an unknown credential. After a failed refresh it waits only briefly.</summary>
+    /// <remarks>
+    /// Without a majority, a longer wait would outlast the client's timeout. Every client would then close its connection and open another, and the TLS
+    /// handshakes would take the processor time that the store needs to recover.
+    /// </remarks>
+    /// <inheritdoc cref="RefreshAsync" path="/returns"/>
+    public async Task<bool> RefreshForLookupAsync(CancellationToken cancellationToken)
+    {
+        var refresh = RefreshAsync(isUrgent: false);
+        await ((Task)refresh).WaitAsync(_hasFailed ? WaitAfterFailure : Timeout.InfiniteTimeSpan, time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        cancellationToken.ThrowIfCancellationRequested();
+        return refresh.IsCompleted && await refresh;
     }
 
     public void Dispose()

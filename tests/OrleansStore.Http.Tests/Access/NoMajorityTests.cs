@@ -1,0 +1,79 @@
+using System.Reflection;
+using Microsoft.Extensions.Time.Testing;
+using OrleansStore.Http.Tests.Support;
+using OrleansStore.Service;
+using OrleansStore.Service.Access;
+using OrleansStore.Service.Access.Tables;
+using OrleansStore.Service.Pipeline;
+
+namespace OrleansStore.Http.Tests.Access;
+
+/// <summary>A datacenter that has started without a majority, and so has no table of users.</summary>
+[Collection(SecuredStoreTests.Name), Trait("Category", "Integration")]
+public sealed class NoMajorityTests(SecuredStore store)
+{
+    [Fact]
+    public async Task Token_IsUnverifiedWithoutALongWait_OnceARefreshHasFailed()
+    {
+        var records = new UnreachableRecords();
+        using var access = Create(records);
+        Assert.False(await access.RefreshAsync());
+        records.IsSilent = true;
+
+        var waited = await access.Authenticator.AuthenticateTokenAsync(AccessTokens.Create(), default).AsTask().WaitAsync(TimeSpan.FromSeconds(30));
+        var limited = await access.Authenticator.AuthenticateTokenAsync(AccessTokens.Create(), TableLookup.NoWait, default);
+
+        Assert.Equal((CallerKind.Unverified, CallerKind.Unverified), (waited.Kind, limited.Kind));
+    }
+
+    [Fact]
+    public async Task UnverifiedTokens_DoNotLimitTheirAddress()
+    {
+        using var access = Create(new UnreachableRecords());
+        var service = DispatchProxy.Create<IExecutingStore, OtherAccess>();
+        (((OtherAccess)service).Store, ((OtherAccess)service).Access) = (store.Store, access);
+        await using var host = await TestHost.StartAsync(service, new() { MaxAuthenticationFailures = 2 }, time: new FakeTimeProvider());
+        for (var i = 0; i < 4; i++)
+        {
+            (await host.GetAsync("/v1/access/whoami", SecuredStore.Bearer(AccessTokens.Create()))).AssertProblem(503, "access-stale");
+        }
+
+        Assert.Equal(401, (await host.GetAsync("/v1/access/whoami", SecuredStore.Bearer("wrong"))).Status);
+    }
+
+    private static AccessControl Create(IAccessRecordStore records)
+    {
+        var access = new AccessControl(new AccessOptions(), records, TimeProvider.System, static () => default, static () => default);
+        access.SetStoredMode(AccessMode.On);
+        return access;
+    }
+
+    internal interface IExecutingStore : IStoreService, IRequestExecutor;
+
+    /// <summary>Passes all calls to a real store, but authenticates with another table.</summary>
+    [System.Diagnostics.CodeAnalysis.SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from this class.")]
+    internal class OtherAccess : DispatchProxy
+    {
+        public IStoreService Store { get; set; } = null!;
+
+        public AccessControl Access { get; set; } = null!;
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => targetMethod!.ReturnType == typeof(AccessControl)
+            ? Access
+            : targetMethod.Invoke(Store, BindingFlags.DoNotWrapExceptions, binder: null, args, culture: null);
+    }
+
+    private sealed class UnreachableRecords : IAccessRecordStore
+    {
+        public bool IsSilent { get; set; }
+
+        public ValueTask<ReadResult> ReadAsync(StoreKey key, TimeSpan timeout) => IsSilent
+            ? new(new TaskCompletionSource<ReadResult>().Task)
+            : new(new ReadResult(ReadStatus.Unavailable, null, Revision.None, LogIndex.None));
+
+        public ValueTask<ScanReply> ScanAsync(ScanRequest request, TimeSpan timeout) => throw new NotSupportedException();
+
+        public ValueTask<WriteResult> WriteAsync(Transaction transaction, TimeSpan timeout, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
+    }
+}
