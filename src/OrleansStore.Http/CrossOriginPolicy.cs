@@ -23,7 +23,7 @@ internal sealed class CrossOriginPolicy
         var builder = new CorsPolicyBuilder()
             .AllowAnyMethod()
             .AllowAnyHeader()
-            .WithExposedHeaders("ETag", "Location", "Retry-After", "Allow", "Accept-Encoding", "WWW-Authenticate")
+            .WithExposedHeaders("ETag", "Location", "Retry-After", "Allow", "Accept-Encoding", "WWW-Authenticate", "Accept-Ranges", "Content-Range")
             .SetPreflightMaxAge(PreflightMaxAge);
         _policy = (origins.Contains(AnyOrigin) ? builder.AllowAnyOrigin() : builder.WithOrigins([.. origins.Select(Normalize)])).Build();
     }

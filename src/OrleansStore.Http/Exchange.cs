@@ -97,6 +97,9 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Endpoint?
         return Context with { Timeout = Max(Remaining, TimeSpan.FromMilliseconds(1)), Seen = Seen, MaxStaleness = _maxStaleness };
     }
 
+    /// <summary>Marks a write as handed over after it has entered, because the store now has its whole body.</summary>
+    public void MarkProposed() => IsProposed = true;
+
     /// <summary>Releases the admission slot once the store has answered. From then on, the request waits only for its client.</summary>
     public void Leave()
     {

@@ -36,8 +36,8 @@ public sealed record HttpFacadeOptions
     public long MaxBufferedAnswerBytes { get; init; } = 256 * Mebibyte;
 
     /// <summary>
-    /// How long a client may stop reading its response before the connection is aborted. It applies to each 32 KiB of a long response. In [1 s, 1 h]. Default
-    /// 60 s.
+    /// How long a client may stop reading its response before the connection is aborted. It applies to each 32 KiB of a long response, or 256 KiB of a
+    /// file. It is also the longest pause in the body of a file, unless the request specifies a timeout. In [1 s, 1 h]. Default 60 s.
     /// </summary>
     public TimeSpan StalledAnswerTimeout { get; init; } = TimeSpan.FromSeconds(60);
 

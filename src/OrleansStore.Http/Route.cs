@@ -8,6 +8,8 @@ namespace OrleansStore.Http;
 internal sealed class Route
 {
     public const string KeyPrefix = "/v1/kv/";
+    public const string FilePrefix = "/v1/files/";
+    public const string UploadPrefix = "/v1/uploads/";
     public const string LockPrefix = "/v1/locks/";
     public const string LeasePrefix = "/v1/leases/";
     public const string DatacenterPrefix = "/v1/datacenters/";

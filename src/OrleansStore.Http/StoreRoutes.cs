@@ -27,6 +27,7 @@ internal static class StoreRoutes
     {
         var data = api with { IsPerKeyspace = true };
         MapKeys(data with { Tag = "keys" }, stopping);
+        FileRoutes.Map(data with { Tag = "files" });
         MapTransactions(data with { Tag = "transactions" });
         MapLocks(data with { Tag = "locks" });
         MapLeases(data with { Tag = "leases" });
@@ -76,6 +77,7 @@ internal static class StoreRoutes
             .With(new("key", "One key, percent-encoded, in place of a range."), Prefix, Start, End, new("from", "Resumes after the event with this token."))
             .With(Flag("initial", "Lists the existing records first."), Flag("values", "Includes the values.", byDefault: true))
             .With(Flag("previous", "Includes the record before each change."), new("wait", "Returns one page, after waiting up to this long: at most `60s`."))
+            .With(Flag("files", "Watches files. A change then has `type`, `path` and `revision`, and describes the `file` and the `previous` one."))
             .With(new ApiParameter(HeaderNames.LastEventId, "Like `from`, and takes precedence over it.", ApiLocation.Header))
             .With(new ApiParameter(
                 HeaderNames.Heartbeat, "The longest silence in milliseconds.", ApiLocation.Header, "'type':'integer','minimum':1000,'maximum':30000"))
@@ -84,9 +86,10 @@ internal static class StoreRoutes
 
     private static void MapTransactions(RouteGroup api)
     {
-        api.Post("/v1/txn", "transact", TransactionHandler.HandleAsync, "Runs an atomic transaction over any keys.")
+        api.Post("/v1/txn", "transact", TransactionHandler.HandleAsync, "Runs an atomic transaction over any keys and files.")
             .With([.. Idempotency, BucketHeader, PositionHeader]).Body(typeof(TransactionBody)).Returns<TransactionAnswer>()
-            .Fails(PreconditionFailed, LockLost, LeaseEnded, LeaseLimit, NotANumber, OutOfRange, QuotaExceeded, KeyspaceNotFound, KeyspaceDeleting);
+            .Fails(PreconditionFailed, LockLost, LeaseEnded, LeaseLimit, NotANumber, OutOfRange, QuotaExceeded, KeyspaceNotFound, KeyspaceDeleting)
+            .Fails(NotFound, UploadNotFound, FileChanged);
         api.Post("/v1/outcomes", "getOutcome", OutcomeHandler.HandleAsync, "Finds out whether a write took effect.")
             .WithDescription("If the store does not know the request id, it records that the write never happened and refuses a delayed attempt.")
             .With(BucketHeader, PositionHeader).Body(typeof(OutcomeQueryBody)).Returns<OutcomeAnswer>().Fails(OutcomeUnknown);

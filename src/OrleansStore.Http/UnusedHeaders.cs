@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using OrleansStore.Contract;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Targets;
 
@@ -32,12 +33,13 @@ internal static class UnusedHeaders
         // If-Match takes the place of the date (RFC 9110, section 13.1.4).
         if (headers.IfUnmodifiedSince.Count > 0 && headers.IfMatch.Count == 0)
         {
-            return Problem.BadRequest("If-Unmodified-Since is not supported, because the store keeps no modification times. Use If-Match with the ETag.");
+            return Problem.BadRequest("If-Unmodified-Since is not supported, because a time does not identify a version. Use If-Match with the ETag.");
         }
 
         var isHandled = operation switch
         {
             "putKey" or "incrementKey" or "deleteKey" or "deleteKeys" or "putKeyspace" or "putUser" or "putRole" => true,
+            "putFile" or "changeFile" or "deleteFile" or "deleteFiles" or "commitUpload" => true,
 
             // Deleting a keyspace that does not exist fails anyway.
             "deleteKeyspace" => headers.IfMatch == "*" && headers.IfNoneMatch.Count == 0,
@@ -52,10 +54,10 @@ internal static class UnusedHeaders
         return Problem.BadRequest($"{exchange.Method} {exchange.Route.Template} does not support If-Match or If-None-Match. Nothing was changed.{advice}");
     }
 
-    // A caller that copies a record with its response headers would otherwise get a permanent record.
+    // A caller that copies a record with its response headers would otherwise get a permanent record, or a file that was not verified.
     private static Problem? RefuseRecordHeaders(Exchange exchange, string operation)
     {
-        if (operation != "putKey")
+        if (operation is not ("putKey" or "putFile" or "changeFile" or "putPart" or "commitUpload"))
         {
             return null;
         }
@@ -63,6 +65,9 @@ internal static class UnusedHeaders
         var query = exchange.Target.Query;
         return exchange.Headers.ContainsKey(HeaderNames.Lease) && !QueryParameters.Has(query, "lease") ? ResponseOnly(HeaderNames.Lease, "lease")
             : exchange.Headers.ContainsKey(HeaderNames.Expires) && !QueryParameters.Has(query, "ttl") ? ResponseOnly(HeaderNames.Expires, "ttl")
+            : operation == "putKey" ? null
+            : exchange.Headers.ContainsKey(FileText.ChecksumHeader) && !QueryParameters.Has(query, "crc32c") ? ResponseOnly(FileText.ChecksumHeader, "crc32c")
+            : exchange.Headers.ContainsKey(FileText.MetadataHeader) ? ResponseOnly(FileText.MetadataHeader, $"{FileText.MetadataParameterPrefix}NAME")
             : null;
     }
 

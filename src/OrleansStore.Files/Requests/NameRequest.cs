@@ -12,7 +12,10 @@ internal abstract class NameRequest(FileTerms terms) : FileRequest<FileWriteResu
     protected FileTerms Terms => terms;
 
     /// <summary>The name that the request changes. It is set by the validation.</summary>
-    protected StoreKey Name { get; private set; }
+    public StoreKey Name { get; private set; }
+
+    /// <summary>The bucket of the name. It is set by the validation.</summary>
+    public BucketId Bucket { get; private set; }
 
     public sealed override void RequireEntry(AccessCheck access)
     {
@@ -40,6 +43,7 @@ internal abstract class NameRequest(FileTerms terms) : FileRequest<FileWriteResu
         terms.Validate();
         await scope.Router.RequireFilesAsync(cancellationToken);
         Name = FileLimits.KeyOf(await ResolveAsync(scope, cancellationToken));
+        Bucket = scope.Router.BucketOf(Name);
         await _locks.ValidateAsync(scope, cancellationToken);
     }
 

@@ -13,6 +13,9 @@ internal sealed class OpenFileRequest(string path, ReadConsistency consistency =
 {
     private StoreKey _name;
 
+    /// <summary>The bucket of the name. It is set by the validation.</summary>
+    public BucketId Bucket { get; private set; }
+
     public override string OperationName => "file-read";
 
     public override void RequireAccess(AccessCheck access) => access.At(consistency).File(StoreAction.Read, _name);
@@ -22,6 +25,7 @@ internal sealed class OpenFileRequest(string path, ReadConsistency consistency =
     protected override ValueTask ValidateAsync(FileScope scope, CancellationToken cancellationToken)
     {
         _name = FileLimits.KeyOf(path);
+        Bucket = scope.Router.BucketOf(_name);
         return version == Revision.None ? throw FileVersions.Gone() : default;
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
 using PipeRead = System.IO.Pipelines.ReadResult;
 
 namespace OrleansStore.Http.Budgets;
@@ -14,7 +15,7 @@ namespace OrleansStore.Http.Budgets;
 /// <param name="time">The clock of the budget.</param>
 internal sealed class TimedReader(PipeReader reader, BodyLease body, TimeSpan limit, TimeProvider time) : IDisposable
 {
-    private readonly long _started = time.GetTimestamp();
+    private long _started = time.GetTimestamp();
     private ITimer? _timer;
 
     /// <summary>Whether the bytes are discarded. Reading then continues even after the body was evicted.</summary>
@@ -23,9 +24,14 @@ internal sealed class TimedReader(PipeReader reader, BodyLease body, TimeSpan li
     /// <summary>The time until the deadline; zero or negative after it.</summary>
     public TimeSpan Remaining => limit - time.GetElapsedTime(_started);
 
+    /// <summary>Counts the time limit from now.</summary>
+    public void Restart() => _started = time.GetTimestamp();
+
     /// <summary>Reads the next piece.</summary>
+    /// <param name="cancellationToken">Is checked before each wait. To end a wait, also call <see cref="PendingRead.Cancel"/>.</param>
     /// <returns>The piece, which must be passed to <see cref="AdvanceTo"/>, or null after the deadline or an eviction.</returns>
-    public async ValueTask<PipeRead?> ReadAsync()
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<PipeRead?> ReadAsync(CancellationToken cancellationToken = default)
     {
         body.IsStarted = true;
         if (reader.TryRead(out var result) && !result.IsCanceled)
@@ -41,6 +47,7 @@ internal sealed class TimedReader(PipeReader reader, BodyLease body, TimeSpan li
                 reader.AdvanceTo(result.Buffer.Start, result.Buffer.Start);
             }
 
+            cancellationToken.ThrowIfCancellationRequested();
             var left = Remaining;
             if (left <= TimeSpan.Zero || (body.IsEvicted && !IsDraining))
             {
@@ -57,7 +64,7 @@ internal sealed class TimedReader(PipeReader reader, BodyLease body, TimeSpan li
         }
     }
 
-    /// <summary>Marks a whole piece as consumed.</summary>
+    /// <summary>Marks a piece, or its beginning, as consumed.</summary>
     public void AdvanceTo(ReadOnlySequence<byte> piece)
     {
         body.BytesRead += piece.Length;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansStore.Contract;
+using OrleansStore.Files.Requests;
 using OrleansStore.Http.Conditions;
 using OrleansStore.Http.Locks;
 using OrleansStore.Http.Problems;
@@ -9,15 +10,21 @@ using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Deletions;
 
-/// <summary>DELETE of all records whose keys begin with a prefix.</summary>
+/// <summary>DELETE of all records or files whose names begin with a prefix.</summary>
 internal static class PrefixDeletionHandler
 {
     private static readonly string[] Names = [Route.PrefixParameter, "dry-run", "expect", LockTarget.TokenParameter, "cursor"];
 
-    public static async Task HandleAsync(Exchange exchange)
+    public static Task HandleAsync(Exchange exchange) => HandleAsync(exchange, Read(exchange, NamespaceId.Default));
+
+    public static Task HandleFilesAsync(Exchange exchange) => HandleAsync(exchange, Read(exchange, NamespaceId.Files));
+
+    private static string NounOf(NamespaceId space) => space == NamespaceId.Files ? "file" : "record";
+
+    private static async Task HandleAsync(Exchange exchange, PrefixDeletion request)
     {
-        var request = Read(exchange);
-        var result = await exchange.ExecuteAsync(new DeletePrefixRequest(request), isWrite: !request.IsDryRun);
+        var result = await exchange.ExecuteAsync<PrefixDeletionResult>(
+            request.Namespace == NamespaceId.Files ? new DeleteFilesRequest(request) : new DeletePrefixRequest(request), isWrite: !request.IsDryRun);
         await (result.Status == WriteStatus.Applied
             ? Reply.JsonAsync(exchange, new PrefixDeletionAnswer(result.Count, result.Next))
             : Reply.ProblemAsync(exchange, ProblemOf(request, result, exchange.Store.Shortage)));
@@ -26,17 +33,19 @@ internal static class PrefixDeletionHandler
     private static Problem ProblemOf(PrefixDeletion request, PrefixDeletionResult result, string? shortage) => result.Status switch
     {
         WriteStatus.PreconditionFailed => new Problem(
-            ProblemTypes.CountDiffers, $"The request expected {request.Expected} records, but there are now {result.Count}. Nothing was deleted.")
+            ProblemTypes.CountDiffers,
+            $"The request expected {request.Expected} {NounOf(request.Namespace)}s, but there are now {result.Count}. Nothing was deleted.")
         {
             Count = result.Count,
         },
         WriteStatus.OutcomeUnknown => new Problem(
-            ProblemTypes.OutcomeUnknown, "Some records may have been deleted. Repeat the request with the same Idempotency-Key to continue."),
+            ProblemTypes.OutcomeUnknown, $"Some {NounOf(request.Namespace)}s may have been deleted. Repeat the request with the same Idempotency-Key to continue."),
         _ => ProblemDetails.Of(new WriteResult(result.Status, Revision.None) { RetryAfter = result.RetryAfter }, shortage),
     };
 
-    private static PrefixDeletion Read(Exchange exchange)
+    private static PrefixDeletion Read(Exchange exchange, NamespaceId space)
     {
+        var noun = NounOf(space);
         var parameters = exchange.ReadQuery(Names);
         _ = RequestConditions.TryRead(exchange.Headers, out var conditions, out var problem);
         ProblemException.ThrowIfAny(problem);
@@ -45,15 +54,15 @@ internal static class PrefixDeletionHandler
         var expected = default(long?);
         var lockProblem = LockParameter.Read(parameters[3], out var held);
         var id = exchange.Identity.Id;
-        problem = prefix.Length == 0 ? Problem.BadRequest("prefix is empty, which would delete every record. Give a prefix of at least one byte.")
+        problem = prefix.Length == 0 ? Problem.BadRequest($"prefix is empty, which would delete every {noun}. Give a prefix of at least one byte.")
             : conditions.IfMatch.IsGiven || conditions.IfNoneMatch.IsGiven
-                ? Problem.BadRequest("If-Match and If-None-Match apply to one record. To guard a deletion by prefix, use expect.")
+                ? Problem.BadRequest($"If-Match and If-None-Match apply to one {noun}. To guard a deletion by prefix, use expect.")
             : id.Form == RequestIdForm.Session ? Problem.BadRequest($"A deletion by prefix cannot use a session. Send {HeaderNames.IdempotencyKey} instead.")
             : parameters[1] is not (null or "true" or "false") ? Problem.BadRequest("dry-run must be true or false.")
-            : !TryReadCount(parameters[2], out expected) ? Problem.BadRequest("expect must be a whole number of records.")
+            : !TryReadCount(parameters[2], out expected) ? Problem.BadRequest($"expect must be a whole number of {noun}s.")
             : lockProblem;
         ProblemException.ThrowIfAny(problem);
-        return new PrefixDeletion(NamespaceId.Default, prefix)
+        return new PrefixDeletion(space, prefix)
         {
             Id = id.Key,
             IsDryRun = parameters[1] == "true",

@@ -23,6 +23,7 @@ internal readonly record struct KeyRequest(StoreKey Key, ReadConsistency Consist
     public ReadLevel Level { get; private init; }
 
     public const string Base64Parameter = "key64";
+    public const string InvalidTimeToLive = "ttl must be never, or a duration of at least 1ms, such as 500ms, 30s, 10m, 24h or 7d.";
 
     private const string TimeToLiveParameter = "ttl";
 
@@ -66,7 +67,7 @@ internal readonly record struct KeyRequest(StoreKey Key, ReadConsistency Consist
         var expiry = Expiry.Never;
         if (kind == OperationKind.Put && parameters[2] is { } timeToLive && !DurationText.TryReadTimeToLive(timeToLive, out expiry))
         {
-            problem = Problem.BadRequest("ttl must be never, or a duration of at least 1ms, such as 500ms, 30s, 10m, 24h or 7d.");
+            problem = Problem.BadRequest(InvalidTimeToLive);
             return false;
         }
 

@@ -16,6 +16,21 @@ internal static class Reply
     public static Task JsonAsync<T>(Exchange exchange, T body, int status = StatusCodes.Status200OK, string contentType = Texts.Json) =>
         JsonAsync(exchange, status, body, static (reply, content) => ContractJson.Write(reply.Writer, content), contentType);
 
+    /// <summary>Sends a body of the JSON contract that may be long, at the pace of its caller.</summary>
+    public static async Task LongJsonAsync<T>(Exchange exchange, T body)
+    {
+        var reply = exchange.Facade.Replies.Take();
+        try
+        {
+            ContractJson.Write(reply.Writer, body);
+            await ValueAsync(exchange, StatusCodes.Status200OK, Texts.Json, reply.Finish());
+        }
+        finally
+        {
+            exchange.Facade.Replies.Return(reply);
+        }
+    }
+
     /// <summary>Answers with status 204.</summary>
     public static Task NoContentAsync(Exchange exchange)
     {
@@ -169,11 +184,13 @@ internal static class Reply
     private static string RetrySeconds(TimeSpan delay) =>
         Math.Max(1, (long)Math.Ceiling(delay.TotalSeconds)).ToString(CultureInfo.InvariantCulture);
 
-    // After a 413, only the drain limit applies. After any other error, a body of acceptable size is drained as well.
+    // After a 413, only the drain limit applies. After any other error, a body of acceptable size is drained as well, and of a file up to one block.
     private static long DrainableBytes(Exchange exchange, Problem problem)
     {
         var options = exchange.Facade.Options;
-        var taken = HttpMethods.IsPost(exchange.Method) ? options.MaxJsonBodyBytes : options.MaxValueBytes;
+        var taken = HttpMethods.IsPost(exchange.Method) ? options.MaxJsonBodyBytes
+            : exchange.Operation is "putFile" or "putPart" ? FileLimits.MaxBlockBytes
+            : options.MaxValueBytes;
         return problem.Type == ProblemTypes.ValueTooLarge ? options.DrainLimitBytes : Math.Max(options.DrainLimitBytes, taken);
     }
 }

@@ -19,6 +19,7 @@ internal sealed class EndpointRouter : IDisposable
     private readonly ServiceProvider _services;
     private readonly RequestDelegate _match;
     private readonly Dictionary<string, Endpoint> _keyEndpoints;
+    private readonly Dictionary<string, Endpoint> _fileEndpoints;
 
     /// <param name="map">Maps the endpoints.</param>
     /// <param name="host">The services of the application, or null. If they include authorization, it is applied to the endpoints.</param>
@@ -45,8 +46,10 @@ internal sealed class EndpointRouter : IDisposable
             .Build();
         var authorizes = host?.GetService<IServiceProviderIsService>()?.IsService(typeof(IPolicyEvaluator)) == true;
         Execute = authorizes ? new ApplicationBuilder(host!).UseAuthorization().Use(_ => execute).Build() : execute;
-        _keyEndpoints = Endpoints.Endpoints
-            .Where(static endpoint => endpoint.Metadata.GetRequiredMetadata<Route>().Matches(Route.KeyPrefix))
+        (_keyEndpoints, _fileEndpoints) = (EndpointsOf(Route.KeyPrefix), EndpointsOf(Route.FilePrefix));
+
+        Dictionary<string, Endpoint> EndpointsOf(string prefix) => Endpoints.Endpoints
+            .Where(endpoint => endpoint.Metadata.GetRequiredMetadata<Route>().Matches(prefix))
             .SelectMany(static endpoint => endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? [], (endpoint, method) => (method, endpoint))
             .ToDictionary();
     }
@@ -61,10 +64,12 @@ internal sealed class EndpointRouter : IDisposable
     public ValueTask<Endpoint?> MatchAsync(HttpContext http, RequestTarget target)
     {
         // Puts and gets skip the matcher, because it allocates route values.
-        var isKey = KeyRequest.NamesOneKey(target, http.Request.Method);
-        return isKey && _keyEndpoints.TryGetValue(http.Request.Method, out var endpoint)
+        var (prefix, endpoints) = KeyRequest.NamesOneKey(target, http.Request.Method) ? (Route.KeyPrefix, _keyEndpoints)
+            : target.Path.StartsWith(Route.FilePrefix, StringComparison.Ordinal) ? (Route.FilePrefix, _fileEndpoints)
+            : (null, null);
+        return endpoints?.GetValueOrDefault(http.Request.Method) is { } endpoint
             ? new(endpoint)
-            : MatchAsync(http, isKey ? Route.KeyPrefix : target.Path.ToString(), inKeyspace: target.Keyspace is not null);
+            : MatchAsync(http, prefix ?? target.Path.ToString(), inKeyspace: target.Keyspace is not null);
     }
 
     public void Dispose() => _services.Dispose();

@@ -1,9 +1,9 @@
 using OrleansStore.Contract;
+using OrleansStore.Files.Requests;
 using OrleansStore.Http.Bodies;
 using OrleansStore.Http.KeyValue;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
-using OrleansStore.Service.Requests;
 
 namespace OrleansStore.Http.Transactions;
 
@@ -16,7 +16,7 @@ internal static class TransactionHandler
         var body = await exchange.ReadBodyAsync(options.MaxJsonBodyBytes, hasIdentity: true);
         var parsed = new TransactionReader(options.MaxValueBytes, ValueText.ParseKey, ValueText.ParseTimeToLive).Read(body);
         var reply = exchange.Remaining > TimeSpan.Zero
-            ? await exchange.ExecuteAsync(new CommitRequest(parsed.Transaction, exchange.Identity), isWrite: true)
+            ? await exchange.ExecuteAsync(TransactionRequests.Of(parsed.Transaction, exchange.Identity), isWrite: true)
             : throw new ProblemException(BodyReader.TooSlow);
         exchange.Identify(reply.Bucket, reply.RequestId);
 

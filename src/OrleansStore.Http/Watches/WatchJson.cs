@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using OrleansStore.Contract;
 using OrleansStore.Http.Replies;
 
 namespace OrleansStore.Http.Watches;
@@ -107,8 +108,16 @@ internal sealed class WatchJson
         writer.WriteStartArray("changes"u8);
         foreach (var change in changes.Changes)
         {
+            var type = change.Kind switch { RecordChangeKind.Put => "put", RecordChangeKind.Delete => "delete", _ => "expire" };
+            if (change.Key.Namespace == NamespaceId.Files)
+            {
+                var path = PercentEncoding.Encode(change.Key.Bytes.Span);
+                ContractJson.Write(writer, new FileChangeEntry(type, path, change.Revision, FileOf(change.Record), FileOf(change.Previous)));
+                continue;
+            }
+
             writer.WriteStartObject();
-            writer.WriteString("type"u8, change.Kind switch { RecordChangeKind.Put => "put"u8, RecordChangeKind.Delete => "delete"u8, _ => "expire"u8 });
+            writer.WriteString("type"u8, type);
             JsonText.WriteKey(writer, "key"u8, change.Key);
             writer.WriteNumber("revision"u8, change.Revision.Value);
             writer.WriteNumber("createRevision"u8, change.Record?.CreateRevision.Value ?? 0);
@@ -133,6 +142,8 @@ internal sealed class WatchJson
 
         writer.WriteEndArray();
     }
+
+    private static FileEntry? FileOf(StoreRecord? name) => name is null ? null : FileRecordLayout.Decode(name).ToEntry();
 
     private static void WriteRecord(Utf8JsonWriter writer, StoreRecord record)
     {

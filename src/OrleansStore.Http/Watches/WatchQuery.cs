@@ -14,7 +14,7 @@ internal readonly record struct WatchQuery(WatchRequest Request, TimeSpan? Wait,
     private const int MinHeartbeatMilliseconds = 1_000;
     private const int MaxHeartbeatMilliseconds = 30_000;
 
-    private static readonly string[] Names = ["key", "prefix", "start", "end", "from", "initial", "values", "previous", "wait"];
+    private static readonly string[] Names = ["key", "prefix", "start", "end", "from", "initial", "values", "previous", "wait", "files"];
 
     /// <summary>Reads a query. A parameter with an empty value counts as not given.</summary>
     /// <param name="exchange">The request. Its Last-Event-ID header overrides the query, because a reconnecting browser repeats the original query.</param>
@@ -22,14 +22,22 @@ internal readonly record struct WatchQuery(WatchRequest Request, TimeSpan? Wait,
     public static WatchQuery Read(Exchange exchange)
     {
         var query = exchange.ReadQuery(Names);
-        var keys = ReadKeys(query);
+        var (isOfFiles, includesValues) = (query.Flag(9, Names[9]) ?? false, query.Flag(6, Names[6]));
+        if (isOfFiles && includesValues == true)
+        {
+            throw ProblemException.BadRequest("values=true cannot be combined with files=true, because a watch never sends the bytes of files.");
+        }
+
+        var keys = ReadKeys(query, isOfFiles ? NamespaceId.Files : NamespaceId.Default);
         var wait = ReadWait(query.NonEmpty(8), exchange.Facade.Options.MaxTimeout);
         var heartbeat = ReadHeartbeat(exchange.Headers[HeaderNames.Heartbeat]);
         var request = keys with
         {
             From = exchange.Headers[HeaderNames.LastEventId] is [{ Length: > 0 } id, ..] ? id : query.NonEmpty(4),
             Initial = query.Flag(5, Names[5]) ?? false,
-            IncludeValues = query.Flag(6, Names[6]) ?? true,
+
+            // The value of a name is the description of its file.
+            IncludeValues = isOfFiles || (includesValues ?? true),
             IncludePrevious = query.Flag(7, Names[7]) ?? false,
         };
         return request.Initial && wait is not null
@@ -37,12 +45,12 @@ internal readonly record struct WatchQuery(WatchRequest Request, TimeSpan? Wait,
             : new WatchQuery(request, wait, heartbeat);
     }
 
-    private static WatchRequest ReadKeys(QueryParameters query)
+    private static WatchRequest ReadKeys(QueryParameters query, NamespaceId space)
     {
         if (query.NonEmpty(0) is not { } text)
         {
             var (prefix, start, end) = KeyBounds.Read(query[1], query[2], query[3]);
-            return WatchRequest.ForRange(NamespaceId.Default, prefix, start, end);
+            return WatchRequest.ForRange(space, prefix, start, end);
         }
 
         if ((query.NonEmpty(1) ?? query.NonEmpty(2) ?? query.NonEmpty(3)) is not null)
@@ -50,7 +58,7 @@ internal readonly record struct WatchQuery(WatchRequest Request, TimeSpan? Wait,
             throw ProblemException.BadRequest("key cannot be combined with prefix, start or end.");
         }
 
-        return KeyText.TryRead(text, out var key, out var problem) ? WatchRequest.ForKey(key) : throw new ProblemException(problem);
+        return KeyText.TryRead(text, out var key, out var problem) ? WatchRequest.ForKey(new StoreKey(space, key.Bytes)) : throw new ProblemException(problem);
     }
 
     private static TimeSpan? ReadWait(string? text, TimeSpan longest) =>

@@ -18,7 +18,8 @@ public sealed class RouteMatrixTests(SecuredStore store)
     private const Who Users = Readers | AnyWriter | Monitors;
     private const Who Everyone = Users | Who.Anonymous | Who.WrongToken;
 
-    // The callers that each operation serves, and a valid request if the template alone is not one. {token} is the token of a held lock.
+    // The callers that each operation serves, and a valid request if the template alone is not one.
+    // {token} is the token of a held lock, and {upload} the id of an open upload.
     private static readonly Dictionary<string, Expectation> Expectations = new()
     {
         ["getKey"] = new(Readers, "/v1/kv/app/a"),
@@ -30,6 +31,18 @@ public sealed class RouteMatrixTests(SecuredStore store)
         ["watch"] = new(Readers, "/v1/watch?prefix=app/&wait=1ms"),
         ["transact"] = new(Writers, Body: """{"then":[{"delete":{"key":"app/d"}}]}"""),
         ["getOutcome"] = new(Writers, Body: """{"key":"app/a","requestId":"k:1"}"""),
+        ["getFile"] = new(Readers, "/v1/files/app/a"),
+        ["putFile"] = new(Writers, "/v1/files/app/a", "1"),
+        ["changeFile"] = new(Writers, "/v1/files/app/b?append=true", "1"),
+        ["deleteFile"] = new(Writers, "/v1/files/app/c"),
+        ["listFiles"] = new(Readers, "/v1/files?prefix=app/"),
+        ["deleteFiles"] = new(Writers, "/v1/files?prefix=app/d"),
+        ["listUploads"] = new(Writers, "/v1/uploads?prefix=app/"),
+        ["beginUpload"] = new(Writers, Body: """{"path":"app/e"}"""),
+        ["showUpload"] = new(Writers, "/v1/uploads/{upload}"),
+        ["abortUpload"] = new(Writers, "/v1/uploads/{upload}"),
+        ["putPart"] = new(Writers, "/v1/uploads/{upload}/parts/1", "1"),
+        ["commitUpload"] = new(Writers, "/v1/uploads/{upload}/commit"),
         ["listLocks"] = new(Writers, "/v1/locks?prefix=app/"),
         ["showLock"] = new(Writers, "/v1/locks/app/l"),
         ["takeLock"] = new(Writers, "/v1/locks/app/m"),
@@ -118,10 +131,13 @@ public sealed class RouteMatrixTests(SecuredStore store)
         List<string?> failures = [];
         foreach (var (who, headers) in callers)
         {
+            var upload = (await store.AdministerAsync("POST", "/v1/uploads", """{"path":"app/u"}""")).Member("upload")!;
+
             // Concurrent refusals share one refresh of the table.
             failures.AddRange(await Task.WhenAll(ListCalls().Select(async call =>
             {
-                var reply = await store.Host.SendAsync(call.Method, call.Path.Replace("{token}", token, StringComparison.Ordinal), call.Expected.Body, headers);
+                var path = call.Path.Replace("{token}", token, StringComparison.Ordinal).Replace("{upload}", upload, StringComparison.Ordinal);
+                var reply = await store.Host.SendAsync(call.Method, path, call.Expected.Body, headers);
                 var isRight = !call.Expected.Served.HasFlag(who) ? reply.Status == (who is Who.Anonymous or Who.WrongToken ? 401 : 403)
                     : call.Expected.IsBadRequest ? reply.Status == 400
                     : reply.Status is not (400 or 401 or 403 or 405 or 429 or 500) && !reply.Text.Contains("error:access-stale", StringComparison.Ordinal);
