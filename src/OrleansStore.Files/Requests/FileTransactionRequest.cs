@@ -141,8 +141,16 @@ internal sealed class FileTransactionRequest(
 
     private async ValueTask<Transaction> PlanAsync(FilePlan plan, FileScope scope, CancellationToken cancellationToken)
     {
-        var first = await TranslateAsync(steps);
-        return new Transaction([.. guards, .. plan.Guards], [.. first, .. plan.Steps], otherwise.IsDefault ? default : await TranslateAsync(otherwise), maxValueBytes);
+        var (first, second) = (await TranslateAsync(steps), otherwise.IsDefault ? default : await TranslateAsync(otherwise));
+        try
+        {
+            return new Transaction([.. guards, .. plan.Guards], [.. first, .. plan.Steps], second, maxValueBytes);
+        }
+        catch (ArgumentException mistake)
+        {
+            const string message = "The transaction changes a file twice, or is too large. A commit or a move counts as several steps and conditions.";
+            throw new StoreException(ErrorCode.BadRequest, $"{message} {mistake.Message}", innerException: mistake);
+        }
 
         async ValueTask<ImmutableArray<Operation>> TranslateAsync(ImmutableArray<FileStep> branch)
         {

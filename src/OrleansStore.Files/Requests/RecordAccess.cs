@@ -22,7 +22,7 @@ internal sealed class RecordAccess(ImmutableArray<Guard> guards, ImmutableArray<
     // The transaction is never performed. A second branch needs a guard, and the only guards may have been those on files.
     private CommitRequest Create() => new(
         otherwise.IsDefaultOrEmpty || !guards.IsEmpty
-            ? new Transaction(guards, steps, otherwise, StoreLimits.MaxValueBytes)
+            ? new Transaction(guards, steps, otherwise.IsDefaultOrEmpty ? default : otherwise, StoreLimits.MaxValueBytes)
             : new Transaction([Guard.Exists(otherwise[0].Key).In(otherwise[0].Keyspace)], steps, otherwise, StoreLimits.MaxValueBytes),
         default);
 }

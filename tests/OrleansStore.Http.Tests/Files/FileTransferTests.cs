@@ -183,12 +183,12 @@ public sealed class FileTransferTests(FileStore store)
         using (var client = await host.ConnectAsync(new PausedOutput()))
         {
             await client.SendAsync("GET /v1/files/slow HTTP/1.1\r\nHost: x\r\n\r\n");
-            await host.AwaitMetricAsync("orleansstore_http_answer_bytes 262144");
+            await host.AwaitMetricAsync("orleansstore_http_answer_bytes{datacenter=\"secured\"} 262144");
 
             Assert.Equal(200, (await host.SendAsync("HEAD", "/v1/files/slow")).Status);
         }
 
-        await host.AwaitMetricAsync("orleansstore_http_answer_bytes 0");
+        await host.AwaitMetricAsync("orleansstore_http_answer_bytes{datacenter=\"secured\"} 0");
         await FileStore.UntilAsync(() => store.OpenReads == 0);
     }
 }
