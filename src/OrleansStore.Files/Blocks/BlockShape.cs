@@ -30,4 +30,14 @@ internal readonly record struct BlockShape(BlockId Id, int Length)
             throw new ArgumentException($"Block {Id} of {Length} bytes is not valid, or does not have {count} frames from frame {firstFrame}.");
         }
     }
+
+    /// <summary>Checks that a writer may add frames: not too many, and all that remain if they are its last.</summary>
+    /// <exception cref="ArgumentException">It may not.</exception>
+    public void RequireNext(int written, int count, bool isLast)
+    {
+        if (written + count > FrameCount || (isLast && written + count < FrameCount))
+        {
+            throw new ArgumentException($"Block {Id} has {FrameCount} frames, not {written + count}.");
+        }
+    }
 }

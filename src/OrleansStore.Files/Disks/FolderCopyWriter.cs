@@ -49,12 +49,7 @@ internal sealed class FolderCopyWriter(FolderAccess access, FolderShards shards,
     private async ValueTask RunAsync(ReadOnlyMemory<Frame> frames, bool isLast, CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(_isDisposed || _isBroken || _isCommitted, this);
-        var count = _frameCount + frames.Length;
-        if (count > block.FrameCount || (isLast && count < block.FrameCount))
-        {
-            throw new ArgumentException($"Block {block.Id} has {block.FrameCount} frames, not {count}.", nameof(frames));
-        }
-
+        block.RequireNext(_frameCount, frames.Length, isLast);
         _isBroken = true;
         await access.WriteAsync(() => WriteFilesAsync(frames, isLast), cancellationToken);
         (_isBroken, _isCommitted) = (false, isLast);

@@ -1,0 +1,76 @@
+using Microsoft.Extensions.Logging;
+using OrleansStore.Files.Copies;
+using OrleansStore.Files.Disks;
+
+namespace OrleansStore.Files.Sweeping;
+
+/// <summary>The background work of one disk: its sweep, its scrub and its metrics. Safe for concurrent use. It does not own the disk.</summary>
+internal sealed partial class DiskUpkeep : IDisposable
+{
+    private static readonly TimeSpan PauseAfterBug = TimeSpan.FromMinutes(1);
+
+    private readonly UpkeepContext _context;
+    private readonly Sweeper _sweeper;
+    private readonly Scrubber _scrubber;
+
+    /// <param name="disk">The disk.</param>
+    /// <param name="datacenter">The name of its datacenter, for metrics.</param>
+    /// <param name="catalog">The block records.</param>
+    /// <param name="storeHasBlocks">Returns whether any disk of the store reports a copy. While none does, an empty disk reads no records.</param>
+    /// <param name="options">The times and rates.</param>
+    /// <param name="time">Clocks and timers.</param>
+    /// <param name="logger">The logger for operator messages.</param>
+    public DiskUpkeep(IDisk disk, string datacenter, IBlockCatalog catalog, Func<bool> storeHasBlocks, UpkeepOptions options, TimeProvider time, ILogger logger)
+    {
+        options.Validate();
+        var metrics = new UpkeepMetrics(datacenter, disk.Id, () => disk.State.Describe(new DiskReport(disk.Id, default, string.Empty)));
+        _context = new UpkeepContext(disk, catalog, options, time, logger, metrics);
+        _sweeper = new Sweeper(_context, storeHasBlocks);
+        _scrubber = new Scrubber(_context);
+        disk.State.DrainingChanged += _sweeper.Request;
+    }
+
+    /// <summary>Returns whether a report shows a disk that holds copies.</summary>
+    public static bool ShowsBlocks(DiskReport report) => report is { IsSwept: true, IsEmpty: false };
+
+    /// <summary>Fills in the state of the sweep and the scrub.</summary>
+    public DiskReport Describe(DiskReport report) =>
+        report with { IsSwept = _sweeper.IsSwept, SweptCopies = _sweeper.Copies, ScrubPercent = _scrubber.Percent, ScrubbedAt = _scrubber.EndedAt };
+
+    /// <summary>Starts a scrub from the beginning.</summary>
+    public void RequestScrub() => _scrubber.Request();
+
+    /// <summary>Runs on the caller's scheduler until it is cancelled. The task never fails.</summary>
+    public Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        KeepRunningAsync("sweep", () => _sweeper.RunAsync(cancellationToken), cancellationToken),
+        KeepRunningAsync("scrub", () => _scrubber.RunAsync(() => _sweeper.IsSwept, cancellationToken), cancellationToken));
+
+    public void Dispose()
+    {
+        _context.Disk.State.DrainingChanged -= _sweeper.Request;
+        _context.Metrics.Dispose();
+    }
+
+    private async Task KeepRunningAsync(string work, Func<Task> loop, CancellationToken cancellationToken)
+    {
+        for (var pause = TimeSpan.Zero; !cancellationToken.IsCancellationRequested; pause = PauseAfterBug)
+        {
+            try
+            {
+                await Task.Delay(pause, _context.Time, cancellationToken);
+                await loop();
+            }
+            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (Exception exception)
+            {
+                LogFailed(_context.Logger, exception, work, _context.Disk.State.Location);
+            }
+        }
+    }
+
+    [LoggerMessage(9114, LogLevel.Error, "The {Work} of the disk {Location} failed unexpectedly. It starts again in a minute")]
+    private static partial void LogFailed(ILogger logger, Exception exception, string work, string location);
+}
