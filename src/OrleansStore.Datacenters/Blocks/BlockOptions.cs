@@ -1,5 +1,7 @@
 using OrleansStore.Diagnostics;
 using OrleansStore.Files;
+using OrleansStore.Files.Disks;
+using OrleansStore.Files.Sweeping;
 using OrleansStore.Storage.Postgres;
 
 namespace OrleansStore.Datacenters.Blocks;
@@ -15,6 +17,28 @@ public sealed record BlockOptions
     /// </summary>
     public IReadOnlyList<string> Directories { get; init; } = [];
 
+    /// <summary>
+    /// How often each disk is compared with the block records. A copy that no record names lies aside for as long before it is deleted. Default 1 day.
+    /// </summary>
+    public TimeSpan SweepInterval
+    {
+        get => Upkeep.SweepInterval;
+        init => Upkeep = Upkeep with { SweepInterval = value };
+    }
+
+    /// <summary>How often every copy is read and verified. Default 14 days.</summary>
+    public TimeSpan ScrubInterval
+    {
+        get => Upkeep.ScrubInterval;
+        init => Upkeep = Upkeep with { ScrubInterval = value };
+    }
+
+    /// <summary>The most that blocks may take in the database of a datacenter on PostgreSQL. Default 64 GB; 0 keeps new blocks out of it.</summary>
+    public long DatabaseBytes { get; init; } = DatabaseDiskOptions.DefaultCapacityBytes;
+
+    /// <summary>All times and rates of the sweep and the scrub.</summary>
+    internal UpkeepOptions Upkeep { get; init; } = new();
+
     /// <summary>The sizes and times of file requests.</summary>
     internal FileRequestOptions Requests { get; init; } = new();
 
@@ -24,7 +48,8 @@ public sealed record BlockOptions
     /// <summary>Returns all errors, each with the offending values. The list is empty if the options are valid.</summary>
     internal IReadOnlyList<string> Validate()
     {
-        List<string> errors = [];
+        List<string> errors = [.. Upkeep.Validate()];
+        errors.Require(DatabaseBytes >= 0, $"The size for blocks in the database must not be negative, but is {DatabaseBytes}.");
         var isValid = Directories.All(static path => !string.IsNullOrWhiteSpace(path) && !path.Contains('\0', StringComparison.Ordinal));
         errors.Require(Directories.Count <= MaxDirectories, $"A silo can have at most {MaxDirectories} folders for blocks, not {Directories.Count}.");
         errors.Require(isValid, $"The name of a folder for blocks must not be empty or contain the character U+0000.");

@@ -2,8 +2,10 @@ using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Files;
 using OrleansStore.Files.Blocks;
+using OrleansStore.Files.Sweeping;
 using OrleansStore.Files.Transfer;
 using OrleansStore.Placement;
+using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Datacenters.Blocks;
 
@@ -16,8 +18,11 @@ internal sealed class DatacenterFiles : IAsyncDisposable
     /// <param name="environment">The clocks, scheduler, randomness and files.</param>
     /// <param name="uplink">The links, which have not started yet.</param>
     /// <param name="topology">The topology that the router follows.</param>
+    /// <param name="router">The router of the default keyspace.</param>
     /// <param name="isEncrypted">Whether the datacenter encrypts its data.</param>
-    public DatacenterFiles(DatacenterOptions options, DatacenterEnvironment environment, IDatacenterUplink uplink, ITopologySource topology, bool isEncrypted)
+    public DatacenterFiles(
+        DatacenterOptions options, DatacenterEnvironment environment, IDatacenterUplink uplink, ITopologySource topology, KeyspaceRouter router,
+        bool isEncrypted)
     {
         var available = environment.Scheduler is null ? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes : long.MaxValue;
         var poolBytes = options.Blocks.PoolBytes ?? BlockPool.CapacityFor(Math.Min(options.Buckets.MemoryLimitBytes ?? available, available));
@@ -40,7 +45,7 @@ internal sealed class DatacenterFiles : IAsyncDisposable
         {
             Stopping = Node.Context.Tasks.Stopping,
         };
-        _disks = new LocalDisks(options, environment, Node);
+        _disks = new LocalDisks(options, environment, Node, new RoutedBlockCatalog(router, options.Blocks.Upkeep.RequestTimeout));
         uplink.TryAcceptBlocks = connection => Node.TryAccept(connection, isSilo: false);
     }
 

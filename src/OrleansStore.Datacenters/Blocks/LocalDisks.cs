@@ -1,13 +1,17 @@
 using Microsoft.Extensions.Logging;
+using OrleansStore.Files.Copies;
 using OrleansStore.Files.Disks;
+using OrleansStore.Files.Sweeping;
 using OrleansStore.Files.Transfer;
 using OrleansStore.Storage.Files;
+using OrleansStore.Storage.Postgres;
 
 namespace OrleansStore.Datacenters.Blocks;
 
-/// <summary>Opens the disks of this process and hands them to its transfers.</summary>
-/// <remarks>The disk in the data folder is created at the first use of files, so the folder of a store without files stays as it was.</remarks>
-internal sealed partial class LocalDisks(DatacenterOptions options, DatacenterEnvironment environment, TransferNode node) : IAsyncDisposable
+/// <summary>Opens the disks of this process, hands them to its transfers, and starts their upkeep.</summary>
+/// <remarks>The disk in the data folder or database is created at the first use of files, so the data of a store without files stays as it was.</remarks>
+internal sealed partial class LocalDisks(DatacenterOptions options, DatacenterEnvironment environment, TransferNode node, IBlockCatalog catalog)
+    : IAsyncDisposable
 {
     private const string FolderName = "blocks";
 
@@ -15,6 +19,7 @@ internal sealed partial class LocalDisks(DatacenterOptions options, DatacenterEn
 
     private readonly ILogger _logger = environment.Logger;
     private readonly List<IDisk> _disks = [];
+    private readonly List<DiskUpkeep> _upkeeps = [];
 
     private CancellationToken Stopping => node.Context.Tasks.Stopping;
 
@@ -33,8 +38,9 @@ internal sealed partial class LocalDisks(DatacenterOptions options, DatacenterEn
             await AddAsync(await FolderDisk.OpenAsync(path, disks, Stopping));
         }
 
-        if (options.Postgres is not null)
+        if (options.Postgres is { } postgres)
         {
+            node.Context.Tasks.Run(() => OpenDatabaseAsync(PostgresConnectionText.For(postgres, options.Datacenter), disks));
             return;
         }
 
@@ -58,6 +64,7 @@ internal sealed partial class LocalDisks(DatacenterOptions options, DatacenterEn
     /// <summary>Closes the disks. The transfers must have ended.</summary>
     public async ValueTask DisposeAsync()
     {
+        _upkeeps.ForEach(static upkeep => upkeep.Dispose());
         foreach (var disk in _disks)
         {
             await disk.DisposeAsync();
@@ -83,6 +90,39 @@ internal sealed partial class LocalDisks(DatacenterOptions options, DatacenterEn
         }
     }
 
+    // A database that holds copies is served by every silo, also by those with folders, until it is drained.
+    private async Task OpenDatabaseAsync(string connectionString, DiskEnvironment disks)
+    {
+        var limits = new DatabaseDiskOptions { CapacityBytes = options.Blocks.DatabaseBytes };
+        if (!await OpenWhenPossibleAsync(isWanted: false) && options.Blocks is { Directories.Count: 0, DatabaseBytes: > 0 })
+        {
+            node.Context.Neighbors.WhenActivated(() => OpenWhenPossibleAsync(isWanted: true));
+        }
+
+        async Task<bool> OpenWhenPossibleAsync(bool isWanted)
+        {
+            for (var isFirst = true; ; isFirst = false)
+            {
+                try
+                {
+                    var disk = await DatabaseDisk.OpenAsync(connectionString, isWanted, limits, disks, Stopping);
+                    await (disk is null ? Task.CompletedTask : AddAsync(disk));
+                    return disk is not null;
+                }
+                catch (StoreException reason)
+                {
+                    // An outage of the database is reported by the storage of the records.
+                    if (isFirst && !reason.IsTransient)
+                    {
+                        LogNotOpened(options.Datacenter, "its database", reason.Message);
+                    }
+                }
+
+                await Task.Delay(RetryDelay, environment.Time, Stopping);
+            }
+        }
+    }
+
     private async Task AddAsync(IDisk disk)
     {
         if (_disks.Find(other => other.Id == disk.Id) is { } original)
@@ -95,8 +135,23 @@ internal sealed partial class LocalDisks(DatacenterOptions options, DatacenterEn
 
         _disks.Add(disk);
         await disk.MeasureAsync(Stopping);
-        node.Context.Directory.AddLocal(disk, static report => report);
+        var directory = node.Context.Directory;
+        var upkeep = new DiskUpkeep(
+            disk, options.Datacenter, catalog, () => directory.Reports.Any(DiskUpkeep.ShowsBlocks), options.Blocks.Upkeep, environment.Time, _logger);
+        _upkeeps.Add(upkeep);
+        node.Control.ScrubRequested += requested =>
+        {
+            if (requested == disk.Id)
+            {
+                upkeep.RequestScrub();
+            }
+        };
+        directory.AddLocal(disk, report => upkeep.Describe(report.IsShared && HasFolders(report) ? report with { AcceptsCopies = false } : report));
+        node.Context.Tasks.Run(() => upkeep.RunAsync(Stopping));
     }
+
+    // The database gets new copies only if its datacenter has no other disk.
+    private bool HasFolders(DiskReport database) => node.Context.Directory.Reports.Any(other => other.Datacenter == database.Datacenter && !other.IsShared);
 
     [LoggerMessage(9210, LogLevel.Error, "{Datacenter} cannot use {Folder} for the blocks of files, and keeps trying: {Reason}")]
     private partial void LogNotOpened(string datacenter, string folder, string reason);

@@ -17,12 +17,11 @@ internal sealed partial class DiskUpkeep : IDisposable
     /// <param name="datacenter">The name of its datacenter, for metrics.</param>
     /// <param name="catalog">The block records.</param>
     /// <param name="storeHasBlocks">Returns whether any disk of the store reports a copy. While none does, an empty disk reads no records.</param>
-    /// <param name="options">The times and rates.</param>
+    /// <param name="options">The times and rates, which are valid.</param>
     /// <param name="time">Clocks and timers.</param>
     /// <param name="logger">The logger for operator messages.</param>
     public DiskUpkeep(IDisk disk, string datacenter, IBlockCatalog catalog, Func<bool> storeHasBlocks, UpkeepOptions options, TimeProvider time, ILogger logger)
     {
-        options.Validate();
         var metrics = new UpkeepMetrics(datacenter, disk.Id, () => disk.State.Describe(new DiskReport(disk.Id, default, string.Empty)));
         _context = new UpkeepContext(disk, catalog, options, time, logger, metrics);
         _sweeper = new Sweeper(_context, storeHasBlocks);

@@ -38,9 +38,10 @@ internal sealed class SweepRun(UpkeepContext context)
         }
     }
 
-    /// <param name="mayMissCopies">Whether records may name copies on the disk even if it has never seen their keyspace.</param>
+    /// <param name="isNew">Whether the disk was just created, so that it cannot have lost a copy.</param>
+    /// <param name="storeHasBlocks">Whether any disk of the store reports a copy.</param>
     /// <param name="cancellationToken">Ends the sweep.</param>
-    public async ValueTask RunAsync(bool mayMissCopies, CancellationToken cancellationToken)
+    public async ValueTask RunAsync(bool isNew, bool storeHasBlocks, CancellationToken cancellationToken)
     {
         var ticket = _disk.State.BeginListing();
         await TryAsync(() => DropDeletedKeyspacesAsync(context, cancellationToken));
@@ -49,7 +50,10 @@ internal sealed class SweepRun(UpkeepContext context)
             var present = await _disk.ListKeyspacesAsync(cancellationToken);
             var serving = _catalog.Keyspaces;
             HasUndecidedKeyspace = present.Except(serving).Any(keyspace => !_catalog.IsDeleted(keyspace));
-            SkippedRecords = present.Count == 0 && !mayMissCopies;
+
+            // Records may name copies in keyspaces of which the disk has no trace. But reading them wakes every bucket, which a store without files is spared.
+            var mayMissCopies = !isNew && (storeHasBlocks || present.Count > 0);
+            SkippedRecords = !isNew && !mayMissCopies;
             foreach (var keyspace in serving.Where(keyspace => mayMissCopies || present.Contains(keyspace)))
             {
                 await TryAsync(() => SweepKeyspaceAsync(keyspace, cancellationToken));

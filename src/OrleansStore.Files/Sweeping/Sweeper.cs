@@ -34,10 +34,8 @@ internal sealed partial class Sweeper(UpkeepContext context, Func<bool> storeHas
         {
             _isRequested = false;
             var deletedKeyspaces = context.Catalog.DeletedKeyspaceCount;
-
-            // Reading the records wakes every bucket, which a store without files must be spared.
             var run = new SweepRun(context);
-            await run.RunAsync(mayMissCopies: storeHasBlocks() && (_isSwept || !context.Disk.State.IsNew), cancellationToken);
+            await run.RunAsync(isNew: context.Disk.State.IsNew && !_isSwept, storeHasBlocks(), cancellationToken);
             failures = run.Failure is null && !run.HasUndecidedKeyspace ? 0 : failures + 1;
             Note(run, failures);
             await WaitUntilDueAsync(run, failures, deletedKeyspaces, cancellationToken);
@@ -70,7 +68,7 @@ internal sealed partial class Sweeper(UpkeepContext context, Func<bool> storeHas
         while (pause - context.Time.GetElapsedTime(since) is var rest && rest > TimeSpan.Zero && !_isRequested)
         {
             await _alarm.SleepAsync(Min(rest, options.CheckInterval), cancellationToken);
-            if ((last.SkippedRecords && !state.IsNew && storeHasBlocks()) || (failures == 0 && last.CopiesAside > 0 && state.IsShortOfSpace))
+            if ((last.SkippedRecords && storeHasBlocks()) || (failures == 0 && last.CopiesAside > 0 && state.IsShortOfSpace))
             {
                 return;
             }

@@ -6,8 +6,20 @@ using OrleansStore.Files.Disks;
 namespace OrleansStore.Files.Sweeping;
 
 /// <summary>What the sweep and the scrub of one disk share.</summary>
-internal sealed partial record UpkeepContext(IDisk Disk, IBlockCatalog Catalog, UpkeepOptions Options, TimeProvider Time, ILogger Logger, UpkeepMetrics Metrics)
+internal sealed partial class UpkeepContext(IDisk disk, IBlockCatalog catalog, UpkeepOptions options, TimeProvider time, ILogger logger, UpkeepMetrics metrics)
 {
+    public IDisk Disk => disk;
+
+    public IBlockCatalog Catalog => catalog;
+
+    public UpkeepOptions Options => options;
+
+    public TimeProvider Time => time;
+
+    public ILogger Logger => logger;
+
+    public UpkeepMetrics Metrics => metrics;
+
     public WallTime Now => new(Time.GetUtcNow().ToUnixTimeMilliseconds());
 
     /// <summary>Whether an exception means that the disk or the records gave no usable answer.</summary>

@@ -32,8 +32,8 @@ internal sealed record UpkeepOptions
     /// <summary>Returns the pause after a number of failures in a row, which is at least 1.</summary>
     public TimeSpan RetryDelayAfter(int failures) => RetryDelay * (1 << Math.Min(failures - 1, 10));
 
-    /// <exception cref="ArgumentException">A value is not positive. The message names each such value.</exception>
-    public void Validate()
+    /// <summary>Returns a sentence for each value that is not positive.</summary>
+    public IReadOnlyList<string> Validate()
     {
         List<string> errors = [];
         (string Name, TimeSpan Value)[] times =
@@ -44,10 +44,10 @@ internal sealed record UpkeepOptions
         ];
         foreach (var (name, value) in times)
         {
-            errors.Require(value > TimeSpan.Zero, $"{name} is {value}; it must be positive");
+            errors.Require(value > TimeSpan.Zero, $"{name} must be positive, but is {value}.");
         }
 
-        errors.Require(ScrubBytesPerSecond > 0, $"ScrubBytesPerSecond is {ScrubBytesPerSecond}; it must be positive");
-        errors.ThrowIfAny();
+        errors.Require(ScrubBytesPerSecond > 0, $"ScrubBytesPerSecond must be positive, but is {ScrubBytesPerSecond}.");
+        return errors;
     }
 }
