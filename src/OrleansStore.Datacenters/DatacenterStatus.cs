@@ -4,6 +4,7 @@ using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Datacenters.Topologies;
+using OrleansStore.Files.Keeping.Health;
 using OrleansStore.Service.Availability;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
@@ -24,6 +25,9 @@ internal sealed class DatacenterStatus(
 
     private readonly DatacenterChanges _changes = new(silo, uplink, new DatacenterAddresses(options, uplink.Topology), time);
     private readonly KeyspaceChanges _keyspaces = new(silo, uplink, time);
+
+    /// <summary>The health of the blocks of files. It is built on the router, so it is set after the router has been created.</summary>
+    public FileHealth? Files { get; set; }
 
     public StoreId StoreId => uplink.StoreId;
 
@@ -60,7 +64,7 @@ internal sealed class DatacenterStatus(
                 readiness = Warn(ReadinessCodes.EncryptionStalled, problem);
             }
 
-            readiness = access.AddTo(readiness);
+            readiness = access.AddTo(Files?.AddTo(readiness) ?? readiness);
             return uplink.PendingUpgrade is { } pending ? Warn(ReadinessCodes.UpgradePending, pending) : readiness;
 
             Readiness Warn(string code, string text) => new(readiness.Reasons.Add(new ReadinessReason(code, text, IsBlocking: false)));
@@ -78,7 +82,7 @@ internal sealed class DatacenterStatus(
     public ValueTask<StopAdvice> AdviseStopAsync() =>
         uplink.IsRemoved ? new(new StopAdvice(0, [], []))
         : uplink.WaitsFor.Length > 0 ? new(StopAdvice.Unknown($"The store is not formed: {uplink.WaitsFor}."))
-        : silo.AdviseStopAsync();
+        : Files!.AdviseStopAsync(silo.AdviseStopAsync, isOnlySilo: uplink is not SharedUplink, CancellationToken.None);
 
     public void PrepareToStop() => silo.PrepareToStop();
 
@@ -90,10 +94,17 @@ internal sealed class DatacenterStatus(
         return _changes.ReadAsync();
     }
 
-    public ValueTask<TopologyStatus> ChangeDatacenterAsync(DatacenterChange change, CancellationToken cancellationToken)
+    public async ValueTask<TopologyStatus> ChangeDatacenterAsync(DatacenterChange change, CancellationToken cancellationToken)
     {
         RequireFormed();
-        return _changes.ChangeAsync(change, cancellationToken);
+        if (change.Kind == DatacenterChangeKind.Remove && uplink.Topology.Datacenters.FirstOrDefault(each => each.Name == change.Name) is { } removed)
+        {
+            // The refusals for the buckets come first, because they tell the caller to drain the datacenter or to ask another one.
+            await _changes.ChangeAsync(change with { IsDryRun = true }, cancellationToken);
+            await Files!.RequireEmptyAsync(removed.Id, cancellationToken);
+        }
+
+        return await _changes.ChangeAsync(change, cancellationToken);
     }
 
     public ValueTask<Epoch> FindLatestEpochAsync()

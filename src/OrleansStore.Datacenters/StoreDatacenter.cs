@@ -97,7 +97,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         var routing = options.Router with { Access = access };
         _router = new StoreRouter(_silo, _topology, options.Authorizer, status, environment.Time, environment.Random, routing);
         _access.Attach(((IRequestExecutor)_router).Access!);
-        Files = new DatacenterFiles(options, environment, uplink, _topology, _router.DefaultKeyspace, isEncrypted: keys is not null);
+        Files = new DatacenterFiles(options, environment, uplink, _topology, _router.DefaultKeyspace, _silo.Contents, isEncrypted: keys is not null);
+        status.Files = Files.Keeping.Health;
         _router.DefaultKeyspace.Files = Files.Runtime;
     }
 
@@ -424,7 +425,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         while (_uplink.IsJoining && !_uplink.IsRemoved)
         {
             await Task.Delay(interval, _time, _stop.Token);
-            if (await _uplink.TryCompleteJoinAsync(_silo))
+            if (await _uplink.TryCompleteJoinAsync(_silo, () => Files.Keeping.TryRestoreAsync(_stop.Token)))
             {
                 LogJoined(Name);
             }

@@ -16,6 +16,9 @@ internal sealed record FileRuntime(IBlockStore Blocks, IDiskControl Disks, FileR
     /// <summary>Is cancelled when the process stops. It ends the work that no caller waits for.</summary>
     public CancellationToken Stopping { get; init; }
 
+    /// <summary>The collection and repair of this process; null if it has none.</summary>
+    public IKeeping? Keeping { get; init; }
+
     /// <exception cref="StoreException">The process has no file system.</exception>
     public static FileRuntime Of(KeyspaceRouter router) =>
         router.Files as FileRuntime ?? throw new StoreException(ErrorCode.Unavailable, "This process does not serve files yet.", isTransient: true);

@@ -1,6 +1,7 @@
 using OrleansStore.Diagnostics;
 using OrleansStore.Files;
 using OrleansStore.Files.Disks;
+using OrleansStore.Files.Keeping;
 using OrleansStore.Files.Sweeping;
 using OrleansStore.Storage.Postgres;
 
@@ -39,6 +40,16 @@ public sealed record BlockOptions
     /// <summary>All times and rates of the sweep and the scrub.</summary>
     internal UpkeepOptions Upkeep { get; init; } = new();
 
+    /// <summary>How long a disk may be unreachable before its copies are made anew on other disks. Default 10 minutes; from 10 seconds to 30 days.</summary>
+    public TimeSpan AbsenceTime
+    {
+        get => Keeping.AbsenceTime;
+        init => Keeping = Keeping with { AbsenceTime = value };
+    }
+
+    /// <summary>All times and limits of collection and repair.</summary>
+    internal KeepingOptions Keeping { get; init; } = new();
+
     /// <summary>The sizes and times of file requests.</summary>
     internal FileRequestOptions Requests { get; init; } = new();
 
@@ -53,6 +64,9 @@ public sealed record BlockOptions
         var isValid = Directories.All(static path => !string.IsNullOrWhiteSpace(path) && !path.Contains('\0', StringComparison.Ordinal));
         errors.Require(Directories.Count <= MaxDirectories, $"A silo can have at most {MaxDirectories} folders for blocks, not {Directories.Count}.");
         errors.Require(isValid, $"The name of a folder for blocks must not be empty or contain the character U+0000.");
+        errors.Require(
+            AbsenceTime >= TimeSpan.FromSeconds(10) && AbsenceTime <= TimeSpan.FromDays(30),
+            $"The absence time of disks must be from 10 seconds to 30 days, not {Durations.Format(AbsenceTime)}.");
         foreach (var twice in (isValid ? Directories : []).GroupBy(Normalize).Where(static same => same.Count() > 1))
         {
             errors.Add($"The folder {twice.Key} is named twice for blocks. Name it once.");

@@ -1,10 +1,13 @@
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Files;
 using OrleansStore.Files.Blocks;
+using OrleansStore.Files.Keeping.Hosting;
 using OrleansStore.Files.Sweeping;
 using OrleansStore.Files.Transfer;
 using OrleansStore.Placement;
+using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Datacenters.Blocks;
@@ -19,10 +22,11 @@ internal sealed class DatacenterFiles : IAsyncDisposable
     /// <param name="uplink">The links, which have not started yet.</param>
     /// <param name="topology">The topology that the router follows.</param>
     /// <param name="router">The router of the default keyspace.</param>
+    /// <param name="contents">The buckets that need a keeper.</param>
     /// <param name="isEncrypted">Whether the datacenter encrypts its data.</param>
     public DatacenterFiles(
         DatacenterOptions options, DatacenterEnvironment environment, IDatacenterUplink uplink, ITopologySource topology, KeyspaceRouter router,
-        bool isEncrypted)
+        ContentFeed contents, bool isEncrypted)
     {
         var available = environment.Scheduler is null ? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes : long.MaxValue;
         var poolBytes = options.Blocks.PoolBytes ?? BlockPool.CapacityFor(Math.Min(options.Buckets.MemoryLimitBytes ?? available, available));
@@ -41,9 +45,15 @@ internal sealed class DatacenterFiles : IAsyncDisposable
             Encrypts = isEncrypted,
             CopyBytesPerSecond = options.Buckets.CopyBytesPerSecond,
         });
+        Router = router;
+        Keeping = new KeepingService(
+            new KeepingEnvironment(
+                uplink.Local.Id, router, contents, Node.Control, () => uplink.FeatureFloor >= FeatureLevels.Restore, environment.Random, environment.Logger),
+            options.Blocks.Keeping);
         Runtime = new FileRuntime(Node.Blocks, Node.Control, options.Blocks.Requests, environment.Random, environment.Logger)
         {
             Stopping = Node.Context.Tasks.Stopping,
+            Keeping = Keeping,
         };
         _disks = new LocalDisks(options, environment, Node, new RoutedBlockCatalog(router, options.Blocks.Upkeep.RequestTimeout));
         uplink.TryAcceptBlocks = connection => Node.TryAccept(connection, isSilo: false);
@@ -55,8 +65,17 @@ internal sealed class DatacenterFiles : IAsyncDisposable
 
     public FileRuntime Runtime { get; }
 
-    /// <summary>As <see cref="LocalDisks.OpenAsync"/>, once the store is formed.</summary>
-    public Task StartAsync(StoreId store) => _disks.OpenAsync(store);
+    /// <summary>The router of the default keyspace.</summary>
+    public KeyspaceRouter Router { get; }
+
+    public KeepingService Keeping { get; }
+
+    /// <summary>As <see cref="LocalDisks.OpenAsync"/>, once the store is formed. It also starts the keepers.</summary>
+    public async Task StartAsync(StoreId store)
+    {
+        await _disks.OpenAsync(store);
+        Node.Context.Tasks.Run(() => Keeping.RunAsync(Runtime.Stopping));
+    }
 
     /// <summary>Takes over an open connection from another silo of this datacenter, or returns false if this process is stopping.</summary>
     public bool TryAcceptFromSilo(IPeerConnection connection) => Node.TryAccept(new BlockConnection(connection, session: null), isSilo: true);
@@ -65,6 +84,7 @@ internal sealed class DatacenterFiles : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Node.DisposeAsync();
+        Keeping.Dispose();
         await _disks.DisposeAsync();
     }
 }

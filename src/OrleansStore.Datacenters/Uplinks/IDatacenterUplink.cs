@@ -79,8 +79,9 @@ internal interface IDatacenterUplink : IMemberDirectory, IAsyncDisposable
 
     /// <summary>Completes the join if all replicas of the datacenter are voters.</summary>
     /// <param name="own">The buckets of this process.</param>
+    /// <param name="areBlocksRestored">Is called once the replicas are voters, and returns whether the blocks of files allow the join to end.</param>
     /// <returns>Whether this call completed the join. If not, call again while <see cref="IsJoining"/> is true.</returns>
-    Task<bool> TryCompleteJoinAsync(BucketSilo own);
+    Task<bool> TryCompleteJoinAsync(BucketSilo own, Func<Task<bool>> areBlocksRestored);
 
     /// <summary>
     /// Records a restore marker after writes, so that other datacenters can distinguish this data from an earlier copy. If another process holds the links, the

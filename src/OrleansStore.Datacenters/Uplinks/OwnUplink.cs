@@ -97,10 +97,10 @@ internal sealed class OwnUplink : IDatacenterUplink
     /// <summary>Begins to connect.</summary>
     public void Start(IPeerHandler handler) => _links.Start(handler);
 
-    public async Task<bool> TryCompleteJoinAsync(BucketSilo own)
+    public async Task<bool> TryCompleteJoinAsync(BucketSilo own, Func<Task<bool>> areBlocksRestored)
     {
         Progress = own.CountSettled();
-        if (!Progress.IsComplete)
+        if (!Progress.IsComplete || !await areBlocksRestored())
         {
             return false;
         }

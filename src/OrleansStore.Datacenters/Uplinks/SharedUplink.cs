@@ -145,12 +145,12 @@ internal sealed partial class SharedUplink : IDatacenterUplink
         return next;
     }
 
-    public Task<bool> TryCompleteJoinAsync(BucketSilo own) => TryAsync(async () =>
+    public Task<bool> TryCompleteJoinAsync(BucketSilo own, Func<Task<bool>> areBlocksRestored) => TryAsync(async () =>
     {
         Progress = (await SharedReplicas.ReadAsync(own, _cluster)).Progress;
 
         // The silo that holds the links writes the record.
-        if (_sole is not { IsJoining: true } sole || Progress is not { IsComplete: true, Total: > 0 })
+        if (_sole is not { IsJoining: true } sole || Progress is not { IsComplete: true, Total: > 0 } || !await areBlocksRestored())
         {
             return false;
         }

@@ -89,4 +89,10 @@ public static class ReadinessCodes
 
     /// <summary>Warns. The audit log cannot be written.</summary>
     public const string AuditLogFailing = "audit-log-failing";
+
+    /// <summary>Warns. Some blocks of files have fewer copies within reach than their keyspace asks for.</summary>
+    public const string FilesDegraded = "files-degraded";
+
+    /// <summary>Warns. Some blocks of files have no intact copy.</summary>
+    public const string FilesDamaged = "files-damaged";
 }

@@ -24,4 +24,7 @@ public sealed record StopObstacle(string Code, string? Datacenter, int Buckets, 
 
     /// <summary>The buckets have too few replicas to do without any.</summary>
     public const string TooFewReplicas = "too-few-replicas";
+
+    /// <summary>Blocks of files would keep too few copies within reach.</summary>
+    public const string TooFewCopies = "too-few-copies";
 }

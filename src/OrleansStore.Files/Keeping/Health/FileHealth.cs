@@ -1,0 +1,173 @@
+using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
+using OrleansStore.Files.Copies;
+using OrleansStore.Files.Keeping.Plans;
+using OrleansStore.Files.Keeping.Registry;
+using OrleansStore.Service.Availability;
+
+namespace OrleansStore.Files.Keeping.Health;
+
+/// <summary>Says what the blocks mean for the readiness, the stop, the join and the removal of a datacenter. Safe for concurrent use.</summary>
+/// <param name="local">The datacenter of this process.</param>
+/// <param name="registry">The disks.</param>
+/// <param name="census">Counts the blocks.</param>
+/// <param name="disks">The source of the reports.</param>
+/// <param name="hasFiles">Returns whether the feature level of the data allows files.</param>
+/// <param name="logger">The logger.</param>
+internal sealed partial class FileHealth(DatacenterId local, DiskRegistry registry, CensusTaker census, IDiskControl disks, Func<bool> hasFiles, ILogger logger)
+{
+    private volatile Summary _summary = new(0, 0, 0);
+    private volatile string? _joinObstacle;
+
+    /// <summary>The number of blocks in each state at the latest refresh.</summary>
+    public IEnumerable<(string State, long Blocks)> States => _summary is { Blocks: > 0 } summary
+        ? [("healthy", summary.Blocks - summary.Degraded - summary.Damaged), ("degraded", summary.Degraded), ("damaged", summary.Damaged)]
+        : [];
+
+    /// <summary>Brings the warnings up to date from the keepers that answer.</summary>
+    public async Task RefreshAsync(CancellationToken cancellationToken)
+    {
+        var health = new BlockHealth(await census.AskKeepersAsync(cancellationToken), registry.UpdateView());
+        _summary = new Summary(health.Blocks, health.Degraded, health.Damaged);
+    }
+
+    /// <summary>Counts all blocks now. Returns null if the store has never had one.</summary>
+    /// <exception cref="StoreException">A bucket could not be read.</exception>
+    public async Task<BlockHealth?> MeasureAsync(CancellationToken cancellationToken)
+    {
+        if (!hasFiles())
+        {
+            return null;
+        }
+
+        await registry.ReadAsync(cancellationToken);
+        return registry.IsInUse ? new BlockHealth(await census.CountAllAsync(cancellationToken), registry.UpdateView()) : null;
+    }
+
+    /// <summary>Adds the warnings about blocks, and the reason why a join is not complete.</summary>
+    public Readiness AddTo(Readiness readiness)
+    {
+        var (summary, reasons) = (_summary, readiness.Reasons);
+        if (_joinObstacle is { } obstacle)
+        {
+            reasons = [.. reasons.Select(reason => reason.Code == ReadinessCodes.Joining ? reason with { Text = $"{reason.Text} {obstacle}" } : reason)];
+        }
+
+        if (summary.Degraded > 0)
+        {
+            var text = $"{summary.Degraded} of {summary.Blocks} blocks of files have fewer copies within reach than their keyspace asks for. "
+                + "See `ostore disk list`.";
+            reasons = reasons.Add(new ReadinessReason(ReadinessCodes.FilesDegraded, text, IsBlocking: false));
+        }
+
+        if (summary.Damaged > 0)
+        {
+            var text = $"{summary.Damaged} of {summary.Blocks} blocks of files have no intact copy. `ostore file check` names their files.";
+            reasons = reasons.Add(new ReadinessReason(ReadinessCodes.FilesDamaged, text, IsBlocking: false));
+        }
+
+        return reasons == readiness.Reasons ? readiness : new Readiness(reasons);
+    }
+
+    /// <summary>Returns whether this datacenter may be stopped, for its records and for its blocks.</summary>
+    /// <param name="adviseForRecords">Returns the advice for the records.</param>
+    /// <param name="isOnlySilo">Whether this process has all disks of the datacenter. If they are empty, no bucket needs to wake.</param>
+    /// <param name="cancellationToken">Ends the check.</param>
+    public async ValueTask<StopAdvice> AdviseStopAsync(Func<ValueTask<StopAdvice>> adviseForRecords, bool isOnlySilo, CancellationToken cancellationToken)
+    {
+        var advice = await adviseForRecords();
+        if (!advice.IsSafe || (isOnlySilo && !registry.IsInUse && disks.LocalReports.All(static disk => disk.IsEmpty)))
+        {
+            return advice;
+        }
+
+        try
+        {
+            var count = (await MeasureAsync(cancellationToken))?.CountAtRiskWithout(local) ?? 0;
+            var text = $"Without this datacenter, {count} blocks of files would have too few copies within reach. See `ostore disk list`.";
+
+            // Counting takes a while, and another datacenter may have begun to stop meanwhile.
+            return count == 0 ? await adviseForRecords() : new StopAdvice(0, [], [new StopObstacle(StopObstacle.TooFewCopies, null, 0, text)]);
+        }
+        catch (StoreException failure)
+        {
+            return StopAdvice.Unknown($"The blocks of files could not be counted: {failure.Message}");
+        }
+    }
+
+    /// <summary>Refuses to remove a datacenter whose disks are still needed, or are still being emptied.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.Unsafe"/>, or a bucket could not be read.</exception>
+    public async ValueTask RequireEmptyAsync(DatacenterId datacenter, CancellationToken cancellationToken)
+    {
+        if (await MeasureAsync(cancellationToken) is not { } health)
+        {
+            return;
+        }
+
+        var name = health.View.NameOf(datacenter);
+        if (health.CountIn(datacenter) is > 0 and var count)
+        {
+            throw new StoreException(
+                ErrorCode.Unsafe,
+                $"{count} blocks of files still have a copy in {name}. It can be removed when they have moved; see `ostore disk list`. "
+                + "If its disks are gone for good, declare that with `ostore disk lost`.");
+        }
+
+        // A copy that no record names yet may belong to an upload that is under way.
+        var unfinished = disks.Reports.FirstOrDefault(report => report.Datacenter == datacenter && report is { IsReachable: true, IsEmpty: false }
+            && health.View.Find(report.Id)?.Status != DiskStatus.Lost);
+        if (unfinished is not null)
+        {
+            throw new StoreException(ErrorCode.Unsafe, $"The disk {unfinished.Id} of {name} is not empty yet. Try again in a minute.");
+        }
+    }
+
+    /// <summary>
+    /// Declares the former disks of this datacenter lost, and returns whether their blocks are restored. It is for a datacenter that has come back empty.
+    /// </summary>
+    public async Task<bool> TryRestoreAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (_joinObstacle = await FindJoinObstacleAsync(cancellationToken)) is null;
+        }
+        catch (StoreException failure)
+        {
+            _joinObstacle = $"The blocks of files could not be counted: {failure.Message}";
+            return false;
+        }
+    }
+
+    [LoggerMessage(9303, LogLevel.Warning, "Disk {Disk} is lost, because its datacenter has come back without it. Its blocks are restored from other copies")]
+    private static partial void LogLost(ILogger logger, DiskId disk);
+
+    private async Task<string?> FindJoinObstacleAsync(CancellationToken cancellationToken)
+    {
+        if (await MeasureAsync(cancellationToken) is not { } health)
+        {
+            return null;
+        }
+
+        // A disk can be named by blocks without having a record, if it was lost in the seconds after its first block.
+        ImmutableArray<KnownDisk> own =
+        [
+            .. health.View.Disks.Concat(health.Places.Select(health.View.DiskOf)).DistinctBy(static disk => disk.Id)
+                .Where(disk => disk.Datacenter == local && disk.Status != DiskStatus.Lost),
+        ];
+        if (own.Any(static disk => disk is { Presence: Presence.JustLeft } or { IsPresent: true, IsSwept: false }))
+        {
+            return "It is checking its disks.";
+        }
+
+        foreach (var disk in own.Where(static disk => !disk.IsPresent))
+        {
+            await registry.SetStatusAsync(disk, DiskStatus.Lost, cancellationToken);
+            LogLost(logger, disk.Id);
+        }
+
+        var count = (own.All(static disk => disk.IsPresent) ? health : await MeasureAsync(cancellationToken))!.CountRestorableIn(local);
+        return count == 0 ? null : $"{count} blocks of files remain to be restored.";
+    }
+
+    private sealed record Summary(long Blocks, long Degraded, long Damaged);
+}

@@ -1,0 +1,150 @@
+using Microsoft.Extensions.Logging;
+using OrleansStore.Files.Copies;
+using OrleansStore.Files.Keeping.Checks;
+using OrleansStore.Files.Keeping.Health;
+using OrleansStore.Files.Keeping.Keepers;
+using OrleansStore.Files.Keeping.Plans;
+using OrleansStore.Files.Keeping.Registry;
+using OrleansStore.Files.Records;
+using OrleansStore.Service.Routing.Keyspaces;
+
+namespace OrleansStore.Files.Keeping.Hosting;
+
+/// <summary>Keeps the blocks from one process: it runs the keepers of the buckets that the process leads, and follows the disk records.</summary>
+/// <remarks>While the store has never had a block, it sends no message and touches no bucket.</remarks>
+internal sealed partial class KeepingService : IKeeping, IDisposable
+{
+    private readonly KeepingEnvironment _environment;
+
+    // Set when another silo asks for a count, which shows that the store has blocks or disk records.
+    private volatile bool _wasAsked;
+
+    public KeepingService(KeepingEnvironment environment, KeepingOptions options)
+    {
+        var (router, disks) = (environment.Router, environment.Disks);
+        _environment = environment;
+        Registry = new DiskRegistry(new FileRecords(router, options.RequestTimeout), disks, options);
+        var metrics = new KeepingMetrics(router.Datacenter);
+        Context = new KeeperContext(disks, () => Registry.View, options, router.Time, environment.Random, metrics, environment.Logger);
+        Keepers = new KeeperHost(router, Context);
+        Health = new FileHealth(environment.Local, Registry, new CensusTaker(router, disks, options), disks, environment.HasFiles, environment.Logger);
+        Checks = new FileCheckRunner(Registry, options, environment.Random);
+        environment.Feed.Changed += Keepers.OnChanged;
+        disks.SiloAnswer = () =>
+        {
+            _wasAsked = true;
+            return Keepers.CountBlocks().Encode();
+        };
+        metrics.ObserveBlocks(() => Health.States);
+    }
+
+    public KeeperContext Context { get; }
+
+    public DiskRegistry Registry { get; }
+
+    public KeeperHost Keepers { get; }
+
+    public FileHealth Health { get; }
+
+    public FileCheckRunner Checks { get; }
+
+    public KeepingOptions Options => Context.Options;
+
+    /// <summary>Returns the service of a router's process.</summary>
+    /// <exception cref="StoreException">The process has no file system yet.</exception>
+    public static KeepingService Of(KeyspaceRouter router) => FileRuntime.Of(router).Keeping as KeepingService
+        ?? throw new StoreException(ErrorCode.Unavailable, "This process does not keep files yet.", isTransient: true);
+
+    /// <summary>Works until it is cancelled, and returns when all keepers have ended. It is called once, when the storage is open.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        var following = RepeatAsync(Options.TickInterval, "follow the leaders", _ =>
+        {
+            var led = _environment.Feed.ListLed();
+            if (led.Count > 0)
+            {
+                Registry.NoteBlocks();
+            }
+
+            if (Registry.IsInUse)
+            {
+                Registry.UpdateView();
+            }
+
+            Keepers.Follow(led);
+            return Task.CompletedTask;
+        });
+
+        // These wait for other processes, so none of them may delay another.
+        await Task.WhenAll(
+            following,
+            RepeatAsync(Options.RefreshInterval, "read the disk records", FollowDisksAsync),
+            RepeatAsync(Options.RefreshInterval, "count the blocks", token => Registry.IsInUse ? Health.RefreshAsync(token) : Task.CompletedTask),
+            RepeatAsync(Options.RefreshInterval, "drop copies", Context.Dropper.RepeatMissedAsync));
+        await Keepers.StopAsync();
+
+        async Task RepeatAsync(TimeSpan interval, string step, Func<CancellationToken, Task> work)
+        {
+            while (!cancellationToken.IsCancellationRequested)
+            {
+                try
+                {
+                    await Task.Delay(interval, Context.Time, cancellationToken);
+                    await work(cancellationToken);
+                }
+                catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+                {
+                    // The process is stopping.
+                }
+                catch (Exception failure)
+                {
+                    // This is the top level of a driver task.
+                    Context.ReportFailure(step, failure);
+                }
+            }
+        }
+    }
+
+    /// <summary>As <see cref="FileHealth.TryRestoreAsync"/>. It pauses before it returns false, because every call counts all blocks.</summary>
+    public async Task<bool> TryRestoreAsync(CancellationToken cancellationToken)
+    {
+        var isRestored = await Health.TryRestoreAsync(cancellationToken);
+        await Task.Delay(isRestored ? TimeSpan.Zero : Options.TickInterval, Context.Time, cancellationToken);
+        return isRestored;
+    }
+
+    public void Dispose() => Context.Metrics.Dispose();
+
+    [LoggerMessage(9305, LogLevel.Error, "Disk {Disk} has failed to store a block, and is drained. Replace it, or run `ostore disk resume` if it works")]
+    private static partial void LogDrained(ILogger logger, DiskId disk);
+
+    /// <summary>Reads the disk records, writes the missing ones, and tells the disks of this process their status.</summary>
+    private async Task FollowDisksAsync(CancellationToken cancellationToken)
+    {
+        var disks = _environment.Disks;
+        var isNeeded = Registry.IsInUse || _wasAsked || disks.LocalReports.Any(static report => report.HasFailed);
+        if (!isNeeded || !_environment.HasFiles())
+        {
+            return;
+        }
+
+        _wasAsked = false;
+        await Registry.ReadAsync(cancellationToken);
+        var view = Registry.UpdateView();
+        foreach (var disk in disks.LocalReports.Select(report => view.Find(report.Id)).OfType<KnownDisk>())
+        {
+            // Ending a drain clears the failure, so a disk that an operator has resumed is not drained again for it.
+            disks.SetDraining(disk.Id, disk.Status != DiskStatus.Active);
+            if (disks.LocalReports.Any(report => report.Id == disk.Id && report.HasFailed) && await Registry.TryDrainAsync(disk, cancellationToken))
+            {
+                disks.SetDraining(disk.Id, isDraining: true);
+                LogDrained(_environment.Logger, disk.Id);
+            }
+        }
+
+        if (Keepers.Count > 0)
+        {
+            await Registry.RegisterAsync(cancellationToken);
+        }
+    }
+}

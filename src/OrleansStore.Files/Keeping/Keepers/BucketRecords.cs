@@ -1,0 +1,29 @@
+using OrleansStore.Files.Records;
+using OrleansStore.Placement;
+using OrleansStore.Placement.Hashing;
+using OrleansStore.Service.Routing.Keyspaces;
+
+namespace OrleansStore.Files.Keeping.Keepers;
+
+/// <summary>Finds the records of files by their bucket.</summary>
+internal static class BucketRecords
+{
+    /// <summary>Opens the records of a keyspace for background work.</summary>
+    /// <exception cref="StoreException">The keyspace has been deleted.</exception>
+    public static async ValueTask<FileRecords> OpenRecordsAsync(
+        this KeyspaceRouter router, KeyspaceId keyspace, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var name = router.Map.Topology.Keyspaces.FirstOrDefault(each => each.Id == keyspace)?.Name ?? Keyspace.DefaultName;
+        var opened = await router.OpenKeyspaceAsync(name, cancellationToken);
+        return opened.Map.Keyspace == keyspace
+            ? new FileRecords(opened, timeout)
+            : throw new StoreException(ErrorCode.KeyspaceNotFound, $"The store has no keyspace with the number {keyspace.Value}.");
+    }
+
+    /// <summary>Lists the records of one kind in one bucket, linearizably.</summary>
+    public static IAsyncEnumerable<StoreRecord> ScanBucketAsync(this FileRecords records, ContentKind kind, uint bucket, CancellationToken cancellationToken)
+    {
+        var range = FileHash.RangeOf(kind, bucket, records.Router.Map.BucketCount);
+        return records.ScanAsync(new ScanRequest(NamespaceId.Contents, start: range.Start, end: range.End, limit: ScanRequest.MaxLimit), cancellationToken);
+    }
+}

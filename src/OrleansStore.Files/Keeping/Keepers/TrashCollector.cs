@@ -1,0 +1,156 @@
+using OrleansStore.Files.Copies;
+using OrleansStore.Files.Records;
+
+namespace OrleansStore.Files.Keeping.Keepers;
+
+/// <summary>Drops the contents of due trash entries, and the parts that commits left over. Safe for concurrent use.</summary>
+/// <remarks>Every step can be repeated, and the record that asks for the work is deleted last. So another keeper can take over at any point.</remarks>
+internal sealed class TrashCollector(FileRecords records, KeeperContext context)
+{
+    private readonly TrashQueue _queue = new();
+
+    private WallTime Now => records.Router.Wall;
+
+    private TimeSpan History => records.Router.Rules.HistoryAge is { Ticks: > 0 } history ? history : context.Options.DefaultHistory;
+
+    /// <summary>Schedules a trash entry or a leftover.</summary>
+    /// <param name="record">Its record.</param>
+    /// <param name="isChange">Whether it was written just now. An entry that was just marked is in the queue already.</param>
+    /// <exception cref="InvalidDataException">The record is malformed.</exception>
+    public void Schedule(StoreRecord record, bool isChange)
+    {
+        var entry = ContentKeys.KindOf(record.Key.Bytes.Span) == ContentKind.Trash ? TrashEntry.Decode(record.Value) : null;
+        if (entry is { WasUpload: false, IsDropping: false })
+        {
+            _queue.AddAging(record.Key, entry.Ended);
+        }
+        else if (!isChange || entry is not { IsDropping: true })
+        {
+            _queue.Add(record.Key, WallTime.Zero);
+        }
+    }
+
+    /// <summary>Works until nothing is due or a step fails.</summary>
+    public async Task CollectDueAsync(CancellationToken cancellationToken)
+    {
+        while (_queue.TakeDue(Now, History) is { } key)
+        {
+            try
+            {
+                if (await records.GetAsync(key, cancellationToken) is { } record)
+                {
+                    var isTrash = ContentKeys.KindOf(key.Bytes.Span) == ContentKind.Trash;
+                    await (isTrash ? CollectEntryAsync(record, cancellationToken) : CollectLeftoverAsync(record, cancellationToken));
+                }
+            }
+            catch (Exception failure) when (KeeperContext.IsFailure(failure))
+            {
+                context.ReportFailure("drop a content", failure);
+                _queue.Add(key, Now + context.Options.RetryInterval);
+                return;
+            }
+        }
+    }
+
+    private async Task CollectEntryAsync(StoreRecord record, CancellationToken cancellationToken)
+    {
+        var (entry, content) = (TrashEntry.Decode(record.Value), ContentKeys.ContentOf(record.Key.Bytes.Span));
+        if (entry is { IsDropping: false, WasUpload: false } && Now - entry.Ended < History)
+        {
+            _queue.AddAging(record.Key, entry.Ended);
+            return;
+        }
+
+        if (!entry.IsDropping && !await TryMarkAsync(record, entry, content, cancellationToken))
+        {
+            _queue.Add(record.Key, Now + context.Options.RetryInterval);
+            return;
+        }
+
+        await DropBlocksAsync(content, static _ => true, cancellationToken);
+        await DropPartRecordsAsync(content, cancellationToken);
+        Operation[] rest = [Operation.Delete(ContentKeys.Of(ContentKind.Layout, content)), Operation.Delete(ContentKeys.Of(ContentKind.Leftover, content))];
+        if (records.Router.BucketOf(record.Key) == records.Router.BucketOf(rest[0].Key))
+        {
+            await records.WriteAsync(new Transaction([], [.. rest, Operation.Delete(record.Key)]), cancellationToken);
+            return;
+        }
+
+        await records.WriteAsync(new Transaction([], [.. rest]), cancellationToken);
+        await records.WriteAsync(Transaction.Of(Operation.Delete(record.Key)), cancellationToken);
+    }
+
+    /// <summary>Marks an entry as dropping, unless an undelete has taken it or a reader has pinned its content.</summary>
+    private ValueTask<bool> TryMarkAsync(StoreRecord record, TrashEntry entry, ContentId content, CancellationToken cancellationToken)
+    {
+        var mark = Operation.Put(record.Key, (entry with { IsDropping = true }).Encode());
+        return records.TryWriteAsync(
+            Transaction.Of(mark, Guard.RevisionIn(record.Key, record.ModifyRevision), Guard.NotExists(ContentKeys.Of(ContentKind.Pin, content))),
+            cancellationToken);
+    }
+
+    private async Task CollectLeftoverAsync(StoreRecord leftover, CancellationToken cancellationToken)
+    {
+        var content = ContentKeys.ContentOf(leftover.Key.Bytes.Span);
+        if (await records.GetAsync(ContentKeys.Of(ContentKind.Layout, content), cancellationToken) is { } layout)
+        {
+            // Part 0 is in no layout, and holds the blocks that were appended after the commit.
+            HashSet<ulong> chosen = [0, .. PartLayout.Decode(layout.Value.Span).Parts.Select(static part => part.Id)];
+            await DropBlocksAsync(content, part => !chosen.Contains(part), cancellationToken);
+        }
+
+        await DropPartRecordsAsync(content, cancellationToken);
+
+        // The leftover answers a repeated commit for as long as the history lasts.
+        var committed = new WallTime(Leftover.FileOf(leftover).Modified.ToUnixTimeMilliseconds());
+        if (Now - committed < History)
+        {
+            _queue.AddAging(leftover.Key, committed);
+            return;
+        }
+
+        await records.WriteAsync(Transaction.Of(Operation.Delete(leftover.Key)), cancellationToken);
+    }
+
+    private async Task DropBlocksAsync(ContentId content, Func<ulong, bool> isDropped, CancellationToken cancellationToken)
+    {
+        var prefix = ContentKeys.Of(ContentKind.Block, content);
+        for (ReadOnlyMemory<byte>? start = ReadOnlyMemory<byte>.Empty; start is { } from;)
+        {
+            var page = await records.ScanPageAsync(new ScanRequest(prefix.Namespace, prefix.Bytes, from, limit: StoreLimits.MaxOperations), cancellationToken);
+            List<StoreRecord> blocks = [.. page.Records.Where(block => isDropped(ContentKeys.PlaceOf(block.Key.Bytes.Span).Part))];
+
+            // If a block has gained a copy meanwhile, the page is read again, so that its disk is told too.
+            if (blocks.Count == 0 || await TryDropAsync(content, blocks, cancellationToken))
+            {
+                start = page.Next;
+            }
+        }
+    }
+
+    private async Task<bool> TryDropAsync(ContentId content, List<StoreRecord> blocks, CancellationToken cancellationToken)
+    {
+        List<BlockCopy> copies = [.. blocks.SelectMany(static block => BlockRecord.Decode(block.Value).Copies)];
+        var deletion = new Transaction(
+            [.. blocks.Select(static block => Guard.RevisionIn(block.Key, block.ModifyRevision))],
+            [.. blocks.Select(static block => Operation.Delete(block.Key))]);
+        if (!await records.TryWriteAsync(deletion, cancellationToken))
+        {
+            return false;
+        }
+
+        context.Metrics.CountCollected(blocks.Count);
+        await context.Dropper.DropAsync(new BlockHome(records.Keyspace, content), copies, cancellationToken);
+        return true;
+    }
+
+    private async Task DropPartRecordsAsync(ContentId content, CancellationToken cancellationToken)
+    {
+        var prefix = ContentKeys.Of(ContentKind.Part, content);
+        var scan = new ScanRequest(prefix.Namespace, prefix.Bytes, limit: StoreLimits.MaxOperations, includeValues: false);
+        while (await records.ScanPageAsync(scan, cancellationToken) is { Records.IsEmpty: false } page)
+        {
+            await records.WriteAsync(new Transaction([], [.. page.Records.Select(static part => Operation.Delete(part.Key))]), cancellationToken);
+        }
+    }
+}
