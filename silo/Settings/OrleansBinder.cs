@@ -89,6 +89,7 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
                 Security = facts.Security,
                 Access = facts.Access,
                 Storage = facts.Storage,
+                Blocks = facts.Blocks,
                 Encryption = facts.Encryption,
             },
         };

@@ -74,6 +74,11 @@ internal static class SettingDefinitions
         "EncryptionKeyFile", "FILE", "Encrypt the data at rest with the master key in this file, from `ostore encryption new-key`. Cannot be undone.");
     public static readonly SettingDefinition EncryptionKeyCommand = new(
         "EncryptionKeyCommand", "COMMAND", "Like --encryption-key-file, but with a shell command that prints the master key within 30 s.");
+    public static readonly SettingDefinition Blocks = new(
+        "Blocks",
+        "DIR,…",
+        "The folders that this silo uses as disks for the blocks of files, one for each device. {datacenter} is replaced by the datacenter's name. " +
+        "Default: the data folder, or the database.");
     public static readonly SettingDefinition DiskReserve = new(
         "DiskReserve",
         "SIZE|PERCENT",
@@ -87,8 +92,8 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition CopyRate = new(
         "CopyRate",
         "SIZE",
-        "The bytes per second that a datacenter may send to copy buckets to others, such as 20M; at least 1M. " +
-        "A lower rate keeps requests fast while buckets move. Default: up to 256M on each link.");
+        "The bytes per second that a datacenter may send to copy buckets, and that a silo may fetch to repair files, such as 20M; at least 1M. " +
+        "A lower rate keeps requests fast while buckets move. Default: up to 256M on each link for buckets, and no limit for files.");
     public static readonly SettingDefinition CorsOrigins = new(
         "CorsOrigins", "ORIGIN,…", "The web origins that may read and write from a browser, such as https://app.example.com, or * for all. Default: none.");
     public static readonly SettingDefinition OidcIssuer = new(
@@ -109,6 +114,6 @@ internal static class SettingDefinitions
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
         Advertise, Remotes, Clustering, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
-        DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, LogLevel, LogFormat, Config,
+        Blocks, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, LogLevel, LogFormat, Config,
     ];
 }

@@ -60,6 +60,7 @@ internal sealed class SettingsBinder
             })
         {
             Access = AccessBinder.Bind(_values),
+            Blocks = BlocksBinder.Bind(raw),
             Encryption = new EncryptionOptions
             {
                 KeyFile = _values.Text(SettingDefinitions.EncryptionKeyFile),
@@ -208,6 +209,7 @@ internal sealed class SettingsBinder
             Access = access,
             Postgres = _facts.Postgres,
             Storage = _facts.Storage,
+            Blocks = _facts.Blocks,
             Encryption = _facts.Encryption,
             Buckets = _facts.Buckets,
         };

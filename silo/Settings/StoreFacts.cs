@@ -1,4 +1,5 @@
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Service.Replicas;
@@ -19,6 +20,9 @@ internal sealed record StoreFacts(
 {
     /// <summary>The settings of access control.</summary>
     public AccessControlOptions Access { get; init; } = new();
+
+    /// <summary>The disks for the blocks of files.</summary>
+    public required BlockOptions Blocks { get; init; }
 
     /// <summary>The source of the master key.</summary>
     public required EncryptionOptions Encryption { get; init; }

@@ -13,8 +13,8 @@ public sealed record BlockOptions
     private const int MaxDirectories = 64;
 
     /// <summary>
-    /// The folders that this silo uses as disks: at most 64, each on a device of its own. <c>{datacenter}</c> is replaced by the name of the datacenter. Without
-    /// any, a datacenter on files keeps blocks in its data folder.
+    /// The folders that this silo uses as disks: at most 64, each on a device of its own. <c>{datacenter}</c> is replaced by the name of the datacenter.
+    /// Without any, a datacenter on files keeps blocks in its data folder.
     /// </summary>
     public IReadOnlyList<string> Directories { get; init; } = [];
 

@@ -130,7 +130,7 @@ internal sealed partial class LocalDisks(DatacenterOptions options, DatacenterEn
             await disk.DisposeAsync();
             throw new StoreException(
                 ErrorCode.IdentityMismatch,
-                $"The folders {original.State.Location} and {disk.State.Location} are both disk {disk.Id}. One is a clone of the other. Empty it or leave it out.");
+                $"The folders {original.State.Location} and {disk.State.Location} are both disk {disk.Id}. Empty the clone or leave it out.");
         }
 
         _disks.Add(disk);

@@ -6,7 +6,8 @@ namespace OrleansStore.Files.Channels;
 
 /// <summary>One request on a <see cref="BlockChannel"/>, with its frames and results. No method waits. Safe for concurrent use.</summary>
 /// <remarks>
-/// A frame is sent only after the receiver has offered a buffer for it. So the channel can always deliver what arrives, and a slow stream never holds up another.
+/// A frame is sent only after the receiver has offered a buffer for it. So the channel can always deliver what arrives, and a slow stream never holds up
+/// another.
 /// </remarks>
 internal sealed class BlockStream(BlockChannel channel, uint id, Lock gate, TimeProvider time) : IDisposable
 {

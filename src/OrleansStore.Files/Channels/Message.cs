@@ -60,7 +60,9 @@ internal readonly record struct Message(MessageKind Kind, ReadOnlyMemory<byte> P
         }
 
         buffer = buffer.Slice(payload.End);
-        return checksum == BinaryPrimitives.ReadUInt32LittleEndian(header[CheckedBytes..]) ? true : throw new InvalidDataException("a message has a wrong checksum");
+        return checksum == BinaryPrimitives.ReadUInt32LittleEndian(header[CheckedBytes..])
+            ? true
+            : throw new InvalidDataException("a message has a wrong checksum");
     }
 
     /// <summary>Encodes a failure, or success if it is null.</summary>

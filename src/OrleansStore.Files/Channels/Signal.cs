@@ -1,7 +1,7 @@
 namespace OrleansStore.Files.Channels;
 
 /// <summary>Wakes the tasks that wait for a change. Take <see cref="Next"/>, check the condition, and then wait. Safe for concurrent use.</summary>
-/// <remarks>Semaphores and <c>Task.WaitAsync</c> continue on the thread pool, which a simulated run cannot repeat. This class stays on the caller's scheduler.</remarks>
+/// <remarks>Unlike semaphores and <c>Task.WaitAsync</c>, it stays on the caller's scheduler, so a simulated run can repeat it.</remarks>
 internal sealed class Signal(TimeProvider time)
 {
     private static readonly TimeSpan MinTimeout = TimeSpan.FromMilliseconds(1);

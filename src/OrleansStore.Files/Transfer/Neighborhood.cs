@@ -5,7 +5,7 @@ using OrleansStore.Files.Channels;
 namespace OrleansStore.Files.Transfer;
 
 /// <summary>Keeps a channel to each neighbor, and feeds their reports into the directory. Safe for concurrent use.</summary>
-/// <remarks>It does nothing until files are first used, by this process or by a neighbor. So a store without files has no connections or timers for them.</remarks>
+/// <remarks>It does nothing until files are first used, by this process or by a neighbor. So a store without files pays nothing for it.</remarks>
 internal sealed partial class Neighborhood(TransferEnvironment environment, DiskDirectory directory, BackgroundTasks tasks)
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
@@ -254,6 +254,7 @@ internal sealed partial class Neighborhood(TransferEnvironment environment, Disk
         }
     }
 
-    [LoggerMessage(9202, LogLevel.Warning, "{Datacenter} cannot open a connection for the blocks of files. {Neighbor} is running, but does not accept it: {Reason}")]
+    [LoggerMessage(9202, LogLevel.Warning,
+        "{Datacenter} cannot open a connection for the blocks of files. {Neighbor} is running, but does not accept it: {Reason}")]
     private partial void LogUnreachable(string datacenter, string neighbor, string reason);
 }

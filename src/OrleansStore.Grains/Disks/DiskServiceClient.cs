@@ -47,7 +47,8 @@ internal sealed class DiskServiceClient(IServiceProvider services, ILocalSiloDet
         return stream;
     }
 
-    private IDiskService Of(SiloName silo) => GetGrainService(SiloAddress.FromParsableString(silo.Text));
+    /// <summary>Returns a reference to a silo's service, whether or not the silo is still running.</summary>
+    public IDiskService Of(SiloName silo) => GetGrainService(SiloAddress.FromParsableString(silo.Text));
 
     private sealed class Carrier(string remote, IDiskService service) : IStreamCarrier
     {

@@ -4,7 +4,7 @@ using OrleansStore.Grains.Abstractions;
 
 namespace OrleansStore.Grains.Disks;
 
-/// <summary>The grain service through which the other silos of a cluster reach the disks of a silo. It carries byte streams, as the gateway grain does.</summary>
+/// <summary>The grain service through which the other silos of a cluster reach the disks of a silo. It carries byte streams.</summary>
 /// <remarks>Orleans derives the address of the service from the full name of this interface, so it must not be renamed or moved.</remarks>
 internal interface IDiskService : IGrainService
 {

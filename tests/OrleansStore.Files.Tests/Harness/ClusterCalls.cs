@@ -81,7 +81,8 @@ internal static class ClusterCalls
     {
         var through = cluster.Running.First();
         cluster.Run(through, async () => await cluster[through].Store.PutKeyspaceAsync(wish, CancellationToken.None));
-        cluster.RunUntil(() => cluster.Running.All(number => cluster.TransfersOf(number).Environment.Topology.Current.Epoch == cluster[through].Uplink.Topology.Epoch));
+        var epoch = cluster[through].Uplink.Topology.Epoch;
+        cluster.RunUntil(() => cluster.Running.All(number => cluster.TransfersOf(number).Environment.Topology.Current.Epoch >= epoch));
     }
 
     public static TransferContext TransfersOf(this VirtualCluster cluster, int number) => cluster[number].Files.Node.Context;
@@ -97,7 +98,10 @@ internal static class ClusterCalls
 
     /// <summary>Lists the files of all copies on the machine of a datacenter, including temporary ones and those that lie aside.</summary>
     public static List<string> CopyFilesOf(this VirtualCluster cluster, int number) =>
-        [.. cluster.DiskOf(number).Files().Select(static file => file.Path).Where(static path => ContentId.TryParse(Path.GetFileName(path).Split('.')[0], out _))];
+    [
+        .. cluster.DiskOf(number).Files().Select(static file => file.Path)
+            .Where(static path => ContentId.TryParse(Path.GetFileName(path).Split('.')[0], out _)),
+    ];
 
     /// <summary>Returns the file of a copy on the machine of its datacenter, or null if there is none.</summary>
     public static string? PathOf(this VirtualCluster cluster, BlockCopy copy) =>

@@ -1,5 +1,6 @@
 using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Encryption;
+using OrleansStore.Datacenters.Identity;
 using OrleansStore.Service.Replicas;
 
 namespace OrleansStore.Files.Tests.Harness;
@@ -20,6 +21,9 @@ internal sealed record ClusterSettings
     public TimeSpan Latency { get; init; } = TimeSpan.FromMilliseconds(2);
 
     public BlockOptions Blocks { get; init; } = new() { Requests = new FileRequestOptions { BlockBytes = BlockBytes } };
+
+    /// <summary>Returns the release that a datacenter runs.</summary>
+    public Func<int, ProgramRelease> ProgramOf { get; init; } = static _ => ProgramRelease.Current;
 
     public SiloOptions Buckets { get; init; } = new();
 

@@ -7,7 +7,7 @@ using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Files.Tests.Harness;
 
-/// <summary>Whole datacenters with files in virtual time, over disks and sockets in memory. They are numbered from 1, and all choices follow from the seed.</summary>
+/// <summary>Whole datacenters with files in virtual time, over disks and sockets in memory. They are numbered from 1.</summary>
 /// <remarks><see cref="ClusterCalls"/> has the calls of tests. Time passes only inside the calls that run or wait.</remarks>
 internal sealed class VirtualCluster : IDisposable
 {
@@ -75,7 +75,13 @@ internal sealed class VirtualCluster : IDisposable
             Buckets = _settings.Buckets,
             Encryption = _settings.Encryption,
         };
-        var environment = new DatacenterEnvironment(process.Time, machine.Log) { Random = NewRandom(), Files = machine.Disk, Scheduler = process.Scheduler };
+        var environment = new DatacenterEnvironment(process.Time, machine.Log)
+        {
+            Random = NewRandom(),
+            Files = machine.Disk,
+            Scheduler = process.Scheduler,
+            Program = _settings.ProgramOf(number),
+        };
         machine.Starting = process.Start(async () => machine.Datacenter =
             await StoreDatacenter.StartAsync(options, _ => Task.FromResult(Network.Listen(IdOf(number), process)), new OpenGate(), environment));
     }

@@ -6,6 +6,7 @@ using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Buckets;
+using OrleansStore.Grains.Disks;
 using OrleansStore.Grains.Silos;
 using OrleansStore.Grains.Tests.Harness;
 
@@ -51,12 +52,13 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
 
     private static readonly Type[] WithToken = [typeof(ITokenRouterGrain), typeof(ITokenWatchGrain), typeof(IStoreRouter)];
     private static readonly Type[] WithoutToken = [typeof(IRouterGrain), typeof(IKeyspaceRouterGrain), typeof(IEnvelopeGrain), typeof(IWatchGrain)];
-    private static readonly Type[] OnlyForSilos = [typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(ISiloPost)];
+    private static readonly Type[] OnlyForSilos = [typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(ISiloPost), typeof(IDiskService)];
 
     // Peers are cluster clients too, so these calls pass. Nothing is opened or delivered for a caller that is no peer.
     private static readonly Dictionary<string, Func<object?, bool>> ForPeers = new()
     {
         ["OpenAsync"] = static result => result is false,
+        ["OpenBlocksAsync"] = static result => result is false,
         ["SendAsync"] = static result => result is false,
         ["AbortAsync"] = static result => result is null,
         ["GetRosterAsync"] = static result => result is byte[],
@@ -158,6 +160,12 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         {
             var service = cluster.Silo.GetRequiredService<SiloServiceClient>().Of(cluster.Silo.GetRequiredService<ISiloCluster>().Self);
             return isInSilo ? service : grains.GetGrain<ISiloPost>(service.GetGrainId());
+        }
+
+        if (call.Interface == typeof(IDiskService))
+        {
+            var service = cluster.Silo.GetRequiredService<DiskServiceClient>().Of(cluster.Silo.GetRequiredService<ISiloCluster>().Self);
+            return isInSilo ? service : grains.GetGrain<IDiskService>(service.GetGrainId());
         }
 
         return call.GetGrain(grains);

@@ -3,6 +3,7 @@ using Orleans.TestingHost;
 using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Buckets;
+using OrleansStore.Grains.Disks;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Grains.Silos;
 using OrleansStore.Grains.Tests.Harness;
@@ -15,7 +16,8 @@ namespace OrleansStore.Grains.Tests.Calls;
 public sealed class PipelineCoverageTests
 {
     // These carry messages between the silos of the store, behind the pipeline. AccessMatrixTests shows who can call them.
-    private static readonly Type[] BehindThePipeline = [typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(IPeerGatewayGrain), typeof(ISiloPost)];
+    private static readonly Type[] BehindThePipeline =
+        [typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(IPeerGatewayGrain), typeof(ISiloPost), typeof(IDiskService)];
 
     [Fact]
     public async Task EveryGrainMethod_AndEveryEnvelope_PassesThePipeline()

@@ -3,6 +3,7 @@ using Npgsql;
 using OrleansStore.Client;
 using OrleansStore.Client.Orleans;
 using OrleansStore.Client.Tests.Support;
+using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Grains.Abstractions;
@@ -28,14 +29,18 @@ public sealed class SiloPairs : IAsyncDisposable
     private readonly OrleansDatacenter?[] _silos = new OrleansDatacenter?[Datacenters * Silos];
     private readonly SiloOptions _buckets;
     private readonly Func<string, PeerSecurityOptions> _security;
+    private Func<int, int, BlockOptions>? _blocks;
 
     private SiloPairs(SiloOptions buckets, Func<string, PeerSecurityOptions> security) => (_buckets, _security) = (buckets, security);
 
     /// <param name="buckets">When idle buckets sleep and leave memory; by default they do neither while a test runs.</param>
     /// <param name="security">How the silos of a datacenter prove who they are; by default they do not.</param>
-    public static async Task<SiloPairs> StartAsync(SiloOptions? buckets = null, Func<string, PeerSecurityOptions>? security = null)
+    /// <param name="blocks">The disks of a silo, by its datacenter and number; by default it has none.</param>
+    public static async Task<SiloPairs> StartAsync(
+        SiloOptions? buckets = null, Func<string, PeerSecurityOptions>? security = null, Func<int, int, BlockOptions>? blocks = null)
     {
         var pairs = new SiloPairs(buckets ?? new SiloOptions { HibernateAfter = TimeSpan.FromMinutes(1) }, security ?? (static _ => new PeerSecurityOptions()));
+        pairs._blocks = blocks;
         await Task.WhenAll(Enumerable.Range(0, Datacenters).Select(async datacenter =>
         {
             pairs._servers[datacenter] = await PostgresServer.StartAsync();
@@ -177,6 +182,7 @@ public sealed class SiloPairs : IAsyncDisposable
             Security = _security(name ?? Name(datacenter)),
             BucketCount = Buckets,
             Buckets = _buckets,
+            Blocks = _blocks?.Invoke(datacenter, silo) ?? new BlockOptions(),
             Remotes = Enumerable.Range(0, Datacenters).Where(other => other != datacenter).ToDictionary(Name, GatewaysOf),
         },
     };
