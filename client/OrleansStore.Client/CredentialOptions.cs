@@ -6,8 +6,11 @@ public sealed record CredentialOptions
     /// <summary>The kind. Default <see cref="CredentialKind.Token"/>.</summary>
     public CredentialKind Kind { get; init; } = CredentialKind.Token;
 
-    /// <summary>The claim <c>sub</c> of an OpenID token, or the common name of a certificate. It must be null for a token.</summary>
+    /// <summary>The claim <c>sub</c> of an OpenID token, or the common name of a certificate. It must be null for another kind.</summary>
     public string? Subject { get; init; }
+
+    /// <summary>The keyspace whose files an S3 key sees; null for the default keyspace. It must be null for another kind.</summary>
+    public string? Keyspace { get; init; }
 
     /// <summary>The time until the credential expires, at least 1 s; null if it does not expire.</summary>
     public TimeSpan? TimeToLive { get; init; }

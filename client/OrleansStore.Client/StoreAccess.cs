@@ -83,7 +83,7 @@ public sealed class StoreAccess
     public ValueTask<ImmutableArray<AccessCredential>> ListCredentialsAsync(string? user = null, CancellationToken cancellationToken = default) =>
         RunAsync(AccessCalls.ListCredentials(user), cancellationToken);
 
-    /// <summary>Issues a token for a user, or registers the OpenID subject or certificate name in <paramref name="options"/>.</summary>
+    /// <summary>Issues a token or an S3 key for a user, or registers the OpenID subject or certificate name in <paramref name="options"/>.</summary>
     /// <remarks>The request is not repeated after a lost response, because that would issue a second token.</remarks>
     public ValueTask<IssuedCredential> CreateCredentialAsync(string user, CredentialOptions? options = null, CancellationToken cancellationToken = default) =>
         RunAsync(AccessCalls.CreateCredential(user, options ?? new()), cancellationToken);

@@ -6,8 +6,11 @@ namespace OrleansStore;
 /// <param name="Kind">The kind.</param>
 public sealed record AccessCredential(string Id, string User, CredentialKind Kind)
 {
-    /// <summary>The OpenID subject or the certificate name; null for a token.</summary>
+    /// <summary>The OpenID subject or the certificate name; null for another kind.</summary>
     public string? Subject { get; init; }
+
+    /// <summary>The keyspace whose files an S3 key sees; null for another kind.</summary>
+    public string? Keyspace { get; init; }
 
     /// <summary>The administrator's note about the credential, or null.</summary>
     public string? Description { get; init; }

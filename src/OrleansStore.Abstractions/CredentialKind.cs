@@ -11,4 +11,7 @@ public enum CredentialKind
 
     /// <summary>A TLS client certificate, identified by its name.</summary>
     Certificate = 3,
+
+    /// <summary>An access key for the S3 front. Its access key id is the id of the credential.</summary>
+    S3Key = 4,
 }

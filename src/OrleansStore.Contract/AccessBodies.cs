@@ -61,29 +61,32 @@ internal sealed record RolesAnswer(IReadOnlyList<RoleAnswer> Roles);
 
 /// <summary>A request for a credential.</summary>
 /// <param name="User">The name of its user.</param>
-/// <param name="Kind"><c>token</c> (the default), <c>openid</c> or <c>certificate</c>.</param>
+/// <param name="Kind"><c>token</c> (the default), <c>openid</c>, <c>certificate</c> or <c>s3</c>.</param>
 /// <param name="Subject">For <c>openid</c>, the claim <c>sub</c>. For <c>certificate</c>, the common name.</param>
 /// <param name="Ttl">The time until it expires. By default it does not expire.</param>
 /// <param name="Description">A note for administrators.</param>
-internal sealed record CredentialBody(string User, string? Kind = null, string? Subject = null, TimeSpan? Ttl = null, string? Description = null);
+/// <param name="Keyspace">For <c>s3</c>, the keyspace whose files the key sees. The default is <c>default</c>.</param>
+internal sealed record CredentialBody(
+    string User, string? Kind = null, string? Subject = null, TimeSpan? Ttl = null, string? Description = null, string? Keyspace = null);
 
 /// <summary>A credential.</summary>
-/// <param name="Id">Its id, as 16 hexadecimal digits. It is not a secret.</param>
+/// <param name="Id">Its id, as 16 hexadecimal digits. It is not a secret. For an S3 key it is the access key id.</param>
 /// <param name="User">The name of its user.</param>
-/// <param name="Kind"><c>token</c>, <c>openid</c> or <c>certificate</c>.</param>
+/// <param name="Kind"><c>token</c>, <c>openid</c>, <c>certificate</c> or <c>s3</c>.</param>
 /// <param name="Created">When it was created.</param>
 /// <param name="Subject">The OpenID subject or the certificate name.</param>
 /// <param name="Description">The administrator's note.</param>
 /// <param name="Expires">When it expires, if it does.</param>
 /// <param name="Parent">For a login, the id of the credential that was used to log in.</param>
-/// <param name="Token">The token. Only the response to its creation has it.</param>
+/// <param name="Token">The token, or the secret of an S3 key. Only the response to its creation has it.</param>
+/// <param name="Keyspace">The keyspace whose files an S3 key sees.</param>
 internal sealed record CredentialAnswer(
     string Id, string User, string Kind, WallTime Created, string? Subject = null, string? Description = null, WallTime? Expires = null, string? Parent = null,
-    string? Token = null)
+    string? Token = null, string? Keyspace = null)
 {
     public static CredentialAnswer Of(AccessCredential credential) => new(
         credential.Id, credential.User, AccessNames.Of(credential.Kind), credential.CreatedAt, credential.Subject, credential.Description,
-        credential.ExpiresAt, credential.ParentId);
+        credential.ExpiresAt, credential.ParentId, Keyspace: credential.Keyspace);
 
     /// <summary>Returns the credential. A kind that this release does not know becomes 0.</summary>
     public AccessCredential ToCredential() => new(Id, User, AccessNames.FindKind(Kind).GetValueOrDefault())
@@ -93,6 +96,7 @@ internal sealed record CredentialAnswer(
         CreatedAt = Created,
         ExpiresAt = Expires,
         ParentId = Parent,
+        Keyspace = Keyspace,
     };
 
     /// <summary>Returns the id. The text of a record would include the token.</summary>

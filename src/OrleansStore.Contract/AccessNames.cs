@@ -21,6 +21,7 @@ internal static class AccessNames
         CredentialKind.Token => "token",
         CredentialKind.OpenId => "openid",
         CredentialKind.Certificate => "certificate",
+        CredentialKind.S3Key => "s3",
         _ => "unknown",
     };
 
@@ -33,8 +34,14 @@ internal static class AccessNames
     };
 
     /// <summary>Parses the kind of a credential; null if this release does not know it.</summary>
-    public static CredentialKind? FindKind(string name) =>
-        name switch { "token" => CredentialKind.Token, "openid" => CredentialKind.OpenId, "certificate" => CredentialKind.Certificate, _ => null };
+    public static CredentialKind? FindKind(string name) => name switch
+    {
+        "token" => CredentialKind.Token,
+        "openid" => CredentialKind.OpenId,
+        "certificate" => CredentialKind.Certificate,
+        "s3" => CredentialKind.S3Key,
+        _ => null,
+    };
 
     /// <summary>Parses a mode; null if this release does not know it.</summary>
     public static AccessMode? FindMode(string name) =>

@@ -65,7 +65,7 @@ internal static class AccessRoutes
         api.Get("/v1/access/credentials", "listCredentials", CredentialHandler.ListAsync, "Lists credentials and logins, without their tokens.")
             .With(new ApiParameter("user", "Only those of this user.")).Returns<CredentialsAnswer>().Fails(NotFound);
         api.Post("/v1/access/credentials", "createCredential", CredentialHandler.CreateAsync, "Creates a credential for a user.")
-            .WithDescription("The store keeps only the hash of a token, so no later response has the token.")
+            .WithDescription("No later response has the token, or the secret of an S3 key.")
             .With(new ApiParameter("Location", "The path of the credential.", ApiLocation.ResponseHeader))
             .Body(typeof(CredentialBody)).Returns<CredentialAnswer>(201, "Created.").Fails(NotFound, PreconditionFailed, OutcomeUnknown);
         api.Get("/v1/access/credentials/{id}", "getCredential", CredentialHandler.ReadAsync, "Shows a credential.")

@@ -25,6 +25,7 @@ internal sealed class AccessCommands : CommandGroup
         Subcommands.Add(new UserCommands(runner));
         Subcommands.Add(new RoleCommands(runner));
         Subcommands.Add(CredentialCommands.ForTokens(runner));
+        Subcommands.Add(CredentialCommands.ForS3Keys(runner));
         Subcommands.Add(CredentialCommands.ForSubjects(runner));
         Add(
             "grant",

@@ -28,12 +28,13 @@ internal static class AccessOutput
         static each =>
         [
             [
-                each.Id, each.User, each.ParentId is null ? AccessNames.Of(each.Kind) : "login", each.Subject ?? "", each.CreatedAt.ToString(),
+                each.Id, each.User, each.ParentId is null ? AccessNames.Of(each.Kind) : "login",
+                each.Keyspace is { } keyspace ? $"keyspace {keyspace}" : each.Subject ?? "", each.CreatedAt.ToString(),
                 each.ExpiresAt is { } end ? end.ToString() : "never", each.Description ?? "",
             ],
         ]);
 
-    /// <summary>Prints a new credential. A token is alone on standard output, for scripts.</summary>
+    /// <summary>Prints a new credential. Standard output has only the token, or the variables of an S3 key, for scripts.</summary>
     public static ExitCode Write(CliSession session, IssuedCredential issued)
     {
         if (issued.Token is not { } token)
@@ -41,9 +42,11 @@ internal static class AccessOutput
             return Write(session, [issued.Credential]);
         }
 
-        session.Notify($"ostore: Issued the token {issued.Credential.Id} for {issued.Credential.User}. It is shown only once.");
+        var (id, isS3Key) = (issued.Credential.Id, issued.Credential.Kind == CredentialKind.S3Key);
+        session.Notify($"ostore: Issued the {(isS3Key ? "S3 key" : "token")} {id} for {issued.Credential.User}. It is shown only once.");
+        string[] lines = isS3Key ? [$"AWS_ACCESS_KEY_ID={id}", $"AWS_SECRET_ACCESS_KEY={token}"] : [token];
         return session.WriteResult(
-            CredentialAnswer.Of(issued.Credential) with { Token = token }, ContractJson.TypeOf<CredentialAnswer>(), TerminalText.Plain(token));
+            CredentialAnswer.Of(issued.Credential) with { Token = token }, ContractJson.TypeOf<CredentialAnswer>(), lines.Select(TerminalText.Plain));
     }
 
     public static ExitCode Write(CliSession session, CallerInfo caller)

@@ -6,9 +6,11 @@ using OrleansStore.Client;
 
 namespace OrleansStore.Cli.Access;
 
-/// <summary><c>ostore access token</c> and <c>ostore access credential</c></summary>
+/// <summary><c>ostore access token</c>, <c>ostore access s3-key</c> and <c>ostore access credential</c></summary>
 internal sealed class CredentialCommands : CommandGroup
 {
+    private const string S3KeyName = "s3-key";
+
     private readonly Argument<string> _user = new("user") { Description = "The name of the user." };
     private readonly Argument<string?> _owner = new("user") { Description = "List only those of this user.", Arity = ArgumentArity.ZeroOrOne };
     private readonly Argument<string> _id = new("id") { Description = "The id that the list shows." };
@@ -24,7 +26,7 @@ internal sealed class CredentialCommands : CommandGroup
     {
     }
 
-    public override IEnumerable<string> UnusedGlobalOptions => ["--keyspace", "--namespace"];
+    public override IEnumerable<string> UnusedGlobalOptions => Name == S3KeyName ? ["--namespace"] : ["--keyspace", "--namespace"];
 
     public static CredentialCommands ForTokens(CommandRunner runner)
     {
@@ -36,6 +38,19 @@ internal sealed class CredentialCommands : CommandGroup
             (session, arguments, token) => group.CreateAsync(session, arguments, new CredentialOptions(), token),
             "ostore access token create shop --ttl 90d --description 'web servers'");
         group.AddListAndDelete(static credential => credential.Kind == CredentialKind.Token);
+        return group;
+    }
+
+    public static CredentialCommands ForS3Keys(CommandRunner runner)
+    {
+        var group = new CredentialCommands(runner, S3KeyName, "Issues, lists and revokes the keys with which users sign S3 requests.");
+        group.Add(
+            "create",
+            "Issues an S3 key for the files of one keyspace, and prints it as two environment variables.\nThe store does not show the secret again.",
+            [group._user, group._timeToLive, group._description],
+            (session, arguments, token) => group.CreateAsync(session, arguments, new() { Kind = CredentialKind.S3Key, Keyspace = session.Keyspace }, token),
+            "ostore access s3-key create shop --ttl 90d --description backups");
+        group.AddListAndDelete(static credential => credential.Kind == CredentialKind.S3Key);
         return group;
     }
 
@@ -64,7 +79,9 @@ internal sealed class CredentialCommands : CommandGroup
             $"ostore access {Name} list shop");
         Add(
             "delete",
-            $"Revokes a {Name} by its id.\nIts running watches and lock waits end.",
+            Name == S3KeyName
+                ? "Revokes an S3 key by its id.\nThe URLs that it has signed stop working."
+                : $"Revokes a {Name} by its id.\nIts running watches and lock waits end.",
             [_id],
             (session, arguments, token) =>
                 AccessOutput.DeleteAsync(session, Name, arguments.GetValue(_id)!, session.Connection.Access.DeleteCredentialAsync, token),

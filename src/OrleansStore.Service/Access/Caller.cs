@@ -52,8 +52,8 @@ internal sealed class Caller : ClaimsPrincipal
 
     public static Caller Anonymous(AccessTable table) => new(CallerKind.Anonymous, AccessUser.AnonymousName, table.GrantsOf(table.Anonymous)) { Table = table };
 
-    public static Caller Root(TokenHash hash, WallTime? expiresAt) =>
-        new(CallerKind.Root, AccessUser.RootName, Grants.All) { UserId = RootId, RootHash = hash, ExpiresAt = expiresAt };
+    public static Caller Root(TokenHash hash, WallTime? expiresAt, AccessCredential? credential = null) =>
+        new(CallerKind.Root, AccessUser.RootName, Grants.All) { UserId = RootId, RootHash = hash, ExpiresAt = expiresAt, Credential = credential };
 
     public static Caller Of(AccessTable table, AccessUser user, AccessCredential? credential, WallTime? expiresAt, Caller? impersonator = null) =>
         new(CallerKind.User, user.Name, table.GrantsOf(user))

@@ -1,3 +1,4 @@
+using OrleansStore.Placement;
 using OrleansStore.Service.Access.Tables;
 using static OrleansStore.Service.Access.Changes.AccessValidation;
 
@@ -29,6 +30,7 @@ internal static class CredentialChanges
         var info = new AccessCredential(RandomIds.NewCredentialId(), user.Name, spec.Kind)
         {
             Subject = spec.Subject,
+            Keyspace = spec.Kind == CredentialKind.S3Key ? spec.Keyspace ?? Keyspace.DefaultName : null,
             Description = spec.Description,
             CreatedAt = now,
             ExpiresAt = now + spec.TimeToLive,
@@ -66,15 +68,21 @@ internal static class CredentialChanges
     private static TableChange<IssuedCredential> Issue(AccessCredential info, ulong userId, IEnumerable<StoredCredential> ended)
     {
         var token = info.Kind == CredentialKind.Token ? AccessTokens.Create() : null;
-        var stored = new StoredCredential(info, userId, token is null ? null : TokenHash.Of(token));
-        return new(new IssuedCredential(info, token), [.. ended.Select(AccessRecords.Delete), AccessRecords.Put(stored)]);
+        var secret = info.Kind == CredentialKind.S3Key ? S3Secret.Create() : null;
+        var stored = new StoredCredential(info, userId, token is null ? null : TokenHash.Of(token)) { Secret = secret };
+        return new(new IssuedCredential(info, token ?? secret?.Value), [.. ended.Select(AccessRecords.Delete), AccessRecords.Put(stored)]);
     }
 
     private static void Check(CredentialSpec spec)
     {
-        if (!Enum.IsDefined(spec.Kind) || (spec.Kind == CredentialKind.Token) != (spec.Subject is null))
+        if (!Enum.IsDefined(spec.Kind) || (spec.Kind is CredentialKind.Token or CredentialKind.S3Key) != (spec.Subject is null))
         {
-            throw Invalid("An OpenID or certificate credential needs a subject, and a token must not have one.");
+            throw Invalid("An OpenID or certificate credential needs a subject, and a token or S3 key must not have one.");
+        }
+
+        if (spec.Keyspace is not null && (spec.Kind != CredentialKind.S3Key || !Keyspace.IsName(spec.Keyspace)))
+        {
+            throw Invalid("Only an S3 key has a keyspace, and it must be a valid keyspace name.");
         }
 
         if (spec.TimeToLive < TimeSpan.FromSeconds(1) || spec.TimeToLive > StoreLimits.MaxTimeToLive)

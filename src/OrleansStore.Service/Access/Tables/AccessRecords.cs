@@ -8,6 +8,7 @@ namespace OrleansStore.Service.Access.Tables;
 /// <remarks>
 /// <code>
 /// U{access}c/ID     {"user":"app","userId":7,"kind":1,"hash":"sha256:…","subject":…,"description":…,"created":MS,"expires":MS,"parent":ID}
+///                   An S3 key has "secret" and "keyspace" in place of "hash".
 /// U{access}r/NAME   {"rights":1,"rules":[{"keyspace":"default","prefix":BASE64,"rights":2}]}
 /// U{access}u/NAME   {"id":7,"roles":["app"]}
 /// U{access}v        empty; every change writes it, so its revision is the version of the table
@@ -43,7 +44,9 @@ internal static partial class AccessRecords
             credential.Hash?.ToString(),
             info.Subject,
             info.Description,
-            info.ParentId);
+            info.ParentId,
+            credential.Secret?.Value,
+            info.Keyspace);
         return Operation.Put(KeyOf("c/" + info.Id), JsonSerializer.SerializeToUtf8Bytes(json, Json.Default.CredentialJson));
     }
 
@@ -110,7 +113,14 @@ internal static partial class AccessRecords
     private static StoredCredential? ToCredential(string id, CredentialJson? json)
     {
         var hasHash = TokenHash.TryParse(json?.Hash, out var hash);
-        if (json is null || !Enum.IsDefined(json.Kind) || (json.Kind == CredentialKind.Token ? !hasHash : json.Subject is null))
+        var isComplete = json?.Kind switch
+        {
+            CredentialKind.Token => hasHash,
+            CredentialKind.OpenId or CredentialKind.Certificate => json.Subject is not null,
+            CredentialKind.S3Key => json is { Secret.Length: > 0, Keyspace: not null },
+            _ => false,
+        };
+        if (json is null || !isComplete)
         {
             return null;
         }
@@ -122,8 +132,12 @@ internal static partial class AccessRecords
             CreatedAt = new WallTime(json.Created),
             ExpiresAt = json.Expires is { } expires ? new WallTime(expires) : null,
             ParentId = json.Parent,
+            Keyspace = json.Keyspace,
         };
-        return new StoredCredential(info, json.UserId, json.Kind == CredentialKind.Token ? hash : null);
+        return new StoredCredential(info, json.UserId, json.Kind == CredentialKind.Token ? hash : null)
+        {
+            Secret = json.Kind == CredentialKind.S3Key ? new S3Secret(json.Secret!) : null,
+        };
     }
 
     private static StoreKey KeyOf(string suffix) => new(NamespaceId.System, Encoding.ASCII.GetBytes(PrefixText + suffix));
@@ -143,7 +157,9 @@ internal static partial class AccessRecords
         string? Hash = null,
         string? Subject = null,
         string? Description = null,
-        string? Parent = null);
+        string? Parent = null,
+        string? Secret = null,
+        string? Keyspace = null);
 
     [JsonSourceGenerationOptions(
         PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

@@ -33,9 +33,9 @@ internal sealed class AccessTable
             {
                 _tokens[hash] = credential;
             }
-            else
+            else if (credential.Info.Subject is { } subject)
             {
-                _subjects[(credential.Info.Kind, credential.Info.Subject!)] = credential;
+                _subjects[(credential.Info.Kind, subject)] = credential;
             }
         }
     }

@@ -6,6 +6,9 @@ namespace OrleansStore.Service.Access.Tables;
 /// <param name="Hash">The hash of the token; null for another kind of credential.</param>
 internal sealed record StoredCredential(AccessCredential Info, ulong UserId, TokenHash? Hash)
 {
+    /// <summary>The secret of an S3 key; null for another kind of credential.</summary>
+    public S3Secret? Secret { get; init; }
+
     public bool IsLogin => Info.ParentId is not null;
 
     public bool IsExpired(WallTime now) => Info.ExpiresAt <= now;
