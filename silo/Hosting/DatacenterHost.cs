@@ -1,8 +1,8 @@
-using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -10,6 +10,7 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Http;
 using OrleansStore.Http.Hosting;
 using OrleansStore.Http.Listening;
+using OrleansStore.S3;
 using OrleansStore.Service;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Silo.Engines;
@@ -18,19 +19,22 @@ using OrleansStore.Silo.Settings;
 
 namespace OrleansStore.Silo.Hosting;
 
-/// <summary>One datacenter of this process: its engine, and the web application in front of it.</summary>
+/// <summary>One datacenter of this process: its engine, and the web applications in front of it.</summary>
 internal sealed class DatacenterHost : IAsyncDisposable
 {
     private readonly IDatacenterEngine _engine;
     private readonly WebApplication _application;
+    private readonly WebApplication? _s3;
     private readonly ServerTls? _tls;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _announcing;
 
-    private DatacenterHost(IDatacenterEngine engine, WebApplication application, ServerTls? tls, DatacenterSettings settings, TimeProvider time)
+    private DatacenterHost(
+        IDatacenterEngine engine, WebApplication application, WebApplication? s3, ServerTls? tls, DatacenterSettings settings, TimeProvider time)
     {
         _engine = engine;
         _application = application;
+        _s3 = s3;
         _tls = tls;
         var address = AddressAnnouncement.Choose(settings.PublicHttp, settings.Http.Address, Address);
         _announcing = AddressAnnouncement.RunAsync(Store, address, time, _stopping.Token);
@@ -45,13 +49,16 @@ internal sealed class DatacenterHost : IAsyncDisposable
     /// <summary>The HTTP address. If port 0 was requested, it contains the assigned port.</summary>
     public string Address => _application.Urls.First();
 
+    /// <summary>The address of the S3 front; null if there is none.</summary>
+    public string? S3Address => _s3?.Urls.First();
+
     /// <summary>The activity of its buckets in this process.</summary>
     public BucketActivity Activity => _engine.Activity;
 
     /// <summary>Fails if the datacenter cannot continue.</summary>
     public Task Completion => _engine.Completion;
 
-    /// <summary>Opens the data folder, the peer port and the HTTP port, in this order. The store forms in the background.</summary>
+    /// <summary>Opens the data folder, the peer port, the HTTP port and the S3 port, in this order. The store forms in the background.</summary>
     /// <param name="settings">The settings of this datacenter.</param>
     /// <param name="shutdown">How long requests may take to finish once the application stops.</param>
     /// <param name="callers">The resource limits for clients; shared by all datacenters, not owned.</param>
@@ -78,20 +85,30 @@ internal sealed class DatacenterHost : IAsyncDisposable
         DatacenterSettings settings, ServerTls? tls, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers, TimeProvider time)
     {
         var engine = await EngineStart.RunAsync(settings, callers, loggers, time);
-        var application = Build(settings.Http, tls, shutdown, callers, loggers);
+        var application = Build(server => server.Listen(settings.Http, endpoint => tls?.Protect(endpoint)), shutdown, callers, loggers);
+        WebApplication? s3 = null;
         try
         {
             application.MapOrleansStore(engine.Store, callers.Facade with { Engine = settings.EngineName }, time);
             await application.StartAsync();
-            return new DatacenterHost(engine, application, tls, settings, time);
+            if (settings.S3 is { } front)
+            {
+                s3 = Build(server => server.ListenForS3(front.Address, tls), shutdown, callers, loggers);
+                s3.MapS3(engine.Store, new S3Options(front.RootKey, callers.Facade), time);
+                await s3.StartAsync();
+            }
+
+            return new DatacenterHost(engine, application, s3, tls, settings, time);
         }
         catch (Exception exception)
         {
+            await (s3?.DisposeAsync() ?? default);
             await application.DisposeAsync();
             await engine.DisposeAsync();
             if (exception is IOException or SocketException)
             {
-                throw new IOException($"{settings.Datacenter} cannot listen for HTTP on {settings.Http}: {exception.Message}", exception);
+                var port = s3 is null ? $"HTTP on {settings.Http}" : $"S3 on {settings.S3!.Address}";
+                throw new IOException($"{settings.Datacenter} cannot listen for {port}: {exception.Message}", exception);
             }
 
             throw;
@@ -99,13 +116,13 @@ internal sealed class DatacenterHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// Closes the HTTP port and finishes the requests in flight. From now on, the datacenter does not report that another one is safe to stop.
+    /// Closes the HTTP and S3 ports and finishes the requests in flight. From now on, the datacenter does not report that another one is safe to stop.
     /// </summary>
     public async Task StopRequestsAsync()
     {
         await _stopping.CancelAsync();
         _engine.Store.PrepareToStop();
-        await _application.StopAsync();
+        await Task.WhenAll(_application.StopAsync(), _s3?.StopAsync() ?? Task.CompletedTask);
     }
 
     /// <summary>Stops the engine gracefully: transfers leadership to other datacenters and finishes their pending requests.</summary>
@@ -117,19 +134,20 @@ internal sealed class DatacenterHost : IAsyncDisposable
     {
         await _stopping.CancelAsync();
         await _announcing;
+        await (_s3?.DisposeAsync() ?? default);
         await _application.DisposeAsync();
         await _engine.DisposeAsync();
         _tls?.Dispose();
         _stopping.Dispose();
     }
 
-    private static WebApplication Build(IPEndPoint http, ServerTls? tls, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers)
+    private static WebApplication Build(Action<KestrelServerOptions> listen, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers)
     {
         var builder = StoreHttpServer.CreateBuilder(loggers);
         builder.WebHost.ConfigureKestrel(server =>
         {
             server.ConfigureOrleansStore(callers.Http);
-            server.Listen(http, endpoint => tls?.Protect(endpoint));
+            listen(server);
         });
 
         // Kestrel tries the factory that was registered last first.

@@ -51,6 +51,11 @@ internal sealed partial class ReadyAnnouncer(TextWriter output, ILoggerFactory l
         }
 
         _announced[host] = true;
+        if (host.S3Address is { } s3)
+        {
+            await output.WriteLineAsync($"s3: {host.Name} {s3}");
+        }
+
         var seconds = time.GetElapsedTime(_start).TotalSeconds;
         await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"ready: {host.Name} {host.Address} after {seconds:0.0} s"));
         if (Interlocked.Increment(ref _announcedCount) == count)

@@ -14,6 +14,9 @@ internal abstract record DatacenterSettings(string Datacenter, IPEndPoint Http)
     /// <summary>The certificate files for HTTPS, or null for plain HTTP.</summary>
     public HttpTlsOptions? Tls { get; init; }
 
+    /// <summary>Its S3 front, or null if it has none.</summary>
+    public S3Settings? S3 { get; init; }
+
     /// <summary>The engine's name, as <c>--engine</c> takes it.</summary>
     public abstract string EngineName { get; }
 }

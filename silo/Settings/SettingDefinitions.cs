@@ -24,6 +24,12 @@ internal static class SettingDefinitions
         "HttpClientAuthority", "FILE", "The root authorities (PEM) that sign client certificates. Clients may then use a certificate instead of a token.");
     public static readonly SettingDefinition InsecureHttp = new(
         "InsecureHttp", string.Empty, "Allow access control beyond loopback without a certificate, behind a proxy that provides TLS.");
+    public static readonly SettingDefinition S3 = new(
+        "S3", "ADDRESS:PORT", "Serve the files over S3 at this address. With three datacenters, the first of three ports. Default: off.");
+    public static readonly SettingDefinition S3Key = new(
+        "S3Key",
+        "ID:SECRET[:KEYSPACE]",
+        "An S3 key with all rights in one keyspace. Other users can see flags, so prefer ORLEANSSTORE__S3KEY or a settings file. Default: none.");
     public static readonly SettingDefinition Access = new(
         "Access",
         "MODE",
@@ -110,7 +116,7 @@ internal static class SettingDefinitions
     public static readonly IReadOnlyList<SettingDefinition> All =
     [
         Data, HttpPort, PeerPort, Datacenter, Http, PublicHttp, HttpCertificate, HttpKey, HttpClientAuthority,
-        InsecureHttp, Access, AccessGrace, RootTokenFile, AuditLog,
+        InsecureHttp, S3, S3Key, Access, AccessGrace, RootTokenFile, AuditLog,
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
         Advertise, Remotes, Clustering, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,

@@ -86,6 +86,7 @@ internal sealed class SettingsBinder
             datacenters = [.. datacenters.Select(datacenter => datacenter with { Tls = tls })];
         }
 
+        datacenters = S3Binder.Bind(_raw, datacenters);
         if (datacenters[0] is EmbeddedSettings embedded)
         {
             CheckTogether(embedded.Engine);

@@ -92,7 +92,7 @@ internal sealed class Authenticator(TableFollower follower, RootLogins root, Fun
             return Anonymous;
         }
 
-        if (caller.Kind == CallerKind.Root)
+        if (caller is { Kind: CallerKind.Root, Credential: null })
         {
             return root.Find(caller.RootHash, wall()) is null ? Caller.Rejected("The root token was removed or replaced, or the login has ended.") : caller;
         }

@@ -55,6 +55,9 @@ internal sealed class Caller : ClaimsPrincipal
     public static Caller Root(TokenHash hash, WallTime? expiresAt, AccessCredential? credential = null) =>
         new(CallerKind.Root, AccessUser.RootName, Grants.All) { UserId = RootId, RootHash = hash, ExpiresAt = expiresAt, Credential = credential };
 
+    /// <summary>Returns the root caller for a key in the settings of the process, which is valid until the process ends.</summary>
+    public static Caller Root(AccessCredential key) => new(CallerKind.Root, AccessUser.RootName, Grants.All) { UserId = RootId, Credential = key };
+
     public static Caller Of(AccessTable table, AccessUser user, AccessCredential? credential, WallTime? expiresAt, Caller? impersonator = null) =>
         new(CallerKind.User, user.Name, table.GrantsOf(user))
         {

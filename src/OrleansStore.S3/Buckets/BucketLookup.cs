@@ -1,0 +1,22 @@
+using OrleansStore.Files.Requests;
+using OrleansStore.S3.Errors;
+using OrleansStore.S3.Exchanges;
+using OrleansStore.S3.Targets;
+
+namespace OrleansStore.S3.Buckets;
+
+/// <summary>Checks that a bucket exists. A request that finds a file in the bucket has proved that, and needs no check.</summary>
+internal static class BucketLookup
+{
+    /// <param name="exchange">The request.</param>
+    /// <param name="name">The bucket, and a key or prefix in it that the caller may read.</param>
+    public static async Task RequireBucketAsync(this S3Exchange exchange, ObjectName name)
+    {
+        if (!await exchange.ExecuteAsync(new DirectoryExistsRequest(name.Directory, name.Key)))
+        {
+            throw Missing(name);
+        }
+    }
+
+    public static S3Exception Missing(ObjectName name) => S3Error.NoSuchBucket.With($"The bucket '{name.Bucket}' does not exist.");
+}

@@ -1,0 +1,77 @@
+using OrleansStore.Files.Names;
+using OrleansStore.Files.Requests;
+using OrleansStore.S3.Buckets;
+using OrleansStore.S3.Checksums;
+using OrleansStore.S3.Errors;
+using OrleansStore.S3.Exchanges;
+using OrleansStore.S3.Objects;
+using OrleansStore.S3.Targets;
+using OrleansStore.S3.Uploads;
+using static OrleansStore.S3.Xml.S3Xml;
+
+namespace OrleansStore.S3.Copies;
+
+/// <summary>Writes an object or a part with the bytes of another object.</summary>
+internal static class CopyHandler
+{
+    public static async Task CopyAsync(S3Exchange exchange)
+    {
+        var (source, algorithm) = (CopySource.NameOf(exchange.Headers), ChecksumAlgorithm.Find(exchange.Headers[UploadChecksum.AlgorithmHeader].ToString()));
+        var replacement = (string?)exchange.Headers["x-amz-metadata-directive"] switch
+        {
+            null or "COPY" => null,
+            "REPLACE" => ObjectHeaders.Read(exchange.Headers),
+            var other => throw S3Error.InvalidArgument.With($"The header x-amz-metadata-directive is '{other}', but it must be COPY or REPLACE."),
+        };
+        await exchange.RequireBucketAsync(exchange.Name);
+        var result = source == exchange.Name && algorithm is null
+            ? await UpdateAsync(exchange, replacement)
+            : await WriteAsync(exchange, source, replacement, algorithm);
+        await exchange.AnswerAsync(
+            Element("CopyObjectResult", Element("LastModified", S3Exchange.FormatTime(result.File.Modified)), ObjectAttributes.Describe(result.File)));
+    }
+
+    public static async Task CopyPartAsync(S3Exchange exchange)
+    {
+        var (number, algorithm) = (UploadHandler.PartNumberOf(exchange), await UploadHandler.FindAlgorithmAsync(exchange));
+        using var source = await exchange.OpenAsync(CopySource.NameOf(exchange.Headers));
+        Conditions.OfCopySource(exchange.Headers).Require(source.Info);
+        var part = await CopySource.TransferAsync(exchange, source, CopySource.RangeOf(exchange.Headers, source.Info.Size), algorithm, body =>
+            exchange.ExecuteAsync(new PutPartRequest(UploadHandler.NameOf(exchange), number, body.ToFileBody(ProtocolAttributes.None))));
+        await exchange.AnswerAsync(
+            Element("CopyPartResult", Element("LastModified", S3Exchange.FormatTime(part.Modified)), ObjectAttributes.Describe(part.Attributes)));
+    }
+
+    private static async Task<FileWriteResult> WriteAsync(S3Exchange exchange, ObjectName name, FileDescription? replacement, ChecksumAlgorithm? algorithm)
+    {
+        using var source = await exchange.OpenAsync(name);
+        var (file, terms) = (source.Info, Conditions.Of(exchange.Headers).ToTerms());
+        Conditions.OfCopySource(exchange.Headers).Require(file);
+        var description = replacement ?? DescriptionOf(file);
+        return await CopySource.TransferAsync(exchange, source, (0, file.Size), algorithm ?? ObjectAttributes.ChecksumOf(file.Attributes)?.Algorithm, body =>
+            exchange.ExecuteAsync(
+                new PutFileRequest(exchange.Name.Path, body.ToFileBody(description.Attributes) with { Crc32C = file.Crc32C }, description, terms)));
+    }
+
+    /// <summary>Copies an object onto itself, which keeps its bytes and so its ETag. This is how rclone sets the time of a file.</summary>
+    private static ValueTask<FileWriteResult> UpdateAsync(S3Exchange exchange, FileDescription? replacement)
+    {
+        if (replacement is null && !exchange.Headers.ContainsKey("x-amz-storage-class"))
+        {
+            throw S3Error.InvalidRequest.With("This copy of an object onto itself would change nothing. Send x-amz-metadata-directive: REPLACE.");
+        }
+
+        return exchange.ExecuteAsync(new UpdateFileRequest(exchange.Name.Path, Describe, Conditions.Of(exchange.Headers).ToTerms()));
+
+        FileDescription Describe(StoreFileInfo file)
+        {
+            Conditions.OfCopySource(exchange.Headers).Require(file);
+            var description = replacement ?? DescriptionOf(file);
+            var attributes = file.Attributes with { EntityTag = ObjectAttributes.TagOf(file), Headers = description.Attributes.Headers };
+            return description with { Attributes = attributes };
+        }
+    }
+
+    private static FileDescription DescriptionOf(StoreFileInfo file) =>
+        new() { ContentType = file.ContentType, Metadata = file.Metadata, Attributes = file.Attributes };
+}

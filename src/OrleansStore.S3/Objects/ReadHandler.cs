@@ -1,0 +1,132 @@
+using System.Globalization;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
+using OrleansStore.Files.Contents;
+using OrleansStore.S3.Bodies;
+using OrleansStore.S3.Errors;
+using OrleansStore.S3.Exchanges;
+using OrleansStore.S3.Xml;
+
+namespace OrleansStore.S3.Objects;
+
+/// <summary>Returns an object, a range of it or one of its parts.</summary>
+internal static class ReadHandler
+{
+    private const int MaxWriteBytes = 128 * 1024;
+
+    public static async Task GetAsync(S3Exchange exchange)
+    {
+        using var file = await exchange.OpenAsync(exchange.Name);
+        var (offset, length) = await DescribeAsync(exchange, file);
+
+        // The response starts with the first verified piece, so an unreadable file still gets an error status.
+        await foreach (var piece in file.ReadAsync(offset, length, exchange.Aborted))
+        {
+            await exchange.Response.StartAsync(exchange.Aborted);
+            for (var start = 0; start < piece.Length; start += MaxWriteBytes)
+            {
+                await SendAsync(exchange, piece.Slice(start, Math.Min(MaxWriteBytes, piece.Length - start)));
+            }
+        }
+    }
+
+    public static async Task HeadAsync(S3Exchange exchange)
+    {
+        using var file = await exchange.OpenAsync(exchange.Name);
+        await DescribeAsync(exchange, file);
+    }
+
+    public static async Task GetTaggingAsync(S3Exchange exchange)
+    {
+        using var file = await exchange.OpenAsync(exchange.Name);
+        await exchange.AnswerAsync(S3Xml.Element("Tagging", S3Xml.Element("TagSet")));
+    }
+
+    /// <summary>Sets the status and the headers, and returns the bytes that the response must have.</summary>
+    private static async ValueTask<(long Offset, long Length)> DescribeAsync(S3Exchange exchange, OpenedFile opened)
+    {
+        var (file, response, conditions) = (opened.Info, exchange.Response, Conditions.Of(exchange.Headers));
+        if (conditions.IsChanged(file))
+        {
+            throw Conditions.Unmet();
+        }
+
+        ObjectHeaders.WriteValidators(response.Headers, file);
+        if (conditions.IsUnchanged(file))
+        {
+            response.StatusCode = StatusCodes.Status304NotModified;
+            return default;
+        }
+
+        var range = exchange.Target.Number("partNumber", 1, FileLimits.MaxParts) is { } part
+            ? await FindPartAsync(exchange, opened, part)
+            : FindRange(exchange, file.Size);
+        var (offset, length) = range ?? (0, file.Size);
+        ObjectHeaders.Write(response.Headers, file, exchange.Target);
+        response.ContentLength = length;
+        if (range is not null && length > 0)
+        {
+            response.StatusCode = StatusCodes.Status206PartialContent;
+            response.Headers.ContentRange = string.Create(CultureInfo.InvariantCulture, $"bytes {offset}-{offset + length - 1}/{file.Size}");
+        }
+
+        // SDKs compare the checksum with the bytes that they receive.
+        if (range is null && string.Equals(exchange.Headers["x-amz-checksum-mode"], "ENABLED", StringComparison.OrdinalIgnoreCase))
+        {
+            ObjectAttributes.WriteChecksum(response.Headers, file.Attributes);
+        }
+
+        return (offset, length);
+    }
+
+    /// <summary>Returns the requested range. As in S3, a malformed header or one with several ranges selects the whole object.</summary>
+    private static (long Offset, long Length)? FindRange(S3Exchange exchange, long size)
+    {
+        var (headers, answer) = (exchange.Headers, exchange.Response.Headers);
+        if (headers.Range.Count != 1 || !RangeHeaderValue.TryParse(headers.Range.ToString(), out var header) || header.Unit != "bytes"
+            || header.Ranges.Count != 1 || (headers.IfRange.Count > 0 && headers.IfRange != answer.ETag && headers.IfRange != answer.LastModified))
+        {
+            return null;
+        }
+
+        var range = header.Ranges.First();
+        var (first, last) = range.From is { } start ? (start, Math.Min(range.To ?? size, size - 1)) : (Math.Max(size - range.To!.Value, 0), size - 1);
+        return first <= last
+            ? (first, last - first + 1)
+            : throw S3Error.InvalidRange.With($"The range {headers.Range} selects none of the {size} bytes of the object.");
+    }
+
+    private static async ValueTask<(long Offset, long Length)?> FindPartAsync(S3Exchange exchange, OpenedFile opened, int number)
+    {
+        if (exchange.Headers.Range.Count > 0)
+        {
+            throw S3Error.InvalidRequest.With("A request cannot have both a Range header and the parameter partNumber.");
+        }
+
+        // Clients take the number of parts from the ETag. If it is 1, the object is one part, whatever another interface has appended.
+        var count = ObjectAttributes.TagOf(opened.Info).Split('-') is [_, var suffix] ? suffix : null;
+        var sizes = count is null or "1" ? [opened.Info.Size] : await opened.GetPartSizesAsync(exchange.Aborted);
+        exchange.Response.Headers["x-amz-mp-parts-count"] = count;
+        return number <= sizes.Length
+            ? (sizes.Take(number - 1).Sum(), sizes[number - 1])
+            : throw S3Error.InvalidPart.With($"The object has no part {number}. Its last part is {sizes.Length}.");
+    }
+
+    private static async ValueTask SendAsync(S3Exchange exchange, ReadOnlyMemory<byte> bytes)
+    {
+        // One buffer for all bytes is cheaper to send than the server's blocks of 4 KiB.
+        var writer = exchange.Response.BodyWriter;
+        bytes.Span.CopyTo(writer.GetSpan(bytes.Length));
+        writer.Advance(bytes.Length);
+        exchange.SentBytes += bytes.Length;
+        var flushing = writer.FlushAsync(exchange.Aborted);
+        try
+        {
+            _ = flushing.IsCompleted ? await flushing : await flushing.AsTask().WaitAsync(WireReader.StallTimeout, exchange.Time);
+        }
+        catch (TimeoutException)
+        {
+            throw S3Error.RequestTimeout.With("The client has stopped reading.");
+        }
+    }
+}

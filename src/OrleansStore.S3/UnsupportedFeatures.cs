@@ -1,0 +1,57 @@
+using Microsoft.AspNetCore.Http;
+using OrleansStore.S3.Checksums;
+using OrleansStore.S3.Errors;
+using OrleansStore.S3.Exchanges;
+using OrleansStore.S3.Objects;
+
+namespace OrleansStore.S3;
+
+/// <summary>Refuses a request for a feature that the front lacks. Ignoring it could replace an object, or leave one without the requested protection.</summary>
+internal static class UnsupportedFeatures
+{
+    private static readonly string[] HeaderPrefixes =
+    [
+        "x-amz-server-side-encryption", "x-amz-copy-source-server-side-encryption", "x-amz-object-lock-", "x-amz-grant-", "x-amz-website-redirect-location",
+        "x-amz-write-offset-bytes", "x-amz-rename-source", "x-amz-if-match-",
+    ];
+
+    /// <exception cref="S3Exception">The request has a parameter or a header that the operation does not support.</exception>
+    public static void Refuse(S3Operation operation, S3Exchange exchange)
+    {
+        var method = exchange.Http.Request.Method;
+        foreach (var (name, value) in exchange.Target.Query)
+        {
+            // A subresource has no value. Like S3, reads ignore other unknown parameters, which links use to bypass caches.
+            var isIgnored = name.StartsWith("x-", StringComparison.OrdinalIgnoreCase)
+                || (value.Length > 0 && (HttpMethods.IsGet(method) || HttpMethods.IsHead(method)))
+                || name is "AWSAccessKeyId" or "Expires" or "Signature" or "content-type" or "content-md5";
+            if (!isIgnored && !operation.Parameters.Contains(name))
+            {
+                throw S3Error.NotImplemented.With($"This server does not implement {method} with the parameter '{name}'. Nothing was changed.");
+            }
+        }
+
+        foreach (var (name, value) in exchange.Headers)
+        {
+            if (name.StartsWith("x-amz-", StringComparison.OrdinalIgnoreCase) && !IsSupported(name.ToLowerInvariant(), value.ToString()))
+            {
+                // The value is left out, because it may be an encryption key.
+                throw S3Error.NotImplemented.With($"This server does not implement what the header {name} asks for. Nothing was changed.");
+            }
+        }
+
+        ObjectLookup.RequireNullVersion(exchange.Target["versionId"]);
+    }
+
+    private static bool IsSupported(string name, string value) => value.Length == 0 || name switch
+    {
+        "x-amz-acl" => value is "private" or "bucket-owner-full-control",
+        "x-amz-storage-class" => value is "STANDARD",
+        "x-amz-tagging" => false,
+        "x-amz-bucket-object-lock-enabled" => value.Equals("false", StringComparison.OrdinalIgnoreCase),
+        "x-amz-checksum-mode" or "x-amz-checksum-type" => true,
+        "x-amz-checksum-algorithm" or "x-amz-sdk-checksum-algorithm" => ChecksumAlgorithm.Find(value) is not null,
+        _ when name.StartsWith(ChecksumAlgorithm.HeaderPrefix, StringComparison.Ordinal) => ChecksumAlgorithm.FindByHeader(name) is not null,
+        _ => !Array.Exists(HeaderPrefixes, prefix => name.StartsWith(prefix, StringComparison.Ordinal)),
+    };
+}

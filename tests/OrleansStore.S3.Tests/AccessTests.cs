@@ -1,0 +1,106 @@
+using System.Net;
+using Amazon.S3;
+using OrleansStore.Client;
+using OrleansStore.Integration.Harness;
+using OrleansStore.S3.Tests.Support;
+using static OrleansStore.S3.Tests.Support.S3Store;
+
+namespace OrleansStore.S3.Tests;
+
+[Trait("Category", "Integration")]
+[Collection(SharedStore.Name)]
+public sealed class AccessTests(S3Store store)
+{
+    [Fact]
+    public async Task UserKey_HasTheRightsOfItsUser_UntilItIsRevoked()
+    {
+        var bucket = await store.CreateBucketAsync("private", "own/old");
+        var key = await IssueAsync(store, bucket, $"{bucket}/own/");
+        using var user = store.Connect(key.Credential.Id, key.Token!);
+
+        await user.PutObjectAsync(new() { BucketName = bucket, Key = "own/new", ContentBody = "x" });
+        Assert.Equal(2, (await user.ListObjectsV2Async(new() { BucketName = bucket, Prefix = "own/" })).KeyCount);
+        await RefusedAsync(404, "NoSuchKey", user.GetObjectAsync(bucket, "own/none"));
+        await RefusedAsync(403, "AccessDenied", user.GetObjectAsync(bucket, "private"));
+        await RefusedAsync(403, "AccessDenied", user.CopyObjectAsync(bucket, "private", bucket, "own/copy"));
+        await RefusedAsync(403, "AccessDenied", user.PutObjectAsync(new() { BucketName = bucket, Key = "private", ContentBody = "x" }));
+        await RefusedAsync(403, "AccessDenied", user.ListObjectsV2Async(new() { BucketName = bucket }));
+        var mixed = await Assert.ThrowsAsync<DeleteObjectsException>(() =>
+            user.DeleteObjectsAsync(new() { BucketName = bucket, Objects = [new() { Key = "private" }, new() { Key = "own/old" }] }));
+        Assert.Equal(("own/old", "AccessDenied"), (mixed.Response.DeletedObjects.Single().Key, mixed.Response.DeleteErrors.Single().Code));
+
+        Assert.Equal(key.Credential, Assert.Single(await store.Administrator.Access.ListCredentialsAsync(bucket)));
+        await store.Administrator.Access.DeleteCredentialAsync(key.Credential.Id);
+        await RefusedAsync(403, "InvalidAccessKeyId", user.GetObjectAsync(bucket, "own/new"));
+        Assert.Equal("private"u8.ToArray(), await store.ReadAsync(bucket, "private"));
+    }
+
+    [Fact]
+    public async Task UserKey_SeesOnlyItsKeyspace_AndExpires()
+    {
+        var bucket = await store.CreateBucketAsync("k");
+        var elsewhere = await IssueAsync(store, bucket, "", new() { Keyspace = "elsewhere" });
+        var brief = await IssueAsync(store, bucket, "", new() { TimeToLive = TimeSpan.FromSeconds(1) });
+        using var other = store.Connect(elsewhere.Credential.Id, elsewhere.Token!);
+        using var expiring = store.Connect(brief.Credential.Id, brief.Token!);
+
+        await RefusedAsync(403, "AccessDenied", other.GetObjectAsync(bucket, "k"));
+        await Until.TrueAsync("the key has expired", async () =>
+            await Record.ExceptionAsync(() => expiring.GetBucketLocationAsync(bucket)) is AmazonS3Exception { ErrorCode: "InvalidAccessKeyId" });
+    }
+
+    [Fact]
+    public async Task WrongSecret_IsAuditedAndLimited_WhileTheRightOneIsServed()
+    {
+        var bucket = await store.CreateBucketAsync();
+        var key = await IssueAsync(store, bucket, "");
+        var endpoint = await store.ServeS3Async(new(RootKey: null, new() { MaxAuthenticationFailures = 1 }));
+        using var wrong = Connect(endpoint, key.Credential.Id, "wrong", retries: 0);
+        using var right = Connect(endpoint, key.Credential.Id, key.Token!, retries: 0);
+
+        await RefusedAsync(403, "SignatureDoesNotMatch", wrong.GetBucketVersioningAsync(bucket));
+        await Until.TrueAsync("failures are limited", async () =>
+            await Record.ExceptionAsync(() => wrong.GetBucketVersioningAsync(bucket)) is AmazonS3Exception { ErrorCode: "SlowDown" });
+        await right.GetBucketVersioningAsync(bucket);
+
+        await Until.TrueAsync("the refusal is audited", async () =>
+            (await store.ReadAuditLogAsync()).Contains("s3:GetBucketVersioning", StringComparison.Ordinal));
+        var log = await store.ReadAuditLogAsync();
+        Assert.Contains(KeyId, log, StringComparison.Ordinal);
+        Assert.DoesNotContain(key.Token!, log, StringComparison.Ordinal);
+        Assert.DoesNotContain(Secret, log, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(AccessMode.Off, HttpStatusCode.Forbidden)]
+    [InlineData(AccessMode.On, HttpStatusCode.OK)]
+    public async Task UnsignedRequest_HasTheRightsOfAnonymous_OnlyInModeOn(AccessMode mode, HttpStatusCode status)
+    {
+        using var own = new S3Store { Mode = mode };
+        await own.InitializeAsync();
+        try
+        {
+            var bucket = await own.CreateBucketAsync("public", "private");
+            Assert.Equal(HttpStatusCode.Forbidden, (await own.Http.GetAsync($"{own.Endpoint}/{bucket}/public")).StatusCode);
+            await own.Administrator.Access.PutRoleAsync(new("public") { Rules = [new("default", Utf8($"{bucket}/public"), KeyRights.Read)] });
+            await own.Administrator.Access.GrantRolesAsync(AccessUser.AnonymousName, ["public"]);
+
+            Assert.Equal(status, (await own.Http.GetAsync($"{own.Endpoint}/{bucket}/public")).StatusCode);
+            Assert.Equal(HttpStatusCode.Forbidden, (await own.Http.GetAsync($"{own.Endpoint}/{bucket}/private")).StatusCode);
+        }
+        finally
+        {
+            await own.DisposeAsync();
+        }
+    }
+
+    private static byte[] Utf8(string text) => System.Text.Encoding.UTF8.GetBytes(text);
+
+    private static async Task<IssuedCredential> IssueAsync(S3Store store, string user, string prefix, CredentialOptions? options = null)
+    {
+        var access = store.Administrator.Access;
+        await access.PutRoleAsync(new(user) { Rules = [new("default", Utf8(prefix), KeyRights.Write)] });
+        await access.PutUserAsync(user, [user]);
+        return await access.CreateCredentialAsync(user, (options ?? new()) with { Kind = CredentialKind.S3Key });
+    }
+}
