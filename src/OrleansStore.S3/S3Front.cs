@@ -20,6 +20,7 @@ internal sealed partial class S3Front : IDisposable
 {
     // Recorded when the client has disconnected. This status is never sent.
     private const int AbandonedStatus = 499;
+    private const string RequestIdHeader = "x-amz-request-id";
 
     private readonly IStoreService _store;
     private readonly S3Options _options;
@@ -45,7 +46,7 @@ internal sealed partial class S3Front : IDisposable
         int? status = null;
         connection?.Begin();
         _metrics.Begin();
-        http.Response.Headers["x-amz-request-id"] = http.TraceIdentifier;
+        http.Response.Headers[RequestIdHeader] = http.TraceIdentifier;
         if (http.Request.Headers.Expect.Count > 0)
         {
             http.Response.OnStarting(() => CloseUnlessContinued(http, exchange));
@@ -116,8 +117,7 @@ internal sealed partial class S3Front : IDisposable
     /// <returns>The status of the failure, for the metrics.</returns>
     private async Task<int> FailAsync(HttpContext http, S3Target? target, S3Operation operation, Exception exception)
     {
-        if (exception is ConnectionResetException or ConnectionAbortedException
-            || (exception is OperationCanceledException or IOException && http.RequestAborted.IsCancellationRequested))
+        if (exception is ConnectionAbortedException || (exception is OperationCanceledException or IOException && http.RequestAborted.IsCancellationRequested))
         {
             http.Abort();
             return AbandonedStatus;
@@ -140,7 +140,7 @@ internal sealed partial class S3Front : IDisposable
         if (!http.Response.HasStarted)
         {
             http.Response.Clear();
-            http.Response.Headers["x-amz-request-id"] = http.TraceIdentifier;
+            http.Response.Headers[RequestIdHeader] = http.TraceIdentifier;
         }
 
         await XmlAnswer.SendAsync(http, failure.Error.Status, S3Xml.Error(failure, target?.RawPath, http.TraceIdentifier));

@@ -73,6 +73,7 @@ public sealed class BodyTests
 
     [Theory]
     [InlineData("<Delete>", 1, "MalformedXML")]
+    [InlineData("<Delete>&#xD800;</Delete>", 1, "MalformedXML")]
     [InlineData("<Other/>", 1, "MalformedXML")]
     [InlineData("<!DOCTYPE Delete [<!ENTITY a 'b'>]><Delete>&a;</Delete>", 1, "MalformedXML")]
     [InlineData("<?xml version='1.0' encoding='nonsense'?><Delete/>", 1, "MalformedXML")]
@@ -82,6 +83,25 @@ public sealed class BodyTests
     {
         using var body = new MemoryStream(Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat(text, count))));
         Assert.Equal(code, (await Assert.ThrowsAsync<S3Exception>(() => S3Xml.ReadAsync(body, "Delete", default))).Error.Code);
+    }
+
+    [Fact]
+    public async Task ChangedXml_IsRefusedOrCanBeRepeated()
+    {
+        const string Text =
+            "<?xml version='1.0' encoding='UTF-8'?><Delete xmlns='a' xmlns:b='c'><Object><b:Key>&#x1;&amp;<![CDATA[k]]></b:Key></Object></Delete>";
+        var (random, accepted) = (new Random(1), 0);
+        for (var i = 0; i < 1000; i++)
+        {
+            var bytes = Encoding.UTF8.GetBytes(Text);
+            bytes[random.Next(bytes.Length)] = i % 2 == 0 ? (byte)random.Next(256) : bytes[random.Next(bytes.Length)];
+            var failure = await Record.ExceptionAsync(async () =>
+                S3Xml.Write(S3Xml.Element("Key", (await S3Xml.ReadAsync(new MemoryStream(bytes), "Delete", default))!.Value)));
+            Assert.True(failure is null or S3Exception, $"{failure}");
+            accepted += failure is null ? 1 : 0;
+        }
+
+        Assert.InRange(accepted, 10, 500);
     }
 
     [Theory]

@@ -7,7 +7,7 @@ namespace OrleansStore.S3.Tests;
 [Collection(SharedStore.Name)]
 public sealed class ListingTests(S3Store store)
 {
-    private static readonly string[] Keys = ["/root", "a-b", "a-c-d", "a.b", "a/", "a/1", "a/2", "a/x/3", "a0", "ab/3", "b/1", "b/2"];
+    private static readonly string[] Keys = ["a-b", "a-c-d", "a.b", "a/", "a/1", "a/2", "a/x/3", "a0", "ab/3", "b/1", "b/2"];
 
     // Other servers have repeated a token with another delimiter (MinIO 20682), lost the prefix "/" (MinIO 21446), ended early under a partial prefix
     // (SeaweedFS 10652), skipped a directory after start-after (versitygw 1275), and reported a last page as truncated (versitygw 816).

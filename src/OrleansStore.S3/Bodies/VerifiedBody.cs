@@ -19,7 +19,7 @@ internal sealed class VerifiedBody(Payload payload, BodyClaims claims) : Stream
 
     private readonly IncrementalHash _md5 = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
     private readonly RunningChecksum? _checksum = claims.Algorithm is { } algorithm ? new(algorithm) : null;
-    private ReadOnlySequence<byte> _unread;
+    private ReadOnlySequence<byte> _unread = ReadOnlySequence<byte>.Empty;
     private Task _hashing = Task.CompletedTask;
     private long _received;
     private bool _isVerified;
@@ -61,7 +61,9 @@ internal sealed class VerifiedBody(Payload payload, BodyClaims claims) : Stream
 
         var count = (int)Math.Min(buffer.Length, _unread.Length);
         _unread.Slice(0, count).CopyTo(buffer.Span);
-        _unread = _unread.Slice(count);
+
+        // Even an empty sequence refers to a buffer, which the server is about to reuse.
+        _unread = count < _unread.Length ? _unread.Slice(count) : ReadOnlySequence<byte>.Empty;
         return count;
     }
 
@@ -86,6 +88,7 @@ internal sealed class VerifiedBody(Payload payload, BodyClaims claims) : Stream
 
         // If the precondition failed unnoticed, another error has already ended the request.
         await Precondition.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _unread = ReadOnlySequence<byte>.Empty;
         _md5.Dispose();
         _checksum?.Dispose();
         payload.Dispose();

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
-using Microsoft.AspNetCore.Http;
 using OrleansStore.S3.Errors;
 using PipeResult = System.IO.Pipelines.ReadResult;
 
@@ -89,7 +88,7 @@ internal sealed class WireReader(PipeReader pipe, TimeProvider time) : IDisposab
 
             return result;
         }
-        catch (BadHttpRequestException exception)
+        catch (IOException exception)
         {
             throw S3Error.IncompleteBody.With($"The body could not be read, so nothing was changed. {exception.Message}");
         }

@@ -27,7 +27,7 @@ internal static class XmlAnswer
             await StartAsync(http);
         }
 
-        await response.BodyWriter.WriteAsync(bytes, http.RequestAborted);
+        await response.BodyWriter.WriteAsync(bytes, CancellationToken.None);
     }
 
     /// <summary>Waits for work that may outlast the client's read timeout. As S3 does, it answers 200 early and then sends spaces.</summary>

@@ -109,6 +109,11 @@ internal static class S3Xml
             {
                 throw S3Error.MalformedXml.With($"The XML has more than {MaxNodes} nodes, or more than {MaxDepth} levels or attributes of an element.");
             }
+
+            if (reader.Value.Any(char.IsSurrogate) && Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(reader.Value)) != reader.Value)
+            {
+                throw S3Error.MalformedXml.With("The XML has a character reference to half of a surrogate pair.");
+            }
         }
     }
 }

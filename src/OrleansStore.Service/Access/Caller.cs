@@ -52,8 +52,8 @@ internal sealed class Caller : ClaimsPrincipal
 
     public static Caller Anonymous(AccessTable table) => new(CallerKind.Anonymous, AccessUser.AnonymousName, table.GrantsOf(table.Anonymous)) { Table = table };
 
-    public static Caller Root(TokenHash hash, WallTime? expiresAt, AccessCredential? credential = null) =>
-        new(CallerKind.Root, AccessUser.RootName, Grants.All) { UserId = RootId, RootHash = hash, ExpiresAt = expiresAt, Credential = credential };
+    public static Caller Root(TokenHash hash, WallTime? expiresAt) =>
+        new(CallerKind.Root, AccessUser.RootName, Grants.All) { UserId = RootId, RootHash = hash, ExpiresAt = expiresAt };
 
     /// <summary>Returns the root caller for a key in the settings of the process, which is valid until the process ends.</summary>
     public static Caller Root(AccessCredential key) => new(CallerKind.Root, AccessUser.RootName, Grants.All) { UserId = RootId, Credential = key };

@@ -8,20 +8,10 @@ internal sealed class RootLogins(IRootTokenSource? source)
 
     // Oldest first. Replaced as a whole, and never changed.
     private volatile Login[] _logins = [];
-    private volatile Caller? _s3Root;
 
-    /// <summary>Returns the caller for the S3 key in the settings of the process. It has the rights of the root token until the process ends.</summary>
-    /// <remarks>Its hash is that of a discarded token, so no other front can present it.</remarks>
-    public Caller AdmitS3Key(AccessCredential key) => _s3Root = Caller.Root(TokenHash.Of(AccessTokens.Create()), expiresAt: null, key);
-
-    /// <summary>Returns the root caller if the hash belongs to the root token, to a login with it, or to the admitted S3 key.</summary>
+    /// <summary>Returns the root caller if the hash belongs to the root token or to a login with it.</summary>
     public Caller? Find(TokenHash hash, WallTime now)
     {
-        if (_s3Root is { } s3Root && s3Root.RootHash == hash)
-        {
-            return s3Root;
-        }
-
         if (source?.Hash is not { } root)
         {
             return null;

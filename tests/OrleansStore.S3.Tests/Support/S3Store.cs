@@ -12,6 +12,7 @@ using OrleansStore.Datacenters.Links;
 using OrleansStore.Embedded;
 using OrleansStore.Http;
 using OrleansStore.Http.Hosting;
+using OrleansStore.Http.Listening;
 using OrleansStore.Integration.Harness;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
@@ -112,8 +113,8 @@ public sealed class S3Store : IAsyncLifetime, IDisposable
     internal AmazonS3Client Connect(string id, string secret) => Connect(Endpoint, id, secret, retries: 0);
 
     /// <summary>Starts another S3 front, and returns its address.</summary>
-    internal Task<string> ServeS3Async(S3Options options) => ServeAsync(
-        server => server.ListenForS3(new(IPAddress.Loopback, 0), tls: null), app => app.MapS3(_datacenter.Store, options, TimeProvider.System));
+    internal Task<string> ServeS3Async(S3Options options, ServerTls? tls = null) => ServeAsync(
+        server => server.ListenForS3(new(IPAddress.Loopback, 0), tls), app => app.MapS3(_datacenter.Store, options, TimeProvider.System));
 
     /// <summary>Creates a bucket with objects whose bodies are their keys.</summary>
     internal async Task<string> CreateBucketAsync(params string[] keys)
