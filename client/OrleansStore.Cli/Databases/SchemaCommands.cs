@@ -18,7 +18,7 @@ internal sealed class SchemaCommands : CommandGroup
     {
         Add(
             "apply",
-            "Creates the missing tables, including those for Orleans clustering.\nThe login must own the database. Running it again changes nothing.",
+            "Creates the missing tables, including those for files and Orleans clustering.\nThe login must own the database. Running it again changes nothing.",
             [.. _databases.All, _noClustering],
             (session, arguments, token) => RunAsync(session, arguments, mustApply: true, token),
             "ostore schema apply --postgres 'Host=127.0.0.1;Database=store;Username=postgres'",
@@ -38,12 +38,13 @@ internal sealed class SchemaCommands : CommandGroup
         {
             try
             {
+                var hadBlocks = await PostgresSchema.HasBlockTablesAsync(connectionString, cancellationToken);
                 var applied = mustApply ? await PostgresSchema.ApplyAsync(connectionString, cancellationToken) : [];
                 var version = await PostgresSchema.ReadVersionAsync(connectionString, cancellationToken);
                 var isClusteringNew = mustApply && !arguments.GetValue(_noClustering) && await ClusteringSchema.ApplyAsync(connectionString, cancellationToken);
                 var hasClustering = await ClusteringSchema.ExistsAsync(connectionString, cancellationToken);
-                var result = new SchemaOutput(name, version, PostgresSchema.Version, applied, hasClustering);
-                session.WriteResult(result, DatabaseJson.Default.SchemaOutput, Describe(result, isClusteringNew));
+                var result = new SchemaOutput(name, version, PostgresSchema.Version, applied, hasClustering, hadBlocks || mustApply);
+                session.WriteResult(result, DatabaseJson.Default.SchemaOutput, Describe(result, isClusteringNew, mustApply && !hadBlocks));
                 exit = version == PostgresSchema.Version ? exit : ExitCode.Failed;
             }
             catch (StoreException e)
@@ -57,8 +58,9 @@ internal sealed class SchemaCommands : CommandGroup
         return exit;
     }
 
-    private static string Describe(SchemaOutput schema, bool isClusteringNew) =>
+    private static string Describe(SchemaOutput schema, bool isClusteringNew, bool areBlocksNew) =>
         $"{schema.Name}: {(schema.Version == 0 ? "no schema" : $"version {schema.Version}")}"
         + (schema.Applied.Count > 0 ? ", applied now" : schema.Version == schema.Wanted ? ", up to date" : $", this release needs {schema.Wanted}")
-        + (isClusteringNew ? "; tables for Orleans clustering created" : schema.Clustering ? string.Empty : "; no tables for Orleans clustering");
+        + (isClusteringNew ? "; tables for Orleans clustering created" : schema.Clustering ? string.Empty : "; no tables for Orleans clustering")
+        + (areBlocksNew && schema.Applied.Count == 0 ? "; tables for files created" : schema.Blocks || schema.Version == 0 ? "" : "; no tables for files");
 }

@@ -113,16 +113,19 @@ public sealed class ScrubTests : IDisposable
         Assert.Empty(_bench.Warnings);
     }
 
-    [Fact]
-    public void Scrub_Runs_WhenItsPositionIsDamagedAndCannotBeSaved()
+    // dCache 6665: after a file system repair the scrubber's state file was empty, and it never ran again.
+    [Theory]
+    [InlineData(0, 11)]
+    [InlineData(3, 0.1)]
+    public void Scrub_Runs_WhenItsPositionIsDamagedAndCannotBeSaved(int length, double hours)
     {
         var copy = _bench.StoreNamed();
         _bench.Files.FlipBit(Layout.PathOf(copy), 300);
-        _bench.Files.Put("blocks/scrub.bin", [1, 2, 3]);
+        _bench.Files.Put("blocks/scrub.bin", new byte[length]);
         _bench.Files.LacksRoom = static operation => operation.Kind == DiskOperationKind.Write;
 
         _bench.Restart();
-        _bench.World.RunFor(70 * Second);
+        _bench.World.RunFor(hours * Hour);
 
         Assert.Single(_bench.Catalog.Marked);
     }
