@@ -10,7 +10,8 @@ internal static class BlocksBinder
     public static BlockOptions Bind(RawSettings raw)
     {
         const string Placeholder = PostgresConnectionText.DatacenterPlaceholder;
-        var folders = new ValueReader(raw).Text(SettingDefinitions.Blocks)?.Split(',', StringSplitOptions.TrimEntries) ?? [];
+        var (values, defaults) = (new ValueReader(raw), new BlockOptions());
+        var folders = values.Text(SettingDefinitions.Blocks)?.Split(',', StringSplitOptions.TrimEntries) ?? [];
         if (raw.Find(SettingDefinitions.Datacenter) is null && !folders.All(static folder => folder.Contains(Placeholder, StringComparison.Ordinal)))
         {
             raw.Errors.Add(
@@ -18,6 +19,13 @@ internal static class BlocksBinder
                 $"{Placeholder}, which is replaced by dc1, dc2 and dc3.");
         }
 
-        return new BlockOptions { Directories = folders };
+        var second = TimeSpan.FromSeconds(1);
+        return new BlockOptions
+        {
+            Directories = folders,
+            DatabaseBytes = values.Size(SettingDefinitions.DatabaseBlocks) ?? defaults.DatabaseBytes,
+            SweepInterval = values.Duration(SettingDefinitions.SweepInterval, second, TimeSpan.FromDays(30)) ?? defaults.SweepInterval,
+            ScrubInterval = values.Duration(SettingDefinitions.BlockScrubInterval, second, TimeSpan.FromDays(365)) ?? defaults.ScrubInterval,
+        };
     }
 }

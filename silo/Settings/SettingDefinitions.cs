@@ -85,6 +85,12 @@ internal static class SettingDefinitions
         "DIR,…",
         "The folders that this silo uses as disks for the blocks of files, one for each device. {datacenter} is replaced by the datacenter's name. " +
         "Default: the data folder, or the database.");
+    public static readonly SettingDefinition DatabaseBlocks = new(
+        "DatabaseBlocks", "SIZE", "The most that the blocks of files may take in a datacenter's database; 0 keeps new blocks out of it. Default: 64GB.");
+    public static readonly SettingDefinition SweepInterval = new(
+        "SweepInterval", "TIME", "How often a disk is searched for unused blocks, which then lie aside for as long. From 1s to 30d. Default: 1d.");
+    public static readonly SettingDefinition BlockScrubInterval = new(
+        "BlockScrubInterval", "TIME", "How often every block of every file is read and verified. From 1s to 365d. Default: 14d.");
     public static readonly SettingDefinition DiskReserve = new(
         "DiskReserve",
         "SIZE|PERCENT",
@@ -120,6 +126,7 @@ internal static class SettingDefinitions
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
         Advertise, Remotes, Clustering, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
+        DatabaseBlocks, SweepInterval, BlockScrubInterval,
         Blocks, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, LogLevel, LogFormat, Config,
     ];
 }
