@@ -47,6 +47,16 @@ public sealed record BlockOptions
         init => Keeping = Keeping with { AbsenceTime = value };
     }
 
+    /// <summary>
+    /// The time in which a block must be stored and recorded; a later attempt starts again. Copies that a failed write left behind can be swept after this
+    /// time, and the blocks of a put whose server has died go to the trash after twice as long. Default 5 minutes; from 1 second to 1 hour.
+    /// </summary>
+    public TimeSpan CopyDeadline
+    {
+        get => Requests.CopyDeadline;
+        init => (Requests, Keeping) = (Requests with { CopyDeadline = value, PutTimeToLive = 2 * value }, Keeping with { CopyDeadline = value });
+    }
+
     /// <summary>All times and limits of collection and repair.</summary>
     internal KeepingOptions Keeping { get; init; } = new();
 
@@ -67,6 +77,9 @@ public sealed record BlockOptions
         errors.Require(
             AbsenceTime >= TimeSpan.FromSeconds(10) && AbsenceTime <= TimeSpan.FromDays(30),
             $"The absence time of disks must be from 10 seconds to 30 days, not {Durations.Format(AbsenceTime)}.");
+        errors.Require(
+            CopyDeadline >= TimeSpan.FromSeconds(1) && CopyDeadline <= TimeSpan.FromHours(1),
+            $"The deadline for copies of blocks must be from 1 second to 1 hour, not {Durations.Format(CopyDeadline)}.");
         foreach (var twice in (isValid ? Directories : []).GroupBy(Normalize).Where(static same => same.Count() > 1))
         {
             errors.Add($"The folder {twice.Key} is named twice for blocks. Name it once.");
