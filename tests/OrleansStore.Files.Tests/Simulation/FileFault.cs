@@ -1,0 +1,14 @@
+namespace OrleansStore.Files.Tests.Simulation;
+
+internal enum FileFault
+{
+    Kill,
+    PowerLoss,
+    PowerLossEverywhere,
+    Pause,
+    Isolation,
+    OneWayCut,
+    ClockSkew,
+    FlippedBits,
+    Wipe,
+}
