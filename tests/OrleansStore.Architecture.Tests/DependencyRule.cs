@@ -41,7 +41,7 @@ internal static class DependencyRule
         ["Samples.Counter"] = ["Abstractions", "Client"],
         ["Samples.Outbox"] = ["Abstractions", "Client"],
         ["Samples.Scan"] = ["Abstractions", "Client"],
-        ["Verification"] = ["Abstractions", "Client"],
+        ["Verification"] = ["Abstractions", "Client", "Contract"],
         ["Cli"] = ["Abstractions", "Client", "Contract", "Verification", "Storage"],
     };
 

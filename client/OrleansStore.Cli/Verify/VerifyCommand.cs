@@ -25,7 +25,7 @@ internal sealed class VerifyCommand : CliCommand
             "verify",
             "Checks that a store gives correct results while processes are killed and links fail.\n"
                 + "By default it starts three temporary datacenters on this machine, and injects the faults into them. With --endpoints, it checks a running "
-                + "store under load and injects no faults; it writes keys that start with verify- and deletes them at the end. "
+                + "store under load and injects no faults; it writes keys and files that start with verify- and deletes them at the end. "
                 + "Exits with 0 if the history is linearizable and no acknowledged write was lost, 1 if not, and 6 if the store could not be reached.",
             "ostore verify",
             "ostore verify --duration 10m --report verify.html",
@@ -91,6 +91,9 @@ internal sealed class VerifyCommand : CliCommand
             Buckets = plan.Buckets,
             Links = plan.Links,
             WantsSmallDisk = plan.Run.Faults.Contains(FaultKind.DiskFull),
+
+            // The trash keeps a file for at least a minute, and a shorter run should not wait for that.
+            WantsQuickCollection = plan.Run.Duration >= KeyspacePolicy.MinHistory,
         };
         IStartedCluster? started = null;
         try

@@ -41,6 +41,9 @@ internal static class VerifyReport
             holders.Transfers > 0
                 ? $"{holders.Transfers:N0} transactions moved money between accounts in different buckets, and {holders.Sums:N0} read all accounts"
                 : null,
+            report.Files.LeftOut is { } reason ? $"Files were not checked: {reason}"
+                : $"{report.Files.Operations:N0} operations on files were checked, and {report.Files.CheckedBytes / 1e6:N1} MB were read and compared",
+            .. report.Files.Findings,
             .. report.Complaints,
             .. report.Omitted.OrderBy(static pair => pair.Key).GroupBy(static pair => pair.Value, static pair => FaultList.WordOf(pair.Key))
                 .Select(static faults => $"Left out {string.Join(", ", faults)}: {faults.Key}."),

@@ -137,11 +137,12 @@ internal sealed class FileClient(FileWorkload workload, IFileTarget target, Spli
     private Task<bool> DeleteAsync(FileFamily family, int path) => PerformAsync(family, Begin(FileOperationKind.Delete, path), async delete =>
         delete with { Outcome = await target.DeleteAsync(family.PathOf(path)) ? FileOutcome.Done : FileOutcome.Missing, End = workload.Now });
 
-    private Task<bool> WriteAsync(FileFamily family, FileOperation operation, Func<Task<FileWriteResult>> send) => PerformAsync(family, operation, async write =>
-    {
-        var result = await send();
-        return write with { Outcome = FileOutcome.Done, End = workload.Now, Revision = result.File.Revision, Size = result.File.Size, Created = result.Created };
-    });
+    private Task<bool> WriteAsync(FileFamily family, FileOperation operation, Func<Task<FileWriteResult>> send) =>
+        PerformAsync(family, operation, async write =>
+        {
+            var (file, created, _) = await send();
+            return write with { Outcome = FileOutcome.Done, End = workload.Now, Revision = file.Revision, Size = file.Size, Created = created };
+        });
 
     /// <summary>Performs an operation, records what its answer proves, and returns whether the answer was definite.</summary>
     private async Task<bool> PerformAsync(FileFamily family, FileOperation operation, Func<FileOperation, Task<FileOperation>> perform)

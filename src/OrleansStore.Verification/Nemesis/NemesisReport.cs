@@ -1,3 +1,4 @@
+using OrleansStore.Verification.Files;
 using OrleansStore.Verification.Linearizability;
 using OrleansStore.Verification.Nemesis.Checks;
 using OrleansStore.Verification.Nemesis.Faults;
@@ -38,6 +39,9 @@ public sealed record NemesisReport
     /// <summary>The result of checking locks and leases.</summary>
     public HolderVerdict Holders { get; init; } = HolderVerdict.None;
 
+    /// <summary>The result of checking files and disks.</summary>
+    internal FileVerdict Files { get; init; } = FileVerdict.None;
+
     /// <summary>One sentence for each case of conflicting responses to the same request id.</summary>
     public required IReadOnlyList<string> Contradictions { get; init; }
 
@@ -70,10 +74,10 @@ public sealed record NemesisReport
 
     /// <summary>One sentence for each problem found, excluding linearizability violations.</summary>
     public IEnumerable<string> Complaints =>
-        [.. History.LostWrites, .. Watches.Violations, .. Holders.Violations, .. Contradictions, .. Refusals, .. NotRecovered];
+        [.. History.LostWrites, .. Watches.Violations, .. Holders.Violations, .. Files.Violations, .. Contradictions, .. Refusals, .. NotRecovered];
 
     /// <summary>Whether the run completed with a linearizable history and no other problems.</summary>
-    public bool IsPassed => History.Linearizability == LinearizabilityVerdict.Linearizable && !Complaints.Any() && !WasStopped;
+    public bool IsPassed => History.Linearizability == LinearizabilityVerdict.Linearizable && Files.Undecided == 0 && !Complaints.Any() && !WasStopped;
 
     /// <summary>The verdict in one sentence.</summary>
     public string Verdict => History.Linearizability switch
@@ -82,9 +86,11 @@ public sealed record NemesisReport
         _ when History.LostWrites.Count > 0 => "Violated: acknowledged writes were lost.",
         _ when Watches.Violations.Count > 0 => "Violated: a watch received wrong or incomplete changes.",
         _ when Holders.Violations.Count > 0 => "Violated: a lock, a lease or a transaction broke its guarantees.",
+        _ when Files.Violations.Count > 0 => "Violated: a file was lost or wrong, or the disks do not hold the right blocks.",
         _ when Contradictions.Count > 0 => "Violated: a request id got two different answers.",
         _ when Refusals.Count > 0 => "Violated: valid requests were refused.",
         LinearizabilityVerdict.Undecided => "Undecided: a part of the history was too complex to check.",
+        _ when Files.Undecided > 0 => "Undecided: a part of the history of files was too complex to check.",
         _ when WasStopped => "Stopped early: linearizable and nothing lost up to then.",
         _ when NotRecovered.Count > 0 => "Violated: a process exited unexpectedly, or the cluster did not fully recover from the faults.",
         _ => "Linearizable, and no acknowledged write lost.",

@@ -40,6 +40,7 @@ public sealed class NemesisRun
     private TimeSpan? _phaseDuration;
     private FaultInjector? _injector;
     private HistoryCheck? _check;
+    private FileGroup? _files;
     private long _finalReads;
     private string? _awaited;
 
@@ -89,7 +90,7 @@ public sealed class NemesisRun
             _ => _phaseDuration is { } duration ? Math.Clamp((_clock.Now - _phaseStart) / duration, 0, 1) : null,
         },
         _progress.Answered,
-        _injector?.Current) { Awaited = _awaited ?? _injector?.Awaited };
+        _injector?.Current) { Awaited = _awaited ?? _files?.Awaited ?? _injector?.Awaited };
 
     /// <summary>
     /// Performs the run. If it is cancelled during the workload, it heals the cluster, checks the history so far, and reports that it was stopped.
@@ -139,6 +140,9 @@ public sealed class NemesisRun
         await watches.BeginAsync().ConfigureAwait(false);
         await using var holders = new HolderGroup(_target, _options, _clock);
         await holders.BeginAsync().ConfigureAwait(false);
+        await using var files = _files = new FileGroup(_target, _options, _clock);
+        _awaited = "the first file to be written";
+        await files.BeginAsync().ConfigureAwait(false);
         var working = Task.WhenAll(clients.Select(client => client.RunAsync(stop.Token)));
         double? maximum;
         TimeSpan recovery;
@@ -153,7 +157,7 @@ public sealed class NemesisRun
         {
             worked = _clock.Now;
             await stop.CancelAsync().ConfigureAwait(false);
-            await working.ConfigureAwait(false);
+            await Task.WhenAll(working, files.StopAsync()).ConfigureAwait(false);
         }
 
         Enter(NemesisPhase.Reading, null);
@@ -166,6 +170,8 @@ public sealed class NemesisRun
         await watches.EndAsync([.. finishers.Select(client => client.Log)]).ConfigureAwait(false);
         _awaited = "the last locks and leases to expire";
         _notRecovered.AddRange(await holders.EndAsync().ConfigureAwait(false));
+        _awaited = null;
+        var fileVerdict = await files.EndAsync(checksDisks: _notRecovered.Count == 0, cancellationToken).ConfigureAwait(false);
         var keysLeft = 0;
         if (_target.KeepsItsData)
         {
@@ -194,6 +200,7 @@ public sealed class NemesisRun
             History = verdict,
             Watches = watched,
             Holders = holders.Check(),
+            Files = fileVerdict,
             Contradictions = [.. everybody.SelectMany(client => client.Contradictions)],
             Refusals = [.. everybody.SelectMany(client => client.Refusals)],
             Repeats = clients.Sum(client => (long)client.Repeats),

@@ -20,13 +20,14 @@ public sealed class VerifyTests
 
         result.Ends(ExitCode.Ok);
         Assert.Contains("Linearizable, and no acknowledged write lost.", result.Output);
+        Assert.Contains("Files were not checked: ", result.Output);
         Assert.Contains("--seed 7", result.Output);
         Assert.Contains("--endpoints", result.Output);
         Assert.Contains(
-            "Left out kill, stop, partition, one-way, pair, blackhole, stall, disk-full, all-killed, replace, slow-clients, memory-full, relocate: "
+            "Left out kill, stop, partition, one-way, pair, blackhole, stall, disk-full, all-killed, replace, slow-clients, memory-full, relocate, flip: "
                 + "this tool did not start the cluster", result.Output);
         foreach (var kind in new[] { "kill", "stop", "partition", "one-way", "pair", "blackhole", "stall", "disk-full", "all-killed", "replace", "slow-clients",
-            "memory-full", "relocate" })
+            "memory-full", "relocate", "flip" })
         {
             Assert.Contains($"Left out {kind}: this tool did not start the cluster", result.Errors);
         }

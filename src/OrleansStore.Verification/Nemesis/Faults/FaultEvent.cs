@@ -14,5 +14,6 @@ public sealed record FaultEvent(FaultKind Kind, TimeSpan Start, TimeSpan Duratio
 
     /// <summary>Returns whether a datacenter must keep serving its clients, because it is running and can reach a majority.</summary>
     /// <param name="datacenter">The zero-based index of the datacenter.</param>
-    public bool Spares(int datacenter) => Kind is FaultKind.Pair or FaultKind.SlowClients or FaultKind.Relocate || (!StrikesAll && datacenter != Victim);
+    public bool Spares(int datacenter) =>
+        Kind is FaultKind.Pair or FaultKind.SlowClients or FaultKind.Relocate or FaultKind.Flip || (!StrikesAll && datacenter != Victim);
 }

@@ -47,4 +47,7 @@ public enum FaultKind
     /// into such a cluster.
     /// </summary>
     Relocate = 13,
+
+    /// <summary>Bytes are inverted in the block files of one datacenter, which keeps running.</summary>
+    Flip = 14,
 }

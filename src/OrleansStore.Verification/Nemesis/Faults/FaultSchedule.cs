@@ -20,7 +20,7 @@ public static class FaultSchedule
     private static readonly FaultKind[] ByPriority =
     [
         FaultKind.Kill, FaultKind.Blackhole, FaultKind.DiskFull, FaultKind.Replace, FaultKind.AllKilled, FaultKind.MemoryFull, FaultKind.OneWay,
-        FaultKind.SlowClients, FaultKind.Partition, FaultKind.Stop, FaultKind.Pair, FaultKind.Stall, FaultKind.Relocate,
+        FaultKind.Flip, FaultKind.SlowClients, FaultKind.Partition, FaultKind.Stop, FaultKind.Pair, FaultKind.Stall, FaultKind.Relocate,
     ];
 
     /// <summary>Returns the minimum duration in which each of the given kinds can be injected once.</summary>

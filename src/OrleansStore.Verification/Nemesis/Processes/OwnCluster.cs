@@ -11,6 +11,11 @@ public sealed class OwnCluster : IStartedCluster
     /// <summary>How many datacenters there are.</summary>
     public const int Size = 3;
 
+    /// <summary>The time after which a server that <see cref="CollectsQuickly"/> removes a copy that no record names.</summary>
+    internal static readonly TimeSpan CopyDeadline = TimeSpan.FromSeconds(30);
+
+    private const string CopyDeadlineFlag = "--copy-deadline";
+
     private static readonly TimeSpan ShortestStall = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LongestStall = TimeSpan.FromMilliseconds(700);
 
@@ -29,6 +34,8 @@ public sealed class OwnCluster : IStartedCluster
     private readonly bool[] _complainedOf = new bool[Size];
     private readonly List<string> _complaints = [];
     private readonly LinkMesh _links;
+    private readonly List<Task> _refilling = [];
+    private readonly CancellationTokenSource _disposing = new();
     private SmallDisk? _smallDisk;
     private (Task Work, CancellationTokenSource Stop)? _stalling;
     private SlowClients? _slowClients;
@@ -56,6 +63,12 @@ public sealed class OwnCluster : IStartedCluster
     /// <inheritdoc/>
     public IReadOnlyDictionary<FaultKind, string> Omitted { get; private set; } = new Dictionary<FaultKind, string>();
 
+    /// <summary>The copies of blocks in the data folders.</summary>
+    internal BlockFolders Blocks { get; private set; } = null!;
+
+    /// <summary>Whether the servers remove abandoned copies within minutes instead of a day.</summary>
+    internal bool CollectsQuickly { get; private set; }
+
     /// <summary>Starts the processes on empty folders. It does not wait for them to be ready.</summary>
     /// <param name="options">The cluster settings.</param>
     /// <param name="random">For ports and jitter.</param>
@@ -71,6 +84,9 @@ public sealed class OwnCluster : IStartedCluster
         try
         {
             await cluster.PrepareDiskAsync().ConfigureAwait(false);
+            cluster.Blocks = new BlockFolders([.. Enumerable.Range(0, Size).Select(cluster.FolderOf)], random.Fork(), time);
+            cluster.CollectsQuickly = options.WantsQuickCollection
+                && await SiloProcess.HasFlagAsync(options.Program, CopyDeadlineFlag, time).ConfigureAwait(false);
             for (var i = 0; i < Size; i++)
             {
                 cluster.Start(i);
@@ -131,6 +147,9 @@ public sealed class OwnCluster : IStartedCluster
             case FaultKind.MemoryFull:
                 await FillMemoryAsync(cancellationToken).ConfigureAwait(false);
                 break;
+            case FaultKind.Flip:
+                Blocks.Flip(fault.Victim);
+                break;
             default:
                 throw new ArgumentException($"A fault of kind {fault.Kind} cannot be injected.", nameof(fault));
         }
@@ -186,6 +205,9 @@ public sealed class OwnCluster : IStartedCluster
     {
         await EndStallAsync().ConfigureAwait(false);
         await EndSlowClientsAsync().ConfigureAwait(false);
+        await _disposing.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(_refilling).ConfigureAwait(false);
+        _disposing.Dispose();
         _ballast?.Dispose();
         foreach (var process in _processes)
         {
@@ -232,7 +254,7 @@ public sealed class OwnCluster : IStartedCluster
         await Task.WhenAll(Enumerable.Range(0, Size).Select(KillAsync)).ConfigureAwait(false);
         for (var i = 0; i < Size; i++)
         {
-            useDataAndCopy(Path.Combine(DataOf(i), $"dc{i + 1}"), Path.Combine(_options.Folder, "copy", $"dc{i + 1}"));
+            useDataAndCopy(FolderOf(i), Path.Combine(_options.Folder, "copy", $"dc{i + 1}"));
         }
 
         await RestartEndedAsync().ConfigureAwait(false);
@@ -284,11 +306,14 @@ public sealed class OwnCluster : IStartedCluster
             "--peers", string.Join(',', peers),
             "--data", DataOf(datacenter),
             "--buckets", _options.Buckets.ToString(CultureInfo.InvariantCulture),
+            .. CollectsQuickly ? [CopyDeadlineFlag, $"{CopyDeadline.TotalSeconds:0}s", "--sweep-interval", "15s"] : Array.Empty<string>(),
             .. _options.Security.ArgumentsOf($"dc{datacenter + 1}"),
         ], _maxHeapBytes);
     }
 
     private string DataOf(int datacenter) => datacenter == Size - 1 && _smallDisk is not null ? _smallDisk.Folder : _options.Folder;
+
+    private string FolderOf(int datacenter) => Path.Combine(DataOf(datacenter), $"dc{datacenter + 1}");
 
     /// <summary>Shuts a process down gracefully.</summary>
     private async Task EndAsync(int datacenter)
@@ -347,7 +372,9 @@ public sealed class OwnCluster : IStartedCluster
     private async Task ReplaceAsync(int datacenter)
     {
         await EndAsync(datacenter).ConfigureAwait(false);
-        Directory.Delete(Path.Combine(DataOf(datacenter), $"dc{datacenter + 1}"), recursive: true);
+        var contents = Blocks.CountWholeContents();
+        Directory.Delete(FolderOf(datacenter), recursive: true);
+        _refilling.Add(Blocks.MeasureRefillAsync(datacenter, contents, _disposing.Token));
     }
 
     private async Task RestartEndedAsync()

@@ -17,6 +17,9 @@ public sealed record OwnClusterOptions
     /// <summary>The certificates, keys and tokens. Default: none.</summary>
     internal ClusterSecurity Security { get; init; } = ClusterSecurity.None;
 
+    /// <summary>Whether to shorten the time for which servers keep abandoned copies of blocks, if the program has flags for that.</summary>
+    internal bool WantsQuickCollection { get; init; }
+
     /// <summary>The latency and bandwidth of the links between the datacenters.</summary>
     public LinkConditions Links { get; init; } = new();
 

@@ -8,6 +8,7 @@ namespace OrleansStore.Verification.Nemesis.Processes;
 internal sealed class SiloProcess : IAsyncDisposable
 {
     private const int MaxLines = 40;
+    private const int MaxHelpLines = 2000;
 
     // setsid starts a new session and then executes the program under the same process id. Ctrl-C in the terminal therefore reaches only this tool, and does
     // not cause an unscheduled fault.
@@ -21,15 +22,18 @@ internal sealed class SiloProcess : IAsyncDisposable
 
     private readonly Process _process;
     private readonly ConcurrentQueue<string> _lines = new();
+    private readonly int _maxLines;
     private bool _wasKilled;
     private bool _isStopRequested;
 
     /// <param name="program">A <c>.dll</c>, which is run by <c>dotnet</c>, or a program.</param>
     /// <param name="arguments">Its arguments.</param>
     /// <param name="maxHeapBytes">The limit of its managed heap, or null for no limit.</param>
+    /// <param name="maxLines">How many of its last lines of output to keep.</param>
     /// <exception cref="System.ComponentModel.Win32Exception">It cannot be started.</exception>
-    public SiloProcess(string program, IEnumerable<string> arguments, long? maxHeapBytes)
+    public SiloProcess(string program, IEnumerable<string> arguments, long? maxHeapBytes, int maxLines = MaxLines)
     {
+        _maxLines = maxLines;
         IEnumerable<string> command = program.EndsWith(".dll", StringComparison.OrdinalIgnoreCase)
             ? ["dotnet", program, .. arguments]
             : [program, .. arguments];
@@ -73,6 +77,15 @@ internal sealed class SiloProcess : IAsyncDisposable
 
     /// <summary>The last lines of output.</summary>
     public string LastOutput => string.Join('\n', _lines);
+
+    /// <summary>Returns whether a program's help mentions a flag. Earlier releases refuse to start with flags that they do not know.</summary>
+    /// <exception cref="System.ComponentModel.Win32Exception">It cannot be started.</exception>
+    public static async Task<bool> HasFlagAsync(string program, string flag, TimeProvider time)
+    {
+        await using var help = new SiloProcess(program, ["--help"], maxHeapBytes: null, maxLines: MaxHelpLines);
+        await help.AwaitLastOutputAsync().WaitAsync(StopTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return help.LastOutput.Contains(flag, StringComparison.Ordinal);
+    }
 
     public void Stop() => ProcessSignal.Stop(_process);
 
@@ -137,7 +150,7 @@ internal sealed class SiloProcess : IAsyncDisposable
         }
 
         _lines.Enqueue(line);
-        while (_lines.Count > MaxLines)
+        while (_lines.Count > _maxLines)
         {
             _lines.TryDequeue(out _);
         }

@@ -23,6 +23,7 @@ internal static class FaultText
         FaultKind.SlowClients => "slow uploads and scans everywhere",
         FaultKind.MemoryFull => "a small, full heap everywhere",
         FaultKind.Relocate => "all datacenters replaced by others",
+        FaultKind.Flip => $"bytes flipped in the blocks of dc{fault.Victim + 1}",
         _ => fault.Kind.ToString(),
     };
 

@@ -103,6 +103,7 @@ public static class NemesisPage
         Fact(Text($"{report.Watches.Changes:N0}"), "changes delivered to watches");
         Fact(Text($"{report.Holders.Locks:N0}"), "lock acquisitions");
         Fact(Text($"{report.Holders.Leases:N0}"), "leases");
+        Fact(Text($"{report.Files.Operations:N0}"), "operations on files");
         Fact(Text($"{report.Holders.Transfers:N0}"), "transfers between accounts in many buckets");
         Fact(Seconds(report.Recovery), "until all clients were answered, at the end");
         writer.Write("</div>\n");
