@@ -34,7 +34,7 @@ internal static class SiloProcess
             using var memory = new IdleMemory(() => hosts.OfType<DatacenterHost>().Select(static host => host.Activity), time);
             while (await ServeAsync([.. hosts.OfType<DatacenterHost>()], signals.Requested, callers.Descriptors.Completion, announcer) is { } outdated)
             {
-                // This datacenter's data was restored to an earlier time. It restarts to get a new identity, while the others keep running.
+                // This datacenter's data was restored or is damaged. It restarts to get a new identity, while the others keep running.
                 var i = Array.IndexOf(hosts, outdated);
                 hosts[i] = null;
                 await outdated.DisposeAsync();

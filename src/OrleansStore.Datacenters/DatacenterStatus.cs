@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Datacenters.Damage;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Datacenters.Uplinks;
@@ -16,7 +17,8 @@ namespace OrleansStore.Datacenters;
 
 /// <summary>The status of a datacenter, which is available even before its store is formed.</summary>
 internal sealed class DatacenterStatus(
-    BucketSilo silo, IDatacenterUplink uplink, DatacenterAccess access, DatacenterEncryption encryption, DatacenterOptions options, TimeProvider time)
+    BucketSilo silo, IDatacenterUplink uplink, DatacenterAccess access, DatacenterEncryption encryption, DamageResponse damage, DatacenterOptions options,
+    TimeProvider time)
     : IStoreStatusSource
 {
     // An upgrade takes two rounds, in each of which all datacenters persist their agreement and notify each other.
@@ -62,6 +64,11 @@ internal sealed class DatacenterStatus(
             if (encryption.Problem is { } problem)
             {
                 readiness = Warn(ReadinessCodes.EncryptionStalled, problem);
+            }
+
+            if (damage.Problem is { } damaged)
+            {
+                readiness = Warn(ReadinessCodes.RecordsDamaged, damaged);
             }
 
             readiness = access.AddTo(Files?.AddTo(readiness) ?? readiness);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Blocks;
+using OrleansStore.Datacenters.Damage;
 using OrleansStore.Datacenters.DataDirectories;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Identity;
@@ -48,7 +49,10 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     private readonly FollowedTopology _topology;
     private readonly TaskScheduler _background;
     private readonly DatacenterEncryption _encryption;
+    private readonly DamageResponse _damage;
     private readonly CancellationTokenSource _stop = new();
+    private Task _refilling = Task.CompletedTask;
+    private Task _scrubbing = Task.CompletedTask;
     private Task _serving = Task.CompletedTask;
     private Task _encrypting = Task.CompletedTask;
 
@@ -92,7 +96,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         _topology = new FollowedTopology(topology);
         _access = new DatacenterAccess(options, environment, uplink, _silo);
         _encryption = new DatacenterEncryption(options.Datacenter, options.Encryption, keys);
-        var status = new DatacenterStatus(_silo, uplink, _access, _encryption, options, environment.Time);
+        _damage = new DamageResponse(_silo, uplink, home, _background, environment);
+        var status = new DatacenterStatus(_silo, uplink, _access, _encryption, _damage, options, environment.Time);
         var access = _access.Complete(options.Router.Access) with { Environment = new(environment.Scheduler, environment.Logger) };
         var routing = options.Router with { Access = access };
         _router = new StoreRouter(_silo, _topology, options.Authorizer, status, environment.Time, environment.Random, routing);
@@ -248,6 +253,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         }
 
         await _stop.CancelAsync();
+        _damage.Stop();
         await _uplink.DisposeAsync();
 
         // Wait for this first, because a recovery that is still running would start the silo afterwards.
@@ -261,11 +267,14 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         await ObserveAsync(_access.Raiser.Raising);
         await ObserveAsync(_freeingSpace);
         await ObserveAsync(_encrypting);
+        await ObserveAsync(_refilling);
+        await ObserveAsync(_scrubbing);
         await ObserveAsync(_retiring ?? Task.CompletedTask);
         await _silo.DisposeAsync();
         (_background as IDisposable)?.Dispose();
         _router.Dispose();
         _access.Dispose();
+        _damage.Dispose();
         await _home.DisposeAsync();
     }
 
@@ -352,6 +361,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         _silo.MemberForgot += OnMemberForgot;
         _home.OnStarted(_stop.Token);
         _uplink.Start(_silo);
+        _refilling = _damage.RunAsync();
         _serving = ServeAsync();
         Completion = CompleteAsync();
     }
@@ -387,7 +397,18 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
     {
         var own = await FormedAsync().WaitAsync(_stop.Token);
         await _access.Raiser.StartAsync(_stop.Token);
-        var storage = await _home.OpenStorageAsync(_silo);
+        IReplicaStorage storage;
+        try
+        {
+            storage = await _home.OpenStorageAsync(_silo);
+        }
+        catch (CorruptionException damage) when (_damage.TryRefill(damage))
+        {
+            // No replica is loaded, so this datacenter casts no vote until it has rejoined.
+            await _refilling;
+            return;
+        }
+
         if (_home.Encryption is { } encrypted)
         {
             _encrypting = _encryption.RunAsync(new EncryptionContext(Name, encrypted, new BackgroundWork(_background, _stop.Token), _time, _logger));
@@ -403,6 +424,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         _silo.Start(storage);
         _access.OnServing();
         LogServing(Name, own.StoreId.ToString(), own.Incarnation);
+        _scrubbing = _damage.ScrubAsync();
         _watch = _time.CreateTimer(_ => Watch(storage), null, WatchInterval, WatchInterval);
         await JoinAsync();
     }
@@ -477,6 +499,11 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         {
             // Persist this for the next start before the links are closed.
             _uplink.ReportForgotten(reason);
+            await LinkedAsync();
+        }
+        else if (_damage.TryRefill(reason))
+        {
+            await _refilling;
             await LinkedAsync();
         }
 

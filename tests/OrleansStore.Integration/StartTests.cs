@@ -69,18 +69,19 @@ public sealed class StartTests(ITestOutputHelper output) : IDisposable
     }
 
     [LinuxFact]
-    public async Task Program_Ends4_WithFileAndOffset_WhenDataIsDamaged()
+    public async Task Program_Ends4_WithFileAndOffset_WhenTheOnlyCopyIsDamaged()
     {
-        await using (var first = Run())
+        var alone = $"--datacenter a --http 127.0.0.1:0 --peers a=127.0.0.1:{_peerPort}";
+        await using (var first = new SiloRun(_folder.Path, alone))
         {
-            using var client = new StoreClient((await first.ReadyAsync(Cluster.Size))[0]);
+            using var client = new StoreClient((await first.ReadyAsync(1))[0]);
             await client.SendAsync("PUT", "/v1/kv/a", "1");
             await first.TerminateAsync();
         }
 
-        var segment = Directory.GetFiles(_folder.Child("data/dc2/wal")).Order(StringComparer.Ordinal).First();
+        var segment = Directory.GetFiles(_folder.Child("data/a/wal")).Order(StringComparer.Ordinal).First();
         FlipBit(segment, 4_200);
-        await using var second = Run();
+        await using var second = new SiloRun(_folder.Path, alone);
 
         Assert.Equal(4, await second.ExitAsync());
         await Until.TrueAsync("file and offset are told", () => second.Errors.Contains($"{segment} is damaged at offset", StringComparison.Ordinal));

@@ -28,6 +28,9 @@ public sealed partial class BucketReplica
     /// <summary>Whether memory is short. If so, entries are not retained for unreachable members, which receive a snapshot when they return.</summary>
     public bool IsMemoryShort { get; set; }
 
+    /// <summary>The index of a snapshot that storage cannot read. A member that needs a snapshot gets a new one.</summary>
+    internal LogIndex DamagedSnapshot { get; set; }
+
     /// <summary>Whether a message has entries that would make the state larger.</summary>
     /// <param name="message">A message of this group.</param>
     public bool BringsMore(in RaftMessage message)
@@ -77,7 +80,8 @@ public sealed partial class BucketReplica
                 return null;
             }
 
-            if (Latest is { } latest && latest.Metadata.Index.Next >= _core.FirstIndex && _refills.TrueForAll(refill => refill.From <= latest.Metadata.Index))
+            if (Latest is { } latest && latest.Metadata.Index != DamagedSnapshot && latest.Metadata.Index.Next >= _core.FirstIndex
+                && _refills.TrueForAll(refill => refill.From <= latest.Metadata.Index))
             {
                 return latest;
             }

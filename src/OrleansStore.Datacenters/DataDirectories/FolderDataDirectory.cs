@@ -57,6 +57,8 @@ internal sealed partial class FolderDataDirectory : IDataDirectory
         return _storage;
     }
 
+    public Task ScrubAsync(Predicate<BucketId> isOwn, ScrubPace pace, CancellationToken cancellationToken) => _storage!.Scrub.RunAsync(pace);
+
     public async ValueTask FreeSpaceAsync()
     {
         if (await _folder.RemoveAsideAsync())

@@ -34,6 +34,15 @@ internal interface IDataDirectory : IAsyncDisposable
     /// <exception cref="IOException">The operating system failed.</exception>
     ValueTask<IReplicaStorage> OpenStorageAsync(ILogCompletions completions);
 
+    /// <summary>Reads and verifies the log and the snapshots of the open storage once.</summary>
+    /// <param name="isOwn">Tells the buckets that this process verifies if several share the storage.</param>
+    /// <param name="pace">Limits the rate.</param>
+    /// <param name="cancellationToken">Ends a query of a database.</param>
+    /// <exception cref="CorruptionException">The data is damaged. The message says where.</exception>
+    /// <exception cref="StoreException">The database cannot be reached.</exception>
+    /// <exception cref="IOException">The operating system failed.</exception>
+    Task ScrubAsync(Predicate<BucketId> isOwn, ScrubPace pace, CancellationToken cancellationToken);
+
     /// <summary>Deletes data that is no longer needed, if there is any. Called while storage is low on space.</summary>
     /// <exception cref="IOException">The operating system failed. The next call tries again.</exception>
     ValueTask FreeSpaceAsync() => ValueTask.CompletedTask;

@@ -74,6 +74,9 @@ internal sealed partial class PostgresDataDirectory : IDataDirectory
     public async ValueTask<IReplicaStorage> OpenStorageAsync(ILogCompletions completions) =>
         _storage = await _retry.RunAsync(() => DatabaseReplicaStorage.OpenAsync(_home, completions));
 
+    public Task ScrubAsync(Predicate<BucketId> isOwn, ScrubPace pace, CancellationToken cancellationToken) =>
+        _storage!.Scrub.RunAsync(isOwn, pace, cancellationToken);
+
     /// <summary>Records a clean stop: a copy of the database that has this note holds everything that was acknowledged in this start.</summary>
     /// <remarks>
     /// In a shared database the silo that held the links writes the note, although other silos may still run. They cannot acknowledge anything until

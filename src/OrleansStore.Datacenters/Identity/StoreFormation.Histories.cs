@@ -154,7 +154,7 @@ public sealed partial class StoreFormation
     }
 
     private static string OutdatedText =>
-        "its data was restored from an older copy, so it has lost votes and writes that it acknowledged; " +
+        "its data was restored from an older copy or is damaged, so it has lost votes and writes that it acknowledged; " +
         "it will rejoin when every bucket has a majority of members that were not restored";
 
     /// <summary>Compares the markers that the peers remember with the local history, and records the peers' own markers.</summary>
@@ -325,7 +325,7 @@ public sealed partial class StoreFormation
         }
 
         return _formed.Task.IsCompleted
-            ? throw new StoreException(ErrorCode.DataOutdated, $"{_own.Name} was restored from an older copy and must rejoin the store: {reason}.")
+            ? throw new StoreException(ErrorCode.DataOutdated, $"{_own.Name} has lost data and must rejoin the store: {reason}.")
             : true;
     }
 

@@ -11,9 +11,9 @@ public sealed partial class StoreFormation
     private static partial void LogStep(ILogger logger, LogLevel level, string own, FormationStep step, StoreId storeId);
 
     [LoggerMessage(6104, LogLevel.Error,
-        "{Own} was restored from an older copy: {Reason}. It does not serve the store now, and will rejoin as soon as the other datacenters can accept it. " +
-        "They cannot if most of them were restored too. In that case import an export, or stop all datacenters and either run `ostore database accept` on " +
-        "every database or remove history.bin from every data folder (see infra/docs/postgres.md)")]
+        "{Own} was restored from an older copy or is damaged: {Reason}. It does not serve the store now, and will rejoin as soon as the other datacenters " +
+        "can accept it. They cannot if most of them were restored too. In that case import an export, or stop all datacenters and either run " +
+        "`ostore database accept` on every database or remove history.bin from every data folder (see infra/docs/postgres.md)")]
     private static partial void LogOutdated(ILogger logger, string own, string reason);
 
     [LoggerMessage(6105, LogLevel.Warning, "{Own} rejoins the store. The data of incarnation {Incarnation} is older than that of the other datacenters: {End}")]

@@ -63,6 +63,9 @@ public static class ReadinessCodes
     /// <summary>Warns. Older data cannot be rewritten with the newest data key, or the master keys cannot be reloaded.</summary>
     public const string EncryptionStalled = "encryption-stalled";
 
+    /// <summary>Warns. The log or a snapshot is damaged, and the datacenter waits until it can copy its records from the others.</summary>
+    public const string RecordsDamaged = "records-damaged";
+
     /// <summary>Warns. Buckets are moving to other datacenters after a topology change.</summary>
     public const string BucketsMoving = "buckets-moving";
 

@@ -19,7 +19,7 @@ public sealed partial class BucketSilo
         try
         {
             var header = PayloadHeader.Read(payload);
-            if (_storage is not null)
+            if (_storage is not null || header.Kind == WireKind.Positions)
             {
                 Dispatch(from, header, payload);
             }

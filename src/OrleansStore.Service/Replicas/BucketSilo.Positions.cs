@@ -23,10 +23,22 @@ public sealed partial class BucketSilo
     private readonly ConcurrentDictionary<DatacenterId, PositionQuery> _lastPositionQueries = new();
     private (MonotonicTime At, Epoch Epoch, Task<PositionReport> Report)? _ownPositions;
 
+    /// <summary>Whether this datacenter may be about to give up its data. It then reports no positions, so that no other one counts on it.</summary>
+    internal bool IsWithdrawing { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Whether every stored replica is in the memory of this process, so that none has to be read from storage before it votes.</summary>
+    internal bool HasAllInMemory => _storage?.ListBuckets().All(stored => IsActive(stored.Bucket)) == true;
+
     /// <summary>Queries the log positions of all reachable datacenters.</summary>
     /// <param name="notBefore">The response to a query sent at or after this time may be reused.</param>
     internal async Task<IReadOnlyDictionary<DatacenterId, PositionAnswer>> QueryPositionsAsync(MonotonicTime notBefore)
     {
+        if (_storage is null)
+        {
+            // There are no ticks yet.
+            ExpirePositionQueries();
+        }
+
         var asked = new List<(DatacenterId Peer, Task<PositionReport?>? Answer)>();
         foreach (var datacenter in Placement.Topology.Datacenters)
         {
@@ -75,7 +87,7 @@ public sealed partial class BucketSilo
 
     private void OnPositionQuery(DatacenterId from, ulong id) => RunInTurns(async () =>
     {
-        if (_isLeaving)
+        if (_isLeaving || IsWithdrawing || StorageFailure is not null)
         {
             Messenger.TrySendPositions(from, PositionsPart.Unknown(id));
             return;

@@ -55,6 +55,11 @@ public sealed partial class BucketSilo
             catch (Exception reason) when (reason is StoreException or CorruptionException or IOException)
             {
                 LogTransferEnded(host.Bucket, peer, reason);
+                ReportIfDamage(reason);
+                if (reason is CorruptionException)
+                {
+                    host.Post(new HostInput.Visit(replica => replica?.DamagedSnapshot = snapshot!.Metadata.Index));
+                }
             }
             finally
             {

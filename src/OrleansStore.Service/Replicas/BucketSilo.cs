@@ -88,6 +88,9 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
     /// </summary>
     public event Action<ReplicaId>? MemberForgot;
 
+    /// <summary>Raised when a replica or a transfer finds that stored bytes are damaged. Raised on any thread; handlers must not block or throw.</summary>
+    internal event Action<CorruptionException>? DamageFound;
+
     /// <inheritdoc/>
     public DatacenterId Local => _environment.Local;
 
@@ -346,6 +349,16 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
         OnHostDeactivated(host);
         Interlocked.Increment(ref _failedReplicas);
         LogBucketFailed(host.Bucket, reason);
+        ReportIfDamage(reason);
+    }
+
+    // Without a file, the bytes had a valid checksum. Every replica would then fail at them, and a copy would not help.
+    private void ReportIfDamage(Exception reason)
+    {
+        if (reason is CorruptionException { File: not null } damage)
+        {
+            DamageFound?.Invoke(damage);
+        }
     }
 
     /// <summary>Returns the host of a bucket that has a replica here; null for others.</summary>

@@ -51,6 +51,9 @@ public sealed class SiloOptions
     /// </summary>
     public long? CopyBytesPerSecond { get; init; }
 
+    /// <summary>The pause between two scrubs of the log and the snapshots, from 1 second to 30 days. 1 day by default.</summary>
+    public TimeSpan ScrubInterval { get; init; } = TimeSpan.FromDays(1);
+
     /// <summary>Watches at a time; past it they are throttled. 20,000 by default.</summary>
     public int MaxWatches { get; init; } = 20_000;
 
@@ -70,6 +73,7 @@ public sealed class SiloOptions
         Require(MaxConcurrentSnapshots > 0, $"MaxConcurrentSnapshots = {MaxConcurrentSnapshots} must be above 0.");
         Require(MaxMovingBuckets > 0, $"MaxMovingBuckets = {MaxMovingBuckets} must be above 0.");
         Require(CopyBytesPerSecond is null or >= MinCopyBytesPerSecond, $"CopyBytesPerSecond = {CopyBytesPerSecond} must be at least {MinCopyBytesPerSecond}.");
+        Require(ScrubInterval is { TotalSeconds: >= 1, TotalDays: <= 30 }, $"ScrubInterval = {ScrubInterval} must be from 1 second to 30 days.");
         Require(MaxWatches > 0, $"MaxWatches = {MaxWatches} must be above 0.");
         Require(MemoryLimitBytes is null or >= MinMemoryLimitBytes, $"MemoryLimitBytes = {MemoryLimitBytes} must be at least {MinMemoryLimitBytes}.");
         return errors;

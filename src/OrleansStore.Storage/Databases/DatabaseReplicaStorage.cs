@@ -68,6 +68,8 @@ public sealed partial class DatabaseReplicaStorage : IReplicaStorage, IClaimHold
     /// <summary>The operations on the keys; null if the storage is not encrypted.</summary>
     internal StorageEncryption? Encryption { get; private init; }
 
+    internal DatabaseScrub Scrub => new(_environment, Identity.StoreId);
+
     /// <summary>Opens the storage and loads the list of buckets.</summary>
     /// <param name="home">The database; its identity is known. It must outlive the storage.</param>
     /// <param name="completions">Receives the outcomes of appends.</param>

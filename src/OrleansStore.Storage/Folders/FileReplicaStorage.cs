@@ -64,6 +64,8 @@ public sealed class FileReplicaStorage : IReplicaStorage
     /// <summary>The operations on the keys; null if the storage is not encrypted.</summary>
     internal StorageEncryption? Encryption { get; private set; }
 
+    internal FolderScrub Scrub { get; private init; } = null!;
+
     /// <summary>Recovers the data in a folder. On completion, all recovered data is durable.</summary>
     /// <param name="folder">The folder, which must have an identity and must outlive the storage.</param>
     /// <param name="options">The storage limits.</param>
@@ -96,7 +98,10 @@ public sealed class FileReplicaStorage : IReplicaStorage
         try
         {
             var snapshots = await FileSnapshotStore.OpenAsync(snapshotFiles ?? folder.Files, folder.SnapshotDirectory, identity.StoreId, log);
-            var storage = new FileReplicaStorage(folder.Path, identity, log, snapshots, options, new MonotonicTime(time.GetElapsedTime(0).Ticks));
+            var storage = new FileReplicaStorage(folder.Path, identity, log, snapshots, options, new MonotonicTime(time.GetElapsedTime(0).Ticks))
+            {
+                Scrub = new FolderScrub(folder.Files, snapshotFiles ?? folder.Files, identity, log, snapshots),
+            };
             storage.RequireSnapshots();
             await storage.RemoveOrphanedSnapshotsAsync();
             if (keyring is not null)

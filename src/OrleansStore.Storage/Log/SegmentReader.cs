@@ -3,7 +3,7 @@ using OrleansStore.Storage.Files;
 namespace OrleansStore.Storage.Log;
 
 /// <summary>Reads a file sequentially through a buffer, so that scanning small batches does not need a system call for each.</summary>
-internal sealed class SegmentReader(IFile file, long length)
+internal sealed class SegmentReader(IFile file, long length, ScrubPace? pace = null)
 {
     private const int WindowBytes = 1 << 20;
 
@@ -39,5 +39,6 @@ internal sealed class SegmentReader(IFile file, long length)
         _start = offset;
         _count = 0;
         _count = await file.ReadAsync(offset, _window);
+        await (pace?.Invoke(_count) ?? default);
     }
 }

@@ -72,6 +72,15 @@ internal sealed partial class WriteAheadLog
         return entries;
     }
 
+    /// <summary>Returns the current segments, oldest first, each with the end of its durable batches. These bytes never change.</summary>
+    public List<(SegmentHeader Header, string Path, long End)> ListSegments()
+    {
+        lock (_gate)
+        {
+            return _segments.ConvertAll(static segment => (segment.Header, segment.File.Path, segment.End));
+        }
+    }
+
     /// <summary>Returns the runs with indexes in [first, end), up to a size limit, and keeps their segments open. The caller holds the lock.</summary>
     private static Run[] AcquireRuns(BucketLog log, LogIndex first, LogIndex end, long maxBytes)
     {

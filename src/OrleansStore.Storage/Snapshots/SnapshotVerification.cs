@@ -7,14 +7,15 @@ internal static class SnapshotVerification
 {
     /// <summary>Verifies every byte.</summary>
     /// <exception cref="CorruptionException">The file is damaged or holds a different snapshot.</exception>
-    public static async ValueTask VerifyAsync(IFile file, StoreId storeId, SnapshotDescriptor expected)
+    public static async ValueTask VerifyAsync(IFile file, StoreId storeId, SnapshotDescriptor expected, ScrubPace? pace = null)
     {
         var length = await file.GetLengthAsync();
         var scanner = new SnapshotScanner(file, storeId, length);
         var header = await scanner.ReadHeaderAsync();
         Require(file, header, length, expected);
-        while (!(await scanner.ReadBlockAsync()).IsEmpty)
+        while (await scanner.ReadBlockAsync() is { IsEmpty: false } block)
         {
+            await (pace?.Invoke(block.Length) ?? default);
         }
     }
 
