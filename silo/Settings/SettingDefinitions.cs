@@ -106,6 +106,8 @@ internal static class SettingDefinitions
         "SIZE",
         "The bytes per second that a datacenter may send to copy buckets, and that a silo may fetch to repair files, such as 20M; at least 1M. " +
         "A lower rate keeps requests fast while buckets move. Default: up to 256M on each link for buckets, and no limit for files.");
+    public static readonly SettingDefinition RecordScrubInterval = new(
+        "RecordScrubInterval", "TIME", "The pause between two background checks of the log and the snapshots for damage, from 1s to 30d. Default: 1d.");
     public static readonly SettingDefinition CorsOrigins = new(
         "CorsOrigins", "ORIGIN,…", "The web origins that may read and write from a browser, such as https://app.example.com, or * for all. Default: none.");
     public static readonly SettingDefinition OidcIssuer = new(
@@ -126,7 +128,7 @@ internal static class SettingDefinitions
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
         Advertise, Remotes, Clustering, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
-        DatabaseBlocks, SweepInterval, BlockScrubInterval,
+        DatabaseBlocks, SweepInterval, BlockScrubInterval, RecordScrubInterval,
         Blocks, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, LogLevel, LogFormat, Config,
     ];
 }

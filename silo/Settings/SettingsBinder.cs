@@ -56,7 +56,8 @@ internal sealed class SettingsBinder
             new SiloOptions
             {
                 MemoryLimitBytes = _values.Size(SettingDefinitions.MemoryLimit),
-                CopyBytesPerSecond = _values.Size(SettingDefinitions.CopyRate)
+                CopyBytesPerSecond = _values.Size(SettingDefinitions.CopyRate),
+                ScrubInterval = _values.Duration(SettingDefinitions.RecordScrubInterval, TimeSpan.FromDays(30)) ?? new SiloOptions().ScrubInterval,
             })
         {
             Access = AccessBinder.Bind(_values),

@@ -36,6 +36,7 @@ internal sealed class ExportCommand : CliCommand
             "export",
             "Exports keyspaces and records as lines of JSON.\n"
                 + "By default it exports all keyspaces with their policies. With --keyspace, it exports only the records of that one. "
+                + "Files are not exported. "
                 + "An export is not a snapshot: a record that changes during the export appears with its old or its new value.",
             "ostore export backup.ndjson",
             "ostore export orders.ndjson --keyspace orders",
@@ -81,6 +82,11 @@ internal sealed class ExportCommand : CliCommand
         }
 
         WarnAboutGaps(session, run);
+        if (options is { Prefix.IsEmpty: true, Start.IsEmpty: true, End.IsEmpty: true } && !run.IsFromSurvivor)
+        {
+            await OmittedFiles.WarnAsync(session, run.Plan, cancellationToken);
+        }
+
         return (fromSurvivor || !run.IsFromSurvivor) && run.LostBuckets.Count == 0 && !run.Plan.LacksKeyspaces ? ExitCode.Ok : ExitCode.Unavailable;
     }
 

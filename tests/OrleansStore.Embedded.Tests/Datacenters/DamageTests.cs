@@ -31,6 +31,9 @@ public sealed class DamageTests
         if (restarts)
         {
             Restart(store, 3);
+
+            // These writes load the buckets.
+            Array.ForEach(Keys[..4], key => Write(store, 1, Default, key, Value));
         }
 
         Supervise(store, 3);
@@ -56,19 +59,25 @@ public sealed class DamageTests
         Assert.Equal("1", Read(store, 2, Default, "meanwhile"));
     }
 
+    // The one that stays may lead a bucket whose snapshot it cannot read.
     [Fact]
     public void TwoDamagedDatacenters_AreRefilledOneAfterTheOther()
     {
         using var store = Create(3, Often);
-        Flip(store, 2, ".wal");
-        Flip(store, 3, ".snap");
+        foreach (var disk in (MemoryDisk[])[store.DiskOf(2), store.DiskOf(3)])
+        {
+            Assert.All(disk.Files().Where(static file => Path.GetExtension(file.Path) == ".snap"), file => disk.FlipBit(file.Path, 8 * 10_000));
+        }
 
         store.World.RunUntil(() => store[2]!.Completion.IsFaulted || store[3]!.Completion.IsFaulted, TimeSpan.FromSeconds(30));
         var (first, second) = store[2]!.Completion.IsFaulted ? (2, 3) : (3, 2);
+        store.Kill(first, CrashLoss.Nothing);
         store.World.RunFor(TimeSpan.FromSeconds(10));
         Assert.False(store[second]!.Completion.IsCompleted);
-        Supervise(store, first);
-        try { Supervise(store, second); } catch (Exception e) { throw new Exception(string.Join("\n", Enumerable.Range(1,3).SelectMany(n => store.LogOf(n).Lines.TakeLast(14).Select(l => n + " " + l.Text).Concat(Enumerable.Range(0,2).Select(b => n + " " + store[n]!.Buckets.StatusOf(new BucketId((uint)b)))))), e); } //DEBUG
+        Write(store, second, Default, "meanwhile", "1");
+        Restart(store, first);
+        Supervise(store, first, restarts: 1);
+        Supervise(store, second);
 
         store.Kill(1, CrashLoss.All);
         Assert.All(Keys, key => Assert.Equal(Value, Read(store, 2, Default, key)));
@@ -138,18 +147,20 @@ public sealed class DamageTests
 
     private static void Restart(VirtualDatacenters store, int number)
     {
-        store.Kill(number, CrashLoss.Nothing);
+        if (store[number] is not null)
+        {
+            store.Kill(number, CrashLoss.Nothing);
+        }
+
         store.Start(number);
         store.World.RunUntil(() => store[number] is not null, TimeSpan.FromSeconds(10));
         store.World.RunFor(TimeSpan.FromSeconds(0.1));
     }
 
     // The program restarts such a datacenter twice: to set its data aside, and to join with an empty folder.
-    private static void Supervise(VirtualDatacenters store, int number)
+    private static void Supervise(VirtualDatacenters store, int number, int restarts = 2)
     {
-        // These writes load the buckets of a datacenter that has just started.
-        Array.ForEach(Keys[..4], key => Write(store, 1, Default, key, Value));
-        for (var start = 0; start < 2; start++)
+        for (var start = 0; start < restarts; start++)
         {
             store.World.RunUntil(() => store[number]!.Completion.IsFaulted, TimeSpan.FromSeconds(30));
             Assert.Equal(ErrorCode.DataOutdated, Assert.IsType<StoreException>(store[number]!.Completion.Exception!.GetBaseException()).Code);
