@@ -9,9 +9,10 @@ because the speed of a shared machine drifts. All stores get the same warm-up, a
 
 Needs wrk and the .NET SDK. --bin names a folder with published copies of the server and the command line in silo/ and cli/; by default they are published now.
 """
-import argparse, contextlib, os, pathlib, re, signal, ssl, statistics, subprocess, sys, tempfile, time, urllib.request
+import argparse, contextlib, os, pathlib, re, signal, ssl, statistics, subprocess, sys, tempfile, time
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from servers import Store, processor_seconds, publish, run
+
 KEYS = 10_000
 
 # The start of a turn is not counted, because buckets wake up and the previous store finishes its requests.
@@ -32,47 +33,6 @@ function request()
 end
 function done() for tick, count in pairs(worker:get("counts")) do print(string.format("tick %d %d", tick, count)) end end
 """
-
-
-def run(*command, **options):
-    result = subprocess.run(command, capture_output=True, text=True, **options)
-    if result.returncode != 0:
-        sys.exit(f"{command[0]} failed:\n{result.stdout}{result.stderr}")
-    return result.stdout.strip()
-
-
-class Store:
-    def __init__(self, name, server, port, flags, scheme="http"):
-        self.name, self.address, self.headers, self.processes = name, f"{scheme}://127.0.0.1:{port + 1}", [], []
-        self.ready = [f"{scheme}://127.0.0.1:{port + i}/health/ready" for i in (1, 2, 3)]
-        for i in (1, 2, 3):
-            remotes = ",".join(f"dc{j}=127.0.0.1:{port + 20 + j}" for j in (1, 2, 3) if j != i)
-            ports = ["--http", f"127.0.0.1:{port + i}", "--silo-port", f"{port + 10 + i}", "--gateway-port", f"{port + 20 + i}", "--remotes", remotes]
-            with open(f"{name}{i}.log", "w") as log:
-                command = [server, "--engine", "orleans", "--datacenter", f"dc{i}", "--data", f"data-{name}", *ports, *flags]
-                self.processes.append(subprocess.Popen(command, stdout=log, stderr=log))
-
-    def close(self):
-        for process in self.processes:
-            process.kill()
-            process.wait()
-
-    def wait_until_ready(self):
-        trust, deadline = ssl.create_default_context(cafile="tls/ca.pem"), time.monotonic() + 120
-        for url in self.ready:
-            while True:
-                try:
-                    urllib.request.urlopen(url, context=trust).close()
-                    break
-                except OSError as error:
-                    if time.monotonic() > deadline:
-                        sys.exit(f"{url} is not ready: {error}\n{pathlib.Path(f'{self.name}1.log').read_text()}")
-                    time.sleep(0.3)
-
-
-def processor_seconds(processes):
-    ticks = (sum(map(int, pathlib.Path(f"/proc/{process.pid}/stat").read_text().split()[13:15])) for process in processes)
-    return sum(ticks) / os.sysconf("SC_CLK_TCK")
 
 
 class Load:
@@ -113,12 +73,6 @@ class Load:
         return [(n * TICKS_PER_SECOND / len(ticks), servers * 1e6 / n, wrk * 1e6 / n) for n, (ticks, servers, wrk) in zip(totals, self.turns)]
 
 
-def publish(folder):
-    for project, name in (("silo", "silo"), ("client/OrleansStore.Cli", "cli")):
-        run("dotnet", "publish", ROOT / project, "-c", "Release", "--use-current-runtime", "--self-contained", "false", "-o", folder / name)
-    return folder
-
-
 def start(stack, programs, args):
     ostore = programs / "cli" / "ostore"
     run(ostore, "certificates", "tls")
@@ -135,7 +89,7 @@ def start(stack, programs, args):
         if name != "plain" and name not in args.features.split(","):
             continue
         store = stack.enter_context(contextlib.closing(Store(name, programs / "silo" / "OrleansStore.Silo", args.first_port + 30 * number, flags, scheme)))
-        store.wait_until_ready()
+        store.wait_until_ready(ssl.create_default_context(cafile="tls/ca.pem"))
         if name == "tokens":
             environment = {**os.environ, "OSTORE_ENDPOINTS": store.address, "OSTORE_TOKEN": root_token}
             run(ostore, "access", "role", "create", "app", "--write", "app/", env=environment)

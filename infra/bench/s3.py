@@ -1,0 +1,125 @@
+#!/usr/bin/env python3
+"""Compares files through S3 with SeaweedFS (three copies) and MinIO (one copy).
+
+  infra/bench/s3.py [--rounds R] [--systems A,B] [--bin DIR] [--first-port P] [--measure PROGRAM]
+
+The systems take turns on loopback. A turn sends and fetches 256 MiB of random bytes with curl, and then puts and gets
+objects of 4 KiB with wrk on 16 connections for 5 s. The first round warms up, and the figures are the medians of the others. All URLs are signed in advance.
+
+Needs curl, wrk, boto3, weed and minio. --bin names a folder with published copies of the server and the command line in silo/ and cli/; by default they are
+published now. --measure runs another program for each turn instead, with the endpoint, the key, the secret and the process ids as arguments.
+"""
+import argparse, contextlib, filecmp, json, os, pathlib, re, statistics, tempfile
+
+os.environ["AWS_EC2_METADATA_DISABLED"] = "true"
+import boto3, botocore.config
+
+from servers import Servers, Store, publish, run
+
+KEY, SECRET = "benchmark", "benchmark-secret-of-loopback"
+LARGE_MIB, SMALL_KEYS = 256, 20_000
+SCRIPT = """
+local urls, sent, method, body = {}, 0
+function init(args)
+  for line in io.lines("urls") do urls[#urls + 1] = line end
+  method = args[1]
+  body = method == "PUT" and io.open("small", "rb"):read("*a") or nil
+end
+function request() sent = sent % #urls + 1 return wrk.format(method, urls[sent], nil, body) end
+"""
+
+
+def start_store(programs, port, datacenters):
+    flags = ["--s3", f"127.0.0.1:{port // 10 + 3}{{}}", "--s3-key", f"{KEY}:{SECRET}"]
+    return Store(f"store{datacenters}-", programs / "silo" / "OrleansStore.Silo", port, flags, datacenters=datacenters), port + 31
+
+
+def start_seaweedfs(port):
+    identity = {"name": KEY, "credentials": [{"accessKey": KEY, "secretKey": SECRET}], "actions": ["Admin", "Read", "Write", "List"]}
+    pathlib.Path("identities.json").write_text(json.dumps({"identities": [identity]}))
+    local, master = ["-ip=127.0.0.1", "-ip.bind=127.0.0.1"], f"127.0.0.1:{port}"
+    commands = [["weed", "master", *local, f"-port={port}", "-mdir=master", "-defaultReplication=002", "-volumeSizeLimitMB=1024", "-telemetry=false"]]
+    for i in (1, 2, 3):
+        os.mkdir(f"volume{i}")
+        commands.append(["weed", "volume", *local, f"-port={port + i}", f"-dir=volume{i}", "-max=100", f"-mserver={master}"])
+    s3 = ["-s3", f"-s3.port={port + 5}", "-s3.port.iceberg=0", "-s3.config=identities.json"]
+    commands.append(["weed", "filer", *local, f"-port={port + 4}", f"-master={master}", *s3])
+    return Servers("seaweedfs", commands, [f"http://127.0.0.1:{port + i}/status" for i in (1, 2, 3, 5)]), port + 5
+
+
+def start_minio(port):
+    environment = {"MINIO_ROOT_USER": KEY, "MINIO_ROOT_PASSWORD": SECRET, "MINIO_BROWSER": "off", "MINIO_UPDATE": "off"}
+    command = ["minio", "server", "--quiet", "--address", f"127.0.0.1:{port}", "data-minio"]
+    return Servers("minio", [command], [f"http://127.0.0.1:{port}/minio/health/cluster"], environment), port
+
+
+def measure(endpoint, bucket):
+    """Returns MiB/s up and down, and puts and gets per second."""
+    config = botocore.config.Config(signature_version="s3v4", s3={"addressing_style": "path"}, proxies={})
+    s3 = boto3.client("s3", endpoint_url=endpoint, aws_access_key_id=KEY, aws_secret_access_key=SECRET, region_name="us-east-1", config=config)
+    s3.create_bucket(Bucket=bucket)
+    s3.put_object(Bucket=bucket, Key="large", Body=bytes(1 << 20))
+
+    def url(verb, key):
+        return s3.generate_presigned_url(f"{verb}_object", {"Bucket": bucket, "Key": key})
+
+    def transfer(*arguments):
+        return LARGE_MIB / float(run("curl", "-sSf", "--noproxy", "*", "-w", "%{time_total}", *arguments))
+
+    def load(verb, keys):
+        pathlib.Path("urls").write_text("".join(url(verb, key).removeprefix(endpoint) + "\n" for key in keys))
+        report = run("wrk", "-t1", "-c16", "-d5s", "--timeout", "5s", "-s", "load.lua", endpoint, "--", verb.upper())
+        if re.search("Non-2xx|Socket errors", report):
+            raise RuntimeError(f"{endpoint} had errors:\n{report}")
+        return float(re.search(r"Requests/sec: *(\S+)", report)[1])
+
+    up, down = transfer("-o", os.devnull, "-T", "large", url("put", "large")), transfer("-o", os.devnull, url("get", "large"))
+    transfer("-o", "back", url("get", "large"))
+    if not filecmp.cmp("large", "back", shallow=False):
+        raise RuntimeError(f"{endpoint} returned other bytes than it was sent.")
+    s3.delete_object(Bucket=bucket, Key="large")
+    puts = load("put", (f"k{number}" for number in range(SMALL_KEYS)))
+    return up, down, puts, load("get", [item["Key"] for item in s3.list_objects_v2(Bucket=bucket)["Contents"]])
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--first-port", type=int, default=15800, help="a multiple of 10")
+    parser.add_argument("--systems", default="three-datacenters,seaweedfs,one-datacenter,minio")
+    for name in ("bin", "measure"):
+        parser.add_argument(f"--{name}", type=lambda path: pathlib.Path(path).resolve())
+    args = parser.parse_args()
+    with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as stack:
+        os.chdir(folder)
+        programs, port = args.bin or publish(pathlib.Path(folder)), args.first_port
+        starters = {
+            "three-datacenters": lambda: start_store(programs, port, 3),
+            "seaweedfs": lambda: start_seaweedfs(port + 40),
+            "one-datacenter": lambda: start_store(programs, port + 50, 1),
+            "minio": lambda: start_minio(port + 90),
+        }
+        pathlib.Path("large").write_bytes(os.urandom(LARGE_MIB << 20))
+        pathlib.Path("small").write_bytes(os.urandom(4096))
+        pathlib.Path("load.lua").write_text(SCRIPT)
+        systems = {}
+        for name in args.systems.split(","):
+            servers, s3_port = starters[name]()
+            stack.enter_context(contextlib.closing(servers)).wait_until_ready()
+            systems[name] = servers, f"http://127.0.0.1:{s3_port}", []
+        for number in range(args.rounds + 1):
+            for name, (servers, endpoint, turns) in systems.items():
+                # Writes that the previous system has not synced must not slow this one.
+                os.sync()
+                if args.measure:
+                    print(f"{name}:\n{run(args.measure, endpoint, KEY, SECRET, *(str(process.pid) for process in servers.processes))}", flush=True)
+                else:
+                    turns.append(measure(endpoint, f"round-{number}"))
+        if not args.measure:
+            print(f"{'':18} {'MiB/s up':>9} {'down':>9} {'puts/s':>9} {'gets/s':>9}")
+            for name, (_, _, turns) in systems.items():
+                print(f"{name:18}", *(f"{statistics.median(column):9.0f}" for column in zip(*turns[1:])))
+
+
+if __name__ == "__main__":
+    main()
