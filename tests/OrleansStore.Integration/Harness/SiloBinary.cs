@@ -10,15 +10,9 @@ internal static class SiloBinary
     /// <param name="name">Its name.</param>
     public static string Of(string folder, string name)
     {
-        var root = new DirectoryInfo(AppContext.BaseDirectory);
-        while (root is not null && !File.Exists(System.IO.Path.Combine(root.FullName, "OrleansStore.sln")))
-        {
-            root = root.Parent;
-        }
-
         // tests/<project>/ and then, as in every project, the output of this configuration.
-        var output = System.IO.Path.GetRelativePath(root!.FullName, AppContext.BaseDirectory).Split(System.IO.Path.DirectorySeparatorChar).Skip(2);
-        var path = System.IO.Path.Combine([root.FullName, folder, .. output, $"{name}.dll"]);
+        var output = System.IO.Path.GetRelativePath(Repository.Root, AppContext.BaseDirectory).Split(System.IO.Path.DirectorySeparatorChar).Skip(2);
+        var path = System.IO.Path.Combine([Repository.Root, folder, .. output, $"{name}.dll"]);
         return File.Exists(path) ? path : throw new InvalidOperationException($"{path} is not there: build the solution.");
     }
 }

@@ -1,0 +1,205 @@
+# Run with: promtool test rules alerts.test.yml
+# Each fault begins in minute 10, so every alert must be silent in minute 9 and fire in minute 35.
+rule_files: [alerts.yml]
+evaluation_interval: 30s
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="orleansstore",instance="a"}', values: 1x9 0x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreDown, eval_time: 9m}
+      - alertname: OrleansStoreDown
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {job: orleansstore, instance: a, severity: critical}
+            exp_annotations:
+              summary: "Prometheus cannot reach a."
+              runbook: infra/docs/monitoring.md#orleansstoredown
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="no-majority"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreNoMajority, eval_time: 9m}
+      - alertname: OrleansStoreNoMajority
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, code: no-majority, severity: critical}
+            exp_annotations:
+              summary: "dc1 cannot serve some or all keys: no-majority."
+              runbook: infra/docs/monitoring.md#orleansstorenomajority
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_datacenter_ready{datacenter="dc1"}', values: 1x9 0x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreNotReady, eval_time: 9m}
+      - alertname: OrleansStoreNotReady
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, severity: warning}
+            exp_annotations:
+              summary: "dc1 has not been ready for 10 minutes."
+              runbook: infra/docs/monitoring.md#orleansstorenotready
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_links_state{datacenter="dc1",peer="dc2"}', values: 2x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreLinkDown, eval_time: 9m}
+      - alertname: OrleansStoreLinkDown
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, peer: dc2, severity: warning}
+            exp_annotations:
+              summary: "dc1 has no link to dc2."
+              runbook: infra/docs/monitoring.md#orleansstorelinkdown
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="clock-off"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreClockOff, eval_time: 9m}
+      - alertname: OrleansStoreClockOff
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, code: clock-off, severity: warning}
+            exp_annotations:
+              summary: "The clock of dc1 differs from those of the others."
+              runbook: infra/docs/monitoring.md#orleansstoreclockoff
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_http_requests_total{datacenter="dc1",route="/v1/kv/{key}",status="200"}', values: 0+90x40}
+      - {series: 'orleansstore_http_requests_total{datacenter="dc1",route="/v1/kv/{key}",status="503"}', values: 0x9 0+10x30}
+      - {series: 'orleansstore_http_requests_total{datacenter="dc1",route="/health/ready",status="503"}', values: 0+50x40}
+    alert_rule_test:
+      - {alertname: OrleansStoreRequestsFailing, eval_time: 9m}
+      - alertname: OrleansStoreRequestsFailing
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, severity: critical}
+            exp_annotations:
+              summary: "More than 5 % of the requests to dc1 fail."
+              runbook: infra/docs/monitoring.md#orleansstorerequestsfailing
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_storage_sync_duration_seconds_bucket{datacenter="dc1",le="0.1"}', values: 0+10x9 90+5x30}
+      - {series: 'orleansstore_storage_sync_duration_seconds_bucket{datacenter="dc1",le="1"}', values: 0+10x40}
+      - {series: 'orleansstore_storage_sync_duration_seconds_bucket{datacenter="dc1",le="+Inf"}', values: 0+10x40}
+    alert_rule_test:
+      - {alertname: OrleansStoreSlowDisk, eval_time: 9m}
+      - alertname: OrleansStoreSlowDisk
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, severity: warning}
+            exp_annotations:
+              summary: "Syncs of the log in dc1 take more than 250 ms."
+              runbook: infra/docs/monitoring.md#orleansstoreslowdisk
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_storage_free_bytes{datacenter="dc1"}', values: 40x9 25x30}
+      - {series: 'orleansstore_storage_reserve_bytes{datacenter="dc1"}', values: 10x40}
+    alert_rule_test:
+      - {alertname: OrleansStoreDiskFilling, eval_time: 9m}
+      - alertname: OrleansStoreDiskFilling
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, severity: warning}
+            exp_annotations:
+              summary: "The free disk space of dc1 is below three times its reserve."
+              runbook: infra/docs/monitoring.md#orleansstorediskfilling
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_storage_space{datacenter="dc1"}', values: 1x9 2x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreDiskFull, eval_time: 9m}
+      - alertname: OrleansStoreDiskFull
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, severity: critical}
+            exp_annotations:
+              summary: "dc1 refuses writes for lack of disk space."
+              runbook: infra/docs/monitoring.md#orleansstorediskfull
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_memory_state{datacenter="dc1"}', values: 1x9 2x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreMemoryFilling, eval_time: 9m}
+      - alertname: OrleansStoreMemoryFilling
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, severity: warning}
+            exp_annotations:
+              summary: "dc1 uses more than 55 % of its memory."
+              runbook: infra/docs/monitoring.md#orleansstorememoryfilling
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_memory_state{datacenter="dc1"}', values: 2x9 3x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreMemoryFull, eval_time: 9m}
+      - alertname: OrleansStoreMemoryFull
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, severity: critical}
+            exp_annotations:
+              summary: "dc1 refuses writes for lack of memory."
+              runbook: infra/docs/monitoring.md#orleansstorememoryfull
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_http_certificate_left_seconds{datacenter="dc1"}', values: 900000x40}
+      - {series: 'orleansstore_links_certificate_left_seconds{datacenter="dc1"}', values: 900000x9 500000x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreCertificateExpiring, eval_time: 9m}
+      - alertname: OrleansStoreCertificateExpiring
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, severity: warning}
+            exp_annotations:
+              summary: "A certificate of dc1 expires within a week."
+              runbook: infra/docs/monitoring.md#orleansstorecertificateexpiring
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="files-degraded"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreFilesDegraded, eval_time: 9m}
+      - alertname: OrleansStoreFilesDegraded
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, code: files-degraded, severity: warning}
+            exp_annotations:
+              summary: "dc1 reports blocks with too few copies."
+              runbook: infra/docs/monitoring.md#orleansstorefilesdegraded
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="files-damaged"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreFilesDamaged, eval_time: 9m}
+      - alertname: OrleansStoreFilesDamaged
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, code: files-damaged, severity: critical}
+            exp_annotations:
+              summary: "dc1 reports blocks without a good copy."
+              runbook: infra/docs/monitoring.md#orleansstorefilesdamaged
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_datacenter_reasons{datacenter="dc1",code="audit-log-failing"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreAuditLogFailing, eval_time: 9m}
+      - alertname: OrleansStoreAuditLogFailing
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, code: audit-log-failing, severity: warning}
+            exp_annotations:
+              summary: "dc1 cannot write its audit log."
+              runbook: infra/docs/monitoring.md#orleansstoreauditlogfailing

@@ -1,0 +1,127 @@
+# Each alert has a section in infra/docs/monitoring.md.
+groups:
+  - name: orleansstore
+    rules:
+      - alert: OrleansStoreDown
+        expr: up{job="orleansstore"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus cannot reach {{ $labels.instance }}."
+          runbook: infra/docs/monitoring.md#orleansstoredown
+
+      - alert: OrleansStoreNoMajority
+        expr: orleansstore_datacenter_reasons{code=~"no-majority|buckets-without-majority|buckets-lost"} > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.datacenter }} cannot serve some or all keys: {{ $labels.code }}."
+          runbook: infra/docs/monitoring.md#orleansstorenomajority
+
+      - alert: OrleansStoreNotReady
+        expr: orleansstore_datacenter_ready == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.datacenter }} has not been ready for 10 minutes."
+          runbook: infra/docs/monitoring.md#orleansstorenotready
+
+      - alert: OrleansStoreLinkDown
+        expr: orleansstore_links_state != 2
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.datacenter }} has no link to {{ $labels.peer }}."
+          runbook: infra/docs/monitoring.md#orleansstorelinkdown
+
+      - alert: OrleansStoreClockOff
+        expr: orleansstore_datacenter_reasons{code="clock-off"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.datacenter }} differs from those of the others."
+          runbook: infra/docs/monitoring.md#orleansstoreclockoff
+
+      - alert: OrleansStoreRequestsFailing
+        expr: |
+          sum by (datacenter) (rate(orleansstore_http_requests_total{status=~"5..", route!~"/health/.*"}[5m]))
+          / sum by (datacenter) (rate(orleansstore_http_requests_total{route!~"/health/.*"}[5m])) > 0.05
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "More than 5 % of the requests to {{ $labels.datacenter }} fail."
+          runbook: infra/docs/monitoring.md#orleansstorerequestsfailing
+
+      - alert: OrleansStoreSlowDisk
+        expr: histogram_quantile(0.99, sum by (datacenter, le) (rate(orleansstore_storage_sync_duration_seconds_bucket[5m]))) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Syncs of the log in {{ $labels.datacenter }} take more than 250 ms."
+          runbook: infra/docs/monitoring.md#orleansstoreslowdisk
+
+      - alert: OrleansStoreDiskFilling
+        expr: orleansstore_storage_free_bytes < 3 * orleansstore_storage_reserve_bytes
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The free disk space of {{ $labels.datacenter }} is below three times its reserve."
+          runbook: infra/docs/monitoring.md#orleansstorediskfilling
+
+      - alert: OrleansStoreDiskFull
+        expr: orleansstore_storage_space > 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.datacenter }} refuses writes for lack of disk space."
+          runbook: infra/docs/monitoring.md#orleansstorediskfull
+
+      - alert: OrleansStoreMemoryFilling
+        expr: orleansstore_memory_state == 2
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.datacenter }} uses more than 55 % of its memory."
+          runbook: infra/docs/monitoring.md#orleansstorememoryfilling
+
+      - alert: OrleansStoreMemoryFull
+        expr: orleansstore_memory_state > 2
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.datacenter }} refuses writes for lack of memory."
+          runbook: infra/docs/monitoring.md#orleansstorememoryfull
+
+      - alert: OrleansStoreCertificateExpiring
+        expr: |
+          min by (datacenter) (orleansstore_http_certificate_left_seconds) < 7 * 86400
+          or min by (datacenter) (orleansstore_links_certificate_left_seconds) < 7 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate of {{ $labels.datacenter }} expires within a week."
+          runbook: infra/docs/monitoring.md#orleansstorecertificateexpiring
+
+      - alert: OrleansStoreFilesDegraded
+        expr: orleansstore_datacenter_reasons{code="files-degraded"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.datacenter }} reports blocks with too few copies."
+          runbook: infra/docs/monitoring.md#orleansstorefilesdegraded
+
+      - alert: OrleansStoreFilesDamaged
+        expr: orleansstore_datacenter_reasons{code="files-damaged"} > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.datacenter }} reports blocks without a good copy."
+          runbook: infra/docs/monitoring.md#orleansstorefilesdamaged
+
+      - alert: OrleansStoreAuditLogFailing
+        expr: orleansstore_datacenter_reasons{code="audit-log-failing"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.datacenter }} cannot write its audit log."
+          runbook: infra/docs/monitoring.md#orleansstoreauditlogfailing
