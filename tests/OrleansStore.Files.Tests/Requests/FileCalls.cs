@@ -2,6 +2,7 @@ using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
+using OrleansStore.Files.Sweeping;
 using OrleansStore.Files.Tests.Harness;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
@@ -22,7 +23,11 @@ internal sealed class FileCalls : IDisposable
 
     private readonly VirtualCluster _cluster = new(new ClusterSettings
     {
-        Blocks = new BlockOptions { Requests = new FileRequestOptions { BlockBytes = Block, PutTimeToLive = PutTimeToLive, CopyDeadline = CopyDeadline } },
+        Blocks = new BlockOptions
+        {
+            Requests = new FileRequestOptions { BlockBytes = Block, PutTimeToLive = PutTimeToLive, CopyDeadline = CopyDeadline },
+            Upkeep = new UpkeepOptions { SweepInterval = TimeSpan.FromSeconds(20) },
+        },
     });
 
     public FileCalls() => _cluster.PutKeyspace(new KeyspaceWish(Keyspace) { Buckets = 4, Policy = new KeyspacePolicy { History = History } });
