@@ -175,15 +175,22 @@ internal sealed class FileTransactionRequest(
     /// <summary>Returns the answer to an earlier attempt; null if there was none. No attempt that is still under way takes effect afterwards.</summary>
     private async ValueTask<StoreReply<WriteResult>?> FindFirstAnswerAsync(FileScope scope, CancellationToken cancellationToken)
     {
-        var outcome = await scope.Router.Service.GetOutcomeAsync(_names[0].Name, identity.Id, firstSent: null, scope.Records.Context, cancellationToken);
-        return outcome.Result switch
-        {
-            { Result: { Status: WriteStatus.PreconditionFailed } result } when result.FailedGuard >= guards.Length => throw Changed(),
-            { Result: { } result } => ForCaller(new StoreReply<WriteResult>(outcome.Bucket, identity.Id, result)),
-            { Status: OutcomeStatus.NeverApplied or OutcomeStatus.Expired } => null,
-            _ => new StoreReply<WriteResult>(outcome.Bucket, identity.Id, new WriteResult(WriteStatus.OutcomeUnknown, Revision.None)),
-        };
+        var keys = steps.Select(KeysOf).ToList();
+        var shape = new Transaction(guards, [.. keys.Select(static each => each[0]), .. keys.SelectMany(static each => each[1..])], maxValueBytes);
+        return await TransactionReplay.FindAsync(scope, shape, identity.Id, cancellationToken) is not { } first ? null
+            : first.Result.FailedGuard >= guards.Length ? throw Changed()
+            : ForCaller(first);
     }
+
+    /// <summary>Returns a step on each key that a caller's step changes, in the order of its plan. The first is the one whose outcome the caller gets.</summary>
+    private Operation[] KeysOf(FileStep step) => step switch
+    {
+        FileStep.Commit =>
+            [Operation.Delete(FileLimits.KeyOf(_uploads[step].File.Path)), .. UploadCommit.KeysOf(_uploads[step].File.Content).Select(Operation.Delete)],
+        FileStep.Move(var source, var target) => [Operation.Delete(FileLimits.KeyOf(target)), Operation.Delete(FileLimits.KeyOf(source))],
+        FileStep.Delete(var path) => [Operation.Delete(FileLimits.KeyOf(path))],
+        _ => [((FileStep.OnRecords)step).Operation],
+    };
 
     private StoreReply<WriteResult> ForCaller(StoreReply<WriteResult> reply) => !ReadsFirst ? reply : reply with
     {

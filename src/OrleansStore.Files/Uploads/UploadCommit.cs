@@ -19,6 +19,10 @@ internal sealed record UploadCommit(UploadName Upload)
     /// <summary>Receives the upload and the chosen parts. It may throw, and it returns the attributes of the file.</summary>
     public Func<FileUploadInfo, ImmutableArray<FilePartInfo>, ProtocolAttributes>? Complete { get; init; }
 
+    /// <summary>Returns the keys of the steps that <see cref="PlanAsync"/> adds, in their order.</summary>
+    public static StoreKey[] KeysOf(ContentId content) =>
+        [ContentKeys.Of(ContentKind.Upload, content), ContentKeys.Of(ContentKind.Layout, content), ContentKeys.Of(ContentKind.Leftover, content)];
+
     /// <summary>Adds the steps that end the upload, and returns the one that writes the name.</summary>
     public async ValueTask<NameChange> PlanAsync(FilePlan plan, FileScope scope, StoreFileInfo upload, FileTerms terms, CancellationToken cancellationToken)
     {
