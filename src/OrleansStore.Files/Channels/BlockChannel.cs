@@ -28,6 +28,8 @@ internal sealed class BlockChannel(IBlockConnection connection, string remote, T
 
     public string Remote => remote;
 
+    public bool IsClosed => Volatile.Read(ref _failure) is not null;
+
     /// <summary>Opens a stream, which the caller disposes of. If the connection has broken, the stream has already failed.</summary>
     public BlockStream Open(byte[] request)
     {

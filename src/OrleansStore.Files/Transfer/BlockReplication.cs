@@ -169,7 +169,7 @@ internal sealed class BlockReplication
     [
         .. _context.Directory.Routes.Select(static route => route.Report).Where(disk =>
             disk.AcceptsCopies && disk.FreeBytes >= _block.Shape.MaxEncodedBytes
-            && attempts.Count(each => each.Disk.Id == disk.Id) < MaxAttemptsPerDisk
+            && attempts.Count(each => each.Disk.Id == disk.Id && each.IsDirect) < MaxAttemptsPerDisk
             && !attempts.Any(each => each.Disk.Id == disk.Id && each.Failure?.Code == ErrorCode.DiskFull)),
     ];
 

@@ -18,6 +18,7 @@ internal sealed partial class DiskDirectory(TransferEnvironment environment)
     private readonly List<(IDisk Disk, Func<DiskReport, DiskReport> Describe, long OpenedAt)> _disks = [];
     private readonly Dictionary<Neighbor, DiskRoute[]> _reported = [];
     private readonly Dictionary<DiskId, DiskReport> _known = [];
+    private readonly Dictionary<DiskId, long> _lostAt = [];
     private DiskRoute[] _local = [];
 
     // Invariant: it is replaced, never modified.
@@ -27,7 +28,7 @@ internal sealed partial class DiskDirectory(TransferEnvironment environment)
     public Signal Changed { get; } = new(environment.Time);
 
     /// <summary>The reachable disks.</summary>
-    public IReadOnlyCollection<DiskRoute> Routes => _routes.Values;
+    public IReadOnlyCollection<DiskRoute> Routes => [.. _routes.Values.Where(IsOpen)];
 
     /// <summary>The disks that this process serves.</summary>
     public IEnumerable<IDisk> LocalDisks => Volatile.Read(ref _local).Select(static route => route.Local!);
@@ -44,7 +45,16 @@ internal sealed partial class DiskDirectory(TransferEnvironment environment)
         }
     }
 
-    public DiskRoute? Find(DiskId disk) => _routes.GetValueOrDefault(disk);
+    public DiskRoute? Find(DiskId disk) => _routes.GetValueOrDefault(disk) is { } route && IsOpen(route) ? route : null;
+
+    /// <summary>Returns whether a disk has become unreachable within a time, and is still so.</summary>
+    public bool HasLostDiskWithin(TimeSpan time)
+    {
+        lock (_gate)
+        {
+            return !_routes.Values.All(IsOpen) || _lostAt.Values.Any(lost => environment.Time.GetElapsedTime(lost) < time);
+        }
+    }
 
     public bool HasReported(Neighbor neighbor)
     {
@@ -114,6 +124,9 @@ internal sealed partial class DiskDirectory(TransferEnvironment environment)
         }
     }
 
+    // A channel closes a moment before its reports are removed.
+    private static bool IsOpen(DiskRoute route) => route.Channel is not { IsClosed: true };
+
     private DiskReport Describe(IDisk disk, long openedAt) => disk.State.Describe(
         new DiskReport(disk.Id, environment.Local.Id, environment.Silo) { IsReachable = true, IsShared = disk.IsShared, OpenedAt = openedAt });
 
@@ -125,11 +138,13 @@ internal sealed partial class DiskDirectory(TransferEnvironment environment)
         foreach (var gone in _routes.Keys.Where(disk => !routes.ContainsKey(disk)))
         {
             _known[gone] = _known[gone] with { IsReachable = false };
+            _lostAt[gone] = environment.Time.GetTimestamp();
         }
 
         foreach (var (disk, route) in routes)
         {
             _known[disk] = route.Report;
+            _lostAt.Remove(disk);
         }
 
         _routes = routes;

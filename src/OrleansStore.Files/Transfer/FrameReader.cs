@@ -11,6 +11,8 @@ namespace OrleansStore.Files.Transfer;
 /// <param name="reportDamage">Is called once for each copy that is missing or has a bad frame.</param>
 internal sealed class FrameReader(TransferContext context, DiskRequest request, PoolShare share, Action<BlockCopy>? reportDamage) : IDisposable
 {
+    private const int MaxBrokenConnections = 3;
+
     private static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(1);
 
     // The limit if no other copy is left to try.
@@ -21,6 +23,7 @@ internal sealed class FrameReader(TransferContext context, DiskRequest request, 
     private readonly Signal _arrived = new(context.Time);
     private readonly int _end = request.FirstFrame + request.FrameCount;
     private CopySources.Source? _source;
+    private int _brokenConnections;
     private int _next = request.FirstFrame;
     private int _requested = request.FirstFrame;
 
@@ -138,7 +141,9 @@ internal sealed class FrameReader(TransferContext context, DiskRequest request, 
     {
         if (batch.Failure is { } failure)
         {
-            _source!.Failure = failure;
+            // A copy whose connection broke can be used again when the connection is back.
+            var isCutOff = context.Directory.Find(_source!.Copy.Disk) is null && ++_brokenConnections <= MaxBrokenConnections;
+            _source.Failure = isCutOff ? null : failure;
         }
         else if (!batch.IsFound)
         {

@@ -15,7 +15,7 @@ internal sealed partial class Neighborhood(TransferEnvironment environment, Disk
     // For this long after the first use, a request waits for all disks, although it could do with fewer.
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(3);
 
-    // The longest wait of a request for a disk that it needs, in a datacenter whose link is up.
+    // The longest wait of a request for a disk that it needs, if its link is up or has only just gone down. A link may be back within a second.
     private static readonly TimeSpan DiskTimeout = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
@@ -85,7 +85,7 @@ internal sealed partial class Neighborhood(TransferEnvironment environment, Disk
         for (var began = _time.GetTimestamp(); _time.GetElapsedTime(began) < DiskTimeout && !tasks.Stopping.IsCancellationRequested;)
         {
             var next = directory.Changed.Next;
-            if (isEnough() ? !wantsAll || !IsWarmingUp || HaveAllReported() : !IsWarmingUp && HaveAllReported())
+            if (isEnough() ? !wantsAll || !IsWarmingUp || HaveAllReported() : !IsWarmingUp && HaveAllReported() && !directory.HasLostDiskWithin(DiskTimeout))
             {
                 return;
             }

@@ -75,6 +75,27 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
+    public void WritesAndReads_OutlastAShortLossOfAllLinks()
+    {
+        _cluster.World.RunFor(TimeSpan.FromSeconds(4));
+        _cluster.Cut(1);
+        _cluster.Begin(1, async () =>
+        {
+            await Task.Delay(TimeSpan.FromSeconds(2), _cluster.ProcessOf(1).Time);
+            _cluster.Heal(1);
+            return true;
+        });
+        var began = _cluster.Now;
+        var read = _cluster.Begin(1, () => _cluster.ReadBlockAsync(1, _home, _block with { Copies = [_block.CopyIn(2)] }));
+
+        Assert.InRange(_cluster.StoreBlock(_bytes).Block.Copies.Length, 2, 3);
+
+        Assert.Equal(_bytes, _cluster.Finish(read));
+        Assert.InRange((_cluster.Now - began).TotalSeconds, 2, 6);
+        _cluster.AssertClean();
+    }
+
+    [Fact]
     public void Read_ReportsMissingCopies()
     {
         var disks = _cluster[1].Files.Runtime.Disks;

@@ -32,17 +32,20 @@ internal static class TransferChecks
 
     public static byte[] ReadBlock(
         this VirtualCluster cluster, int through, BlockHome home, BlockRecord block, List<BlockCopy>? damaged = null, Range? range = null) =>
-        cluster.Run(through, async () =>
-        {
-            using var bytes = new MemoryStream();
-            var (offset, length) = (range ?? ..).GetOffsetAndLength(block.Length);
-            await foreach (var piece in cluster[through].Files.Node.Blocks.ReadAsync(home, block, offset, length, (damaged ?? []).Add, CancellationToken.None))
-            {
-                bytes.Write(piece.Span);
-            }
+        cluster.Run(through, () => cluster.ReadBlockAsync(through, home, block, damaged, range));
 
-            return bytes.ToArray();
-        });
+    public static async Task<byte[]> ReadBlockAsync(
+        this VirtualCluster cluster, int through, BlockHome home, BlockRecord block, List<BlockCopy>? damaged = null, Range? range = null)
+    {
+        using var bytes = new MemoryStream();
+        var (offset, length) = (range ?? ..).GetOffsetAndLength(block.Length);
+        await foreach (var piece in cluster[through].Files.Node.Blocks.ReadAsync(home, block, offset, length, (damaged ?? []).Add, CancellationToken.None))
+        {
+            bytes.Write(piece.Span);
+        }
+
+        return bytes.ToArray();
+    }
 
     public static BlockCopy CopyIn(this BlockRecord block, int datacenter) => block.Copies.Single(copy => copy.Datacenter.Value == datacenter);
 }
