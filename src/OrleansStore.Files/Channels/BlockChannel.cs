@@ -142,6 +142,9 @@ internal sealed class BlockChannel(IBlockConnection connection, string remote, T
             {
                 return;
             }
+
+            // A busy connection would otherwise keep its thread from the heartbeats of the links.
+            await Task.Yield();
         }
     }
 
@@ -198,11 +201,15 @@ internal sealed class BlockChannel(IBlockConnection connection, string remote, T
             if (!TryWriteBatch())
             {
                 await next;
+                continue;
             }
-            else if (await connection.Output.FlushAsync().AsTask() is { IsCompleted: true } or { IsCanceled: true })
+
+            if (await connection.Output.FlushAsync().AsTask() is { IsCompleted: true } or { IsCanceled: true })
             {
                 return;
             }
+
+            await Task.Yield();
         }
     }
 

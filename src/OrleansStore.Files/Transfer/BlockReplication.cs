@@ -13,7 +13,7 @@ namespace OrleansStore.Files.Transfer;
 /// </remarks>
 internal sealed class BlockReplication
 {
-    private const int MaxAttemptsPerDisk = 3;
+    private const int MaxAttemptsPerDisk = 5;
     private const long MaxBacklogBytes = 16 << 20;
 
     // The write waits a moment for the copies that it does not need, because naming them later costs a second command.
