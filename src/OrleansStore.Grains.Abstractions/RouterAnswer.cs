@@ -6,7 +6,7 @@ namespace OrleansStore.Grains.Abstractions;
 public sealed class RouterAnswer<T>
     where T : class
 {
-    /// <summary>The result. It is null if and only if <see cref="Refusal"/> is set.</summary>
+    /// <summary>The result. It is null if <see cref="Refusal"/> is set, and after any failure of a request for files.</summary>
     [Id(0)]
     public T? Result { get; init; }
 
@@ -36,8 +36,8 @@ public sealed class RouterAnswer<T>
     public string? Position { get; init; }
 
     /// <summary>
-    /// The reason why the result is "unavailable", if it has a code of its own such as <see cref="ErrorCode.AccessStale"/>; otherwise null. The request had no
-    /// effect, and a retry may succeed.
+    /// The reason why the result is "unavailable", if it has a code of its own such as <see cref="ErrorCode.AccessStale"/>; otherwise null. A retry may
+    /// succeed. The request had no effect, unless the code is <see cref="ErrorCode.OutcomeUnknown"/>.
     /// </summary>
     [Id(6)]
     public ErrorCode? TransientError { get; init; }

@@ -42,6 +42,11 @@ internal sealed class ClusterRouter(IGrainFactory grains, TimeProvider time, str
     public async ValueTask<RouterAnswer<TResult>> ExecuteAsync<TResult>(RouterRequest<TResult> request, TimeSpan timeout)
         where TResult : class
     {
+        if (ClusterTransfers.Handles(request))
+        {
+            return await new ClusterTransfers(grains, time, KeyspaceName, Token: null).ExecuteAsync(request, this, timeout);
+        }
+
         try
         {
             if (FindGrain<IEnvelopeGrain>(grains, KeyspaceName) is { } grain)

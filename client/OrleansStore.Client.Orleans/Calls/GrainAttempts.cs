@@ -1,3 +1,4 @@
+using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Retries;
 using OrleansStore.Grains.Abstractions;
 
@@ -19,6 +20,9 @@ internal readonly record struct GrainAttempts<TState, TAnswer, TResult>(
     WriteTicket? Ticket) : IAttempts<TResult>
     where TAnswer : class
 {
+    /// <summary>The options of a change of a file; null for any other request.</summary>
+    public FileChangeOptions? Change { get; init; }
+
     public int EndpointCount => 1;
 
     public bool KeepsContext => true;
@@ -31,7 +35,8 @@ internal readonly record struct GrainAttempts<TState, TAnswer, TResult>(
     public TimeSpan GetRemainingDelay() => TimeSpan.Zero;
 
     public TResult GiveUp(bool mayBeUnderWay, StoreException fault) =>
-        Ticket is null ? throw RetryLoop.FailureOfIdempotent(fault) : (TResult)(object)Ticket.GiveUp(mayBeUnderWay, fault);
+        Ticket is not null ? (TResult)(object)Ticket.GiveUp(mayBeUnderWay, fault)
+        : throw (Change is null ? RetryLoop.FailureOfIdempotent(fault) : FileFailures.OfChange(Change, mayBeUnderWay, fault));
 
     private async ValueTask<Attempt<TResult>> SendAsync(IStoreRouter router, TimeSpan serverTimeout, CancellationToken cancellationToken)
     {
@@ -39,7 +44,7 @@ internal readonly record struct GrainAttempts<TState, TAnswer, TResult>(
         {
             var sent = Send(router, State, serverTimeout);
             var answer = cancellationToken.CanBeCanceled ? await sent.AsTask().WaitAsync(cancellationToken) : await sent;
-            var attempt = Verdicts.TransientErrorOf(answer) is { } error ? Attempt<TResult>.NotServed(Blame.Undecided, error)
+            var attempt = Verdicts.TransientErrorOf(answer) is { } error ? Verdicts.OfTransient<TResult>(error)
                 : answer.Result is { } result ? Classify(State, result)
                 : Attempt<TResult>.Refused(Verdicts.RefusalOf(answer));
             if (attempt.Verdict == AttemptVerdict.Answered && Seen is { } seen && !seen.TryAdd(answer.Position))

@@ -11,6 +11,8 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
 {
     private readonly GrainCoordination _coordination = new(store, client);
 
+    public FileScope Files { get; } = new(new GrainFiles(client));
+
     public ValueTask<T> ExecuteAsync<T>(UnaryRequest<T> request, CancellationToken cancellationToken) => request switch
     {
         Request.Get { Options.Revision: { } revision } get => get.Return<T>(GetPastAsync(get.Key, revision, get.Options!, cancellationToken)),
@@ -61,9 +63,7 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
         PrefixRun.RunAsync(request.Prefix, request.Options, step => client.RunAsync(
             step,
             static (router, deletion, time) => router.DeletePrefixAsync(deletion, time),
-            static (_, result) => result.Status is WriteStatus.Applied or WriteStatus.PreconditionFailed
-                ? Attempt<PrefixDeletionResult>.Answered(result)
-                : Verdicts.OfFailedWrite<PrefixDeletionResult>(result.Status, result.RetryAfter),
+            static (_, result) => Verdicts.OfDeletion(result),
             request.Options.Timeout, request.Options.Seen, cancellationToken: cancellationToken));
 
     private async ValueTask<(IReadOnlyList<StoreItem> Items, ReadOnlyMemory<byte>? Next)> ReadPageAsync(

@@ -1,5 +1,6 @@
 using OrleansStore.Client.Retries;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Abstractions.Files;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
@@ -31,7 +32,9 @@ internal sealed class RouterClient(RouterSource routers, RetryLoop retries)
         Transaction transaction, string? idempotencyKey, TimeSpan? timeout, StorePosition? seen, CancellationToken cancellationToken) =>
         _tickets.CommitAsync(idempotencyKey, timeout, (ticket, left) => RunAsync(
             (transaction, ticket),
-            static (router, write, time) => router.WriteAsync(write.transaction, write.ticket.Identity, time),
+            static (router, write, time) => write.transaction.UsesFiles
+                ? router.ExecuteAsync(new CommitFiles(write.transaction, write.ticket.Identity), time)
+                : router.WriteAsync(write.transaction, write.ticket.Identity, time),
             static (write, result) => Verdicts.OfWrite(write.transaction.Guards.Length, write.ticket.Id, result),
             left, seen, timeToLive: null, ticket, cancellationToken));
 

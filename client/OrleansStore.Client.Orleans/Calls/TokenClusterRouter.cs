@@ -39,7 +39,9 @@ internal sealed class TokenClusterRouter(IGrainFactory grains, TimeProvider time
         SendAsync(grain => grain.GetOutcomeAsync(token, key, requestId, firstSent, timeout), timeout);
 
     public ValueTask<RouterAnswer<TResult>> ExecuteAsync<TResult>(RouterRequest<TResult> request, TimeSpan timeout)
-        where TResult : class => SendAsync(grain => grain.ExecuteAsync(token, request, timeout), timeout);
+        where TResult : class => ClusterTransfers.Handles(request)
+            ? new ClusterTransfers(grains, time, keyspace, token).ExecuteAsync(request, this, timeout)
+            : SendAsync(grain => grain.ExecuteAsync(token, request, timeout), timeout);
 
     public IAsyncEnumerable<RouterAnswer<WatchEvent>> WatchAsync(WatchRequest request, CancellationToken cancellationToken) => FindGrain() is null
         ? new[] { NotUpgraded<WatchEvent>() }.ToAsyncEnumerable()

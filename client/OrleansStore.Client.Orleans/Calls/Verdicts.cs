@@ -49,6 +49,14 @@ internal static class Verdicts
         _ => OfFailedWrite<WriteOutcome>(result.Status, result.RetryAfter),
     };
 
+    public static Attempt<PrefixDeletionResult> OfDeletion(PrefixDeletionResult result) =>
+        result.Status is WriteStatus.Applied or WriteStatus.PreconditionFailed
+            ? Attempt<PrefixDeletionResult>.Answered(result)
+            : OfFailedWrite<PrefixDeletionResult>(result.Status, result.RetryAfter);
+
+    public static Attempt<T> OfTransient<T>(StoreException error) =>
+        error.Code == ErrorCode.OutcomeUnknown ? Attempt<T>.Lost(Blame.Undecided, error) : Attempt<T>.NotServed(Blame.Undecided, error);
+
     /// <summary>Classifies a status that does not map to a write outcome.</summary>
     public static Attempt<T> OfFailedWrite<T>(WriteStatus status, TimeSpan? retryAfter) => status switch
     {

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Requests;
 using OrleansStore.Grains.Access;
+using OrleansStore.Grains.Files;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
@@ -171,8 +172,15 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
             RevokeLease revoke => await WriteStepAsync(new RevokeLeaseRequest(revoke.Lease, revoke.Identity)),
             ListLeases list => await ListAsync(
                 new ListLeasesRequest(list.Position, ScanRequest.MaxLimit), static lease => new LeaseSummary(lease.Id.Value, lease.TimeToLive)),
-            _ => throw new ArgumentException($"This silo does not support the request {envelope?.GetType().Name}.", nameof(envelope)),
+            _ => await new FileCall(EnterOnTermsAsync).TranslateAsync(envelope)
+                ?? throw new ArgumentException($"This silo does not support the request {envelope?.GetType().Name}.", nameof(envelope)),
         };
+
+        async ValueTask<(IStoreService, RequestContext)> EnterOnTermsAsync(string operation, ReadTerms terms)
+        {
+            var (store, context) = await EnterAsync(operation, timeout);
+            return (store, WithTerms(context, terms));
+        }
 
         ValueTask<RouterAnswer<WriteResult>> WriteStepAsync<T>(StoreRequest<CoordinationReply<T>> request) =>
             RunAsync(request, timeout, Tracked, static reply => new StoreReply<WriteResult>(reply.Bucket, reply.RequestId, reply.Write!), NoWrite);
@@ -204,7 +212,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
             context = terms is null ? context : WithTerms(context, terms);
             if (request is CommitRequest commit)
             {
-                RequireValueSizes(commit.Transaction);
+                ValueSizes.Checked(commit.Transaction);
             }
 
             var (bucket, id, result) = translate(await store.ExecuteAsync(request, context, CancellationToken.None));
@@ -247,19 +255,6 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
         return string.IsNullOrEmpty(terms.After) || StorePosition.TryParse(terms.After, out seen)
             ? context with { Seen = seen, MaxStaleness = terms.MaxStaleness }
             : throw new ArgumentException("The position in the read terms is not a position that a store returned.", nameof(terms));
-    }
-
-    // The message may come from another process, so apply the same size limit as the other entry points, not the largest that a transaction can hold.
-    private static void RequireValueSizes(Transaction transaction)
-    {
-        foreach (var operation in transaction.AllOperations)
-        {
-            if (operation.Value.Length > StoreLimits.DefaultMaxValueBytes)
-            {
-                throw new StoreException(
-                    ErrorCode.ValueTooLarge, $"The value has {operation.Value.Length} bytes; at most {StoreLimits.DefaultMaxValueBytes} are allowed.");
-            }
-        }
     }
 
     /// <summary>Converts an exception to a response, or returns null if the exception indicates a bug.</summary>

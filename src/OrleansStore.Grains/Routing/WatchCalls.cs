@@ -6,24 +6,11 @@ namespace OrleansStore.Grains.Routing;
 
 /// <summary>The base class of the watch grains: one watch through the router of this silo. The activation ends with the watch.</summary>
 /// <remarks>An idle watch repeats its last token as a heartbeat, so that the caller can tell a frozen silo from keys that do not change.</remarks>
-internal abstract class WatchCalls(ClusterClientGate gate, TimeProvider time) : Grain, IIncomingGrainCallFilter
+internal abstract class WatchCalls(ClusterClientGate gate, TimeProvider time) : SingleCallerGrain(gate, "watch")
 {
-    private const string OfAnotherCaller = "The watch belongs to another caller. Use a new random grain key for each watch.";
-
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(2);
 
-    private GrainId? _opener;
     private int _running;
-
-    /// <summary>Keeps other cluster clients, which can list the grain keys, from reading, cancelling or deactivating the watch.</summary>
-    /// <remarks>Calls from silos pass, because the id of a caller there changes with its scheduler.</remarks>
-    public Task Invoke(IIncomingGrainCallContext context)
-    {
-        _opener ??= context.SourceId;
-        return context.SourceId == _opener || !ClusterClientGate.IsFromClusterClient(context) || gate.Tolerates(context, OfAnotherCaller)
-            ? context.Invoke()
-            : gate.Refuse(context, OfAnotherCaller);
-    }
 
     private static RouterAnswer<WatchEvent> Heartbeat(string? token) => new() { Result = new WatchEvent(WatchEventKind.Progress) { Token = token } };
 

@@ -5,6 +5,7 @@ using OrleansStore.Client.Orleans.Calls;
 using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Abstractions.Files;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Disks;
 using OrleansStore.Grains.Silos;
@@ -13,7 +14,7 @@ using OrleansStore.Grains.Tests.Harness;
 namespace OrleansStore.Grains.Tests.Access;
 
 /// <summary>Makes every call of every grain and of <see cref="IStoreRouter"/> as each caller, from a cluster client and from inside the silo.</summary>
-/// <remarks>All calls concern the key or lock <c>a/k</c>, or a lease of the user <c>owner</c>. A call without a declared expectation fails.</remarks>
+/// <remarks>All calls concern the key, lock or file <c>a/k</c>, or a lease of the user <c>owner</c>. A call without an expectation fails.</remarks>
 [Collection(ProtectedClusterCollection.Name), Trait("Category", "Integration")]
 public sealed class AccessMatrixTests(ProtectedCluster cluster)
 {
@@ -48,9 +49,33 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         ["KeepLeasesAsync"] = Owners,
         ["GetLease"] = Owners,
         ["RevokeLease"] = Owners,
+        ["ReadFile"] = Readers,
+        ["ListFiles"] = Readers,
+        ["OpenAsync"] = Readers,
+        ["PutFile"] = Owners,
+        ["AppendFile"] = Owners,
+        ["MoveFile"] = Owners,
+        ["CopyFile"] = Owners,
+        ["UndeleteFile"] = Owners,
+        ["DeleteFile"] = Owners,
+        ["DeleteFiles"] = Owners,
+        ["CommitFiles"] = Owners,
+        ["BeginUpload"] = Owners,
+        ["GetUpload"] = Owners,
+        ["ListUploads"] = Owners,
+        ["PutPart"] = Owners,
+        ["CommitUpload"] = Owners,
+        ["AbortUpload"] = Owners,
+        ["BeginAsync"] = Owners,
     };
 
-    private static readonly Type[] WithToken = [typeof(ITokenRouterGrain), typeof(ITokenWatchGrain), typeof(IStoreRouter)];
+    // The calls of one caller run concurrently on one file and one upload, so an authorized call can have these results.
+    private static readonly ErrorCode?[] FileResults =
+        [null, ErrorCode.NotFound, ErrorCode.UploadNotFound, ErrorCode.Compacted, ErrorCode.PreconditionFailed, ErrorCode.FileChanged];
+
+    private static readonly Type[] WithToken =
+        [typeof(ITokenRouterGrain), typeof(ITokenWatchGrain), typeof(IUploadGrain), typeof(IDownloadGrain), typeof(IStoreRouter)];
+
     private static readonly Type[] WithoutToken = [typeof(IRouterGrain), typeof(IKeyspaceRouterGrain), typeof(IEnvelopeGrain), typeof(IWatchGrain)];
     private static readonly Type[] OnlyForSilos = [typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(ISiloPost), typeof(IDiskService)];
 
@@ -83,11 +108,12 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
     public async Task EveryCall_HasItsDeclaredResult(string caller, bool isInSilo)
     {
         var lease = await cluster.Store(isInSilo, cluster.Tokens["owner"]).MakeLeaseAsync(TimeSpan.FromMinutes(5));
+        var upload = await cluster.Store(isInSilo, cluster.Tokens["owner"]).Files.BeginUploadAsync(GrainCall.Key.GetText());
         var token = caller == None ? null : caller == Wrong ? AccessTokens.Create() : cluster.Tokens[caller];
         var calls = GrainCall.GrainInterfaces.Append(typeof(IStoreRouter)).SelectMany(GrainCall.AllOf).Where(call => !Local.Contains(call.Operation)).ToList();
         cluster.Audit.Clear();
 
-        var results = await Task.WhenAll(calls.Select(call => RunAsync(call, caller, token, isInSilo, lease)));
+        var results = await Task.WhenAll(calls.Select(call => RunAsync(call, caller, token, isInSilo, lease, upload.Id)));
 
         Assert.InRange(calls.Count, 80, int.MaxValue);
         var mismatches = calls.Zip(results).Where(each => each.Second != Expect(each.First, caller, isInSilo));
@@ -101,7 +127,7 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
             return isInSilo ? Served : nameof(UnauthorizedAccessException);
         }
 
-        if (call.Interface == typeof(IPeerGatewayGrain) && ForPeers.ContainsKey(call.Operation))
+        if (call.ContinuesTransfer || (call.Interface == typeof(IPeerGatewayGrain) && ForPeers.ContainsKey(call.Operation)))
         {
             return Served;
         }
@@ -112,7 +138,7 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
             : nameof(ErrorCode.Forbidden);
     }
 
-    private async Task<string> RunAsync(GrainCall call, string caller, string? token, bool isInSilo, LeaseId lease)
+    private async Task<string> RunAsync(GrainCall call, string caller, string? token, bool isInSilo, LeaseId lease, string upload)
     {
         if (!WithToken.Contains(call.Interface))
         {
@@ -120,7 +146,7 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
             StoreCaller.Set(caller, "Bearer");
         }
 
-        var result = call.InvokeAsync(TargetOf(call, token, isInSilo), token ?? string.Empty, lease);
+        var result = call.InvokeAsync(TargetOf(call, token, isInSilo), token ?? string.Empty, lease, upload);
         if (OnlyForSilos.Contains(call.Interface))
         {
             // The arguments mean nothing to the replica, so a call that gets through may fail in another way.
@@ -129,7 +155,12 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         }
 
         var answer = await result;
-        return call.Interface != typeof(IPeerGatewayGrain) ? GrainCall.ErrorOf(answer)?.ToString() ?? Served
+        if (call.ContinuesTransfer)
+        {
+            return answer is null || GrainCall.ErrorOf(answer) is ErrorCode.Unavailable or ErrorCode.OutcomeUnknown ? Served : $"{answer}";
+        }
+
+        return call.Interface != typeof(IPeerGatewayGrain) ? FileResults.Contains(GrainCall.ErrorOf(answer)) ? Served : $"{GrainCall.ErrorOf(answer)}"
             : ForPeers.GetValueOrDefault(call.Operation)?.Invoke(answer) == true ? Served
             : $"{answer}";
     }

@@ -3,12 +3,13 @@ using Orleans.Core.Internal;
 using OrleansStore.Client;
 using OrleansStore.Client.Tests.Support;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Abstractions.Files;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Service.Access.Audit;
 
 namespace OrleansStore.Grains.Tests.Access;
 
-/// <summary>A cluster client cannot bypass access control through bucket grains or the watches of other callers.</summary>
+/// <summary>A cluster client cannot bypass access control through bucket grains or the watches and transfers of other callers.</summary>
 [Collection(ProtectedClusterCollection.Name), Trait("Category", "Integration")]
 public sealed class ClusterClientGateTests(ProtectedCluster cluster)
 {
@@ -34,6 +35,19 @@ public sealed class ClusterClientGateTests(ProtectedCluster cluster)
         await Assert.ThrowsAsync<UnauthorizedAccessException>(async () => await unused.AsReference<IGrainManagementExtension>().DeactivateOnIdle());
 
         await Until.TrueAsync("the activation is gone", () => activations.Count <= before);
+    }
+
+    [Fact]
+    public async Task Download_CannotBeRead_ByAnotherCaller()
+    {
+        await cluster.Store(isInSilo: true, cluster.Tokens["owner"]).Files.WriteAsync("a/private", "secret"u8.ToArray());
+        var (key, read) = (Guid.NewGuid(), new ReadFile("a/private", Offset: 0, Version: null, new ReadTerms()));
+        var own = cluster.Silo.GetRequiredService<IGrainFactory>().GetGrain<IDownloadGrain>(key);
+        await own.OpenAsync(new SecretToken(cluster.Tokens["reader"]), "default", read, Patience);
+
+        await Assert.ThrowsAsync<UnauthorizedAccessException>(async () => await cluster.Client.GetGrain<IDownloadGrain>(key).NextAsync());
+
+        Assert.Equal("secret"u8.ToArray(), Assert.Single((await own.NextAsync()).Result!.Pieces).ToArray());
     }
 
     [Fact]

@@ -7,6 +7,14 @@ namespace OrleansStore.Grains.Tests.Callbacks;
 
 public sealed class CallbackGrain(IStoreRouter router) : Grain, ICallbackGrain
 {
+    public async Task<int> WriteAndReadFileAsync(int size, bool isThroughGrains)
+    {
+        var options = new GrainStoreOptions { Timeout = TimeSpan.FromSeconds(20) };
+        IStore store = isThroughGrains ? new GrainStore(GrainFactory, options) : new GrainStore(router, options, TimeProvider.System);
+        await store.Files.WriteAsync(this.GetPrimaryKeyString(), new byte[size]);
+        return (await store.Files.ReadAllBytesAsync(this.GetPrimaryKeyString()))!.Length;
+    }
+
     public async Task<int> CountRoundsInContextAsync()
     {
         var (key, scheduler, rounds, roundsInContext) = (this.GetPrimaryKeyString(), TaskScheduler.Current, 0, 0);

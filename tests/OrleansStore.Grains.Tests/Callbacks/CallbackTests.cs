@@ -13,4 +13,12 @@ public sealed class CallbackTests(SharedClusters shared)
 
         Assert.Equal(6, await grain.CountRoundsInContextAsync());
     }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Grain_WritesAndReadsALongFile(bool isThroughGrains)
+    {
+        var grain = shared.Clusters.Service<IGrainFactory>(1).GetGrain<ICallbackGrain>(TestKeys.Unique() + "file");
+
+        Assert.Equal(2_000_000, await grain.WriteAndReadFileAsync(2_000_000, isThroughGrains));
+    }
 }

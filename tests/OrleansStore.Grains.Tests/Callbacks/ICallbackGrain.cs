@@ -7,4 +7,8 @@ public interface ICallbackGrain : IGrainWithStringKey
     /// <summary>Runs a transaction and an update of three rounds each, and returns how many rounds ran in the grain's context.</summary>
     [Alias("count")]
     Task<int> CountRoundsInContextAsync();
+
+    /// <summary>Writes a file, and returns how many of its bytes it reads back.</summary>
+    [Alias("file")]
+    Task<int> WriteAndReadFileAsync(int size, bool isThroughGrains);
 }

@@ -76,6 +76,23 @@ public sealed class OlderSiloTests
         Assert.Equal(0, anonymousCalls);
     }
 
+    [Fact]
+    public async Task Files_AreNotUpgraded_InsteadOfBecomingRecords()
+    {
+        var grains = Fake<IGrainFactory>((_, _) => throw new ArgumentException("Could not find an implementation for the interface."));
+        var store = new GrainStore(grains, new GrainStoreOptions { Timeout = CallOptions.MaxTimeout });
+        Func<Task>[] calls =
+        [
+            async () => await store.Files.WriteAsync("a", new byte[1]), async () => await store.Files.WriteAsync("a", new byte[2 << 20]),
+            async () => await store.Files.OpenReadAsync("a"), async () => await store.Transact().DeleteFile("a").CommitAsync(),
+        ];
+
+        foreach (var call in calls)
+        {
+            Assert.Equal(ErrorCode.NotUpgraded, (await Assert.ThrowsAsync<StoreException>(call)).Code);
+        }
+    }
+
     private static T Fake<T>(Func<MethodInfo, object?[], object> answer)
         where T : class
     {

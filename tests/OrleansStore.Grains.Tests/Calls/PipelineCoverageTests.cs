@@ -1,12 +1,16 @@
 using System.Security.Claims;
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
 using OrleansStore.Client.Tests.Support;
+using OrleansStore.Files.Names;
+using OrleansStore.Files.Requests;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Disks;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Grains.Silos;
 using OrleansStore.Grains.Tests.Harness;
+using OrleansStore.Service.Requests;
 using OrleansStore.Service.Routing.Access;
 
 namespace OrleansStore.Grains.Tests.Calls;
@@ -30,10 +34,13 @@ public sealed class PipelineCoverageTests
         await using var cluster = builder.Build();
         await cluster.DeployAsync();
 
+        var store = cluster.Silos[0].ServiceProvider.GetRequiredService<StoreEngine>().Store;
+        var context = new Service.RequestContext(TimeSpan.FromSeconds(30), InternalPrincipal.Store);
+        var upload = await store.ExecuteAsync(new CreateUploadRequest("a/k", FileDescription.None), context, CancellationToken.None);
         var refusals = new Dictionary<string, ErrorCode?>();
-        foreach (var call in GrainCall.GrainInterfaces.Except(BehindThePipeline).SelectMany(GrainCall.AllOf))
+        foreach (var call in GrainCall.GrainInterfaces.Except(BehindThePipeline).SelectMany(GrainCall.AllOf).Where(call => !call.ContinuesTransfer))
         {
-            var answer = await call.InvokeAsync(call.GetGrain(cluster.Client), token: "malformed", new LeaseId(7));
+            var answer = await call.InvokeAsync(call.GetGrain(cluster.Client), token: "malformed", new LeaseId(7), upload.Id);
             refusals.Add($"{call.Interface.Name}.{call.Operation}", GrainCall.ErrorOf(answer));
         }
 

@@ -1,15 +1,18 @@
 using System.Reflection;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Abstractions.Files;
 
 namespace OrleansStore.Grains.Tests.Harness;
 
 /// <summary>One way into the store, found by reflection: a method of an interface, and the type of the request if the method takes an envelope.</summary>
 internal sealed record GrainCall(Type Interface, MethodInfo Method, Type? Envelope)
 {
-    /// <summary>The key and lock name of all calls.</summary>
+    /// <summary>The key, lock name and path of all calls.</summary>
     public static readonly StoreKey Key = StoreKey.FromText("a/k");
 
     private static readonly Type[] Types = [.. typeof(IRouterGrain).Assembly.GetTypes(), .. typeof(StoreEngine).Assembly.GetTypes()];
+
+    private static readonly TermsMessage NoTerms = new(Condition: null, Revision.None, Locks: null, TimeToLive: null, Lease: null, IdempotencyKey: null);
 
     // A valid value for each type of parameter. Names of datacenters and addresses are invalid, so that a call that gets through changes no topology.
     private static readonly object[] Values =
@@ -18,6 +21,8 @@ internal sealed record GrainCall(Type Interface, MethodInfo Method, Type? Envelo
         new ReadTerms(), default(RequestIdentity), RequestId.ForKey("id"), Transaction.Of(OrleansStore.Operation.Delete(Key)), CancellationToken.None,
         new ScanRequest(NamespaceId.Default, Key.Bytes), new PrefixDeletion(NamespaceId.Default, Key.Bytes), WatchRequest.ForKey(Key),
         new StreamId(1), new StreamBatch(new StreamId(1), "not a name", 0, [1], IsLast: false),
+        0L, 0U, NoTerms, new BodyMessage(0, 0, []), new DescriptionMessage("", []), Array.Empty<PartMessage>(), Array.Empty<ReadOnlyMemory<byte>>(),
+        new DeleteFile("a/k", NoTerms), new ReadFile("a/k", Offset: null, Version: null, new ReadTerms()),
     ];
 
     /// <summary>The interfaces of all grains and grain services of the store.</summary>
@@ -25,6 +30,10 @@ internal sealed record GrainCall(Type Interface, MethodInfo Method, Type? Envelo
 
     /// <summary>The name of the envelope, or else of the method.</summary>
     public string Operation => Envelope?.Name ?? Method.Name;
+
+    /// <summary>Whether the call only continues a transfer. On a new grain it finds none, and does nothing.</summary>
+    public bool ContinuesTransfer => (Interface == typeof(IUploadGrain) || Interface == typeof(IDownloadGrain))
+        && !Method.GetParameters().Any(static parameter => parameter.ParameterType == typeof(SecretToken));
 
     /// <summary>Returns one call for each method, or one for each type of request if the method takes an envelope.</summary>
     public static IEnumerable<GrainCall> AllOf(Type type) => type.GetMethods().SelectMany(method => !method.IsGenericMethod
@@ -38,7 +47,7 @@ internal sealed record GrainCall(Type Interface, MethodInfo Method, Type? Envelo
         : grains.GetGrain(Interface, 0L);
 
     /// <summary>Makes the call, and returns its result or the first event of its stream.</summary>
-    public async Task<object?> InvokeAsync(object target, string token, LeaseId lease)
+    public async Task<object?> InvokeAsync(object target, string token, LeaseId lease, string upload)
     {
         var call = Method.Invoke(target, [.. Method.GetParameters().Select(ValueOf)])!;
         if (call is IAsyncEnumerable<RouterAnswer<WatchEvent>> events)
@@ -56,6 +65,9 @@ internal sealed record GrainCall(Type Interface, MethodInfo Method, Type? Envelo
             "token" => new SecretToken(token),
             "Prefix" => Key.Bytes.ToArray(),
             "Id" => lease.Value,
+            "Path" or "PathPrefix" => Key.GetText(),
+            "Source" => "a/source",
+            "Upload" => upload,
             "leases" => new[] { lease.Value },
             "request" when Envelope?.GetConstructors()[0] is { } create => create.Invoke([.. create.GetParameters().Select(ValueOf)]),
             _ => Array.Find(Values, parameter.ParameterType.IsInstanceOfType) ?? throw new InvalidOperationException($"Add a value for {parameter}."),

@@ -1,0 +1,100 @@
+using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Abstractions.Files;
+
+namespace OrleansStore.Client.Orleans.Calls;
+
+/// <summary>Sends the requests that are too large or too long for one message of a cluster, through a grain for each transfer.</summary>
+/// <param name="Grains">The cluster.</param>
+/// <param name="Time">The clock.</param>
+/// <param name="Keyspace">The keyspace.</param>
+/// <param name="Token">The caller's token; null for none.</param>
+internal sealed record ClusterTransfers(IGrainFactory Grains, TimeProvider Time, string Keyspace, SecretToken? Token)
+{
+    /// <summary>Whether a request may need a grain of its own.</summary>
+    public static bool Handles(object request) => request is CopyFile or ReadFile { KeepsOpen: true } or IHasBody { Body.Length: > FileBatches.BatchBytes };
+
+    /// <summary>Performs a request for which <see cref="Handles"/> is true.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="envelopes">The router, for requests that fit in one message.</param>
+    /// <param name="timeout">The time limit of each step.</param>
+    public async ValueTask<RouterAnswer<T>> ExecuteAsync<T>(RouterRequest<T> request, IStoreRouter envelopes, TimeSpan timeout)
+        where T : class => (RouterAnswer<T>)(request is ReadFile read
+            ? await DownloadAsync(read, envelopes, timeout)
+            : (object)await UploadAsync((RouterRequest<FileOutcome>)(object)request, timeout));
+
+    private async ValueTask<RouterAnswer<FileContent>> DownloadAsync(ReadFile read, IStoreRouter envelopes, TimeSpan timeout)
+    {
+        // A short file comes whole with the first answer, and needs no activation.
+        var first = await envelopes.ExecuteAsync(read with { KeepsOpen = false }, timeout);
+        if (first.Result is not { File: { } file, Pieces: [] } || read.Offset >= file.Size)
+        {
+            return first;
+        }
+
+        var grain = Grains.GetGrain<IDownloadGrain>(Guid.NewGuid());
+        var opened = await BoundAsync(grain.OpenAsync(Token, Keyspace, read, timeout), timeout);
+        return opened.Result is { File: { } version } content
+            ? new() { Result = content with { Rest = new RemotePieces(this, grain, version.Size - (read.Offset ?? 0), timeout) }, Position = opened.Position }
+            : opened;
+    }
+
+    private async ValueTask<RouterAnswer<FileOutcome>> UploadAsync(RouterRequest<FileOutcome> write, TimeSpan timeout)
+    {
+        using var batches = FileBatches.Split((write as IHasBody)?.Body.Pieces ?? []).GetEnumerator();
+        var first = write is IHasBody whole ? whole.With(whole.Body with { Pieces = NextBatch() }) : write;
+        if (await TryBeginAsync(first, timeout) is not var (grain, answer))
+        {
+            return new() { Refusal = ErrorCode.NotUpgraded, Detail = "The silo runs a release that does not have files. Upgrade all silos of the cluster." };
+        }
+
+        while (answer.Result is { IsPending: true } progress)
+        {
+            answer = await BoundAsync(grain.ContinueAsync(progress.WantsBytes ? NextBatch() : []), timeout);
+        }
+
+        return answer;
+
+        ReadOnlyMemory<byte>[] NextBatch() => batches.MoveNext() ? batches.Current : throw new InvalidOperationException("The body is shorter than declared.");
+    }
+
+    /// <summary>Returns null if the cluster has no upload grains, or its gateway cannot decode their messages. The request had no effect then.</summary>
+    private async ValueTask<(IUploadGrain Grain, RouterAnswer<FileOutcome> Answer)?> TryBeginAsync(RouterRequest<FileOutcome> write, TimeSpan timeout)
+    {
+        IUploadGrain? grain = null;
+        try
+        {
+            grain = Grains.GetGrain<IUploadGrain>(Guid.NewGuid());
+            return (grain, await BoundAsync(grain.BeginAsync(Token, Keyspace, write, timeout), timeout));
+        }
+        catch (Exception reason) when (reason is TypeLoadException || (reason is ArgumentException && grain is null))
+        {
+            return null;
+        }
+    }
+
+    private Task<T> BoundAsync<T>(ValueTask<T> call, TimeSpan timeout) => call.AsTask().WaitAsync(timeout + ClusterRouter.AnswerGrace, Time);
+
+    /// <summary>The bytes that a download grain sends, fetched one batch at a time.</summary>
+    private sealed class RemotePieces(ClusterTransfers cluster, IDownloadGrain grain, long length, TimeSpan timeout) : IAsyncEnumerator<ReadOnlyMemory<byte>>
+    {
+        private ReadOnlyMemory<byte>[] _batch = [];
+        private int _index;
+        private long _missing = length;
+
+        public ReadOnlyMemory<byte> Current => _batch[_index];
+
+        public async ValueTask<bool> MoveNextAsync()
+        {
+            if (++_index >= _batch.Length && _missing > 0)
+            {
+                var answer = await cluster.BoundAsync(grain.NextAsync(), timeout);
+                (_batch, _index) = (answer.Result?.Pieces ?? throw Verdicts.TransientErrorOf(answer) ?? Verdicts.RefusalOf(answer), 0);
+                _missing -= FileBatches.LengthOf(_batch);
+            }
+
+            return _index < _batch.Length;
+        }
+
+        public ValueTask DisposeAsync() => grain.CloseAsync();
+    }
+}

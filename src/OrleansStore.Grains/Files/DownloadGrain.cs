@@ -1,0 +1,57 @@
+using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Abstractions.Files;
+using OrleansStore.Grains.Access;
+
+namespace OrleansStore.Grains.Files;
+
+/// <summary>Keeps one version of a file open in this silo, while a remote caller fetches its batches.</summary>
+internal sealed class DownloadGrain(IStoreRouter router, ClusterClientGate gate, TimeProvider time) : TransferGrain(router, gate, time), IDownloadGrain
+{
+    private IAsyncEnumerator<ReadOnlyMemory<byte>>? _pieces;
+
+    public async ValueTask<RouterAnswer<FileContent>> OpenAsync(SecretToken? token, string keyspace, ReadFile read, TimeSpan timeout)
+    {
+        if (_pieces is not null)
+        {
+            return Misused<FileContent>("The download has already begun. Use a new random grain key for each transfer.");
+        }
+
+        KeepAlive();
+        var answer = await RouterFor(token, keyspace).ExecuteAsync(read with { KeepsOpen = true }, timeout);
+        _pieces = answer.Result?.Rest;
+        if (_pieces is null)
+        {
+            DeactivateOnIdle();
+            return answer;
+        }
+
+        return new() { Result = answer.Result! with { Rest = null }, Position = answer.Position };
+    }
+
+    public async ValueTask<RouterAnswer<FileContent>> NextAsync()
+    {
+        if (_pieces is null)
+        {
+            return Lost<FileContent>(ErrorCode.Unavailable);
+        }
+
+        KeepAlive();
+        try
+        {
+            return new() { Result = new FileContent(File: null, await FileBatches.ReadAsync(_pieces)) };
+        }
+        catch (StoreException failure)
+        {
+            DeactivateOnIdle();
+            return FileAnswers.Of<FileContent>(failure);
+        }
+    }
+
+    public ValueTask CloseAsync()
+    {
+        DeactivateOnIdle();
+        return default;
+    }
+
+    protected override async Task ReleaseAsync() => await (_pieces?.DisposeAsync() ?? default);
+}
