@@ -15,6 +15,7 @@ public sealed class SampleTests(RealStore real)
     [InlineData("Coordination lock", "a second caller does not get the lock", "the former holder changed nothing: sent")]
     [InlineData("Coordination lease", "services/api/1 is ready", "services/api/1 ended with its lease")]
     [InlineData("Coordination transact", "3 payments; alice has 10, bob has 90")]
+    [InlineData("Coordination file", "invoiced: 2 books: 30 EUR")]
     public async Task Sample_SaysWhatItShould(string command, params string[] lines)
     {
         var words = command.Split(' ');

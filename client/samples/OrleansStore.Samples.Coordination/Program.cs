@@ -1,5 +1,5 @@
-// Four small programs: a watch loop, a lock, a lease and a transaction.
-// Arguments: watch, lock, lease or transact; then the addresses of the datacenters, the nearest first. Default: those of `ostore-server`.
+// Five small programs: a watch loop, a lock, a lease, a transaction, and a file in a transaction.
+// Arguments: watch, lock, lease, transact or file; then the addresses of the datacenters, the nearest first. Default: those of `ostore-server`.
 using OrleansStore.Client;
 using OrleansStore.Samples.Coordination;
 
@@ -9,11 +9,12 @@ Func<IStore, Task>? run = args.FirstOrDefault() switch
     "lock" => LockSample.RunAsync,
     "lease" => LeaseSample.RunAsync,
     "transact" => TransactSample.RunAsync,
+    "file" => FileSample.RunAsync,
     _ => null,
 };
 if (run is null)
 {
-    Console.Error.WriteLine("The first argument must be watch, lock, lease or transact.");
+    Console.Error.WriteLine("The first argument must be watch, lock, lease, transact or file.");
     return 2;
 }
 
