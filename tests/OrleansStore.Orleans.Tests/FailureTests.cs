@@ -97,12 +97,13 @@ public sealed class FailureTests(StoreSilo silo)
     }
 
     [Theory]
-    [InlineData(StoreSilo.OverHttp, StoreLimits.DefaultMaxValueBytes)]
-    [InlineData("Default", StoreLimits.DefaultMaxValueBytes)]
-    [InlineData("Default", StoreLimits.MaxValueBytes)]
-    public async Task LargeState_IsRefused_AndTheOldStateStays(string provider, int characters)
+    [InlineData(true, StoreLimits.DefaultMaxValueBytes)]
+    [InlineData(false, StoreLimits.DefaultMaxValueBytes)]
+    [InlineData(false, StoreLimits.MaxValueBytes)]
+    public async Task LargeState_IsRefused_AndTheOldStateStays_WhenTheClientHasNoFiles(bool isOverHttp, int characters)
     {
-        var (storage, state) = (silo.Services.GetRequiredKeyedService<IGrainStorage>(provider), Cart.State(new string('x', 1_000_000)));
+        var client = new FaultyStore(isOverHttp ? silo.Http : silo.Services.GetRequiredService<IStore>());
+        var (storage, state) = (silo.StorageOn(client), Cart.State(new string('x', 1_000_000)));
         await storage.WriteStateAsync("s", _grain, state);
         state.State!.Text = new string('x', characters);
 

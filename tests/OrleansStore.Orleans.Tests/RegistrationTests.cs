@@ -60,10 +60,13 @@ public sealed class RegistrationTests(StoreSilo store)
         using var client = builder.UseOrleansClient(orleans => orleans.UseLocalhostClustering(store.GatewayPort)).Build();
         await client.StartAsync();
         var ledger = client.Services.GetRequiredService<IGrainFactory>().GetGrain<ILedgerGrain>(StoreSilo.NewName());
+        await ledger.AppendAsync("tea");
+        var key = (await store.ListKeysAsync("orleans/state/")).Single(each => each.Contains(ledger.GetPrimaryKeyString(), StringComparison.Ordinal));
+        await store.Http.PutTextAsync(key, "not a state").ThrowIfNotApplied();
 
-        var error = await Assert.ThrowsAsync<OrleansException>(() => ledger.AppendAsync(new string('x', StoreLimits.MaxValueBytes)));
+        var error = await Assert.ThrowsAsync<OrleansException>(ledger.ReadAsync);
 
-        Assert.Equal(ErrorCode.ValueTooLarge, error.GetStoreErrorCode());
+        Assert.Equal(ErrorCode.UnsupportedFormat, error.GetStoreErrorCode());
         await client.StopAsync();
     }
 

@@ -13,6 +13,9 @@ internal sealed class ProviderStore(string provider, Func<IStore> getStore)
     /// <summary>Whether the store is reached through this cluster, and so not before the silo is active.</summary>
     public bool IsInThisCluster => getStore() is GrainStore;
 
+    /// <summary>The files. Their calls throw <see cref="StoreException"/>, which <see cref="Failure"/> converts.</summary>
+    public StoreFiles Files => getStore().Files;
+
     /// <summary>A put that the default time to live of a keyspace does not apply to.</summary>
     public static Operation Put(StoreKey key, ReadOnlyMemory<byte> value, string contentType) => Operation.Put(key, value, contentType, Expiry.Permanent);
 
@@ -85,6 +88,9 @@ internal sealed class ProviderStore(string provider, Func<IStore> getStore)
         }
     }
 
+    public OrleansException Failure(string action, StoreException error) =>
+        ProviderFailure.Create(error.Code, $"{provider} could not {action} ({error.Code}). {error.Message}");
+
     /// <summary>Asks for the outcome of a write whose response was lost. The query also prevents the write from being applied later.</summary>
     private async ValueTask<Revision?> SettleAsync(StoreKey key, RequestId requestId, CancellationToken cancellationToken)
     {
@@ -111,7 +117,4 @@ internal sealed class ProviderStore(string provider, Func<IStore> getStore)
     private OrleansException UnknownOutcome(StoreKey key, string reason) => ProviderFailure.Create(
         ErrorCode.OutcomeUnknown,
         $"{provider} could not determine the outcome of a write to {key}. The write may or may not take effect, so read the data again. {reason}");
-
-    private OrleansException Failure(string action, StoreException error) =>
-        ProviderFailure.Create(error.Code, $"{provider} could not {action} ({error.Code}). {error.Message}");
 }
