@@ -131,7 +131,10 @@ internal sealed class FileDownloads(FileArguments shared)
     /// <summary>Writes a file under a temporary name, and renames it when it is complete, verified and on disk.</summary>
     private static async Task SaveAsync(StoreFileReadStream source, string local, TransferProgress progress, CancellationToken cancellationToken)
     {
-        var partial = Path.Join(Path.GetDirectoryName(Path.GetFullPath(local)), $".ostore-{Guid.NewGuid():N}.partial");
+        var directory = Path.GetDirectoryName(Path.GetFullPath(local));
+        var partial = Directory.Exists(directory)
+            ? Path.Join(directory, $".ostore-{Guid.NewGuid():N}.partial")
+            : throw new DirectoryNotFoundException($"The directory '{directory}' does not exist. Create it first.");
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0, PreallocationSize = source.Length };
         if (!OperatingSystem.IsWindows() && File.Exists(local))
         {

@@ -23,8 +23,7 @@ internal sealed class CommitUploadRequest(UploadCommit commit, FileTerms terms) 
         {
             try
             {
-                return await new NameCommit(scope, Name, Terms).RunAsync(
-                    $"commit|{commit.Upload.Id}", plan => commit.PlanAsync(plan, scope, _found.File, Terms, cancellationToken), cancellationToken);
+                return await CommitAsync(scope, _found.File, cancellationToken);
             }
             catch (StoreException refusal) when (refusal.Code is ErrorCode.UploadNotFound or ErrorCode.PreconditionFailed)
             {
@@ -39,5 +38,20 @@ internal sealed class CommitUploadRequest(UploadCommit commit, FileTerms terms) 
 
         var name = await scope.Records.GetAsync(Name, cancellationToken);
         return new FileWriteResult(_found.File, name?.CreateRevision == _found.File.Revision, Durability: 0);
+    }
+
+    private async ValueTask<FileWriteResult> CommitAsync(FileScope scope, StoreFileInfo upload, CancellationToken cancellationToken)
+    {
+        // A client that repeats a whole write under its idempotency key sends the same bytes in a new upload. Checksums identify that request, as for a put.
+        var content = commit is { Crc32C: { } checksum, Parts: { } parts } ? $"{checksum}|{string.Join(',', parts)}|{upload.ContentType}" : commit.Upload.Id;
+        var result = await new NameCommit(scope, Name, Terms)
+            .RunAsync($"commit|{content}", plan => commit.PlanAsync(plan, scope, upload, Terms, cancellationToken), cancellationToken);
+        if (result.File.Content != upload.Content)
+        {
+            var abort = Transaction.Of(Operation.Delete(ContentKeys.Of(ContentKind.Upload, upload.Content)));
+            scope.Start("abort the upload of a repeated write", async (records, token) => await records.WriteAsync(abort, token));
+        }
+
+        return result;
     }
 }
