@@ -3,6 +3,7 @@ using Amazon.S3;
 using OrleansStore.Client;
 using OrleansStore.Integration.Harness;
 using OrleansStore.S3.Tests.Support;
+using OrleansStore.Service.Access.Tables;
 using static OrleansStore.S3.Tests.Support.S3Store;
 
 namespace OrleansStore.S3.Tests;
@@ -92,6 +93,17 @@ public sealed class AccessTests(S3Store store)
         {
             await own.DisposeAsync();
         }
+    }
+
+    [Fact]
+    public void StoredKey_KeepsItsForm_AndHidesItsSecretInText()
+    {
+        var info = new AccessCredential("00000000000000aa", "app", CredentialKind.S3Key) { CreatedAt = new(5), Keyspace = "photos" };
+        var key = new StoredCredential(info, UserId: 7, Hash: null) { Secret = new("hunter2") };
+
+        Assert.Equal(
+            Utf8("""{"user":"app","userId":7,"kind":4,"created":5,"secret":"hunter2","keyspace":"photos"}"""), AccessRecords.Put(key).Value.ToArray());
+        Assert.DoesNotContain("hunter2", key.ToString(), StringComparison.Ordinal);
     }
 
     private static byte[] Utf8(string text) => System.Text.Encoding.UTF8.GetBytes(text);

@@ -42,6 +42,19 @@ public sealed class SignatureTests
         Assert.Equal(code, CodeOf(WithHeader(ListSignature), "/?max-keys=2&prefix=J", Signed.AddSeconds(seconds)));
 
     [Theory]
+    [InlineData("Fri, 24 May 2013 00:00:00 GMT", "SignatureDoesNotMatch")]
+    [InlineData("Fri, 24 May 2013 00:00:00 -0000", "SignatureDoesNotMatch")]
+    [InlineData("Fri, 24 May 2013 00:00:00 +0100", "RequestTimeTooSkewed")]
+    [InlineData("yesterday", "AccessDenied")]
+    public void Header_MayHaveItsTimeInTheDateHeader(string date, string code)
+    {
+        var request = WithHeader(ListSignature);
+        request.Headers.Remove("x-amz-date");
+        request.Headers.Date = date;
+        Assert.Equal(code, CodeOf(request, "/", Signed));
+    }
+
+    [Theory]
     [InlineData(86399, null)]
     [InlineData(86400, "AccessDenied")]
     [InlineData(-3600, "AccessDenied")]
@@ -49,7 +62,7 @@ public sealed class SignatureTests
 
     [Theory]
     [InlineData("Expires=86400", "Expires=604801", "AuthorizationQueryParametersError")]
-    [InlineData("Expires=86400", "Expires=-1", "AuthorizationQueryParametersError")]
+    [InlineData("Expires=86400", "Expires=-1", "AccessDenied")]
     [InlineData("%2Fs3%2F", "%2Fsqs%2F", "AuthorizationQueryParametersError")]
     [InlineData("%2F20130524", "%2F20130523", "AuthorizationQueryParametersError")]
     [InlineData("=host", "=host%3Bhost", "AuthorizationQueryParametersError")]

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Targets;
 
@@ -37,7 +38,7 @@ internal sealed class SignatureV4 : RequestSignature
         }
 
         var date = (string?)request.Headers["x-amz-date"] ?? request.Headers.Date;
-        if (!TryParseTime(date, StampFormat, out var time) && !TryParseTime(date, "r", out time))
+        if (!TryParseStamp(date, out var time) && !HeaderUtilities.TryParseDate(date, out time))
         {
             throw S3Error.AccessDenied.With("A signed request needs a valid x-amz-date or Date header, such as 20250131T235959Z.");
         }
@@ -61,14 +62,14 @@ internal sealed class SignatureV4 : RequestSignature
     public static SignatureV4 ReadQuery(HttpRequest request, S3Target target, DateTimeOffset now)
     {
         var malformed = S3Error.AuthorizationQueryParametersError;
-        if (target["X-Amz-Algorithm"] != Algorithm || !TryParseTime(target["X-Amz-Date"], StampFormat, out var time))
+        if (target["X-Amz-Algorithm"] != Algorithm || !TryParseStamp(target["X-Amz-Date"], out var time))
         {
             throw malformed.With($"A presigned URL needs X-Amz-Algorithm={Algorithm}, and an X-Amz-Date such as 20250131T235959Z.");
         }
 
-        if (!int.TryParse(target["X-Amz-Expires"], NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) || seconds > MaxExpiresSeconds)
+        if (!int.TryParse(target["X-Amz-Expires"], CultureInfo.InvariantCulture, out var seconds) || seconds > MaxExpiresSeconds)
         {
-            throw malformed.With($"X-Amz-Expires must be from 0 to {MaxExpiresSeconds} seconds, which is a week.");
+            throw malformed.With($"X-Amz-Expires must be a number of at most {MaxExpiresSeconds} seconds, which is a week.");
         }
 
         var fields = Fields.Read(target["X-Amz-Credential"], target["X-Amz-SignedHeaders"], target["X-Amz-Signature"], time, malformed);
@@ -102,8 +103,8 @@ internal sealed class SignatureV4 : RequestSignature
         return true;
     }
 
-    private static bool TryParseTime(string? text, string format, out DateTimeOffset time) =>
-        DateTimeOffset.TryParseExact(text, format, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out time);
+    private static bool TryParseStamp(string? text, out DateTimeOffset time) =>
+        DateTimeOffset.TryParseExact(text, StampFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out time);
 
     // An unsigned header such as x-amz-copy-source would let the holder of a presigned URL change what the request does.
     private static void RequireSigned(IHeaderDictionary headers, string[] signed)
@@ -146,7 +147,7 @@ internal sealed class SignatureV4 : RequestSignature
 
         public static Fields Read(string? credential, string? signedHeaders, string? signature, DateTimeOffset time, S3Error malformed)
         {
-            var (stamp, names) = (time.ToString(StampFormat, CultureInfo.InvariantCulture), signedHeaders?.Split(';'));
+            var (stamp, names) = (time.UtcDateTime.ToString(StampFormat, CultureInfo.InvariantCulture), signedHeaders?.Split(';'));
 
             // Repeated names would let a short request make the server hash one long header many times.
             if (credential is null || signature is null || names is not { Length: <= MaxSignedHeaders } || names.Distinct().Count() < names.Length)

@@ -26,6 +26,9 @@ public sealed class SecuredStoreTests
         exits 8 ostore export --prefix orders/ --token-file shop.token 2> refused
         grep -q -e '--keyspace default' refused
         ostore export --prefix orders/ --keyspace default --token-file shop.token | ostore import - --no-advance-revisions --expect 1 --token-file shop.token
+        export $(ostore access s3-key create shop --keyspace photos --ttl 1h)
+        ostore access s3-key list shop | grep "$AWS_ACCESS_KEY_ID" | grep -v "$AWS_SECRET_ACCESS_KEY" | grep -q 'keyspace photos'
+        ostore access s3-key delete "$AWS_ACCESS_KEY_ID"
         ostore access credential create shop --certificate alice
         [ "$(OSTORE_TOKEN= ostore get orders/1 --cert tls/alice-client.pem --key tls/alice-client.key)" = paid ]
         [ "$(curl -s --cacert tls/ca.pem --cert tls/alice-client.pem --key tls/alice-client.key $OSTORE_ENDPOINTS/v1/kv/orders/1)" = paid ]
