@@ -26,6 +26,7 @@ internal static class BlocksBinder
             DatabaseBytes = values.Size(SettingDefinitions.DatabaseBlocks) ?? defaults.DatabaseBytes,
             SweepInterval = values.Duration(SettingDefinitions.SweepInterval, second, TimeSpan.FromDays(30)) ?? defaults.SweepInterval,
             ScrubInterval = values.Duration(SettingDefinitions.BlockScrubInterval, second, TimeSpan.FromDays(365)) ?? defaults.ScrubInterval,
+            CopyDeadline = values.Duration(SettingDefinitions.CopyDeadline, 10 * second, TimeSpan.FromHours(1)) ?? defaults.CopyDeadline,
         };
     }
 }

@@ -91,6 +91,8 @@ internal static class SettingDefinitions
         "SweepInterval", "TIME", "How often a disk is searched for unused blocks, which then lie aside for as long. From 1s to 30d. Default: 1d.");
     public static readonly SettingDefinition BlockScrubInterval = new(
         "BlockScrubInterval", "TIME", "How often every block of every file is read and verified. From 1s to 365d. Default: 14d.");
+    public static readonly SettingDefinition CopyDeadline = new(
+        "CopyDeadline", "TIME", "The time in which a block must be stored, and after which a sweep may remove unused copies. From 10s to 1h. Default: 5m.");
     public static readonly SettingDefinition DiskReserve = new(
         "DiskReserve",
         "SIZE|PERCENT",
@@ -128,7 +130,7 @@ internal static class SettingDefinitions
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
         Advertise, Remotes, Clustering, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
-        DatabaseBlocks, SweepInterval, BlockScrubInterval, RecordScrubInterval,
+        DatabaseBlocks, SweepInterval, BlockScrubInterval, RecordScrubInterval, CopyDeadline,
         Blocks, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, LogLevel, LogFormat, Config,
     ];
 }

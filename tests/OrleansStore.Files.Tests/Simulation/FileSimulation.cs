@@ -35,6 +35,7 @@ internal sealed class FileSimulation : IDisposable
                 Requests = new FileRequestOptions { BlockBytes = blockBytes, UploadTimeToLive = TimeSpan.FromSeconds(12) },
                 CopyDeadline = TimeSpan.FromSeconds(10),
                 SweepInterval = TimeSpan.FromSeconds(15),
+                ScrubInterval = TimeSpan.FromSeconds(45),
             },
         });
         _calls = new ProcessCalls(_cluster);
@@ -79,7 +80,7 @@ internal sealed class FileSimulation : IDisposable
         stop.Cancel();
         Finish(working);
 
-        // The first reading makes each datacenter find its damaged copies. The second shows that collection has removed nothing that lives.
+        // The first reading meets the damaged copies that remain. The second shows that collection has removed nothing that lives.
         ReadBack();
         Settle();
         ReadBack();

@@ -16,6 +16,10 @@ public sealed class OwnCluster : IStartedCluster
 
     private const string CopyDeadlineFlag = "--copy-deadline";
 
+    // Only a scrub finds damage in the header of a copy, because reads do not use it.
+    private static readonly string[] QuickFlags =
+        [CopyDeadlineFlag, $"{CopyDeadline.TotalSeconds:0}s", "--sweep-interval", "15s", "--block-scrub-interval", "45s"];
+
     private static readonly TimeSpan ShortestStall = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LongestStall = TimeSpan.FromMilliseconds(700);
 
@@ -306,7 +310,7 @@ public sealed class OwnCluster : IStartedCluster
             "--peers", string.Join(',', peers),
             "--data", DataOf(datacenter),
             "--buckets", _options.Buckets.ToString(CultureInfo.InvariantCulture),
-            .. CollectsQuickly ? [CopyDeadlineFlag, $"{CopyDeadline.TotalSeconds:0}s", "--sweep-interval", "15s"] : Array.Empty<string>(),
+            .. CollectsQuickly ? QuickFlags : [],
             .. _options.Security.ArgumentsOf($"dc{datacenter + 1}"),
         ], _maxHeapBytes);
     }
