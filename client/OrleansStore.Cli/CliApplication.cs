@@ -8,6 +8,7 @@ using OrleansStore.Cli.Bench;
 using OrleansStore.Cli.Certificates;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Databases;
+using OrleansStore.Cli.Disks;
 using OrleansStore.Cli.Encryption;
 using OrleansStore.Cli.Files;
 using OrleansStore.Cli.Leases;
@@ -123,6 +124,7 @@ internal static class CliApplication
             new DatacenterCommands(runner),
             new KeyspaceCommands(runner),
             new BucketCommands(runner),
+            new DiskCommands(runner),
             new UpgradeCommands(runner),
             new EncryptionCommands(runner),
             new ExportCommand(runner),

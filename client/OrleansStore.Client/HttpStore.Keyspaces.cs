@@ -90,6 +90,18 @@ public sealed partial class HttpStore
     internal ValueTask<Contract.EncryptionAnswer> AdministerEncryptionAsync(bool rotates, CancellationToken cancellationToken) =>
         _transport.ExecuteAsync(new Request.AdministerEncryption(rotates), cancellationToken);
 
+    /// <summary>Lists the disks of all datacenters.</summary>
+    internal ValueTask<Contract.DisksAnswer> ListDisksAsync(CancellationToken cancellationToken) =>
+        _transport.ExecuteAsync(new Request.ListDisks(), cancellationToken);
+
+    /// <summary>Drains, resumes or scrubs a disk, or declares it lost.</summary>
+    internal ValueTask<Contract.DiskEntry> ChangeDiskAsync(string id, string action, CancellationToken cancellationToken) =>
+        _transport.ExecuteAsync(new Request.ChangeDisk(id, action), cancellationToken);
+
+    /// <summary>Starts a check of this keyspace's files, or goes on waiting for the one with an id.</summary>
+    internal ValueTask<Contract.FileCheckAnswer> CheckFilesAsync(bool isQuick, string? id, CancellationToken cancellationToken) =>
+        _transport.ExecuteAsync(new Request.CheckFiles(isQuick, id), cancellationToken);
+
     private static string CheckName(string name)
     {
         ArgumentNullException.ThrowIfNull(name);

@@ -90,6 +90,7 @@ internal static class ContractJson
 [JsonSerializable(typeof(CredentialBody)), JsonSerializable(typeof(CredentialsAnswer)), JsonSerializable(typeof(CallerAnswer))]
 [JsonSerializable(typeof(AccessModeBody)), JsonSerializable(typeof(AccessModeAnswer)), JsonSerializable(typeof(AccessStatusAnswer))]
 [JsonSerializable(typeof(BucketAnswer)), JsonSerializable(typeof(EncryptionAnswer))]
+[JsonSerializable(typeof(DisksAnswer)), JsonSerializable(typeof(FileCheckAnswer))]
 [JsonSerializable(typeof(KeyspaceBody)), JsonSerializable(typeof(KeyspacesAnswer)), JsonSerializable(typeof(RevisionsAnswer))]
 [JsonSerializable(typeof(AcquireLockBody)), JsonSerializable(typeof(HeldLockAnswer)), JsonSerializable(typeof(PageAnswer<LockStateAnswer>))]
 [JsonSerializable(typeof(GrantLeaseBody)), JsonSerializable(typeof(LeaseStateAnswer)), JsonSerializable(typeof(PageAnswer<LeaseAnswer>))]

@@ -9,6 +9,7 @@ using OrleansStore.Datacenters.Links;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Datacenters.Time;
 using OrleansStore.Datacenters.Uplinks;
+using OrleansStore.Files.Keeping.Hosting;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Grains.Links;
@@ -88,6 +89,7 @@ internal sealed partial class StoreEngine(
                 ? await StoreDatacenter.StartSharedAsync(settings, ListenAsync, bucketGrains, cluster, loggers, time)
                 : await StoreDatacenter.StartAsync(settings, ListenAsync, bucketGrains, loggers, time);
             datacenter.Files.Network.Silos = _options.IsShared ? services.GetRequiredService<ISiloDialer>() : null;
+            datacenter.Files.Keeping.Keepers.Actors = services.GetRequiredService<IKeeperActors>();
             bucketGrains.Replicas = datacenter.Buckets;
             topology.BucketCount = datacenter.BucketCount;
             (_datacenter, _gateways) = (datacenter, gateways);

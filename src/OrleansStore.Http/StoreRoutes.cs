@@ -35,6 +35,7 @@ internal static class StoreRoutes
         MapAdministration(api);
         MapBuckets(data);
         MapEncryption(api);
+        DiskRoutes.Map(api with { Tag = "disks" });
         AccessRoutes.Map(api with { Tag = "access" });
         MapMonitoring(api with { IsGuarded = false }, metrics, openApi, stopping);
     }

@@ -62,5 +62,14 @@ internal sealed class FileCommands : CommandGroup
         var watch = new FileWatch(options);
         Add("watch", "Prints the changes to files as they happen.", watch.Symbols, watch.RunAsync, "ostore file watch inbox/ --initial");
         Add("uploads", "Lists or aborts the uploads that are not finished.", list.UploadsSymbols, list.UploadsAsync, "ostore file uploads images/ --abort");
+        var check = new FileCheck();
+        Add(
+            "check",
+            "Verifies all files of the keyspace while the store runs, and names the damaged ones.\n"
+                + "The disks read every copy, and damaged copies are then repaired. Exits with 1 if there are faults.",
+            check.Symbols,
+            check.RunAsync,
+            "ostore file check",
+            "ostore file check --quick --output json");
     }
 }

@@ -24,6 +24,9 @@ internal sealed class HttpAdministration(CallEnvironment environment)
             bucket.Return<T>(environment.RunAsync(AdministrationCalls.AdministerBucket(bucket.Number, bucket.Action), (TimeSpan?)null, cancellationToken)),
         Request.AdministerEncryption encryption =>
             encryption.Return<T>(_storeWide.RunAsync(AdministrationCalls.AdministerEncryption(encryption.Rotates), (TimeSpan?)null, cancellationToken)),
+        Request.ListDisks disks => disks.Return<T>(_storeWide.RunAsync(DiskCalls.List(), (TimeSpan?)null, cancellationToken)),
+        Request.ChangeDisk disk => disk.Return<T>(_storeWide.RunAsync(DiskCalls.Change(disk.Id, disk.Action), (TimeSpan?)null, cancellationToken)),
+        Request.CheckFiles check => check.Return<T>(environment.RunAsync(DiskCalls.CheckFiles(check.IsQuick, check.Id), (TimeSpan?)null, cancellationToken)),
         Request.GetVersion get => get.Return<T>(_storeWide.RunAsync(AdministrationCalls.GetVersion(), get.Timeout, cancellationToken)),
         Request.FinalizeUpgrade finalize => finalize.Return<T>(_storeWide.RunAsync(AdministrationCalls.FinalizeUpgrade(), finalize.Timeout, cancellationToken)),
         Request.GetTopology get => get.Return<T>(_storeWide.RunAsync(new TopologyCall(HttpMethod.Get, "/v1/topology"), get.Timeout, cancellationToken)),

@@ -76,6 +76,12 @@ internal static class Request
 
     public sealed record AdministerEncryption(bool Rotates) : UnaryRequest<Contract.EncryptionAnswer>;
 
+    public sealed record ListDisks : UnaryRequest<Contract.DisksAnswer>;
+
+    public sealed record ChangeDisk(string Id, string Action) : UnaryRequest<Contract.DiskEntry>;
+
+    public sealed record CheckFiles(bool IsQuick, string? Id) : UnaryRequest<Contract.FileCheckAnswer>;
+
     public sealed record GetVersion(TimeSpan? Timeout) : UnaryRequest<StoreVersion>;
 
     public sealed record FinalizeUpgrade(TimeSpan? Timeout) : UnaryRequest<StoreVersion>;

@@ -92,7 +92,7 @@ public sealed class CollectionTests
         var steps = 0;
         for (var wasKilled = true; wasKilled; steps++)
         {
-            using var cluster = Start();
+            using var cluster = Start(sweepsOften: true);
             cluster.Put(1, "live", Bytes(Block));
             cluster.Execute(1, new CommitUploadRequest(Upload(cluster, "f"), FileTerms.None));
             cluster.Execute(1, new DeleteFileRequest("f", FileTerms.None));
@@ -116,7 +116,7 @@ public sealed class CollectionTests
             }
 
             // The orders to the disks die with the keeper, and the sweep makes up for them.
-            cluster.Await((1, 0, 0), () => cluster.Stock() is var stock ? (stock.Blocks, stock.Others, stock.Missing) : default);
+            cluster.Await((1, 0, 0, 0), cluster.Stock);
             Assert.Empty(cluster.RecordsOf(ContentKind.Layout));
             Assert.Equal(Bytes(Block), cluster.Read(1, "live"));
         }

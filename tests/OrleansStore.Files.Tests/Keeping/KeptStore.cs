@@ -35,9 +35,10 @@ internal static class KeptStore
         Upkeep = new() { DrainSweepInterval = TimeSpan.FromSeconds(2), CheckInterval = TimeSpan.FromMilliseconds(500) },
     };
 
-    public static VirtualCluster Start(int datacenters = 3, int disks = 1, KeepingOptions? times = null)
+    public static VirtualCluster Start(int datacenters = 3, int disks = 1, KeepingOptions? times = null, bool sweepsOften = false)
     {
-        var cluster = new VirtualCluster(new ClusterSettings { Datacenters = datacenters, BucketCount = 4, Blocks = OptionsFor(disks, times) });
+        var options = OptionsFor(disks, times) with { SweepInterval = sweepsOften ? TimeSpan.FromSeconds(2) : TimeSpan.FromDays(1) };
+        var cluster = new VirtualCluster(new ClusterSettings { Datacenters = datacenters, BucketCount = 4, Blocks = options });
         cluster.AwaitDisks();
         return cluster;
     }

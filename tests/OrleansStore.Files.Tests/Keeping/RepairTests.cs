@@ -147,6 +147,38 @@ public sealed class RepairTests
     }
 
     [Fact]
+    public void Keeper_ThatStandsStillUntilItsCopyIsSwept_NeverNamesIt()
+    {
+        using var cluster = Start(times: Idle, sweepsOften: true);
+        cluster.Put(1, "f", Bytes(Block));
+        cluster.Await("1 2 3", () => cluster.Places());
+        var key = MarkDamaged(cluster);
+        var move = Move(cluster, 2, key);
+        cluster.RunUntil(() => cluster.CopyFilesOf(3).Count == 2);
+
+        cluster.ProcessOf(2).Pause();
+        cluster.Await(1, () => cluster.CopyFilesOf(3).Count);
+        cluster.ProcessOf(2).Resume();
+        cluster.Finish(move);
+
+        Assert.Equal(("1 2 3!", (1, 0, 0, 0)), (cluster.Places(), cluster.Stock()));
+    }
+
+    [Fact]
+    public void Copy_ThatIsMissingAfterARestart_IsMadeAnew()
+    {
+        using var cluster = Start();
+        cluster.Put(1, "f", Bytes(Block));
+        cluster.Await("1 2 3", () => cluster.Places());
+        cluster.Run(3, async () => await cluster.DiskOf(3).DeleteAsync(cluster.CopyFilesOf(3).Single()));
+        cluster.Stop(3);
+
+        cluster.Restart(3);
+
+        cluster.Await(("1 2 3", (1, 0, 0, 0)), () => (cluster.Places(), cluster.Stock()));
+    }
+
+    [Fact]
     public void Check_FindsBrokenRules_AndNothingWhileFilesMoveAndEnd()
     {
         using var cluster = Start();

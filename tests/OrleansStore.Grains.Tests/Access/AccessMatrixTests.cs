@@ -8,6 +8,7 @@ using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Files;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Disks;
+using OrleansStore.Grains.Keepers;
 using OrleansStore.Grains.Silos;
 using OrleansStore.Grains.Tests.Harness;
 
@@ -77,7 +78,8 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         [typeof(ITokenRouterGrain), typeof(ITokenWatchGrain), typeof(IUploadGrain), typeof(IDownloadGrain), typeof(IStoreRouter)];
 
     private static readonly Type[] WithoutToken = [typeof(IRouterGrain), typeof(IKeyspaceRouterGrain), typeof(IEnvelopeGrain), typeof(IWatchGrain)];
-    private static readonly Type[] OnlyForSilos = [typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(ISiloPost), typeof(IDiskService)];
+    private static readonly Type[] OnlyForSilos =
+        [typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(ISiloPost), typeof(IDiskService), typeof(IKeeperGrain)];
 
     // Peers are cluster clients too, so these calls pass. Nothing is opened or delivered for a caller that is no peer.
     private static readonly Dictionary<string, Func<object?, bool>> ForPeers = new()

@@ -8,6 +8,7 @@ using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Disks;
 using OrleansStore.Grains.Hosting;
+using OrleansStore.Grains.Keepers;
 using OrleansStore.Grains.Silos;
 using OrleansStore.Grains.Tests.Harness;
 using OrleansStore.Service.Requests;
@@ -21,7 +22,7 @@ public sealed class PipelineCoverageTests
 {
     // These carry messages between the silos of the store, behind the pipeline. AccessMatrixTests shows who can call them.
     private static readonly Type[] BehindThePipeline =
-        [typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(IPeerGatewayGrain), typeof(ISiloPost), typeof(IDiskService)];
+        [typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(IPeerGatewayGrain), typeof(ISiloPost), typeof(IDiskService), typeof(IKeeperGrain)];
 
     [Fact]
     public async Task EveryGrainMethod_AndEveryEnvelope_PassesThePipeline()
