@@ -24,6 +24,7 @@ internal static class BlocksBinder
         {
             Directories = folders,
             DatabaseBytes = values.Size(SettingDefinitions.DatabaseBlocks) ?? defaults.DatabaseBytes,
+            AbsenceTime = values.Duration(SettingDefinitions.DiskAbsence, 10 * second, TimeSpan.FromDays(30)) ?? defaults.AbsenceTime,
             SweepInterval = values.Duration(SettingDefinitions.SweepInterval, second, TimeSpan.FromDays(30)) ?? defaults.SweepInterval,
             ScrubInterval = values.Duration(SettingDefinitions.BlockScrubInterval, second, TimeSpan.FromDays(365)) ?? defaults.ScrubInterval,
             CopyDeadline = values.Duration(SettingDefinitions.CopyDeadline, 10 * second, TimeSpan.FromHours(1)) ?? defaults.CopyDeadline,

@@ -87,6 +87,8 @@ internal static class SettingDefinitions
         "Default: the data folder, or the database.");
     public static readonly SettingDefinition DatabaseBlocks = new(
         "DatabaseBlocks", "SIZE", "The most that the blocks of files may take in a datacenter's database; 0 keeps new blocks out of it. Default: 64GB.");
+    public static readonly SettingDefinition DiskAbsence = new(
+        "DiskAbsence", "TIME", "How long a disk may be unreachable before its blocks are copied to other disks. From 10s to 30d. Default: 10m.");
     public static readonly SettingDefinition SweepInterval = new(
         "SweepInterval", "TIME", "How often a disk is searched for unused blocks, which then lie aside for as long. From 1s to 30d. Default: 1d.");
     public static readonly SettingDefinition BlockScrubInterval = new(
@@ -130,7 +132,7 @@ internal static class SettingDefinitions
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
         Advertise, Remotes, Clustering, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
-        DatabaseBlocks, SweepInterval, BlockScrubInterval, RecordScrubInterval, CopyDeadline,
+        DatabaseBlocks, DiskAbsence, SweepInterval, BlockScrubInterval, RecordScrubInterval, CopyDeadline,
         Blocks, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, LogLevel, LogFormat, Config,
     ];
 }

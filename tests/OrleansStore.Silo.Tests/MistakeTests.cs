@@ -10,6 +10,7 @@ public sealed class MistakeTests
     [InlineData("--buckets --data x", "--buckets needs a value")]
     [InlineData("--data a --data b", "--data is given more than once")]
     [InlineData("--copy-deadline 5s", "from 10s to 1h")]
+    [InlineData("--disk-absence 5s", "from 10s to 30d")]
     [InlineData("--sweep-interval 0", "from 1s to 30d")]
     [InlineData("--block-scrub-interval 2w", "from 1s to 365d")]
     [InlineData("--database-blocks much", "must be a size")]
