@@ -101,7 +101,7 @@ public sealed class StoreFileWriteStream : Stream
     /// <exception cref="InvalidOperationException">The caller is a grain that reaches the store through grains.</exception>
     public override void Write(byte[] buffer, int offset, int count) => Blocking.Run(_scope.KeepsContext, async () =>
     {
-        await WriteAsync(buffer, offset, count, CancellationToken.None).ConfigureAwait(false);
+        await WriteAsync(buffer.AsMemory(offset, count), CancellationToken.None).ConfigureAwait(false);
         return count;
     });
 

@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace OrleansStore;
 
-/// <summary>The keys of <see cref="NamespaceId.Contents"/>. A key has a <see cref="ContentKind"/>, the 16 hash bits that choose its bucket, and a rest.</summary>
+/// <summary>
+/// The keys of <see cref="NamespaceId.Contents"/>. A key has a <see cref="ContentKind"/>, the 16 hash bits that choose its bucket, and a rest.
+/// </summary>
 /// <remarks>Numbers are big-endian, so that keys sort by them.</remarks>
 internal static class ContentKeys
 {

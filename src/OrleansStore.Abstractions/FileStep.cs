@@ -19,7 +19,11 @@ internal abstract record FileStep
     /// <param name="Expiry">The expiry of the file.</param>
     /// <param name="Lease">The lease with which the file ends.</param>
     public sealed record Commit(
-        string Upload, ImmutableArray<(int Number, uint? Crc32C)>? Parts = null, uint? Crc32C = null, Expiry Expiry = default, LeaseId? Lease = null) : FileStep;
+        string Upload,
+        ImmutableArray<(int Number, uint? Crc32C)>? Parts = null,
+        uint? Crc32C = null,
+        Expiry Expiry = default,
+        LeaseId? Lease = null) : FileStep;
 
     public sealed record Move(string Source, string Target) : FileStep;
 

@@ -13,7 +13,9 @@ public readonly record struct NamespaceId(uint Value)
     public static readonly NamespaceId System = new(1);
 
     /// <summary>The names of files. A key is a path, and its value is described by <see cref="FileRecordLayout"/>.</summary>
-    /// <remarks>Earlier releases let grain callers use any number, so the two namespaces of files have numbers that no program is likely to have chosen.</remarks>
+    /// <remarks>
+    /// Earlier releases let grain callers use any number, so the two namespaces of files have numbers that no program is likely to have chosen.
+    /// </remarks>
     internal static readonly NamespaceId Files = new(0x9F11E5A1);
 
     /// <summary>All other records of files: uploads, blocks, trash and disks. Their keys are described by <see cref="ContentKeys"/>.</summary>

@@ -112,7 +112,8 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
                 if ((!operation.IsRead && !changed.Add((operation.Key, operation.Keyspace)))
                     || (name == "moveFile" && !changed.Add((new StoreKey(NamespaceId.Files, operation.Value), null))))
                 {
-                    throw json.Error($"The {(operation.Key.Namespace.BelongsToFiles ? "file" : "key")} is changed twice. Only one operation of a branch may change it.");
+                    throw json.Error(
+                        $"The {(operation.Key.Namespace.BelongsToFiles ? "file" : "key")} is changed twice. Only one operation of a branch may change it.");
                 }
             }
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Storage;
 using OrleansStore.Client;
+using OrleansStore.Orleans.State;
 using OrleansStore.Orleans.Tests.Support;
 using static OrleansStore.Orleans.Tests.Support.Entries;
 
@@ -15,7 +16,7 @@ public sealed class LargeStateTests(StoreSilo silo)
 
     private readonly GrainId _grain = NewGrain();
 
-    private IGrainStorage OverHttp => silo.StorageOn(silo.Http);
+    private GrainStorage OverHttp => silo.StorageOn(silo.Http);
 
     private string Path => $"orleans/state/shop/main/{_grain.Type}/{_grain.Key}/s";
 

@@ -56,7 +56,8 @@ public sealed class ListingTests(S3Store store)
     public async Task Probe()
     {
         var bucket = await store.CreateBucketAsync();
-        var e = await Assert.ThrowsAsync<Amazon.S3.AmazonS3Exception>(() => store.S3.PutObjectAsync(new() { BucketName = bucket, Key = "/root", ContentBody = "x" }));
+        var e = await Assert.ThrowsAsync<Amazon.S3.AmazonS3Exception>(
+            () => store.S3.PutObjectAsync(new() { BucketName = bucket, Key = "/root", ContentBody = "x" }));
         Assert.Fail(e.ResponseBody + await store.S3.GetPreSignedURLAsync(new() { BucketName = bucket, Key = "/root", Expires = DateTime.UtcNow.AddHours(1) }));
     }
 

@@ -1,6 +1,5 @@
 using OrleansStore.Client.Deletions;
 using OrleansStore.Client.Pipeline;
-using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Client.Orleans.Calls;
 

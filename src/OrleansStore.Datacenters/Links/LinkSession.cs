@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using OrleansStore.Consensus.Registers;
 using OrleansStore.Datacenters.Identity;
 using OrleansStore.Diagnostics;
@@ -6,6 +7,7 @@ using OrleansStore.Service.Peers;
 namespace OrleansStore.Datacenters.Links;
 
 /// <summary>One session of a link: a control connection and a bulk connection that are closed together. Runs on the links' scheduler.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, and its token is read after the session has closed.")]
 internal sealed class LinkSession : IFrameSink
 {
     private readonly PeerLink _link;

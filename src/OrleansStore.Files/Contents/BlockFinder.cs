@@ -73,7 +73,8 @@ internal sealed class BlockFinder(FileRecords records, StoreFileInfo file)
         }
 
         var first = ContentKeys.Block(file.Content, place.Part, place.Position - place.Start + 1);
-        var scan = new ScanRequest(first.Namespace, ContentKeys.Blocks(file.Content, place.Part).Bytes, first.Bytes, limit: PageBlocks, consistency: consistency);
+        var scan = new ScanRequest(
+            first.Namespace, ContentKeys.Blocks(file.Content, place.Part).Bytes, first.Bytes, limit: PageBlocks, consistency: consistency);
         return place.TakeAdjoining((await records.ScanPageAsync(scan, cancellationToken)).Records);
     }
 

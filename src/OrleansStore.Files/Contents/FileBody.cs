@@ -10,6 +10,8 @@ internal sealed record FileBody(Stream Stream)
     /// <summary>The checksum that the bytes must have; null for any.</summary>
     public uint? Crc32C { get; init; }
 
-    /// <summary>Is called once after the last byte and before the commit. It may throw, and it returns the attributes to store. An append ignores them.</summary>
+    /// <summary>
+    /// Is called once after the last byte and before the commit. It may throw, and it returns the attributes to store. An append ignores them.
+    /// </summary>
     public Func<CancellationToken, ValueTask<ProtocolAttributes>>? Complete { get; init; }
 }

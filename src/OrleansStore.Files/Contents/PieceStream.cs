@@ -1,6 +1,8 @@
 namespace OrleansStore.Files.Contents;
 
-/// <summary>Presents pieces of memory as a stream that can only be read asynchronously. It owns the enumerator, and must be disposed of asynchronously.</summary>
+/// <summary>
+/// Presents pieces of memory as a stream that can only be read asynchronously. It owns the enumerator, and must be disposed of asynchronously.
+/// </summary>
 internal sealed class PieceStream(IAsyncEnumerator<ReadOnlyMemory<byte>> pieces) : Stream
 {
     private ReadOnlyMemory<byte> _rest;

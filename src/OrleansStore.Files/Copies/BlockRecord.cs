@@ -22,7 +22,8 @@ internal sealed record BlockRecord(BlockId Id, int Length, ReadOnlyMemory<byte> 
     public static BlockRecord Decode(ReadOnlyMemory<byte> value)
     {
         var bytes = value.Span;
-        if (bytes.Length < FixedBytes || bytes[0] != Format || bytes.Length < FixedBytes + bytes[13] || (bytes.Length - FixedBytes - bytes[13]) % CopyBytes != 0)
+        if (bytes.Length < FixedBytes || bytes[0] != Format || bytes.Length < FixedBytes + bytes[13]
+            || (bytes.Length - FixedBytes - bytes[13]) % CopyBytes != 0)
         {
             throw new InvalidDataException("A block record is malformed.");
         }

@@ -70,7 +70,8 @@ internal sealed class FileTransactionRequest(
             _names.Add(guard is { Keyspace: null } and ({ Kind: not (GuardKind.ValueEquals or GuardKind.Compare or GuardKind.CompareRange) }
                 or { Kind: GuardKind.Compare, Field: not CompareField.Value })
                 ? (StoreAction.Read, guard.Key)
-                : throw new StoreException(ErrorCode.BadRequest, "A transaction can compare only whether a file of its own keyspace exists, and its revisions."));
+                : throw new StoreException(
+                    ErrorCode.BadRequest, "A transaction can compare only whether a file of its own keyspace exists, and its revisions."));
         }
 
         foreach (var step in otherwise.IsDefault ? steps : steps.AddRange(otherwise))
@@ -103,7 +104,8 @@ internal sealed class FileTransactionRequest(
             StoreReply<WriteResult> reply;
             try
             {
-                reply = await scope.Router.Service.WriteAsync(await PlanAsync(plan, scope, cancellationToken), identity, scope.Records.Context, cancellationToken);
+                reply = await scope.Router.Service.WriteAsync(
+                    await PlanAsync(plan, scope, cancellationToken), identity, scope.Records.Context, cancellationToken);
             }
             catch (StoreException refusal) when (hasId && refusal.Code is ErrorCode.NotFound or ErrorCode.UploadNotFound)
             {
@@ -135,7 +137,8 @@ internal sealed class FileTransactionRequest(
 
     private static bool IsOnFile(Guard guard) => guard.Key.Namespace == NamespaceId.Files;
 
-    private static ImmutableArray<Operation> OnRecords(ImmutableArray<FileStep> branch) => [.. branch.OfType<FileStep.OnRecords>().Select(step => step.Operation)];
+    private static ImmutableArray<Operation> OnRecords(ImmutableArray<FileStep> branch) =>
+        [.. branch.OfType<FileStep.OnRecords>().Select(step => step.Operation)];
 
     private static StoreException Changed() => new(ErrorCode.FileChanged, "Another write changed a file of the transaction meanwhile. Nothing changed.");
 
@@ -182,7 +185,9 @@ internal sealed class FileTransactionRequest(
             : ForCaller(first);
     }
 
-    /// <summary>Returns a step on each key that a caller's step changes, in the order of its plan. The first is the one whose outcome the caller gets.</summary>
+    /// <summary>
+    /// Returns a step on each key that a caller's step changes, in the order of its plan. The first is the one whose outcome the caller gets.
+    /// </summary>
     private Operation[] KeysOf(FileStep step) => step switch
     {
         FileStep.Commit =>

@@ -25,5 +25,7 @@ internal sealed class MoveFileRequest(string source, string target, Revision? so
     }
 
     protected override ValueTask<FileWriteResult> RunAsync(FileScope scope, CancellationToken cancellationToken) => new NameCommit(scope, Name, Terms).RunAsync(
-        $"move|{sourceRevision}|{source}", plan => FileMove.PlanAsync(plan, scope, _source, sourceRevision, target, Terms, cancellationToken), cancellationToken);
+        $"move|{sourceRevision}|{source}",
+        plan => FileMove.PlanAsync(plan, scope, _source, sourceRevision, target, Terms, cancellationToken),
+        cancellationToken);
 }

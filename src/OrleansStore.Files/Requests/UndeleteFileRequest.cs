@@ -18,7 +18,9 @@ internal sealed class UndeleteFileRequest(string path, Revision? version, FileTe
     {
         var commit = new NameCommit(scope, Name, Terms);
         return commit.RunAsync(
-            $"undelete|{version}", async plan => await PlanAsync(plan, scope, await commit.ReadAsync(plan, cancellationToken), cancellationToken), cancellationToken);
+            $"undelete|{version}",
+            async plan => await PlanAsync(plan, scope, await commit.ReadAsync(plan, cancellationToken), cancellationToken),
+            cancellationToken);
     }
 
     private async ValueTask<NameChange> PlanAsync(FilePlan plan, FileScope scope, StoreRecord? present, CancellationToken cancellationToken)

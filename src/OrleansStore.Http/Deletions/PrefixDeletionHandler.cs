@@ -39,7 +39,8 @@ internal static class PrefixDeletionHandler
             Count = result.Count,
         },
         WriteStatus.OutcomeUnknown => new Problem(
-            ProblemTypes.OutcomeUnknown, $"Some {NounOf(request.Namespace)}s may have been deleted. Repeat the request with the same Idempotency-Key to continue."),
+            ProblemTypes.OutcomeUnknown,
+            $"Some {NounOf(request.Namespace)}s may have been deleted. Repeat the request with the same Idempotency-Key to continue."),
         _ => ProblemDetails.Of(new WriteResult(result.Status, Revision.None) { RetryAfter = result.RetryAfter }, shortage),
     };
 

@@ -140,7 +140,8 @@ public sealed class NemesisRun
         await watches.BeginAsync().ConfigureAwait(false);
         await using var holders = new HolderGroup(_target, _options, _clock);
         await holders.BeginAsync().ConfigureAwait(false);
-        await using var files = _files = new FileGroup(_target, _options, _clock);
+        await using var files = new FileGroup(_target, _options, _clock);
+        _files = files;
         _awaited = "the first file to be written";
         await files.BeginAsync().ConfigureAwait(false);
         var working = Task.WhenAll(clients.Select(client => client.RunAsync(stop.Token)));

@@ -182,7 +182,8 @@ public sealed class RepairTests
     public void Check_FindsBrokenRules_AndNothingWhileFilesMoveAndEnd()
     {
         using var cluster = Start();
-        var files = new[] { "holed", "twice", "orphan", "0" }.Select(path => cluster.Put(1, path, Bytes(2 * Block)).File).ToList();
+        string[] paths = ["holed", "twice", "orphan", "0"];
+        var files = paths.Select(path => cluster.Put(1, path, Bytes(2 * Block)).File).ToList();
         var changing = cluster.Begin(2, async () =>
         {
             for (var i = 0; i < 40; i++)

@@ -81,7 +81,7 @@ public sealed class UploadTests : IDisposable
     [Fact]
     public void Uploads_AreListedByPath_AndFoundOnlyUnderIt()
     {
-        var uploads = new[] { "d/b", "d/a", "e", "d/a" }.Select(Create).ToList();
+        UploadName[] uploads = [Create("d/b"), Create("d/a"), Create("e"), Create("d/a")];
 
         var first = _store.Run(new ListUploadsRequest("d/") { Limit = 2 });
         var second = _store.Run(new ListUploadsRequest("d/") { After = (first.Uploads[^1].Path, first.Uploads[^1].Id) });
@@ -113,7 +113,8 @@ public sealed class UploadTests : IDisposable
         for (var attempt = 1; attempt <= 2; attempt++)
         {
             var applied = _store.Run(TransactionOf(Guard.NotExists(FileLimits.KeyOf("invoice")), "second"), through: attempt).Result;
-            Assert.Equal([OperationOutcome.Created, OperationOutcome.Created, OperationOutcome.Created, OperationOutcome.Deleted], applied.Operations.ToArray());
+            Assert.Equal(
+                [OperationOutcome.Created, OperationOutcome.Created, OperationOutcome.Created, OperationOutcome.Deleted], applied.Operations.ToArray());
         }
 
         Assert.Equal(["archive", "invoice"], _store.Run(new ListFilesRequest(string.Empty)).Items.Select(file => file.Path));
