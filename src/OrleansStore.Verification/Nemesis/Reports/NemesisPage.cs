@@ -37,7 +37,10 @@ public static class NemesisPage
 
     // One colour per fault kind, indexed by its value. They are pale, so that the lines in front of them stay visible.
     private static readonly string[] Colours =
-        ["#fff", "#ffd8b5", "#e9d8fd", "#ffcfd2", "#fbe38e", "#cdeac0", "#d0d7de", "#c7ecf2", "#f5d0e6", "#f0a8a8", "#b8c4f5", "#dfe3b4", "#e3c1a8", "#c9e0c9"];
+    [
+        "#fff", "#ffd8b5", "#e9d8fd", "#ffcfd2", "#fbe38e", "#cdeac0", "#d0d7de", "#c7ecf2", "#f5d0e6", "#f0a8a8", "#b8c4f5", "#dfe3b4", "#e3c1a8", "#c9e0c9",
+        "#a8dcd1",
+    ];
 
     /// <summary>Writes the page.</summary>
     /// <param name="report">The run.</param>
