@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using System.Collections.Immutable;
+using System.Collections.ObjectModel;
 using System.Text;
 
 namespace OrleansStore;
@@ -134,7 +134,7 @@ internal static class FileRecordLayout
         var count = ReadCount(ref rest);
         if (count == 0)
         {
-            return ImmutableDictionary<string, string>.Empty;
+            return ReadOnlyDictionary<string, string>.Empty;
         }
 
         var pairs = new SortedList<string, string>(count, StringComparer.Ordinal);

@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using System.Collections.ObjectModel;
 
 namespace OrleansStore;
 
@@ -14,5 +14,5 @@ internal sealed record ProtocolAttributes
     public string Checksum { get; init; } = string.Empty;
 
     /// <summary>Headers that are returned with the file, such as <c>Cache-Control</c>.</summary>
-    public IReadOnlyDictionary<string, string> Headers { get; init; } = ImmutableDictionary<string, string>.Empty;
+    public IReadOnlyDictionary<string, string> Headers { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 }

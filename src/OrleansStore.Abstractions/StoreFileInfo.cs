@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using System.Collections.ObjectModel;
 
 namespace OrleansStore;
 
@@ -24,7 +24,7 @@ public sealed record StoreFileInfo
     public uint Crc32C { get; init; }
 
     /// <summary>The metadata that the writer supplied. Names are in lower case.</summary>
-    public IReadOnlyDictionary<string, string> Metadata { get; init; } = ImmutableDictionary<string, string>.Empty;
+    public IReadOnlyDictionary<string, string> Metadata { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>When the file expires; null if it has no expiry.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }

@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using System.Collections.ObjectModel;
 
 namespace OrleansStore.Contract;
 
@@ -20,7 +20,7 @@ internal static class FileEntries
         Crc32C = FileText.ParseChecksum(file.Crc32c),
         ContentType = file.ContentType,
         Modified = TimeOf(file.Modified),
-        Metadata = file.Metadata ?? ImmutableDictionary<string, string>.Empty,
+        Metadata = file.Metadata ?? ReadOnlyDictionary<string, string>.Empty,
         ExpiresAt = file.Expires is { } end ? TimeOf(end) : null,
         Lease = file.Lease,
     };

@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using System.Collections.ObjectModel;
 using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
@@ -81,6 +81,6 @@ internal static class FileText
             }
         }
 
-        return (IReadOnlyDictionary<string, string>?)metadata ?? ImmutableDictionary<string, string>.Empty;
+        return (IReadOnlyDictionary<string, string>?)metadata ?? ReadOnlyDictionary<string, string>.Empty;
     }
 }

@@ -10,7 +10,7 @@ namespace OrleansStore.S3.Tests;
 [Collection(SharedStore.Name)]
 public sealed class ListingTests(S3Store store)
 {
-    private static readonly string[] Keys = ["/root", "a-b", "a-c-d", "a.b", "a/", "a/1", "a/2", "a/x/3", "a0", "ab/3", "b/1", "b/2"];
+    private static readonly string[] Keys = ["/top", "a-b", "a-c-d", "a.b", "a/", "a/1", "a/2", "a/x/3", "a0", "ab/3", "b/1", "b/2"];
 
     // Other servers have repeated a token with another delimiter (MinIO 20682), lost the prefix "/" (MinIO 21446), ended early under a partial prefix
     // (SeaweedFS 10652), skipped a directory after start-after (versitygw 1275), and reported a last page as truncated (versitygw 816).
@@ -50,15 +50,6 @@ public sealed class ListingTests(S3Store store)
         var pages = store.S3.Paginators.ListMultipartUploads(new() { BucketName = bucket, Delimiter = "/", MaxUploads = 1 }).Responses;
         var entries = await pages.Select(page => page.MultipartUploads?.Single().Key ?? page.CommonPrefixes.Single()).ToListAsync();
         Assert.Equal("a a d/ e", string.Join(' ', entries));
-    }
-
-    [Fact]
-    public async Task Probe()
-    {
-        var bucket = await store.CreateBucketAsync();
-        var e = await Assert.ThrowsAsync<Amazon.S3.AmazonS3Exception>(
-            () => store.S3.PutObjectAsync(new() { BucketName = bucket, Key = "/root", ContentBody = "x" }));
-        Assert.Fail(e.ResponseBody + await store.S3.GetPreSignedURLAsync(new() { BucketName = bucket, Key = "/root", Expires = DateTime.UtcNow.AddHours(1) }));
     }
 
     private static string Only(IEnumerable<S3Object>? objects, List<string>? prefixes) =>

@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using System.Collections.ObjectModel;
 using System.Text;
 
 namespace OrleansStore.Files.Names;
@@ -11,7 +11,7 @@ internal sealed record FileDescription
     public string ContentType { get; init; } = string.Empty;
 
     /// <summary>The metadata, with names in lower case.</summary>
-    public IReadOnlyDictionary<string, string> Metadata { get; init; } = ImmutableDictionary<string, string>.Empty;
+    public IReadOnlyDictionary<string, string> Metadata { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>The attributes, unless the body or the commit supplies them.</summary>
     public ProtocolAttributes Attributes { get; init; } = ProtocolAttributes.None;

@@ -67,11 +67,11 @@ public sealed class FileScanTests : IDisposable
             {
                 var bucket = KeyHash.Of(NamespaceId.Default, Bytes(path)).BucketOf(buckets);
                 var block = ContentKeys.Block(ContentOf(path), 0x7B617D, 0);
-                var range = FileHash.RangeOf(ContentKind.Block, bucket.Number, buckets);
+                var range = ContentRanges.RangeOf(ContentKind.Block, bucket.Number, buckets);
                 Assert.Equal(bucket, KeyHash.Of(NamespaceId.Files, Bytes(path)).BucketOf(buckets));
                 Assert.Equal(bucket, KeyHash.Of(NamespaceId.Contents, block.Bytes.Span).BucketOf(buckets));
                 Assert.True(range.Contains(block));
-                Assert.Equal((bucket.Number, bucket.Number), FileHash.BucketsOf(range, buckets));
+                Assert.Equal((bucket.Number, bucket.Number), ContentRanges.BucketsOf(range, buckets));
             }
         }
 

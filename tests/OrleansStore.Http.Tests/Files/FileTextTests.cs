@@ -8,7 +8,7 @@ namespace OrleansStore.Http.Tests.Files;
 [Trait("Category", "Property")]
 public sealed class FileTextTests
 {
-    private static readonly string[] Pieces = ["a", "/", "..", "%", "&", "=", "+", " ", "?", "#", "\r\n", "ä", "😀", "\"", "meta."];
+    private static readonly string[] Pieces = ["a", "/", "/../", "%", "&", "=", "+", " ", "?", "#", "\r\n", "ä", "😀", "\"", "meta."];
 
     private readonly Random _random = new(29);
 

@@ -1,6 +1,6 @@
 using OrleansStore.Files.Records;
 using OrleansStore.Placement;
-using OrleansStore.Placement.Hashing;
+using OrleansStore.Service.Routing.Scans;
 using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Files.Keeping.Keepers;
@@ -23,7 +23,7 @@ internal static class BucketRecords
     /// <summary>Lists the records of one kind in one bucket, linearizably.</summary>
     public static IAsyncEnumerable<StoreRecord> ScanBucketAsync(this FileRecords records, ContentKind kind, uint bucket, CancellationToken cancellationToken)
     {
-        var range = FileHash.RangeOf(kind, bucket, records.Router.Map.BucketCount);
+        var range = ContentRanges.RangeOf(kind, bucket, records.Router.Map.BucketCount);
         return records.ScanAsync(new ScanRequest(NamespaceId.Contents, start: range.Start, end: range.End, limit: ScanRequest.MaxLimit), cancellationToken);
     }
 }

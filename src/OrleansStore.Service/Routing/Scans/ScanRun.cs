@@ -89,7 +89,7 @@ internal sealed class ScanRun(
         }
 
         var (first, last) = request.Namespace == NamespaceId.Contents
-            ? FileHash.BucketsOf(KeyRange.Of(request.Namespace, request.Prefix, request.Start, request.End), map.BucketCount)
+            ? ContentRanges.BucketsOf(KeyRange.Of(request.Namespace, request.Prefix, request.Start, request.End), map.BucketCount)
             : (0, (uint)map.BucketCount.Value - 1);
         var all = ImmutableArray.CreateBuilder<BucketId>((int)(last - first + 1));
         for (var number = first; number <= last; number++)
