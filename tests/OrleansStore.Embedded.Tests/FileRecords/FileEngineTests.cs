@@ -66,7 +66,9 @@ public sealed class FileEngineTests
         store.Commit([.. Paths.Select(static path => PutInline(path))]);
         store.Commit(Operation.Put(block, default));
         store.World.RunFor(TimeSpan.FromMinutes(1));
-        Assert.Equal([(block, true)], changes);
+
+        // The first block also makes the datacenters register their disks.
+        Assert.Equal([(block, true)], changes.Where(static change => ContentKeys.KindOf(change.Key.Bytes.Span) != ContentKind.Disk));
         var first = Assert.Single(Leaders());
         Assert.Equal(1, store[first]!.Buckets.Activity.Awake);
 

@@ -50,8 +50,9 @@ public sealed class ConnectionTests
         cluster.World.RunFor(TimeSpan.FromSeconds(15));
         Assert.Equal(3, directory.Routes.Count);
         cluster.Network.CutBlocks(IdOf(2), IdOf(1));
-        cluster.RunUntil(() => directory.Routes.Count == 2, TimeSpan.FromSeconds(12));
+        cluster.RunUntil(() => directory.Reports.Any(static disk => !disk.IsReachable), TimeSpan.FromSeconds(12));
 
+        Assert.Equal(2, directory.Routes.Count);
         Assert.Equal(IdOf(2), Assert.Single(directory.Reports, static disk => !disk.IsReachable).Datacenter);
         Assert.Equal(LinkState.Up, cluster[1].Uplink.Links.StateOf(IdOf(2)));
         cluster.Heal(2);

@@ -55,7 +55,7 @@ public sealed class AccessRouteTests(SecuredStore store)
     [InlineData("PUT", "/v1/access/users/a%0Ab", null, "The name of a user")]
     [InlineData("PUT", "/v1/access/roles/a%2Fb", null, "The name of a role")]
     [InlineData("PUT", "/v1/access/roles/a", """{"rules":[{"prefix":"a","rights":[]}]}""", "at least one of the rights")]
-    [InlineData("POST", "/v1/access/credentials", """{"user":"a","kind":"password"}""", "token, openid or certificate")]
+    [InlineData("POST", "/v1/access/credentials", """{"user":"a","kind":"password"}""", "token, openid, certificate or s3")]
     [InlineData("POST", "/v1/access/credentials", """{"user":"a","ttl":"0s"}""", "time to live")]
     [InlineData("GET", "/v1/access/credentials?user=", null, "The name of a user")]
     public async Task BadInput_IsExplained(string method, string path, string? body, string reason) =>

@@ -29,7 +29,8 @@ public sealed class PipelineTests
     ];
 
     public static TheoryData<string> RequestTypes => [.. typeof(StoreRouter).Assembly.GetTypes()
-        .Where(type => IsRequest(type) && type.Namespace != typeof(WhoAmIRequest).Namespace).Select(type => type.FullName!)];
+        .Where(type => IsRequest(type) && type.Namespace != typeof(WhoAmIRequest).Namespace && type != typeof(BucketTimeRequest))
+        .Select(type => type.FullName!)];
 
     [Theory]
     [MemberData(nameof(RequestTypes))]
@@ -65,6 +66,15 @@ public sealed class PipelineTests
         Assert.Throws<StoreException>(() => Execute(fixture, typeof(StoreRouter).Assembly.GetTypes().Single(each => each.Name == type)));
 
         Assert.Equal(expected, $"{policy.Checks[0].Scope} {policy.Checks[0].Access.Action}");
+    }
+
+    [Fact]
+    public void RequestOfTheStoreItself_IsRefused_EvenIfThePolicyAllowsEverything()
+    {
+        using var fixture = new RouterFixture(authorizer: new RecordingPolicy(allows: true));
+
+        Assert.Equal(ErrorCode.Forbidden, Assert.Throws<StoreException>(() => Execute(fixture, typeof(BucketTimeRequest))).Code);
+        Assert.Empty(fixture.Copies);
     }
 
     [Fact]

@@ -195,7 +195,7 @@ public sealed class GoldenForwardTests
     {
         // Append only, and 0 is never valid.
         CheckNumbers<WireKind>("Raft Request Reply SnapshotOffer SnapshotChunk SnapshotProgress Heartbeats PositionsQuestion Positions");
-        CheckNumbers<RequestKind>("Write Outcome Read Page RememberedWrite History Part Query OverQuota");
+        CheckNumbers<RequestKind>("Write Outcome Read Page RememberedWrite History Part Query OverQuota OverFileQuota");
         CheckNumbers<ReplyKind>("Write Outcome Read Page NotSent Lost History Vote Query");
         CheckNumbers<VoteStatus>("None Yes Committed No");
         CheckNumbers<PartVerdict>("Commit Abort Settle Ask");
