@@ -63,6 +63,17 @@ public readonly struct RecordReader
         }
     }
 
+    /// <summary>Returns the records of all namespaces that follow a key, or all records for null.</summary>
+    internal IEnumerable<PackedRecord> After(StoreKey? key)
+    {
+        // The first possible key after a key is that key with a zero byte appended.
+        var cursor = _records.Seek(key is { } last ? [.. MapKeyOf(last), 0] : []);
+        while (cursor.MoveNext())
+        {
+            yield return new PackedRecord(cursor.Current);
+        }
+    }
+
     internal TreeCursor<ByKey> Seek(ReadOnlySpan<byte> mapKey) => _records.Seek(mapKey);
 
     /// <summary>Returns the records with a key prefix, in key order. Enumerate them before the state's next command.</summary>

@@ -21,6 +21,16 @@ public sealed partial class BucketReplica
 
     private bool IsCatchingUp => _catchUpTo != LogIndex.None;
 
+    /// <summary>Applies the deferred entries now, because the state is needed.</summary>
+    internal void FinishCatchUp()
+    {
+        if (IsCatchingUp)
+        {
+            EndCatchUp();
+            Flush();
+        }
+    }
+
     /// <summary>Defers applying the recovered log.</summary>
     private void BeginCatchUp(RaftStartState start)
     {

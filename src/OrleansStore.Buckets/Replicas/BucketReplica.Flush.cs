@@ -246,6 +246,7 @@ public sealed partial class BucketReplica
 
             _applied = entry.Index;
             _appliedTerm = entry.Term;
+            FillRetained();
             _logBytesSinceSnapshot += entry.SizeBytes;
             _appliedBytesSinceTrim += entry.SizeBytes;
             _bytesSinceRelease += entry.SizeBytes;

@@ -38,12 +38,7 @@ public sealed partial class BucketReplica
         }
         else if (request is ReadRequest { Consistency: not ReadConsistency.Linearizable } or PageRequest { Scan.Consistency: not ReadConsistency.Linearizable })
         {
-            if (IsCatchingUp)
-            {
-                EndCatchUp();
-                Flush();
-            }
-
+            FinishCatchUp();
             AnswerHere(token, request);
             LearnWhatWasMissed();
         }

@@ -120,6 +120,7 @@ public sealed partial class BucketReplica
         (_state, _wholeLog) = (state, null);
         _applied = snapshot.Metadata.Index;
         _appliedTerm = snapshot.Metadata.Term;
+        FillRetained();
         _configIndex = LogIndex.None;
         _logBytesSinceSnapshot = 0;
         _snapshotRecordBytes = state.RecordBytes;

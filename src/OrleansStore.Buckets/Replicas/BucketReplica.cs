@@ -33,6 +33,9 @@ public sealed partial class BucketReplica : ISnapshotSource
     // Set if the reachable members changed while this replica slept. The group may have accepted writes and gone back to sleep without it.
     private bool _mayHaveMissedWrites;
 
+    // The states that running backups need. Each observes every applied entry until it has taken its copy.
+    private RetainedState[] _retained = [];
+
     /// <summary>Starts a replica.</summary>
     /// <param name="options">Its options; they must not change afterwards.</param>
     /// <param name="start">
@@ -183,6 +186,9 @@ public sealed partial class BucketReplica : ISnapshotSource
     /// <summary>Whether disk space is short. If so, snapshots are taken sooner to free the log and the previous snapshot, and less log is retained.</summary>
     public bool IsSpaceShort { get; set; }
 
+    /// <summary>Whether a backup is looking for a cut. Ticks then propose nothing, so expiries wait until it has ended.</summary>
+    internal bool IsHeld { get; set; }
+
     /// <summary>How many ticks may pass before one must be delivered, as of the last flush and if nothing else comes in; at least 1.</summary>
     public int TicksUntilDue =>
         PendingRequests > 0 || IsCatchingUp || (_core.Role == RaftRole.Leader && (WakeAt is not null || IsChangingMembers || _state.IsHollow))
@@ -212,7 +218,11 @@ public sealed partial class BucketReplica : ISnapshotSource
         ContinueCatchUp();
         HandOverIfUnfit();
         ExpireRequests();
-        AdvanceTimeIfDue();
+        if (!IsHeld)
+        {
+            AdvanceTimeIfDue();
+        }
+
         SendOutboxMessages();
         SettleParts();
         AnswerConfirmedWrites();
@@ -285,6 +295,21 @@ public sealed partial class BucketReplica : ISnapshotSource
     {
         Observe(time);
         return _core.ProposeConfigChange(time.Now, change);
+    }
+
+    /// <summary>Sets the states that the replica fills when it has applied their entries.</summary>
+    internal void Retain(RetainedState[] states)
+    {
+        _retained = states;
+        FillRetained();
+    }
+
+    private void FillRetained()
+    {
+        foreach (var retained in _retained)
+        {
+            retained.Observe(_applied, _state);
+        }
     }
 
     private void Observe(ReplicaTime time) => _time = time;

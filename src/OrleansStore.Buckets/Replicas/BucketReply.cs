@@ -21,6 +21,9 @@ public readonly record struct BucketReply(
     /// <summary>The answer to a <see cref="QueryRequest"/>.</summary>
     public WriteResult? Query { get; init; }
 
+    /// <summary>The answer to a <see cref="CutRequest"/>.</summary>
+    internal CutAnswer? Cut { get; init; }
+
     /// <summary>
     /// The replica's applied index when it answered, or <see cref="LogIndex.None"/> if unknown. Any replica that has applied this index reflects everything in
     /// the answer.
@@ -33,5 +36,6 @@ public readonly record struct BucketReply(
 
     /// <summary>Whether the reply has an answer. If not, the replica failed while the request was in progress.</summary>
     public bool IsAnswer =>
-        Write is not null || Outcome is not null || Read is not null || Page is not null || History is not null || Vote is not null || Query is not null;
+        Write is not null || Outcome is not null || Read is not null || Page is not null || History is not null || Vote is not null || Query is not null
+        || Cut is not null;
 }

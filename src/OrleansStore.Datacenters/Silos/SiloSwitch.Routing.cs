@@ -21,6 +21,7 @@ public sealed partial class SiloSwitch
 
                 // Any silo can collect the positions from all silos.
                 WireKind.PositionsQuestion => Deliver(from, linkClass, payload),
+                WireKind.Cut => RouteToAll(from, linkClass, hops, header.Epoch, payload),
                 WireKind.Heartbeats => RouteHeartbeats(from, linkClass, hops, header.Epoch, payload),
                 _ => RouteTo(header.Bucket, from, linkClass, hops, payload),
             };
@@ -36,6 +37,22 @@ public sealed partial class SiloSwitch
     {
         _buckets?.OnPayload(from, linkClass, payload);
         return _buckets is not null;
+    }
+
+    /// <summary>Passes a step of a backup's cut to every silo. Only this one responds to it.</summary>
+    private bool RouteToAll(DatacenterId from, LinkClass linkClass, byte hops, Epoch epoch, ReadOnlySpan<byte> payload)
+    {
+        if (hops == 0)
+        {
+            var copy = new ArrayBufferWriter<byte>();
+            CutCodec.Encode(epoch, CutCodec.Decode(payload) with { CorrelationId = null }, copy);
+            foreach (var silo in _cluster.Members.Remove(_cluster.Self))
+            {
+                Forward(silo, from, linkClass, hops, copy.WrittenSpan);
+            }
+        }
+
+        return Deliver(from, linkClass, payload);
     }
 
     private bool RouteReply(ulong correlationId, DatacenterId from, LinkClass linkClass, byte hops, ReadOnlySpan<byte> payload)
@@ -155,7 +172,9 @@ public sealed partial class SiloSwitch
         try
         {
             var header = PayloadHeader.Read(payload);
-            return header.Kind is WireKind.Reply or WireKind.Heartbeats or WireKind.PositionsQuestion or WireKind.Positions ? null : header.Bucket;
+            return header.Kind is WireKind.Reply or WireKind.Heartbeats or WireKind.PositionsQuestion or WireKind.Positions or WireKind.Cut
+                ? null
+                : header.Bucket;
         }
         catch (Exception reason) when (reason is CorruptionException or UnknownPayloadException)
         {

@@ -237,6 +237,8 @@ internal sealed partial class BucketHost
         _promisedUntil = replica.PromisedUntil;
         EndMove();
         LeaveFollowers(replica);
+        Array.ForEach(_silo.Cuts.Marks, mark => mark.OnUnloaded(Bucket, replica.Applied));
+        _seenMarks = null;
         _replica = null;
         _asleepSince = null;
         _log!.Close();

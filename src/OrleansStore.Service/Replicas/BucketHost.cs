@@ -44,6 +44,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
     private GroupConfig? _seenConfig;
     private StatelessMembers? _seenStateless;
     private PlacementMap? _seenPlacement;
+    private CutMark[]? _seenMarks;
 
     // The configuration that was found to match the topology under the last view.
     private GroupConfig? _settledConfig;
@@ -199,6 +200,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         try
         {
             PassTicks();
+            FollowMarks();
             process(this);
             EndTurn();
         }
@@ -226,6 +228,13 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
 
         for (var i = 0; i < MaxInputsPerTurn && State != HostState.Activating && _mailbox.TryPeek(out var input); i++)
         {
+            FollowMarks();
+            if (_silo.Cuts.IsHolding && MayAppend(input) && _silo.Cuts.TryDefer(this, input))
+            {
+                _mailbox.Drop();
+                continue;
+            }
+
             if (State == HostState.Inactive && input.Wakes && !CanWaitAsleep(input))
             {
                 // The input stays where it is; it is processed when the replica is loaded.
@@ -249,10 +258,34 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         ApplyClusterView(replica);
         RetryBlockedWrites();
 
-        // Do this before the tick, which may put the group to sleep.
-        MoveMembers(replica, time);
+        replica.IsHeld = _silo.Cuts.IsHolding;
+        if (!replica.IsHeld)
+        {
+            // Do this before the tick, which may put the group to sleep.
+            MoveMembers(replica, time);
+        }
+
         replica.Tick(time);
     }
+
+    /// <summary>Has the replica retain its state for each backup that has set a mark since the last input.</summary>
+    private void FollowMarks()
+    {
+        if (_silo.Cuts.Marks is var marks && !ReferenceEquals(marks, _seenMarks) && _replica is { } replica)
+        {
+            _seenMarks = marks;
+            replica.Retain(CutMark.Retain(marks, Bucket, replica.Status.LastIndex));
+        }
+    }
+
+    /// <summary>Whether an input can add a log entry. A read can, if it must wait for an election.</summary>
+    private bool MayAppend(HostInput input) => input is HostInput.Due || (input as HostInput.Request)?.Content switch
+    {
+        WriteRequest or PartRequest or OutcomeRequest => true,
+        ReadRequest { Consistency: ReadConsistency.Linearizable } or PageRequest { Scan.Consistency: ReadConsistency.Linearizable } or QueryRequest =>
+            _replica?.Status is not ({ Role: RaftRole.Leader } or { Role: RaftRole.Follower, Hibernation: HibernationPhase.Awake }),
+        _ => false,
+    };
 
     /// <summary>Reports the skipped ticks to the replica. The count is capped, so a pause or a long turn does not make its timers jump.</summary>
     private void PassTicks()
@@ -386,6 +419,13 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         if (_replica is not { } replica || !HoldsClaim)
         {
             request.Reply(Refusals.Unavailable(request.Content));
+            return;
+        }
+
+        if (request.Content is CutRequest cut)
+        {
+            replica.FinishCatchUp();
+            request.Reply(new BucketReply(0) { Cut = _silo.Cuts.Answer(Bucket, cut) });
             return;
         }
 

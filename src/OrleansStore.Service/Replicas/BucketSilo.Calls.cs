@@ -24,7 +24,7 @@ public sealed partial class BucketSilo
     // The first feature level that supports history reads.
     private const uint HistoryLevel = 3;
 
-    // The first feature level that supports increments with an expiry, and files.
+    // The first feature level that supports increments with an expiry, files and backups.
     private const uint FilesLevel = 4;
 
     // Calls that wait for an answer, by correlation id.
@@ -176,6 +176,7 @@ public sealed partial class BucketSilo
     // Older releases treat a payload with an unknown kind or consistency as corrupt.
     private bool CanRead(DatacenterId to, BucketRequest request) => to == Local || _environment.Links.FeatureLevelOf(to) >= request switch
     {
+        CutRequest => FilesLevel,
         WriteRequest write when TransactionCodec.NeedsLevel3(write.Transaction) => FilesLevel,
         PartRequest { Command: PrepareCommand prepare } when TransactionCodec.NeedsLevel3(prepare.Part.Transaction) => FilesLevel,
         QueryRequest { Transaction.UsesFiles: true } or PageRequest { Scan.Delimiter.IsEmpty: false } => FilesLevel,

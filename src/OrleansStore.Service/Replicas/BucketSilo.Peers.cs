@@ -32,6 +32,10 @@ public sealed partial class BucketSilo
             {
                 Messenger.TrySendPositions(from, PositionsPart.Unknown(PositionsCodec.DecodeQuestion(payload)));
             }
+            else if (header.Kind == WireKind.Cut && CutCodec.Decode(payload).CorrelationId is { } id)
+            {
+                Messenger.TrySendPositions(from, PositionsPart.Unknown(id));
+            }
         }
         catch (Exception reason) when (reason is CorruptionException or UnknownPayloadException)
         {
@@ -95,7 +99,10 @@ public sealed partial class BucketSilo
                 OnChunk(from, chunk.Bucket, chunk.TransferId, chunk.Offset, chunk.Bytes);
                 break;
             case WireKind.PositionsQuestion:
-                OnPositionQuery(from, PositionsCodec.DecodeQuestion(payload));
+                OnPositionQuery(from, PositionsCodec.DecodeQuestion(payload), ListPositionsAsync);
+                break;
+            case WireKind.Cut:
+                OnCutMessage(from, CutCodec.Decode(payload));
                 break;
             case WireKind.Positions:
                 OnPositions(from, PositionsCodec.Decode(payload));

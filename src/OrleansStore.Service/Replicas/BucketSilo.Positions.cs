@@ -58,6 +58,73 @@ public sealed partial class BucketSilo
         return answers;
     }
 
+    /// <summary>Sends a step of a backup's cut to every reachable silo of the store, including this one.</summary>
+    internal void Announce(CutMessage message)
+    {
+        foreach (var peer in ListCutPeers())
+        {
+            Messenger.TrySend(peer, message);
+        }
+
+        AnnounceLocally(message);
+    }
+
+    /// <summary>
+    /// As <see cref="Announce"/>, and returns the log positions of the datacenters that respond. Unlike those of <see cref="QueryPositionsAsync"/>, they are
+    /// never cached: each is read after this call began.
+    /// </summary>
+    internal async Task<Dictionary<DatacenterId, PositionReport>> AnnounceAndQueryAsync(CutMessage message)
+    {
+        List<PositionQuery> queries = [];
+        foreach (var peer in ListCutPeers())
+        {
+            var id = CallId.Create(_callTag, Interlocked.Increment(ref _lastCall));
+            queries.Add(_positionQueries[id] = new PositionQuery(peer, Now));
+            if (_isStopping || !Messenger.TrySend(peer, message with { CorrelationId = id }))
+            {
+                queries[^1].End();
+            }
+        }
+
+        AnnounceLocally(message);
+        var reports = new Dictionary<DatacenterId, PositionReport> { [Local] = await ReadPositionsAsync() };
+        foreach (var query in queries)
+        {
+            if (await query.Answer is { } report)
+            {
+                reports.Add(query.Peer, report);
+            }
+        }
+
+        return reports;
+    }
+
+    private IEnumerable<DatacenterId> ListCutPeers() => Placement.Topology.Datacenters
+        .Select(static datacenter => datacenter.Id)
+        .Where(peer => peer != Local && IsReachable(peer) && _environment.Links.FeatureLevelOf(peer) >= FilesLevel);
+
+    private void AnnounceLocally(CutMessage message)
+    {
+        if (Gate.IsShared)
+        {
+            // The links deliver it to this silo and to all others of the datacenter.
+            Messenger.TrySend(Local, message);
+        }
+        else
+        {
+            Cuts.Apply(message, Now);
+        }
+    }
+
+    private void OnCutMessage(DatacenterId from, CutMessage message)
+    {
+        Cuts.Apply(message, Now);
+        if (message.CorrelationId is { } id)
+        {
+            OnPositionQuery(from, id, ReadPositionsAsync);
+        }
+    }
+
     private PositionQuery StartQuery(DatacenterId peer, MonotonicTime notBefore)
     {
         if (_lastPositionQueries.TryGetValue(peer, out var last) && last.SentAt >= notBefore
@@ -85,7 +152,7 @@ public sealed partial class BucketSilo
         }
     }
 
-    private void OnPositionQuery(DatacenterId from, ulong id) => RunInTurns(async () =>
+    private void OnPositionQuery(DatacenterId from, ulong id, Func<Task<PositionReport>> read) => RunInTurns(async () =>
     {
         if (_isLeaving || IsWithdrawing || StorageFailure is not null)
         {
@@ -96,7 +163,7 @@ public sealed partial class BucketSilo
         PositionReport report;
         try
         {
-            report = await ListPositionsAsync();
+            report = await read();
         }
         catch (Exception reason) when (IsTransient(reason))
         {

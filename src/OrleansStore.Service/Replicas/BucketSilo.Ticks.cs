@@ -1,3 +1,5 @@
+using OrleansStore.Service.Memory;
+
 namespace OrleansStore.Service.Replicas;
 
 /// <content>Drives all buckets from one timer.</content>
@@ -84,6 +86,7 @@ public sealed partial class BucketSilo
         {
             try
             {
+                TickCuts();
                 CheckClock();
                 RefreshClusterView();
                 CountReach();
@@ -109,6 +112,16 @@ public sealed partial class BucketSilo
                 Volatile.Write(ref _isTicking, 0);
             }
         });
+    }
+
+    private void TickCuts()
+    {
+        Cuts.Tick(Now);
+        if (Memory.State >= MemoryState.Full)
+        {
+            // Writes matter more than a backup, which can read from another replica or start over.
+            Array.ForEach(Cuts.Marks, mark => mark.DiscardOutdated(bucket => StatusOf(bucket)?.Applied ?? LogIndex.None));
+        }
     }
 
     private void TickHosts()

@@ -77,7 +77,8 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
         _received = new TurnGroup(this);
         _completed = new TurnGroup(this);
         _watches = new WatchHub(this);
-        Contents = new ContentFeed(_active);
+        Cuts = new CutTable(options.Raft.TickInterval);
+        Contents = new ContentFeed(_active, Cuts);
         _moveWaker = new MoveWaker(this, WakeInTurn);
         _clusterView = ClusterView.Refresh(null, environment, MayLead, refusesWritesWith: null, DatacenterCondition.None, MemoryState.Ample);
     }
@@ -127,6 +128,8 @@ public sealed partial class BucketSilo : IBucketClient, IPeerHandler, ILogComple
     internal SiloMetrics Metrics { get; }
 
     internal ContentFeed Contents { get; }
+
+    internal CutTable Cuts { get; }
 
     ushort IBucketClient.FeatureFloor => Members.FeatureFloor;
 

@@ -6,13 +6,17 @@ namespace OrleansStore.Service.Replicas;
 /// <summary>Tells the file system which buckets of this process need a keeper, and what changes in them. It wakes no bucket. Safe for concurrent use.</summary>
 /// <remarks>A bucket that needs a keeper does not hibernate and is always due. So it gets a leader after a restart or a failure without any request.</remarks>
 /// <param name="loaded">The hosts whose replica is in memory.</param>
-internal sealed class ContentFeed(IReadOnlyDictionary<BucketId, BucketHost> loaded)
+/// <param name="cuts">The cuts of the running backups.</param>
+internal sealed class ContentFeed(IReadOnlyDictionary<BucketId, BucketHost> loaded, CutTable cuts)
 {
     /// <summary>
     /// Raised when a leader has applied a change in <see cref="NamespaceId.Contents"/>, with the key and its new record, or null for a removal. Changes
     /// before its term are not reported. Handlers run in the bucket's turn, and must not block or throw.
     /// </summary>
     public event Action<BucketId, StoreKey, StoreRecord?>? Changed;
+
+    /// <summary>A running backup needs the blocks of the files that existed at this time; null if none is running.</summary>
+    public WallTime? BackupTime => cuts.OldestBegan;
 
     /// <summary>Lists the buckets that this process leads and that have block records, trash entries or leftovers, in ascending order.</summary>
     public List<(BucketId Bucket, Term Term)> ListLed()

@@ -118,6 +118,9 @@ internal sealed class PeerMessenger(IPeerLinks links)
     public bool TrySendPositionQuery(DatacenterId to, ulong id) =>
         TrySend(to, LinkClass.Control, (Epoch, Id: id), static (query, buffer) => PositionsCodec.EncodeQuestion(query.Epoch, query.Id, buffer));
 
+    public bool TrySend(DatacenterId to, CutMessage message) =>
+        TrySend(to, LinkClass.Control, (Epoch, Message: message), static (cut, buffer) => CutCodec.Encode(cut.Epoch, cut.Message, buffer));
+
     /// <remarks>The positions are sent with the epoch in which they were read, which may no longer be current.</remarks>
     public bool TrySendPositions(DatacenterId to, PositionsPart part) =>
         TrySend(

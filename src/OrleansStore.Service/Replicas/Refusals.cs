@@ -37,6 +37,7 @@ internal static class Refusals
         PartRequest => new BucketReply(0) { Vote = new Vote(VoteStatus.None, new WriteResult(write, Revision.None)) },
         QueryRequest => new BucketReply(0) { Query = new WriteResult(write, Revision.None) },
         HistoryRequest => new BucketReply(0) { History = HistoryAnswer.Unavailable },
+        CutRequest => new BucketReply(0) { Cut = CutAnswer.Unavailable },
         ReadRequest => new BucketReply(0, Read: new ReadResult(read, null, Revision.None, LogIndex.None)),
         _ => new BucketReply(0, Page: new ScanPage(read, [], null, Revision.None, LogIndex.None)),
     };

@@ -20,6 +20,7 @@ namespace OrleansStore.Service.Wire;
 /// History   history (HistoryCodec)
 /// Vote      status 1 | time of the bucket 8, Unix milliseconds | write result (ResultCodec)
 /// Query     write result (ResultCodec)
+/// Cut       answer (CutCodec)
 /// NotSent   nothing; no leader
 /// Lost      nothing; no leader
 /// </code>
@@ -76,7 +77,7 @@ public static class ForwardedReplyCodec
         var reader = new WireReader(new ReadOnlyMemory<byte>(payload.ToArray()));
         var header = PayloadHeader.Read(ref reader, WireKind.Reply);
         var correlationId = reader.Varint("correlation id");
-        var kind = (ReplyKind)reader.Enum("reply kind", (byte)ReplyKind.Query);
+        var kind = (ReplyKind)reader.Enum("reply kind", (byte)ReplyKind.Cut);
         var isAnswered = kind is <= ReplyKind.Page or >= ReplyKind.History;
         var options = reader.Options(
             "reply options", (byte)((isAnswered ? WithLeader : 0) | (kind == ReplyKind.Write ? WithExpiry : 0) | (HasAppliedIndex(kind) ? WithApplied : 0)));
@@ -95,6 +96,7 @@ public static class ForwardedReplyCodec
             ReplyKind.History => Answered(new BucketReply(0, Leader: leader) { History = HistoryCodec.ReadAnswer(ref reader) }),
             ReplyKind.Vote => Answered(new BucketReply(0, Leader: leader) { Vote = ReadVote(ref reader), Applied = applied }),
             ReplyKind.Query => Answered(new BucketReply(0, Leader: leader) { Query = ResultCodec.ReadWrite(ref reader), Applied = applied }),
+            ReplyKind.Cut => Answered(new BucketReply(0, Leader: leader) { Cut = CutCodec.ReadAnswer(ref reader) }),
             ReplyKind.NotSent => new CallResult(CallStatus.NotSent),
             _ => new CallResult(CallStatus.Lost),
         };
@@ -165,6 +167,9 @@ public static class ForwardedReplyCodec
             case ReplyKind.Query:
                 ResultCodec.Write(ref writer, answer.Query!);
                 break;
+            case ReplyKind.Cut:
+                CutCodec.Write(ref writer, answer.Cut!);
+                break;
             default:
                 break;
         }
@@ -181,7 +186,7 @@ public static class ForwardedReplyCodec
         var reply = result.Reply;
         var answers = (reply.Write is null ? 0 : 1) + (reply.Outcome is null ? 0 : 1) + (reply.Read is null ? 0 : 1) + (reply.Page is null ? 0 : 1)
             + (reply.History is null ? 0 : 1) + (reply.Vote is null ? 0 : 1)
-            + (reply.Query is null ? 0 : 1);
+            + (reply.Query is null ? 0 : 1) + (reply.Cut is null ? 0 : 1);
         Invariant.Check(answers == 1, $"a reply has {answers} answers");
         return reply.Write is not null ? ReplyKind.Write
             : reply.Outcome is not null ? ReplyKind.Outcome
@@ -189,6 +194,7 @@ public static class ForwardedReplyCodec
             : reply.Page is not null ? ReplyKind.Page
             : reply.History is not null ? ReplyKind.History
             : reply.Vote is not null ? ReplyKind.Vote
+            : reply.Cut is not null ? ReplyKind.Cut
             : ReplyKind.Query;
     }
 }

@@ -22,4 +22,7 @@ internal enum ReplyKind : byte
 
     /// <summary>The answer to a <see cref="RequestKind.Query"/>. From feature level 3 on.</summary>
     Query = 9,
+
+    /// <summary>The answer to a <see cref="RequestKind.Cut"/>. From feature level 4 on.</summary>
+    Cut = 10,
 }

@@ -20,6 +20,7 @@ namespace OrleansStore.Service.Wire;
 /// consistency  1 (Uncommitted from feature level 2 on); or 4 and a log index v: an eventual read of at least that index (from feature level 3 on)
 /// Part      options 1: bit 0 waits, others 0 | a command of kind Prepare or Resolve (Buckets' CommandCodec); from feature level 3 on
 /// Query     since: 0, or 1 and a revision v | transaction (Buckets' TransactionCodec); from feature level 3 on
+/// Cut       CutCodec; from feature level 4 on
 /// </code>
 /// </remarks>
 internal static class RequestBodyCodec
@@ -70,6 +71,10 @@ internal static class RequestBodyCodec
                 writer.Byte((byte)RequestKind.History);
                 HistoryCodec.Write(ref writer, history);
                 break;
+            case CutRequest cut:
+                writer.Byte((byte)RequestKind.Cut);
+                CutCodec.Write(ref writer, cut);
+                break;
             case PartRequest part:
                 writer.Byte((byte)RequestKind.Part);
                 writer.Byte((byte)(part.Waits ? 1 : 0));
@@ -102,7 +107,7 @@ internal static class RequestBodyCodec
     /// <exception cref="UnknownCommandException">A part of a transaction or request id is not known to this version.</exception>
     public static BucketRequest Read(ref WireReader reader, ReadOnlyMemory<byte> memory, MonotonicTime deadline)
     {
-        var kind = (RequestKind)reader.Enum("request kind", (byte)RequestKind.OverFileQuota);
+        var kind = (RequestKind)reader.Enum("request kind", (byte)RequestKind.Cut);
         var isOverFileQuota = kind == RequestKind.OverFileQuota;
         kind = isOverFileQuota ? (RequestKind)reader.Enum("request kind", (byte)RequestKind.OverQuota) : kind;
         var isOverQuota = kind == RequestKind.OverQuota;
@@ -143,6 +148,7 @@ internal static class RequestBodyCodec
             RequestKind.Outcome => ReadOutcome(ref reader, deadline),
             RequestKind.Read => ReadRead(ref reader, deadline),
             RequestKind.History => HistoryCodec.ReadRequest(ref reader, deadline),
+            RequestKind.Cut => CutCodec.ReadRequest(ref reader, deadline),
             _ => ReadPage(ref reader, deadline),
         };
         reader.RequireEnd();

@@ -27,4 +27,7 @@ internal enum RequestKind : byte
 
     /// <summary>As <see cref="OverQuota"/>, which it precedes if both apply, for the quota on the size of files. Requires feature level 4.</summary>
     OverFileQuota = 10,
+
+    /// <summary>A read of the state that is retained for a backup. Requires feature level 4.</summary>
+    Cut = 11,
 }

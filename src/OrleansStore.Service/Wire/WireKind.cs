@@ -29,4 +29,7 @@ public enum WireKind : byte
 
     /// <summary>One part of the response to a position query: <see cref="PositionsCodec"/>. Requires feature level 2.</summary>
     Positions = 9,
+
+    /// <summary>A step of a backup's cut, for all silos of the datacenter: <see cref="CutCodec"/>. Requires feature level 4.</summary>
+    Cut = 10,
 }

@@ -87,6 +87,20 @@ public sealed class SiloSwitchTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task CutMessage_ReachesEverySilo_AndOnlyTheFirstResponds()
+    {
+        var message = new CutMessage(7, CutStep.Mark, new WallTime(1)) { Hold = TimeSpan.FromSeconds(1), CorrelationId = 9 };
+        var payload = new ArrayBufferWriter<byte>();
+        CutCodec.Encode(Epoch, message, payload);
+
+        _switch.OnPayload(Peer, LinkClass.Control, payload.WrittenSpan);
+        await UntilAsync(() => _cluster.Batches.Count == 1);
+
+        Assert.Empty(_switch.Receive(ScriptedCluster.Other, _cluster.Batches.First()));
+        Assert.Equal([message, message with { CorrelationId = null }], _buckets.All.Select(each => CutCodec.Decode(each.Payload)));
+    }
+
+    [Fact]
     public async Task Batch_IsHandedOver_AsItWasSent()
     {
         _cluster.Located.SetResult(ScriptedCluster.Other);

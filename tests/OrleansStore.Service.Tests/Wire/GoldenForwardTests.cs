@@ -183,6 +183,23 @@ public sealed class GoldenForwardTests
         "04 00 01 2A 64 00 01 " + RecordHead + "00 " + RecordNumbers + "01 62");
 
     [Fact]
+    public void Cut_HasGoldenBytes()
+    {
+        const string part = "0200000000000000 03000000000000000000000000000000 ";
+        var id = new PartId(new WallTime(2), 3);
+        var request = new CutRequest(9, new LogIndex(5), CutQuery.Records, GoldenPayloads.Deadline) { Parts = [id], AfterKey = StoreKey.FromText("a") };
+        Check(GoldenPayloads.Request(request), Anonymous + "0B 0900000000000000 05 03 00 01 " + part + "01 00 01 61");
+
+        var answer = new CutAnswer(CutStatus.Read) { HasMore = true, Prepared = [(id, [new(new BucketId(4), new WallTime(6))])], Votes = [true, false] };
+        Check(new BucketReply(0) { Cut = answer }, "0A 00 01 00 01 01 " + part + "01 04 0600000000000000 02 01 00 00");
+
+        var message = new CutMessage(9, CutStep.Mark, new WallTime(2)) { Hold = TimeSpan.FromMilliseconds(500), CorrelationId = 300 };
+        Assert.Equal(
+            "0A 01 0000000000000000 0700000000000000 0900000000000000 01 0200000000000000 F403 01 AC02".Replace(" ", string.Empty, StringComparison.Ordinal),
+            Convert.ToHexString(Payloads.Encode(GoldenPayloads.Epoch, message)));
+    }
+
+    [Fact]
     public void RequestNotSentOrLost_HasGoldenBytes()
     {
         var reply = GoldenPayloads.Reply(default(BucketReply));
@@ -194,9 +211,10 @@ public sealed class GoldenForwardTests
     public void Status_HasItsNumber_WhateverItsName()
     {
         // Append only, and 0 is never valid.
-        CheckNumbers<WireKind>("Raft Request Reply SnapshotOffer SnapshotChunk SnapshotProgress Heartbeats PositionsQuestion Positions");
-        CheckNumbers<RequestKind>("Write Outcome Read Page RememberedWrite History Part Query OverQuota OverFileQuota");
-        CheckNumbers<ReplyKind>("Write Outcome Read Page NotSent Lost History Vote Query");
+        CheckNumbers<WireKind>("Raft Request Reply SnapshotOffer SnapshotChunk SnapshotProgress Heartbeats PositionsQuestion Positions Cut");
+        CheckNumbers<RequestKind>("Write Outcome Read Page RememberedWrite History Part Query OverQuota OverFileQuota Cut");
+        CheckNumbers<ReplyKind>("Write Outcome Read Page NotSent Lost History Vote Query Cut");
+        CheckNumbers<CutStep>("Mark Keep Release");
         CheckNumbers<VoteStatus>("None Yes Committed No");
         CheckNumbers<PartVerdict>("Commit Abort Settle Ask");
         CheckNumbers<SnapshotTransferStatus>("Accepted Refused Complete Failed");

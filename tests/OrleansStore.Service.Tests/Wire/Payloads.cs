@@ -61,16 +61,17 @@ internal static class Payloads
     }
 
     /// <summary>A random payload of a random kind.</summary>
-    public static byte[] Random(WireRandom random) => (WireKind)(1 + random.Below(9)) switch
+    public static byte[] Random(WireRandom random) => (WireKind)(1 + random.Below(10)) switch
     {
         WireKind.Raft => Encode(RandomMessages.Bucket(random), RandomMessages.Epoch(random), RandomMessages.Raft(random)),
-        WireKind.Request => Encode(RandomForwards.Request(random)),
-        WireKind.Reply => Encode(RandomForwards.Reply(random)),
+        WireKind.Request => Encode(random.Chance(15) ? RandomCuts.Request(random) : RandomForwards.Request(random)),
+        WireKind.Reply => Encode(random.Chance(15) ? RandomCuts.Reply(random) : RandomForwards.Reply(random)),
         WireKind.SnapshotOffer => Encode(RandomMessages.Offer(random)),
         WireKind.SnapshotChunk => Encode(RandomMessages.Chunk(random)),
         WireKind.Heartbeats => RandomHeartbeats(random),
         WireKind.PositionsQuestion => EncodeQuestion(RandomMessages.Epoch(random), random.Number()),
         WireKind.Positions => Encode(RandomMessages.Epoch(random), RandomPositions(random)),
+        WireKind.Cut => Encode(RandomMessages.Epoch(random), RandomCuts.Message(random)),
         _ => Encode(RandomMessages.Progress(random)),
     };
 
@@ -88,8 +89,16 @@ internal static class Payloads
             WireKind.Heartbeats => RecodeHeartbeats(header.Epoch, payload),
             WireKind.PositionsQuestion => EncodeQuestion(header.Epoch, PositionsCodec.DecodeQuestion(payload)),
             WireKind.Positions => Encode(header.Epoch, PositionsCodec.Decode(payload)),
+            WireKind.Cut => Encode(header.Epoch, CutCodec.Decode(payload)),
             _ => Encode(SnapshotTransferCodec.DecodeProgress(payload)),
         };
+    }
+
+    public static byte[] Encode(Epoch epoch, CutMessage message)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        CutCodec.Encode(epoch, message, output);
+        return output.WrittenSpan.ToArray();
     }
 
     public static byte[] EncodeQuestion(Epoch epoch, ulong id)

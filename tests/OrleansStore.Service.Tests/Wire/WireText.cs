@@ -48,7 +48,7 @@ internal static class WireText
         return $"{r.Bucket} {r.Epoch} {r.CorrelationId} {r.Result.Status} leader {reply.Leader} write {Of(reply.Write)} outcome {reply.Outcome?.Status} "
             + $"{Of(reply.Outcome?.Result)} " +
             $"read {Of(reply.Read)} page {Of(reply.Page)} history {Of(reply.History)} vote {reply.Vote?.Status} {reply.Vote?.Time} {Of(reply.Vote?.Result)} "
-                + $"query {Of(reply.Query)} applied {(reply.History is null ? reply.Applied : default)}";
+                + $"query {Of(reply.Query)} applied {(reply.History is null ? reply.Applied : default)} cut {Of(reply.Cut)}";
     }
 
     private static string Of(BucketRequest request) => request switch
@@ -62,6 +62,7 @@ internal static class WireText
         PartRequest p => $"part {p.Waits} {Convert.ToHexString(CommandCodec.Encode(p.Command))}",
         QueryRequest q => $"query {q.Since} {Convert.ToHexString(TransactionCodec.Encode(q.Transaction))}",
         HistoryRequest h => $"history {h.Waits} {h.From} {(h.Range is { } range ? $"{range.Namespace} {Of(range.Start)} {Of(range.End)}" : "all")}",
+        CutRequest c => $"cut {c.Cut} {c.Index} {c.Query} {c.Skip} {string.Join(' ', c.Parts)} {c.AfterKey}",
         _ => throw new ArgumentException("Unknown request.", nameof(request)),
     };
 
@@ -72,6 +73,11 @@ internal static class WireText
         : $"{w.Status} {w.Revision} guard {w.FailedGuard} [{string.Join(' ', w.Operations)}] copies {w.DurableCopies} retry {w.RetryAfter} " +
             $"{w.Succeeded} step {w.FailedStep} [" + string.Join(' ', w.Steps.Select(step =>
                 $"{step.Number} {step.HasMore} {step.IsCompacted} {string.Join(' ', step.Records.Select(Of))}")) + "]";
+
+    private static string Of(CutAnswer? c) => c is null
+        ? "none"
+        : $"{c.Status} {c.Revision} {c.HasMore} {string.Join(' ', c.Prepared.Select(part => $"{part.Id} {string.Join(' ', part.Others)}"))} "
+            + $"{string.Join(' ', c.Votes)} {string.Join(' ', c.Records.Select(record => Of(record.Bytes)))}";
 
     private static string Of(ReadResult? r) => r is null ? "none" : $"{r.Status} {r.Revision} {r.AppliedIndex} retry {r.RetryAfter} {Of(r.Record)}";
 

@@ -25,7 +25,10 @@ internal sealed partial class KeepingService : IKeeping, IDisposable
         _environment = environment;
         Registry = new DiskRegistry(new FileRecords(router, options.RequestTimeout), disks, options);
         var metrics = new KeepingMetrics(router.Datacenter);
-        Context = new KeeperContext(disks, () => Registry.View, options, router.Time, environment.Random, metrics, environment.Logger);
+        Context = new KeeperContext(disks, () => Registry.View, options, router.Time, environment.Random, metrics, environment.Logger)
+        {
+            BackupTime = () => environment.Feed.BackupTime,
+        };
         Keepers = new KeeperHost(router, Context);
         Health = new FileHealth(environment.Local, Registry, new CensusTaker(router, disks, options), disks, environment.HasFiles, environment.Logger);
         Checks = new FileCheckRunner(Registry, options, environment.Random);

@@ -24,6 +24,9 @@ internal sealed partial class KeeperContext(
 
     public ILogger Logger => logger;
 
+    /// <summary>Returns the time whose files a running backup needs, or null.</summary>
+    public Func<WallTime?> BackupTime { get; init; } = static () => null;
+
     public MoveSlots Slots { get; } = new(options.MaxMoves);
 
     public CopyDropper Dropper { get; } = new(disks, view, options, time);

@@ -7,11 +7,22 @@ namespace OrleansStore.Files.Keeping.Keepers;
 /// <remarks>Every step can be repeated, and the record that asks for the work is deleted last. So another keeper can take over at any point.</remarks>
 internal sealed class TrashCollector(FileRecords records, KeeperContext context)
 {
+    // The end of a file and the time of a backup come from the clocks of different datacenters.
+    private static readonly TimeSpan ClockMargin = TimeSpan.FromMinutes(1);
+
     private readonly TrashQueue _queue = new();
 
     private WallTime Now => records.Router.Wall;
 
-    private TimeSpan History => records.Router.Rules.HistoryAge is { Ticks: > 0 } history ? history : context.Options.DefaultHistory;
+    /// <summary>How long an ended file is kept. A running backup extends it to the files that it may still have to copy.</summary>
+    private TimeSpan History
+    {
+        get
+        {
+            var history = records.Router.Rules.HistoryAge is { Ticks: > 0 } age ? age : context.Options.DefaultHistory;
+            return context.BackupTime() is { } time && Now - time + ClockMargin is var needed && needed > history ? needed : history;
+        }
+    }
 
     /// <summary>Schedules a trash entry or a leftover.</summary>
     /// <param name="record">Its record.</param>

@@ -15,6 +15,19 @@ internal sealed partial class KeyspaceRouter
 
     private readonly LeaderPositions _leaderPositions = new();
 
+    /// <summary>Wakes a bucket of any keyspace, and returns whether a leader has confirmed that it has a majority. Call it on the default router.</summary>
+    public async ValueTask<bool> TryReachLeaderAsync(BucketId bucket, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        if ((bucket.Keyspace == KeyspaceId.Default ? this : FindKeyspace(bucket.Keyspace)) is not { } router)
+        {
+            return false;
+        }
+
+        var context = new RequestContext(timeout, InternalPrincipal.Store);
+        using var clock = StartClock(_client.Now, context, cancellationToken);
+        return (await router.ReadAsync(router._map, bucket, PositionKey, ReadConsistency.Linearizable, context, clock)).Status == ReadStatus.NotFound;
+    }
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ReadResult> ReadAsync(
         PlacementMap map, BucketId bucket, StoreKey key, ReadConsistency consistency, RequestContext context, RequestClock clock)

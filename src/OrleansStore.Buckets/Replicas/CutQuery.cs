@@ -1,0 +1,14 @@
+namespace OrleansStore.Buckets.Replicas;
+
+/// <summary>The subject of a <see cref="CutRequest"/>. The values are part of the wire format: append only, and 0 is never valid.</summary>
+internal enum CutQuery : byte
+{
+    /// <summary>The prepared parts, ordered by id.</summary>
+    Prepared = 1,
+
+    /// <summary>Whether the bucket had voted yes on each of some attempts.</summary>
+    Votes = 2,
+
+    /// <summary>A page of the records of all namespaces.</summary>
+    Records = 3,
+}

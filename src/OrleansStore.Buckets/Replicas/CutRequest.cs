@@ -1,0 +1,27 @@
+using System.Collections.Immutable;
+using OrleansStore.Buckets.Parts;
+
+namespace OrleansStore.Buckets.Replicas;
+
+/// <summary>Reads the state that a replica retains for a backup. Every replica that has the state gives the same answer. It does not wake the group.</summary>
+/// <param name="Cut">The id of the cut.</param>
+/// <param name="Index">The position of the bucket in the cut.</param>
+/// <param name="Query">The part of the state to read.</param>
+/// <param name="Deadline">When the caller stops waiting.</param>
+internal sealed record CutRequest(ulong Cut, LogIndex Index, CutQuery Query, MonotonicTime Deadline) : BucketRequest(Deadline)
+{
+    /// <summary>The most prepared parts in one answer.</summary>
+    public const int MaxPrepared = 512;
+
+    /// <summary>A page ends with the record that brings it to this many bytes.</summary>
+    public const int PageBytes = 256 * 1024;
+
+    /// <summary>For <see cref="CutQuery.Prepared"/>, the number of parts that earlier answers have listed.</summary>
+    public int Skip { get; init; }
+
+    /// <summary>For <see cref="CutQuery.Votes"/>, the attempts to look up. For <see cref="CutQuery.Records"/>, the prepared parts to commit first.</summary>
+    public ImmutableArray<PartId> Parts { get; init; } = [];
+
+    /// <summary>For <see cref="CutQuery.Records"/>, the key after which the page begins; null for the first page.</summary>
+    public StoreKey? AfterKey { get; init; }
+}

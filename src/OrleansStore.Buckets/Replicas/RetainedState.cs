@@ -1,0 +1,108 @@
+using System.Collections.Immutable;
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.StateMachine;
+
+namespace OrleansStore.Buckets.Replicas;
+
+/// <summary>The state of a bucket after one log entry, kept for a backup while the replica moves on. Both share the unchanged records.</summary>
+/// <remarks>Only <see cref="Discard"/> may be called outside the turns of the replica.</remarks>
+/// <param name="index">The entry. The state is taken once the replica has applied it, so it contains only committed entries.</param>
+internal sealed class RetainedState(LogIndex index)
+{
+    private volatile BucketState? _state;
+
+    // A copy of _state in which the backup's prepared parts are committed. Votes are always read from the original.
+    private volatile BucketState? _decided;
+    private volatile bool _isLost;
+
+    public LogIndex Index => index;
+
+    /// <summary>Takes a copy of the state if the replica has applied exactly the entry.</summary>
+    public void Observe(LogIndex applied, BucketState state)
+    {
+        if (_state is not null || _isLost || applied < index)
+        {
+            return;
+        }
+
+        // A snapshot from the leader can skip the entry.
+        if (applied > index || state.IsHollow)
+        {
+            _isLost = true;
+        }
+        else
+        {
+            _state = state.Fork();
+        }
+    }
+
+    /// <summary>Frees the state. Later requests get <see cref="CutStatus.Lost"/>.</summary>
+    public void Discard() => (_isLost, _state, _decided) = (true, null, null);
+
+    public CutAnswer Answer(CutRequest request)
+    {
+        if (_isLost || request.Index != index)
+        {
+            return CutAnswer.Lost;
+        }
+
+        return _state is not { } state ? CutAnswer.Unavailable : request.Query switch
+        {
+            CutQuery.Prepared => ListPrepared(state, request.Skip),
+            CutQuery.Votes => new CutAnswer(CutStatus.Read)
+            {
+                Votes = [.. request.Parts.Select(id => state.FindVote(id) is { Status: VoteStatus.Yes or VoteStatus.Committed })],
+            },
+            _ => ReadPage(Commit(state, request.Parts), request.AfterKey),
+        };
+    }
+
+    private static CutAnswer ListPrepared(BucketState state, int skip) => new(CutStatus.Read)
+    {
+        Revision = state.Revision,
+        HasMore = state.PreparedCount - skip > CutRequest.MaxPrepared,
+        Prepared = [.. state.PreparedParts
+            .Select(static prepared => (prepared.Part.Id, prepared.Part.Others))
+            .OrderBy(static part => (part.Id.Made, part.Id.Attempt))
+            .Skip(skip)
+            .Take(CutRequest.MaxPrepared)],
+    };
+
+    private static CutAnswer ReadPage(BucketState state, StoreKey? after)
+    {
+        var records = ImmutableArray.CreateBuilder<PackedRecord>();
+        var (bytes, hasMore) = (0, false);
+        foreach (var record in state.Records.After(after))
+        {
+            hasMore = bytes >= CutRequest.PageBytes;
+            if (hasMore)
+            {
+                break;
+            }
+
+            records.Add(record);
+            bytes += record.Bytes.Length;
+        }
+
+        return new CutAnswer(CutStatus.Read) { Revision = state.Revision, HasMore = hasMore, Records = records.DrainToImmutable() };
+    }
+
+    // Every request for records names the same parts, so that any replica can continue where another one stopped.
+    private BucketState Commit(BucketState state, ImmutableArray<PartId> parts)
+    {
+        if (parts.IsEmpty)
+        {
+            return state;
+        }
+
+        var decided = _decided ??= state.Fork();
+        foreach (var id in parts.Where(decided.IsPrepared))
+        {
+            decided.Apply(CommandCodec.Encode(new ResolveCommand(decided.AppliedTime, id, PartVerdict.Commit)));
+        }
+
+        return decided;
+    }
+}

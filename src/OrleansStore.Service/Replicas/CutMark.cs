@@ -1,0 +1,44 @@
+using System.Collections.Concurrent;
+using OrleansStore.Buckets.Replicas;
+
+namespace OrleansStore.Service.Replicas;
+
+/// <summary>The states that the replicas of one process retain for one cut. Safe for concurrent use.</summary>
+/// <remarks>
+/// A log changes only in the turns of its replica. So a replica notes the end of its log at its first turn after the mark, and a bucket that sleeps through
+/// the backup is not woken.
+/// </remarks>
+/// <param name="cut">The id of the cut.</param>
+internal sealed class CutMark(ulong cut)
+{
+    private readonly ConcurrentDictionary<BucketId, RetainedState> _states = new();
+
+    public ulong Cut => cut;
+
+    /// <summary>Returns the state that a replica retains for each mark. A mark that has none yet gets one at the present end of the log.</summary>
+    public static RetainedState[] Retain(CutMark[] marks, BucketId bucket, LogIndex last) =>
+        [.. marks.Select(mark => mark._states.GetOrAdd(bucket, static (_, index) => new RetainedState(index), last))];
+
+    public CutAnswer Answer(BucketId bucket, CutRequest request) => _states.TryGetValue(bucket, out var state) ? state.Answer(request) : CutAnswer.Lost;
+
+    /// <summary>Lets an unloaded replica free its memory, if loading it again will lead to the same state.</summary>
+    public void OnUnloaded(BucketId bucket, LogIndex applied)
+    {
+        if (_states.TryGetValue(bucket, out var state) && applied <= state.Index)
+        {
+            _states.TryRemove(bucket, out _);
+        }
+    }
+
+    /// <summary>Frees the states that their replicas have moved past. The others use no memory of their own.</summary>
+    public void DiscardOutdated(Func<BucketId, LogIndex> appliedOf)
+    {
+        foreach (var (bucket, state) in _states)
+        {
+            if (appliedOf(bucket) > state.Index)
+            {
+                state.Discard();
+            }
+        }
+    }
+}
