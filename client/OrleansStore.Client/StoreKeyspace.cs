@@ -16,6 +16,9 @@ public sealed record StoreKeyspace(string Name, long Id, int Buckets, string? Pr
     /// <summary>Whether <see cref="Primary"/> moves to the datacenter that most requests come from.</summary>
     public bool FollowsCallers { get; init; }
 
+    /// <summary>Whether a backup is being restored into the keyspace. It serves no records until that has ended.</summary>
+    public bool IsRestoring { get; init; }
+
     /// <summary>The policy settings that differ from the defaults.</summary>
     public KeyspacePolicy Policy { get; init; } = new();
 

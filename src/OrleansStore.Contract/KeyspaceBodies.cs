@@ -86,7 +86,7 @@ internal sealed record KeyspaceBody(int? Buckets = null, string? Primary = null)
 /// <param name="Id">Its number.</param>
 /// <param name="Buckets">How many buckets it has.</param>
 /// <param name="Primary">The datacenter that should lead its buckets, or <c>ring</c> if the leaders are spread.</param>
-/// <param name="State"><c>active</c> or <c>deleting</c>.</param>
+/// <param name="State"><c>active</c>, <c>restoring</c> or <c>deleting</c>.</param>
 /// <param name="FollowsCallers">Whether the primary moves to the datacenter that gets most requests.</param>
 /// <param name="Synchronous">The datacenters that vote and hold all records.</param>
 /// <param name="Asynchronous">The datacenters that hold all records for nearby reads. Writes do not wait for them.</param>
@@ -113,6 +113,7 @@ internal sealed record KeyspaceAnswer(
 {
     public const string Ring = "ring";
     public const string Deleting = "deleting";
+    public const string Restoring = "restoring";
 
     public KeyspacePolicy ToPolicy() => new()
     {

@@ -114,6 +114,8 @@ internal sealed class DatacenterStatus(
         return await _changes.ChangeAsync(change, cancellationToken);
     }
 
+    IRestoreControl IStoreStatusSource.Restores => new RestoreChanges(silo, uplink, time);
+
     public ValueTask<Epoch> FindLatestEpochAsync()
     {
         RequireFormed();

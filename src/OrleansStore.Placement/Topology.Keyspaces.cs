@@ -20,6 +20,9 @@ public sealed partial class Topology
 
     internal KeyspaceSet KeyspaceSet { get; }
 
+    /// <inheritdoc cref="KeyspaceSet.Restores"/>
+    internal ImmutableArray<RestoreMark> Restores => KeyspaceSet.Restores;
+
     /// <summary>Returns the keyspace with that name, or null if there is none or it is the default one.</summary>
     public Keyspace? FindKeyspace(string name) => Keyspaces.FirstOrDefault(keyspace => keyspace.Name == name);
 
@@ -56,7 +59,7 @@ public sealed partial class Topology
             FoundingGoal = PastGoals.Length,
             Founders = [.. Goal.Datacenters.Select(datacenter => replicaOf(datacenter.Id))],
         };
-        return With(new KeyspaceSet(added.Id, Keyspaces.Add(added)), movesBuckets: !layout.IsRing);
+        return With(KeyspaceSet with { Last = added.Id, All = Keyspaces.Add(added) }, movesBuckets: !layout.IsRing);
     }
 
     /// <summary>Makes the topology of the next epoch with another primary datacenter for a keyspace.</summary>
@@ -88,13 +91,32 @@ public sealed partial class Topology
 
     /// <summary>Makes the topology of the next epoch, in which a keyspace no longer serves requests.</summary>
     /// <exception cref="ArgumentException">There is no such keyspace.</exception>
-    public Topology CloseKeyspace(string name) => With(Change(name, static keyspace => keyspace with { State = KeyspaceState.Deleting }));
+    public Topology CloseKeyspace(string name) => With(Change(name, static keyspace => keyspace with { State = KeyspaceState.Deleting }) with
+    {
+        Restores = Restores.RemoveAll(mark => mark == FindRestore(name)),
+    });
 
     /// <summary>Makes the topology of the next epoch without a closed keyspace. Its name can be reused, but its number cannot.</summary>
     /// <exception cref="ArgumentException">There is no such keyspace, or it is still active.</exception>
     public Topology RemoveKeyspace(string name) => FindKeyspace(name) is { State: KeyspaceState.Deleting } found
         ? With(KeyspaceSet with { All = Keyspaces.Remove(found) })
         : throw new ArgumentException($"There is no closed keyspace {name}.", nameof(name));
+
+    /// <summary>Returns the mark of a keyspace that is being restored, or null.</summary>
+    internal RestoreMark? FindRestore(KeyspaceId keyspace) => Restores.FirstOrDefault(mark => mark.Keyspace == keyspace);
+
+    /// <inheritdoc cref="FindRestore(KeyspaceId)"/>
+    internal RestoreMark? FindRestore(string name) =>
+        name == Keyspace.DefaultName ? FindRestore(KeyspaceId.Default) : FindKeyspace(name) is { } found ? FindRestore(found.Id) : null;
+
+    /// <summary>Adds a mark to a topology that has not been proposed yet, and keeps its epoch. The result needs feature level 3.</summary>
+    internal Topology AmendWithRestore(RestoreMark mark) => new(
+        Epoch, BucketCount, LastDatacenter, Datacenters, Goal, PastGoals,
+        KeyspaceSet with { Restores = [.. Restores.Add(mark).OrderBy(static each => each.Keyspace.Value)] }, AccessMode);
+
+    /// <summary>Makes the topology of the next epoch without some marks, or returns this one if it has none of them.</summary>
+    internal Topology WithoutRestores(IReadOnlyList<RestoreMark> marks) =>
+        Restores.Any(marks.Contains) ? With(KeyspaceSet with { Restores = Restores.RemoveRange(marks) }) : this;
 
     private Topology With(KeyspaceSet keyspaces, bool movesBuckets = false)
     {

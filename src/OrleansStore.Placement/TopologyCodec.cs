@@ -32,6 +32,7 @@ namespace OrleansStore.Placement;
 ///              6  founder tables of keyspaces, from feature level 3 on: as FounderTableCodec draws it
 ///              7  access mode unless it is off, from feature level 3 on: 2 for audit or 3 for on (1)
 ///              8  settings of keyspaces for files, from feature level 3 on: as FilePolicyCodec draws it
+///              9  restores in progress, from feature level 3 on: as RestoreCodec draws it
 ///   last    4  CRC32C of everything before
 ///
 /// goal: offset size
@@ -57,6 +58,7 @@ internal static class TopologyCodec
     private const ushort FounderTableSection = 6;
     private const ushort AccessModeSection = 7;
     private const ushort FilePolicySection = 8;
+    private const ushort RestoreSection = 9;
     private const int HeaderBytes = 24;
     private const int ChecksumBytes = 4;
 
@@ -262,7 +264,7 @@ internal static class TopologyCodec
         var hasFiles = keyspaces.All.Any(FilePolicyCodec.HasPolicy);
         ReadOnlySpan<bool> sections =
             [draining.Length > 0, addresses.Length > 0, keyspaces.Last != KeyspaceId.Default, hasPolicies, regions.Length > 0, hasTables, hasMode, hasFiles];
-        writer.Write((ushort)sections.Count(true));
+        writer.Write((ushort)(sections.Count(true) + (keyspaces.Restores.IsEmpty ? 0 : 1)));
         if (draining.Length > 0)
         {
             writer.Write(DrainingSection);
@@ -307,6 +309,12 @@ internal static class TopologyCodec
             writer.Write(FilePolicySection);
             FilePolicyCodec.Write(writer, keyspaces);
         }
+
+        if (!keyspaces.Restores.IsEmpty)
+        {
+            writer.Write(RestoreSection);
+            RestoreCodec.Write(writer, keyspaces);
+        }
     }
 
     private static (DatacenterId Id, string Text)[] ListTexts(ImmutableArray<Datacenter> datacenters, Func<Datacenter, string?> textOf) =>
@@ -340,13 +348,14 @@ internal static class TopologyCodec
                 continue;
             }
 
-            if (kind is KeyspaceSection or PolicySection or FounderTableSection or FilePolicySection)
+            if (kind is KeyspaceSection or PolicySection or FounderTableSection or FilePolicySection or RestoreSection)
             {
                 keyspaces = kind switch
                 {
                     KeyspaceSection => KeyspaceCodec.Read(reader, length),
                     PolicySection => PolicyCodec.Read(reader, length, keyspaces),
                     FilePolicySection => FilePolicyCodec.Read(reader, length, keyspaces),
+                    RestoreSection => RestoreCodec.Read(reader, length, keyspaces),
                     _ => FounderTableCodec.Read(reader, length, keyspaces),
                 };
                 continue;

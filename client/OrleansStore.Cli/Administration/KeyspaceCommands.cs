@@ -167,5 +167,5 @@ internal sealed class KeyspaceCommands : CommandGroup
         }
     }
 
-    private static string StateOf(StoreKeyspace keyspace) => keyspace.IsDeleting ? "deleting" : "active";
+    private static string StateOf(StoreKeyspace keyspace) => keyspace.IsDeleting ? "deleting" : keyspace.IsRestoring ? "restoring" : "active";
 }

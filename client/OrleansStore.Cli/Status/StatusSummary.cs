@@ -20,6 +20,7 @@ internal static class StatusSummary
     {
         var unreachable = keyspace.Unreachable.Count > 0 ? string.Join(", ", keyspace.Unreachable) : null;
         return keyspace.State == KeyspaceAnswer.Deleting ? $"is being deleted; if that has stopped, repeat: ostore keyspace delete {keyspace.Name}"
+            : keyspace.State == KeyspaceAnswer.Restoring ? "is being restored; if that has stopped, repeat the restore, or run: ostore restore --abort"
             : keyspace.WithoutMajority > 0
                 ? $"takes no writes in {keyspace.WithoutMajority} of {keyspace.Buckets} buckets: bring back {unreachable ?? "the datacenters that are down"}"
             : unreachable is not null ? $"continues without {unreachable}"

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using OrleansStore.Buckets.Binary;
+using OrleansStore.Buckets.Restores;
 
 namespace OrleansStore.Buckets.Commands;
 
@@ -146,7 +147,7 @@ public static class TransactionCodec
 
     /// <summary>Whether the transaction belongs to files or has an increment with an expiry. Both need feature level 3.</summary>
     internal static bool NeedsLevel3(Transaction transaction) =>
-        transaction.UsesFiles || (transaction.IsExtended && transaction.AllOperations.Any(IsExpiringIncrement));
+        transaction.UsesFiles || RestoreStep.IsStep(transaction) || (transaction.IsExtended && transaction.AllOperations.Any(IsExpiringIncrement));
 
     private static bool IsExpiringIncrement(Operation operation) => operation is { Kind: OperationKind.Increment, Expiry.Kind: not ExpiryKind.Never };
 

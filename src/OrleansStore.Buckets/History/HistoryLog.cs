@@ -84,6 +84,14 @@ internal sealed class HistoryLog
         }
     }
 
+    /// <summary>Drops all events, including the evicted ones, and counts every revision up to the given one as compacted.</summary>
+    public void DropAll(Revision through)
+    {
+        Evicted = null;
+        Trim(0, 0);
+        Compacted = through;
+    }
+
     /// <summary>Sets the compacted revision from a snapshot. Call this before appending any event.</summary>
     public void RestoreCompacted(Revision compacted)
     {

@@ -210,6 +210,9 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
         return new PackedRecord(bytes);
     }
 
+    /// <summary>Renumbers a record that was just parsed. No table or reader may hold it yet.</summary>
+    internal void SetModifyRevision(Revision revision) => BinaryPrimitives.WriteUInt64LittleEndian(_bytes.AsSpan(ModifyOffset), revision.Value);
+
     /// <summary>Packs the tombstone of a key.</summary>
     /// <param name="mapKey">The namespace and key, encoded as in a packed record.</param>
     /// <param name="removed">The revision that removed the record.</param>

@@ -21,6 +21,9 @@ internal struct SystemRecordCounts
     /// <summary>Owned leases that have no expiry in the log.</summary>
     public int OpenLeases { get; private set; }
 
+    /// <summary>The content of the record that describes the latest restore. Every request consults it, so it is kept decoded.</summary>
+    public RestoreState Restore { get; private set; }
+
     /// <summary>Counts a record that was added or removed.</summary>
     /// <param name="record">The record.</param>
     /// <param name="change">1 or -1.</param>
@@ -45,6 +48,10 @@ internal struct SystemRecordCounts
         {
             Leases += change;
             OpenLeases += record.ExpiresAt is null ? change : 0;
+        }
+        else if (RestoreState.Of(record) is { } restore)
+        {
+            Restore = change > 0 ? restore : default;
         }
     }
 }

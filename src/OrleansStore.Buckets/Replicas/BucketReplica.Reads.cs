@@ -165,6 +165,14 @@ public sealed partial class BucketReplica
         }
 
         request = request is ReadBehind waited ? waited.Read : request;
+        if (_state.LastRestore.IsClosed
+            && (request is QueryRequest asked ? _state.IsClosedFor(asked.Transaction) : _state.IsClosedFor(RangeOf(request).Namespace)))
+        {
+            // This replica may lag behind the end of the restore, or the router behind its start.
+            Refuse(token, request, Refusal.Unavailable);
+            return;
+        }
+
         if (request is QueryRequest query)
         {
             Effects.Replies.Add(

@@ -3,6 +3,7 @@ using OrleansStore.Buckets.Files;
 using OrleansStore.Buckets.Identity;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.Restores;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 
@@ -121,12 +122,13 @@ public sealed partial class BucketReplica
             // A remembered answer was applied, so it was committed: every replica with the same applied index has it.
             Acknowledge(request, new BucketReply(token, Write: Describe(known, request, _applied)));
         }
-        else if (TimeBasedKey.MadeAt(request.Identity.Id.Key) is { } made && command.Stamp - made > _state.Limits.KeyRetention)
+        else if (TimeBasedKey.MadeAt(request.Identity.Id.Key) is { } made && _state.IsTooOld(made, command.Stamp))
         {
             // The key may have been forgotten, so the write must not be applied. Settling that in the log also stops attempts that are still in flight.
             Enqueue(token, request, new SettleOutcomeCommand(command.Stamp, request.Identity.Id, made));
         }
         else if (RefusesWritesWith is { } status && (RefusesDeletes || (!OutboxKeys.IsDelivery(request.Transaction) && !BucketSurvey.IsSeal(request.Transaction)
+            && !RestoreStep.Ends(request.Transaction)
             && (status == WriteStatus.MemoryFull ? MakesLarger(request.Transaction) : !OnlyDeletes(request.Transaction)))))
         {
             Effects.Replies.Add(new BucketReply(
@@ -155,9 +157,10 @@ public sealed partial class BucketReplica
         }
     }
 
-    /// <summary>Returns the reason a transaction that uses features beyond level 1 cannot be proposed, or null if it can.</summary>
+    /// <summary>Returns the reason that a restore or the features of a transaction keep it from being proposed, or null if it can be.</summary>
     private WriteStatus? FindObstacle(Transaction transaction) =>
-        !transaction.NeedsCoordination ? null
+        _state.IsClosedFor(transaction) ? WriteStatus.Unavailable
+        : !transaction.NeedsCoordination && !RestoreStep.IsStep(transaction) ? null
         : LevelOfProposals < LevelOf(transaction) ? WriteStatus.NotUpgraded
         : _state.HasTooLargeRange(transaction) ? WriteStatus.RangeTooLarge
         : null;

@@ -135,12 +135,13 @@ public sealed partial class BucketState
         }
 
         // Check locks before guards, because a locked record may be stale.
-        if (lookup.Admission == Admission.Throttled || IsBlocked(part.Transaction) || IsPending(part.Identity.Id) || IsHeldBack(part.Transaction))
+        if (lookup.Admission == Admission.Throttled || IsBlocked(part.Transaction) || IsPending(part.Identity.Id) || IsHeldBack(part.Transaction)
+            || IsClosedFor(part.Transaction))
         {
             return Refuse(part.Id, isInTime, new WriteResult(WriteStatus.Throttled, Revision));
         }
 
-        if (TimeBasedKey.MadeAt(part.Identity.Id.Key) is { } made && AppliedTime - made > Limits.KeyRetention)
+        if (TimeBasedKey.MadeAt(part.Identity.Id.Key) is { } made && IsTooOld(made, AppliedTime))
         {
             return Refuse(part.Id, isInTime, new WriteResult(WriteStatus.RequestExpired, Revision));
         }

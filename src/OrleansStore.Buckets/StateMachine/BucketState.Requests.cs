@@ -1,5 +1,6 @@
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Identity;
+using OrleansStore.Buckets.Restores;
 
 namespace OrleansStore.Buckets.StateMachine;
 
@@ -31,6 +32,9 @@ public sealed partial class BucketState
         };
     }
 
+    /// <summary>Whether an unknown idempotency key that was made at a time may have been used already, here or in the store that a backup came from.</summary>
+    internal bool IsTooOld(WallTime made, WallTime now) => now - made > Limits.KeyRetention || made < LastRestore.Began;
+
     private ApplyResult Decide(TransactionCommand command)
     {
         if (command.Identity.Id.Form == RequestIdForm.Session)
@@ -49,7 +53,14 @@ public sealed partial class BucketState
             return new ApplyResult(new WriteResult(WriteStatus.Throttled, Revision), null, IsRepeat: false, default) { IsBlocked = true };
         }
 
-        var answer = Run(command.Transaction);
+        if (IsClosedFor(command.Transaction))
+        {
+            return new ApplyResult(new WriteResult(WriteStatus.Unavailable, Revision), null, IsRepeat: false, default);
+        }
+
+        var answer = FeatureLevel >= FeatureLevels.Restore && RestoreStep.IsStep(command.Transaction)
+            ? RunRestoreStep(RestoreStep.Of(command.Transaction))
+            : Run(command.Transaction);
 
         // Rejections are remembered too, because a later attempt could find its guards true. An unknown lease is the exception, because the router registers it
         // and retries.
@@ -105,7 +116,7 @@ public sealed partial class BucketState
 
     private DeduplicationLookup Recall(RequestIdentity identity, Fingerprint? content, WallTime now) =>
         identity.Id.Form == RequestIdForm.Session
-            ? _sessions.Recall(identity, content, now)
+            ? _sessions.Recall(identity, content, now, LastRestore.Began)
             : _keys.Recall(identity.Id.Key!, content);
 
     private void Remember(RequestIdentity identity, Fingerprint content, WriteResult answer)

@@ -250,6 +250,13 @@ public sealed partial class BucketState
 
     private void AppendToHistory()
     {
+        if (_dropsHistory)
+        {
+            _dropsHistory = false;
+            _history.DropAll(Revision);
+            return;
+        }
+
         foreach (ref readonly var change in _events.AsSpan(0, _eventCount))
         {
             _history.Append(change);

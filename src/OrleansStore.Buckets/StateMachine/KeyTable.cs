@@ -74,7 +74,7 @@ internal sealed class KeyTable(BucketLimits limits)
 
             _byTime.Remove(KeyByTime.Of(item));
             _byText.Remove(KeyByText.Of(item));
-            ForgottenThrough = new KeyItem(item).RememberedAt;
+            ForgottenThrough = new KeyItem(item).RememberedAt is var at && at > ForgottenThrough ? at : ForgottenThrough;
         }
     }
 
@@ -86,6 +86,6 @@ internal sealed class KeyTable(BucketLimits limits)
         _byTime.Put(item.Bytes);
     }
 
-    /// <summary>Restores the eviction time from a snapshot.</summary>
+    /// <summary>Sets the eviction time from a snapshot, or to the start of a restore.</summary>
     public void RestoreForgottenThrough(WallTime time) => ForgottenThrough = time;
 }

@@ -46,7 +46,8 @@ internal sealed class SessionTable(BucketLimits limits)
     /// <param name="identity">The identity of a request that belongs to a session.</param>
     /// <param name="content">The fingerprint of the request; null for an outcome query.</param>
     /// <param name="now">The applied time at which it would be decided.</param>
-    public DeduplicationLookup Recall(RequestIdentity identity, Fingerprint? content, WallTime now)
+    /// <param name="restored">The time of the latest restore. An unknown session that is older may have been used in the store that was backed up.</param>
+    public DeduplicationLookup Recall(RequestIdentity identity, Fingerprint? content, WallTime now, WallTime restored)
     {
         var id = identity.Id;
         var answeredUpTo = identity.AnsweredUpTo;
@@ -64,7 +65,7 @@ internal sealed class SessionTable(BucketLimits limits)
 
             answeredUpTo = Math.Max(answeredUpTo, session.AnsweredUpTo);
         }
-        else if (!MayOpen(id.Session, now))
+        else if (!MayOpen(id.Session, now) || id.Session.Created < restored)
         {
             return new DeduplicationLookup(Admission.Expired);
         }

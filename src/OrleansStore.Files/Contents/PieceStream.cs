@@ -6,6 +6,7 @@ namespace OrleansStore.Files.Contents;
 internal sealed class PieceStream(IAsyncEnumerator<ReadOnlyMemory<byte>> pieces) : Stream
 {
     private ReadOnlyMemory<byte> _rest;
+    private long _remaining = long.MaxValue;
 
     public override bool CanRead => true;
 
@@ -21,14 +22,22 @@ internal sealed class PieceStream(IAsyncEnumerator<ReadOnlyMemory<byte>> pieces)
         set => throw new NotSupportedException();
     }
 
+    /// <summary>Makes the stream report its end after so many more bytes. It can be continued with another call.</summary>
+    public PieceStream Take(long length)
+    {
+        _remaining = length;
+        return this;
+    }
+
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        if (_rest.IsEmpty && await pieces.MoveNextAsync())
+        if (_rest.IsEmpty && _remaining > 0 && await pieces.MoveNextAsync())
         {
             _rest = pieces.Current;
         }
 
-        var count = Math.Min(_rest.Length, buffer.Length);
+        var count = (int)Math.Min(Math.Min(_rest.Length, buffer.Length), _remaining);
+        _remaining -= count;
         _rest[..count].CopyTo(buffer);
         _rest = _rest[count..];
         return count;

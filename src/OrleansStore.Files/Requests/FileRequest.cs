@@ -10,6 +10,8 @@ namespace OrleansStore.Files.Requests;
 /// <remarks>The timeout of the context limits each of these steps, not the whole transfer. Every failure is a <see cref="StoreException"/>.</remarks>
 internal abstract class FileRequest<TResult> : StoreRequest<TResult>
 {
+    public sealed override bool UsesRecords => true;
+
     public override void RequireEntry(AccessCheck access) => access.Client();
 
     public sealed override ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)

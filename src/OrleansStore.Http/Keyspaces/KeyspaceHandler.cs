@@ -83,7 +83,8 @@ internal static class KeyspaceHandler
         var files = usage is { Files: > 0 } ? usage : null;
         return new(
             keyspace.Name, keyspace.Id.Value, keyspace.Buckets, keyspace.Primary ?? KeyspaceAnswer.Ring,
-            keyspace.IsDeleting ? KeyspaceAnswer.Deleting : "active", keyspace.FollowsCallers, policy.Synchronous, policy.Asynchronous, policy.Witness,
+            keyspace.IsDeleting ? KeyspaceAnswer.Deleting : keyspace.RestoringFrom is null ? "active" : KeyspaceAnswer.Restoring,
+            keyspace.FollowsCallers, policy.Synchronous, policy.Asynchronous, policy.Witness,
             acknowledge, policy.DefaultTimeToLive, policy.History, policy.HistoryBytes, policy.QuotaBytes, policy.QuotaRequests, usage?.Bytes, usage?.Records,
             policy.FileCopies, policy.InlineBytes, policy.Compression, policy.QuotaFileBytes, files?.Files, files?.FileBytes);
     }

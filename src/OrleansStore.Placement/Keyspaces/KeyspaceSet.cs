@@ -13,6 +13,9 @@ internal sealed record KeyspaceSet(KeyspaceId Last, ImmutableArray<Keyspace> All
     // This keeps the topology small regardless of the number of datacenters. It allows 16 founders per keyspace at the maximum keyspace count.
     private const int MaxFounders = 16 * Topology.MaxKeyspaces;
 
+    /// <summary>The restores in progress, by ascending keyspace. One of them may be that of the default keyspace.</summary>
+    public ImmutableArray<RestoreMark> Restores { get; init; } = [];
+
     /// <summary>Returns one sentence, with the values, for each broken rule.</summary>
     /// <param name="goals">How many goals the topology knows, the present one included.</param>
     public ImmutableArray<string> Check(int goals)

@@ -13,6 +13,8 @@ internal abstract class CompositeRequest<TResult> : StoreRequest<TResult>
 
     public abstract override string AuditName { get; }
 
+    public sealed override bool UsesRecords => true;
+
     public sealed override ValueTask<TResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         RunAsync(router.Service, context with { Principal = InternalPrincipal.OnBehalfOf(context.Principal) }, cancellationToken);
 

@@ -7,6 +7,8 @@ namespace OrleansStore.Service.Pipeline;
 /// <summary>A request that buckets serve. It has a deadline, and is throttled when the datacenter or the keyspace is at its limit.</summary>
 internal abstract class DataRequest<TResult> : StoreRequest<TResult>
 {
+    public override bool UsesRecords => true;
+
     /// <summary>Whether the request may visit all buckets. Such requests have a lower limit of their own.</summary>
     protected virtual bool IsScan => false;
 

@@ -41,6 +41,11 @@ internal sealed class GuardedWatch(KeyspaceRouter router, AccessGate gate, Watch
 
         await gate.AuthorizeAsync(this, context, cancellationToken);
         gate.Audit.ReportUse(this, context);
+        if (context.Principal is not InternalPrincipal)
+        {
+            router.RequireOpen();
+        }
+
         return router.WatchAsync(request, cancellationToken);
     }
 

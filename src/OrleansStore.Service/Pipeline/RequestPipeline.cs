@@ -24,6 +24,11 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
         }
 
         Gate.Audit.ReportUse(request, context);
+        if (request.UsesRecords && context.Principal is not InternalPrincipal)
+        {
+            request.RequireOpen(router);
+        }
+
         if (!request.TryAdmit(router, out var slots, out var refusal))
         {
             router.Metrics.CountRequest(request.OperationName!, nameof(WriteStatus.Throttled), TimeSpan.Zero);

@@ -16,6 +16,9 @@ internal abstract class StoreRequest<TResult> : GuardedRequest
     /// <summary>Describes an administrative change for the audit log, without values or secrets; null for other requests. Read when it has ended.</summary>
     public virtual string? ChangeDescription => null;
 
+    /// <summary>Whether the request uses the records, files, locks or leases of its keyspace. Callers cannot do that during a restore.</summary>
+    public virtual bool UsesRecords => false;
+
     /// <summary>Whether the work goes on, and keeps its slot, after the caller has stopped waiting.</summary>
     public virtual bool OutlivesCaller => false;
 
@@ -27,6 +30,9 @@ internal abstract class StoreRequest<TResult> : GuardedRequest
 
     /// <summary>Checks the arguments, and resolves what they refer to. It changes nothing in the store.</summary>
     public virtual ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) => default;
+
+    /// <summary>Refuses a request that <see cref="UsesRecords"/> if one of its keyspaces is being restored.</summary>
+    public virtual void RequireOpen(KeyspaceRouter router) => router.RequireOpen();
 
     /// <summary>Takes the quota and the slot that the request needs.</summary>
     /// <param name="router">The router of the keyspace.</param>

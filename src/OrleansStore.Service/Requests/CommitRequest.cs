@@ -75,6 +75,19 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
         }
     }
 
+    public override void RequireOpen(KeyspaceRouter router)
+    {
+        if (_plan.Keyspaces is null)
+        {
+            _plan.Router.RequireOpen();
+        }
+
+        foreach (var part in _plan.Keyspaces ?? [])
+        {
+            part.Router.RequireOpen();
+        }
+    }
+
     public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
         _plan.Router.WriteAsync(_plan, identity, context, cancellationToken);
 

@@ -10,6 +10,8 @@ internal sealed class EndpointsRequest : DataRequest<StoreEndpoints>
 {
     public override string OperationName => "endpoints";
 
+    public override bool UsesRecords => false;
+
     public override void RequireAccess(AccessCheck access)
     {
         access.Consult(AccessScope.Records, StoreAction.Scan, NamespaceId.System, KeyspaceRouter.EndpointPrefix);

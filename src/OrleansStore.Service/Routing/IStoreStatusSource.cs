@@ -32,6 +32,9 @@ public interface IStoreStatusSource
     /// <summary>The encryption at rest of this datacenter.</summary>
     internal IEncryptionControl Encryption => throw new StoreException(ErrorCode.Unavailable, "This engine has no encryption at rest.");
 
+    /// <summary>Marks and opens the keyspaces of a restore.</summary>
+    internal IRestoreControl Restores => throw new StoreException(ErrorCode.Unavailable, "This engine cannot restore backups.");
+
     /// <summary>The links to the other datacenters, ordered by datacenter.</summary>
     ImmutableArray<LinkStatus> Links();
 

@@ -18,6 +18,9 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
     /// <summary>Whether <see cref="Primary"/> moves to where most requests come from.</summary>
     public bool FollowsCallers { get; init; }
 
+    /// <summary>The id of the backup from which it is being restored; null if it is not. It serves no records until the restore has ended.</summary>
+    public string? RestoringFrom { get; init; }
+
     /// <summary>The settings that differ from the defaults.</summary>
     public KeyspacePolicy Policy { get; init; } = new();
 
@@ -35,6 +38,9 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
                 topology.Find(topology.Goal.PrimaryDatacenter)?.Name,
                 IsDeleting: false,
                 Epoch.None.Next)
+            {
+                RestoringFrom = topology.FindRestore(KeyspaceId.Default)?.Backup,
+            }
             : new(
                 keyspace.Id,
                 keyspace.Name,
@@ -43,6 +49,7 @@ public sealed record KeyspaceStatus(KeyspaceId Id, string Name, int Buckets, str
                 keyspace.State == KeyspaceState.Deleting,
                 keyspace.Changed)
             {
+                RestoringFrom = topology.FindRestore(keyspace.Id)?.Backup,
                 FollowsCallers = keyspace.Rules.FollowsCallers,
                 Policy = Describe(topology, keyspace.Layout, keyspace.Rules),
             };

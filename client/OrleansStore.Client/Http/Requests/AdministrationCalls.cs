@@ -80,6 +80,7 @@ internal static class AdministrationCalls
         new(answer.Name, answer.Id, answer.Buckets, answer.Primary == KeyspaceAnswer.Ring ? null : answer.Primary, answer.State == KeyspaceAnswer.Deleting)
         {
             FollowsCallers = answer.FollowsCallers,
+            IsRestoring = answer.State == KeyspaceAnswer.Restoring,
             Policy = answer.ToPolicy(),
             Usage = answer is { Bytes: { } bytes, Records: { } records }
                 ? new KeyspaceUsage(bytes, records) { Files = answer.Files ?? 0, FileBytes = answer.FileBytes ?? 0 }

@@ -210,6 +210,13 @@ internal readonly ref struct AccessCheck
         Store(StoreRights.Operate, "operate", TableFreshness.Fresh);
     }
 
+    /// <summary>Requires the right <c>admin</c>. Unlike <see cref="Administer"/>, it needs no credential while the mode is off.</summary>
+    public void Admin()
+    {
+        Consult(AccessScope.Store, StoreAction.Write, NamespaceId.Default, default);
+        Store(StoreRights.Admin, "admin", TableFreshness.Fresh);
+    }
+
     /// <summary>Requires a credential, or an anonymous user that has some right. It suits information that every client needs.</summary>
     public void Client()
     {

@@ -31,6 +31,23 @@ internal sealed partial class KeyspaceRouter
         Service = _createService(this);
     }
 
+    /// <summary>Whether this keyspace has not been deleted, as far as this process knows.</summary>
+    public bool Exists => IsDefault || _default.FindKeyspace(_map.Keyspace) is not null;
+
+    /// <summary>Refuses a caller's request for records while this keyspace is being restored.</summary>
+    /// <exception cref="StoreException">It is being restored; transient.</exception>
+    public void RequireOpen()
+    {
+        var map = _map;
+        if (!map.Topology.Restores.IsEmpty && map.Topology.FindRestore(map.Keyspace) is { } mark)
+        {
+            throw new StoreException(
+                ErrorCode.Unavailable,
+                $"The keyspace {_keyspace?.Name ?? Keyspace.DefaultName} is being restored from the backup {mark.Backup}. Try again when that has ended.",
+                isTransient: true);
+        }
+    }
+
     /// <exception cref="StoreException">The keyspace does not exist or is being deleted, or too few datacenters responded.</exception>
     public ValueTask<KeyspaceRouter> OpenKeyspaceAsync(string name, CancellationToken cancellationToken) =>
         Open(name) is { } known ? new(known) : _default.OpenUnknownAsync(name, cancellationToken);
@@ -77,7 +94,7 @@ internal sealed partial class KeyspaceRouter
     }
 
     /// <summary>Waits until the local map includes every topology change that was acknowledged before the call.</summary>
-    private async ValueTask CatchUpWithTopologyAsync(CancellationToken cancellationToken)
+    public async ValueTask CatchUpWithTopologyAsync(CancellationToken cancellationToken)
     {
         var latest = await _status.FindLatestEpochAsync();
         for (var since = _client.Now; _map.Topology.Epoch < latest; await Task.Delay(TopologyInterval, _time, cancellationToken))

@@ -1,0 +1,20 @@
+namespace OrleansStore.Buckets.Restores;
+
+/// <summary>The kinds of <see cref="RestoreStep"/>. The values are part of the log format: append only, and 0 is never valid.</summary>
+internal enum RestoreAction : uint
+{
+    /// <summary>Closes an empty bucket, advances its revision, and forgets earlier requests.</summary>
+    Begin = 1,
+
+    /// <summary>Adds the records of a <see cref="RecordBatch"/> that the bucket does not have yet.</summary>
+    Load = 2,
+
+    /// <summary>Tests whether a file is loaded.</summary>
+    FindFile = 3,
+
+    /// <summary>Opens the bucket.</summary>
+    Finish = 4,
+
+    /// <summary>Removes some of the loaded records, and opens the bucket when none is left.</summary>
+    Abort = 5,
+}
