@@ -70,7 +70,9 @@ public sealed class FileEngineTests
         // The first block also makes the datacenters register their disks.
         Assert.Equal([(block, true)], changes.Where(static change => ContentKeys.KindOf(change.Key.Bytes.Span) != ContentKind.Disk));
         var first = Assert.Single(Leaders());
-        Assert.Equal(1, store[first]!.Buckets.Activity.Awake);
+
+        // Only the bucket with the block and the one with the registry of disks stay awake.
+        Assert.Equal(2, store[first]!.Buckets.Activity.Awake);
 
         store.Kill(first, CrashLoss.All);
         store.World.RunUntil(() => Leaders().Length == 1, TimeSpan.FromSeconds(5));

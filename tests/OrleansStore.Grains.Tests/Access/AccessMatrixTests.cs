@@ -152,7 +152,8 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         if (OnlyForSilos.Contains(call.Interface))
         {
             // The arguments mean nothing to the replica, so a call that gets through may fail in another way.
-            var isRefused = await Record.ExceptionAsync(() => result) is UnauthorizedAccessException || await WasOneWayCallRefusedAsync(call, isInSilo);
+            var error = await Record.ExceptionAsync(() => result);
+            var isRefused = error is UnauthorizedAccessException || (!isInSilo && await WasRefusedWithoutAnswerAsync(call, error));
             return isRefused ? nameof(UnauthorizedAccessException) : Served;
         }
 
@@ -167,10 +168,10 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
             : $"{answer}";
     }
 
-    // A one-way call returns nothing, so only the audit log shows its refusal.
-    private async Task<bool> WasOneWayCallRefusedAsync(GrainCall call, bool isInSilo)
+    // A one-way call returns nothing, and some calls time out after a second on a busy machine. Then only the audit log shows the refusal.
+    private async Task<bool> WasRefusedWithoutAnswerAsync(GrainCall call, Exception? error)
     {
-        if (isInSilo || !call.Method.IsDefined(typeof(OneWayAttribute), inherit: false))
+        if (error is not TimeoutException && !call.Method.IsDefined(typeof(OneWayAttribute), inherit: false))
         {
             return false;
         }
