@@ -114,6 +114,9 @@ public enum ErrorCode
     /// <summary>A commit names a part that the upload does not have; nothing changed. REST: <c>invalid-part</c>.</summary>
     InvalidPart = 36,
 
+    /// <summary>A part of a backup is missing or was altered. REST: <c>backup-damaged</c>.</summary>
+    BackupDamaged = 37,
+
     /// <summary>A write or fsync of the store's own files failed. The storage accepts nothing until the process is restarted.</summary>
     StorageFailed = 100,
 

@@ -8,6 +8,7 @@ internal static class DependencyRule
     private static readonly string[] Cores = ["Abstractions", "Consensus", "Placement"];
     private static readonly string[] UpToService = [.. Cores, "Storage", "Buckets", "Service"];
     private static readonly string[] UpToFiles = [.. UpToService, "Files"];
+    private static readonly string[] UpToBackup = [.. UpToFiles, "Archive", "Backup"];
 
     /// <summary>The dependency table: project -> what it may reference. Everything is under the prefix <c>OrleansStore.</c></summary>
     private static readonly Dictionary<string, string[]> Table = new()
@@ -20,13 +21,15 @@ internal static class DependencyRule
         ["Buckets"] = Cores,
         ["Service"] = [.. Cores, "Storage", "Buckets"],
         ["Files"] = UpToService,
-        ["Datacenters"] = UpToFiles,
-        ["Embedded"] = [.. UpToFiles, "Datacenters"],
-        ["Grains"] = [.. UpToFiles, "Datacenters", "Grains.Abstractions"],
-        ["Http"] = [.. UpToFiles, "Contract"],
-        ["S3"] = [.. UpToFiles, "Http"],
+        ["Archive"] = ["Abstractions", "Storage"],
+        ["Backup"] = [.. UpToFiles, "Archive"],
+        ["Datacenters"] = UpToBackup,
+        ["Embedded"] = [.. UpToBackup, "Datacenters"],
+        ["Grains"] = [.. UpToBackup, "Datacenters", "Grains.Abstractions"],
+        ["Http"] = [.. UpToBackup, "Contract"],
+        ["S3"] = [.. UpToBackup, "Http"],
         ["Grains.Abstractions"] = ["Abstractions"],
-        ["Silo"] = [.. UpToFiles, "Datacenters", "Embedded", "Grains", "Grains.Abstractions", "Http", "S3", "Verification"],
+        ["Silo"] = [.. UpToBackup, "Datacenters", "Embedded", "Grains", "Grains.Abstractions", "Http", "S3", "Verification"],
         ["Client"] = ["Abstractions", "Client.Analyzers", "Contract", "Grains.Abstractions"],
         ["Client.Analyzers"] = [],
         ["Client.Orleans"] = ["Abstractions", "Client", "Grains.Abstractions"],
@@ -42,7 +45,7 @@ internal static class DependencyRule
         ["Samples.Outbox"] = ["Abstractions", "Client"],
         ["Samples.Scan"] = ["Abstractions", "Client"],
         ["Verification"] = ["Abstractions", "Client", "Contract"],
-        ["Cli"] = ["Abstractions", "Client", "Contract", "Verification", "Storage"],
+        ["Cli"] = ["Abstractions", "Client", "Contract", "Verification", "Storage", "Archive"],
     };
 
     /// <summary>Checks project files: what a project references itself must be in its row, and what MSBuild passes on to it in its row or in that of a project

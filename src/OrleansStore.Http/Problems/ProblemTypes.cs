@@ -51,6 +51,7 @@ internal static class ProblemTypes
     public static readonly ProblemType FileChanged = new("file-changed", 409, "Another write changed the file during the request; nothing changed.");
     public static readonly ProblemType RangeNotSatisfiable = new("range-not-satisfiable", 416, "The range starts after the end of the file.");
     public static readonly ProblemType FileDamaged = new("file-damaged", 500, "Part of the file is damaged in all copies.");
+    public static readonly ProblemType BackupDamaged = new("backup-damaged", 422, "A part of the backup is missing or was altered.");
 
     public static readonly ImmutableArray<ProblemType> All =
     [
@@ -58,7 +59,7 @@ internal static class ProblemTypes
         RequestExpired, Compacted, PreconditionFailed, CountDiffers, LockLost, LeaseEnded, OutOfRange,
         KeyspaceNotFound, KeyspaceDiffers, KeyspaceDeleting, QuotaExceeded, ValueTooLarge, UnsupportedEncoding, IdempotencyMismatch,
         TooManyFailures, Internal, Unavailable, Throttled, DiskFull, MemoryFull, NotUpgraded, AccessStale, OutcomeUnknown,
-        ChecksumMismatch, InvalidPart, UploadNotFound, FileChanged, RangeNotSatisfiable, FileDamaged,
+        ChecksumMismatch, InvalidPart, UploadNotFound, FileChanged, RangeNotSatisfiable, FileDamaged, BackupDamaged,
     ];
 
     /// <summary>

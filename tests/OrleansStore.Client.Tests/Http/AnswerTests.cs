@@ -92,7 +92,7 @@ public sealed class AnswerTests
             "disk-full", "outcome-unknown", "forbidden", "memory-full", "not-upgraded", "compacted", "out-of-range", "not-a-number", "lock-lost", "lock-held",
             "range-too-large",
             "lease-ended", "lease-limit", "count-differs", "unsafe", "keyspace-not-found", "keyspace-differs", "keyspace-deleting", "quota-exceeded",
-            "unauthenticated", "access-stale", "file-damaged", "checksum-mismatch", "file-changed", "upload-not-found", "invalid-part",
+            "unauthenticated", "access-stale", "file-damaged", "checksum-mismatch", "file-changed", "upload-not-found", "invalid-part", "backup-damaged",
         ];
 
         Assert.Equal(Enum.GetValues<ErrorCode>().Where(code => (int)code < 100), names.Select(name => WireNames.ParseErrorCode(name)!.Value));

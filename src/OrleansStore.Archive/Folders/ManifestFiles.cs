@@ -1,0 +1,64 @@
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Objects;
+
+namespace OrleansStore.Archive.Folders;
+
+/// <summary>Reads the manifests in a store's folder.</summary>
+/// <remarks>
+/// The methods throw a <see cref="StoreException"/> with <see cref="ErrorCode.NotFound"/>, <see cref="ErrorCode.BackupDamaged"/>, or
+/// <see cref="ErrorCode.BadRequest"/> if the key is missing or the format is newer.
+/// </remarks>
+internal static class ManifestFiles
+{
+    private const int UsualSummaryBytes = 4096;
+
+    /// <summary>Whether an error concerns one backup, and not the target as a whole.</summary>
+    public static bool IsUnreadable(StoreException failure) => failure.Code is ErrorCode.NotFound or ErrorCode.BackupDamaged or ErrorCode.BadRequest;
+
+    public static StoreException NotFound(BackupId id, string location) =>
+        new(ErrorCode.NotFound, $"There is no backup {id} in {location}. 'ostore backup list' shows the backups.");
+
+    public static async Task<BackupSummary> ReadSummaryAsync(this StoreFolder folder, BackupId id, CancellationToken cancellationToken) =>
+        (await ReadStartAsync(folder, id, cancellationToken)).Summary;
+
+    public static async Task<BackupManifest> ReadManifestAsync(this StoreFolder folder, BackupId id, CancellationToken cancellationToken)
+    {
+        var (summary, storedBytes) = await ReadStartAsync(folder, id, cancellationToken);
+        var codec = ObjectCodec.ForReading(summary, folder.Keys);
+        return await DecodeAsync(folder, id, storedBytes + 1, stored => ManifestFormat.Decode(stored, codec), cancellationToken);
+    }
+
+    private static async Task<(BackupSummary Summary, int StoredBytes)> ReadStartAsync(StoreFolder folder, BackupId id, CancellationToken cancellationToken)
+    {
+        var end = 0;
+        var start = await DecodeAsync<(BackupSummary Summary, int StoredBytes)?>(
+            folder,
+            id,
+            UsualSummaryBytes,
+            bytes => (end = ManifestFormat.SummaryEnd(bytes.Span)) <= UsualSummaryBytes ? ManifestFormat.DecodeSummary(bytes.Span) : null,
+            cancellationToken)
+            ?? await DecodeAsync(folder, id, end, bytes => ManifestFormat.DecodeSummary(bytes.Span), cancellationToken);
+        return start.Summary.Id == id && start.Summary.Store == folder.Store
+            ? start
+            : throw folder.Damage($"{Area.Manifests}/{id}", $"it is the manifest of backup {start.Summary.Id} of store {start.Summary.Store}");
+    }
+
+    private static async Task<T> DecodeAsync<T>(
+        StoreFolder folder, BackupId id, int maxBytes, Func<Memory<byte>, T> decode, CancellationToken cancellationToken)
+    {
+        var name = $"{Area.Manifests}/{id}";
+        using var bytes = await folder.ReadAsync(name, maxBytes, cancellationToken) ?? throw NotFound(id, folder.Location);
+        try
+        {
+            return decode(bytes.Memory);
+        }
+        catch (InvalidDataException damage)
+        {
+            throw folder.Damage(name, damage.Message, damage);
+        }
+        catch (NotSupportedException newer)
+        {
+            throw new StoreException(ErrorCode.BadRequest, $"Backup {id} cannot be read: {newer.Message}. Use a later release.", innerException: newer);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using OrleansStore.Archive.Chunks;
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Objects;
+
+namespace OrleansStore.Archive.Folders;
+
+/// <summary>Reads and checks the chunks and blobs that have one key. Restore, verification and the writer's own check all read through it.</summary>
+/// <remarks>Damage is a <see cref="StoreException"/> with <see cref="ErrorCode.BackupDamaged"/>. Safe for concurrent use.</remarks>
+internal sealed class ObjectFiles(StoreFolder folder, ObjectCodec codec)
+{
+    public static string NameOf(string area, ObjectReference reference) => $"{area}/{reference.Run}/{reference.Number}";
+
+    /// <summary>Reads the plain bytes of an object into a buffer of exactly their length.</summary>
+    public async Task ReadAsync(string area, ObjectReference reference, Memory<byte> plain, CancellationToken cancellationToken)
+    {
+        var name = NameOf(area, reference);
+        using var stored = await folder.ReadAsync(name, reference.StoredBytes + 1, cancellationToken) ?? throw folder.Damage(name, "it is missing");
+        if (stored.Length != reference.StoredBytes)
+        {
+            var found = stored.Length < reference.StoredBytes ? $"only {stored.Length}" : "more";
+            throw folder.Damage(name, $"it should have {reference.StoredBytes} bytes, but has {found}");
+        }
+
+        if (Castagnoli.Append(0, stored.Span) != reference.Checksum
+            || !codec.TryDecode(stored.Memory, associatedData: [], plain.Span)
+            || codec.Hash(plain.Span) != reference.Hash)
+        {
+            throw folder.Damage(name, "its bytes were altered");
+        }
+    }
+
+    /// <summary>Reads an object only to check it.</summary>
+    public async Task CheckAsync(string area, ObjectReference reference, CancellationToken cancellationToken)
+    {
+        using var plain = new PooledBytes(reference.Bytes);
+        await ReadAsync(area, reference, plain.Memory, cancellationToken);
+    }
+
+    /// <summary>Reads the records of a chunk. They refer to <paramref name="plain"/>, which has exactly the length of the chunk.</summary>
+    public async Task<List<BackupRecord>> ReadChunkAsync(ChunkReference chunk, Memory<byte> plain, CancellationToken cancellationToken)
+    {
+        await ReadAsync(Area.Chunks, chunk.Object, plain, cancellationToken);
+        try
+        {
+            return ChunkDecoder.Decode(plain, chunk);
+        }
+        catch (InvalidDataException damage)
+        {
+            throw folder.Damage(NameOf(Area.Chunks, chunk.Object), damage.Message, damage);
+        }
+    }
+}

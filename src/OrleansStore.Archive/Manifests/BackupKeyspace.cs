@@ -1,0 +1,16 @@
+namespace OrleansStore.Archive.Manifests;
+
+/// <summary>A keyspace in a backup.</summary>
+/// <param name="Id">Its number in the store that was backed up.</param>
+/// <param name="Name">Its name.</param>
+/// <param name="BucketCount">The number of its buckets.</param>
+internal sealed record BackupKeyspace(uint Id, string Name, int BucketCount)
+{
+    /// <summary>The name of its primary datacenter, or <c>follow-callers</c>; null if the ring spreads the leaders.</summary>
+    public string? Primary { get; init; }
+
+    public KeyspacePolicy Policy { get; init; } = new();
+
+    /// <summary>All its buckets, by number.</summary>
+    public IReadOnlyList<BackupBucket> Buckets { get; init; } = [];
+}

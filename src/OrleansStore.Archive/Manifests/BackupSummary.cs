@@ -1,0 +1,37 @@
+using System.Text.Json.Serialization;
+
+namespace OrleansStore.Archive.Manifests;
+
+/// <summary>The part of a manifest that is never encrypted, so that backups can be listed and pruned without their keys.</summary>
+internal sealed record BackupSummary
+{
+    public required BackupId Id { get; init; }
+
+    public required StoreId Store { get; init; }
+
+    /// <summary>The last full backup at or before this one. All objects of this backup belong to the runs from that one to this one.</summary>
+    public required BackupId Base { get; init; }
+
+    /// <summary>The time of the cut.</summary>
+    public required DateTimeOffset Time { get; init; }
+
+    /// <summary>The id of the master key; null if the backup is not encrypted.</summary>
+    public string? KeyId { get; init; }
+
+    public required IReadOnlyList<string> Keyspaces { get; init; }
+
+    public required long Records { get; init; }
+
+    /// <summary>The size of all records and blobs before compression.</summary>
+    public required long Bytes { get; init; }
+
+    /// <summary>The size of all chunks and blobs in the target, including those that earlier runs wrote.</summary>
+    public required long StoredBytes { get; init; }
+
+    /// <summary>The size of the chunks and blobs that this run wrote.</summary>
+    public required long WrittenBytes { get; init; }
+
+    /// <summary>Whether the backup shows all buckets at one instant. A rescue does not.</summary>
+    [JsonIgnore]
+    public bool HasCut => !Id.IsRescue;
+}

@@ -1,0 +1,137 @@
+using System.Buffers.Binary;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using OrleansStore.Archive.Manifests;
+
+namespace OrleansStore.Archive.Objects;
+
+/// <summary>The stored form of a manifest. The decoding methods throw <see cref="InvalidDataException"/> for damage.</summary>
+/// <remarks>
+/// <code>
+/// offset  0   4 bytes  "OSBM"
+///         4   4        version of the format, 1
+///         8   4        s: length of the summary
+///        12   4        length of the manifest's JSON
+///        16   4        CRC-32C of the 16 bytes before
+///        20   4        b: length of the body
+///        24   s        summary, as JSON
+///      24+s   4        CRC-32C of all bytes before
+///      28+s   b        body: the manifest's JSON as an object, with the first 20 bytes as associated data
+///    28+s+b   4        CRC-32C of the body
+/// </code>
+/// Numbers are little-endian. The body repeats the summary, so encryption authenticates it.
+/// </remarks>
+internal static class ManifestFormat
+{
+    /// <summary>The limit of a manifest's JSON. It suffices for about a million chunks.</summary>
+    public const int MaxBytes = 512 * 1024 * 1024;
+
+    private const int Version = 1;
+    private const int PrefixBytes = 20;
+    private const int HeadBytes = 24;
+    private const int MaxSummaryBytes = 4 * 1024 * 1024;
+
+    private static ReadOnlySpan<byte> Magic => "OSBM"u8;
+
+    public static byte[] Encode(BackupManifest manifest, ObjectCodec codec)
+    {
+        var summary = JsonSerializer.SerializeToUtf8Bytes(manifest.Summary, ManifestJson.Default.BackupSummary);
+        var json = JsonSerializer.SerializeToUtf8Bytes(manifest, ManifestJson.Default.BackupManifest);
+        if (json.Length > MaxBytes)
+        {
+            throw new StoreException(ErrorCode.ValueTooLarge, $"The manifest of the backup has {json.Length} bytes, but at most {MaxBytes} are allowed.");
+        }
+
+        Span<byte> prefix = stackalloc byte[PrefixBytes];
+        Magic.CopyTo(prefix);
+        BinaryPrimitives.WriteInt32LittleEndian(prefix[4..], Version);
+        BinaryPrimitives.WriteInt32LittleEndian(prefix[8..], summary.Length);
+        BinaryPrimitives.WriteInt32LittleEndian(prefix[12..], json.Length);
+        Seal(prefix);
+
+        using var body = codec.Encode(json, prefix);
+        var bodyOffset = HeadBytes + summary.Length + sizeof(uint);
+        var stored = new byte[bodyOffset + body.Length + sizeof(uint)];
+        prefix.CopyTo(stored);
+        BinaryPrimitives.WriteInt32LittleEndian(stored.AsSpan(PrefixBytes), body.Length);
+        summary.CopyTo(stored.AsSpan(HeadBytes));
+        Seal(stored.AsSpan(0, bodyOffset));
+        body.Span.CopyTo(stored.AsSpan(bodyOffset));
+        Seal(stored.AsSpan(bodyOffset));
+        return stored;
+    }
+
+    /// <summary>Returns how many bytes <see cref="DecodeSummary"/> needs.</summary>
+    /// <exception cref="NotSupportedException">A later release wrote the manifest.</exception>
+    public static int SummaryEnd(ReadOnlySpan<byte> start)
+    {
+        Require(start.Length >= HeadBytes && start.StartsWith(Magic) && IsSealed(start[..PrefixBytes]), "its header is not valid");
+        if (NumberAt(start, 4) is var version and not Version)
+        {
+            throw new NotSupportedException($"it has format version {version}, and this release reads version {Version}");
+        }
+
+        Require(NumberAt(start, 8) is > 0 and <= MaxSummaryBytes && NumberAt(start, 12) is > 0 and <= MaxBytes, "its header has an invalid length");
+        return HeadBytes + NumberAt(start, 8) + sizeof(uint);
+    }
+
+    /// <summary>Returns the summary, and the length of the whole stored manifest.</summary>
+    public static (BackupSummary Summary, int StoredBytes) DecodeSummary(ReadOnlySpan<byte> start)
+    {
+        var end = SummaryEnd(start);
+        Require(start.Length >= end && IsSealed(start[..end]), "its summary is truncated or altered");
+        Require(NumberAt(start, PrefixBytes) is > 0 and <= MaxBytes, "its header has an invalid length");
+        return (Parse(start[HeadBytes..(end - sizeof(uint))], ManifestJson.Default.BackupSummary), end + NumberAt(start, PrefixBytes) + sizeof(uint));
+    }
+
+    /// <summary>Decodes a whole manifest, and overwrites the stored bytes while doing so.</summary>
+    public static BackupManifest Decode(Memory<byte> stored, ObjectCodec codec)
+    {
+        var bodyOffset = SummaryEnd(stored.Span);
+        Require(stored.Length == DecodeSummary(stored.Span).StoredBytes && IsSealed(stored.Span[bodyOffset..]), "it is truncated or altered");
+
+        var json = new byte[NumberAt(stored.Span, 12)];
+        Require(codec.TryDecode(stored[bodyOffset..^sizeof(uint)], stored.Span[..PrefixBytes], json), "it cannot be decoded");
+        var manifest = Parse(json, ManifestJson.Default.BackupManifest);
+        var summary = JsonSerializer.SerializeToUtf8Bytes(DecodeSummary(stored.Span).Summary, ManifestJson.Default.BackupSummary);
+        var repeated = JsonSerializer.SerializeToUtf8Bytes(manifest.Summary, ManifestJson.Default.BackupSummary);
+        Require(summary.AsSpan().SequenceEqual(repeated), "its summary differs from its content");
+        Require(manifest.Keyspaces.All(IsValid), "it lists an invalid keyspace, bucket or chunk");
+        Require(manifest.Keyspaces.Sum(keyspace => keyspace.Buckets.Sum(bucket => bucket.Records)) == manifest.Summary.Records, "its counts differ");
+        return manifest;
+    }
+
+    private static bool IsValid(BackupKeyspace? keyspace) =>
+        keyspace is { Policy: not null, Buckets: { } buckets } && buckets.Count == keyspace.BucketCount
+        && buckets.Index().All(each => each.Item is { Chunks: { } chunks } && each.Item.Number == each.Index && chunks.All(IsValid));
+
+    private static bool IsValid(ChunkReference? chunk) =>
+        chunk is { Records: > 0, FirstKey.Length: > 0 and <= StoreLimits.MaxKeyBytes } && chunk.Object.IsValid();
+
+    private static T Parse<T>(ReadOnlySpan<byte> json, JsonTypeInfo<T> type)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(json, type) ?? throw new InvalidDataException("its JSON is null");
+        }
+        catch (JsonException malformed)
+        {
+            throw new InvalidDataException($"its JSON is not valid at {malformed.Path}", malformed);
+        }
+    }
+
+    private static int NumberAt(ReadOnlySpan<byte> bytes, int offset) => BinaryPrimitives.ReadInt32LittleEndian(bytes[offset..]);
+
+    private static void Seal(Span<byte> part) => BinaryPrimitives.WriteUInt32LittleEndian(part[^sizeof(uint)..], Castagnoli.Append(0, part[..^sizeof(uint)]));
+
+    private static bool IsSealed(ReadOnlySpan<byte> part) =>
+        BinaryPrimitives.ReadUInt32LittleEndian(part[^sizeof(uint)..]) == Castagnoli.Append(0, part[..^sizeof(uint)]);
+
+    private static void Require(bool condition, string damage)
+    {
+        if (!condition)
+        {
+            throw new InvalidDataException(damage);
+        }
+    }
+}

@@ -1,0 +1,24 @@
+using System.Buffers;
+
+namespace OrleansStore.Archive.Objects;
+
+/// <summary>A buffer from the shared pool. Chunks are large objects, and allocating each one would cause full garbage collections in the server.</summary>
+internal sealed class PooledBytes(int length) : IDisposable
+{
+    private byte[]? _array = ArrayPool<byte>.Shared.Rent(length);
+
+    /// <summary>The number of bytes in use. It can only be reduced.</summary>
+    public int Length { get; set; } = length;
+
+    public Memory<byte> Memory => _array.AsMemory(0, Length);
+
+    public Span<byte> Span => _array.AsSpan(0, Length);
+
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref _array, null) is { } array)
+        {
+            ArrayPool<byte>.Shared.Return(array);
+        }
+    }
+}

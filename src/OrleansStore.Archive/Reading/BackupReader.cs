@@ -1,0 +1,104 @@
+using System.Runtime.CompilerServices;
+using OrleansStore.Archive.Chunks;
+using OrleansStore.Archive.Folders;
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Objects;
+using OrleansStore.Archive.Targets;
+using OrleansStore.Storage.Encryption;
+
+namespace OrleansStore.Archive.Reading;
+
+/// <summary>Reads one backup. It checks every byte before it returns it. Safe for concurrent use.</summary>
+/// <remarks>Errors are those of <see cref="ManifestFiles"/>, and <see cref="ErrorCode.Unavailable"/> if the target fails.</remarks>
+internal sealed class BackupReader
+{
+    private readonly ObjectFiles _objects;
+
+    private BackupReader(StoreFolder folder, BackupManifest manifest)
+    {
+        (Folder, Manifest) = (folder, manifest);
+        _objects = new ObjectFiles(folder, ObjectCodec.ForReading(manifest.Summary, folder.Keys));
+    }
+
+    public StoreFolder Folder { get; }
+
+    public BackupManifest Manifest { get; }
+
+    /// <summary>Opens a backup of any store in a target.</summary>
+    public static async Task<BackupReader> OpenAsync(IBackupTarget target, BackupId id, MasterKeys? keys, CancellationToken cancellationToken) =>
+        await OpenAsync(
+            await StoreFolder.FindAsync(target, id, keys, cancellationToken) ?? throw ManifestFiles.NotFound(id, target.Location), id, cancellationToken);
+
+    public static async Task<BackupReader> OpenAsync(StoreFolder folder, BackupId id, CancellationToken cancellationToken) =>
+        new(folder, await folder.ReadManifestAsync(id, cancellationToken));
+
+    /// <summary>Returns the records of a bucket in ascending order, one chunk at a time. The caller owns their memory.</summary>
+    public async IAsyncEnumerable<IReadOnlyList<BackupRecord>> ReadAsync(BackupBucket bucket, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        for (var i = 0; i < bucket.Chunks.Count; i++)
+        {
+            yield return await ReadChunkAsync(bucket, i, new byte[bucket.Chunks[i].Object.Bytes], cancellationToken);
+        }
+    }
+
+    /// <summary>Returns the records of a bucket that have a prefix, which may be empty. It reads only the chunks that can have some.</summary>
+    public async IAsyncEnumerable<BackupRecord> ReadPrefixAsync(
+        BackupBucket bucket, NamespaceId namespaceId, ReadOnlyMemory<byte> prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var chunks = bucket.Chunks;
+        for (var i = 0; i < chunks.Count && Compare(chunks[i].GetFirstKey()) <= 0; i++)
+        {
+            if (i + 1 == chunks.Count || Compare(chunks[i + 1].GetFirstKey()) >= 0)
+            {
+                var records = await ReadChunkAsync(bucket, i, new byte[chunks[i].Object.Bytes], cancellationToken);
+                foreach (var record in records.Where(each => Compare(each.Record.Key) == 0))
+                {
+                    yield return record;
+                }
+            }
+        }
+
+        // Negative before the keys with the prefix, and positive after them.
+        int Compare(StoreKey key) => key.Namespace != namespaceId ? key.Namespace.Value.CompareTo(namespaceId.Value)
+            : key.Bytes.Span.StartsWith(prefix.Span) ? 0
+            : key.Bytes.Span.SequenceCompareTo(prefix.Span);
+    }
+
+    public async Task<ReadOnlyMemory<byte>> ReadBlobAsync(BlobReference blob, CancellationToken cancellationToken)
+    {
+        var plain = new byte[blob.Bytes];
+        await _objects.ReadAsync(Area.Blobs, blob.Object, plain, cancellationToken);
+        return plain;
+    }
+
+    /// <summary>Reads every chunk and blob, and throws at the first damage.</summary>
+    /// <param name="recordsDone">Receives the number of records that were checked so far.</param>
+    /// <param name="cancellationToken">Cancels the verification.</param>
+    public async Task VerifyAsync(Action<long>? recordsDone, CancellationToken cancellationToken)
+    {
+        var done = 0L;
+        foreach (var bucket in Manifest.Keyspaces.SelectMany(keyspace => keyspace.Buckets))
+        {
+            for (var i = 0; i < bucket.Chunks.Count; i++)
+            {
+                using var plain = new PooledBytes(bucket.Chunks[i].Object.Bytes);
+                var records = await ReadChunkAsync(bucket, i, plain.Memory, cancellationToken);
+                foreach (var blob in records.Select(record => record.Blob).OfType<BlobReference>())
+                {
+                    await _objects.CheckAsync(Area.Blobs, blob.Object, cancellationToken);
+                }
+
+                done += records.Count;
+                recordsDone?.Invoke(done);
+            }
+        }
+    }
+
+    private async Task<List<BackupRecord>> ReadChunkAsync(BackupBucket bucket, int index, Memory<byte> plain, CancellationToken cancellationToken)
+    {
+        var records = await _objects.ReadChunkAsync(bucket.Chunks[index], plain, cancellationToken);
+        return index + 1 == bucket.Chunks.Count || records[^1].Record.Key < bucket.Chunks[index + 1].GetFirstKey()
+            ? records
+            : throw Folder.Damage(ObjectFiles.NameOf(Area.Chunks, bucket.Chunks[index].Object), "its keys overlap those of the next chunk");
+    }
+}

@@ -1,0 +1,167 @@
+using System.Runtime.CompilerServices;
+using OrleansStore.Storage.Files;
+
+namespace OrleansStore.Archive.Targets;
+
+/// <summary>Stores backups in a folder, with one file for each object. Only the user of the process can read the files.</summary>
+/// <remarks>The folder must exist. It is never created again, because a volume that was unmounted must not be replaced by the disk below it.</remarks>
+public sealed class FolderBackupTarget : IBackupTarget
+{
+    /// <summary>Marks a file that is still being written. A crash leaves it behind, and pruning deletes it.</summary>
+    internal const string PartialSuffix = ".partial";
+
+    private readonly string _root;
+
+    /// <summary>Creates the target without accessing the folder.</summary>
+    /// <param name="path">The folder. A relative path starts at the current directory.</param>
+    public FolderBackupTarget(string path)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        _root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+    }
+
+    /// <inheritdoc/>
+    public string Location => $"file:{_root}";
+
+    /// <inheritdoc/>
+    public Task WriteAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
+        RunAsync(() => Write(PathOf(name), content.Span), cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<int?> ReadAsync(string name, Memory<byte> buffer, CancellationToken cancellationToken) =>
+        RunAsync(() => Read(PathOf(name), buffer.Span), cancellationToken);
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<string> ListAsync(string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var folders = new Stack<string>([folder]);
+        while (folders.TryPop(out var current))
+        {
+            foreach (var (name, isFolder) in await RunAsync(() => List(PathOf(current)), cancellationToken))
+            {
+                if (isFolder)
+                {
+                    folders.Push($"{current}/{name}");
+                }
+                else
+                {
+                    yield return $"{current}/{name}";
+                }
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<string>> ListFoldersAsync(CancellationToken cancellationToken) =>
+        RunAsync<IReadOnlyList<string>>(() => [.. List(_root).Where(entry => entry.IsFolder).Select(entry => entry.Name)], cancellationToken);
+
+    /// <inheritdoc/>
+    public Task DeleteAsync(string name, CancellationToken cancellationToken) => RunAsync(() => Delete(PathOf(name)), cancellationToken);
+
+    private static int? Read(string path, Span<byte> buffer)
+    {
+        try
+        {
+            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+            return file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
+        }
+        catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    private static (string Name, bool IsFolder)[] List(string path)
+    {
+        try
+        {
+            return [.. new DirectoryInfo(path).EnumerateFileSystemInfos().Select(entry => (entry.Name, entry is DirectoryInfo))];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    private bool Write(string path, ReadOnlySpan<byte> content)
+    {
+        var folder = Path.GetDirectoryName(path)!;
+        var partial = $"{path}.{Path.GetFileNameWithoutExtension(Path.GetRandomFileName())}{PartialSuffix}";
+        CreateFolder(folder);
+        try
+        {
+            using (var file = File.OpenHandle(partial, FileMode.CreateNew, FileAccess.Write))
+            {
+                FileAccessRights.RestrictFile(file);
+                RandomAccess.Write(file, content, fileOffset: 0);
+                NativeSync.SyncFile(file, partial);
+            }
+
+            File.Move(partial, path, overwrite: true);
+        }
+        catch (IOException) when (File.Exists(partial))
+        {
+            File.Delete(partial);
+            throw;
+        }
+
+        NativeSync.SyncDirectory(folder);
+        return true;
+    }
+
+    private void CreateFolder(string folder)
+    {
+        if (folder != _root && !Directory.Exists(folder))
+        {
+            var parent = Path.GetDirectoryName(folder)!;
+            CreateFolder(parent);
+            FileAccessRights.CreateFolder(folder);
+            NativeSync.SyncDirectory(parent);
+        }
+    }
+
+    private bool Delete(string path)
+    {
+        if (!File.Exists(path))
+        {
+            return false;
+        }
+
+        File.Delete(path);
+
+        // Each run has folders of its own at the third level. The folders above them are shared, so another writer may be about to use them.
+        var folder = Path.GetDirectoryName(path)!;
+        if (Path.GetRelativePath(_root, folder).Count(character => character == Path.DirectorySeparatorChar) < 2)
+        {
+            // A manifest must not return after a crash, when its chunks are gone.
+            NativeSync.SyncDirectory(folder);
+        }
+        else if (!Directory.EnumerateFileSystemEntries(folder).Any())
+        {
+            Directory.Delete(folder);
+        }
+
+        return true;
+    }
+
+    private string PathOf(string name) => name.Split('/').Any(segment => segment is "" or "." or "..")
+        ? throw new ArgumentException($"'{name}' is not the name of a backup object.", nameof(name))
+        : Path.Join(_root, name);
+
+    // File operations block, and a network volume can block for long. They must not occupy the thread pool, which Raft uses.
+    private Task<T> RunAsync<T>(Func<T> operation, CancellationToken cancellationToken) => Task.Factory.StartNew(
+        () =>
+        {
+            try
+            {
+                return Directory.Exists(_root) ? operation() : throw new IOException($"The folder {_root} does not exist.");
+            }
+            catch (UnauthorizedAccessException denied)
+            {
+                throw new IOException(denied.Message, denied);
+            }
+        },
+        cancellationToken,
+        TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+        TaskScheduler.Default);
+}

@@ -1,0 +1,243 @@
+using OrleansStore.Archive.Folders;
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Objects;
+
+namespace OrleansStore.Archive.Writing;
+
+/// <summary>Writes one backup. Several buckets may be written at the same time, on any threads.</summary>
+internal sealed class BackupWriter
+{
+    private const int MaxNotes = 1000;
+
+    private readonly StoreFolder _folder;
+    private readonly ObjectUploader _uploader;
+    private readonly BackupId _base;
+    private readonly Lock _gate = new();
+    private readonly Dictionary<BucketId, BackupBucket> _previous = [];
+    private readonly List<string> _notes = [];
+    private Attempt? _attempt;
+    private bool _mayBePublished;
+
+    private BackupWriter(StoreFolder folder, BackupId id, ObjectCodec codec, BackupManifest? parent)
+    {
+        (_folder, Id, _base) = (folder, id, parent?.Summary.Base ?? id);
+        _uploader = new ObjectUploader(folder, id, codec);
+        foreach (var keyspace in parent?.Keyspaces ?? [])
+        {
+            foreach (var bucket in keyspace.Buckets)
+            {
+                _previous[IdOf(keyspace, bucket.Number)] = bucket;
+            }
+        }
+    }
+
+    public BackupId Id { get; }
+
+    public bool IsEncrypted => _uploader.Codec.KeyId is not null;
+
+    /// <summary>The number of records in the buckets that are done.</summary>
+    public long Records => _attempt?.Records ?? 0;
+
+    public long WrittenBytes => _uploader.WrittenBytes;
+
+    private Attempt Current => _attempt ?? throw new InvalidOperationException("The backup has not begun.");
+
+    /// <summary>Chooses the backup whose objects the run reuses, and announces the run to later pruners.</summary>
+    /// <remarks>The caller must confirm its lock after this call, so that every later holder of the lock sees the announcement.</remarks>
+    /// <exception cref="StoreException">The target fails, or has a backup that is not older than <paramref name="id"/>.</exception>
+    public static async Task<BackupWriter> StartAsync(StoreFolder folder, BackupId id, CancellationToken cancellationToken)
+    {
+        var codec = ObjectCodec.ForWriting(folder.Keys);
+        var existing = await folder.ListIdsAsync(Area.Manifests, cancellationToken);
+        RequireNewest(folder, id, existing);
+        if (existing.Contains(id) || await folder.ExistsAsync($"{Area.Runs}/{id}", cancellationToken))
+        {
+            throw new StoreException(ErrorCode.Unavailable, $"Another run has the id {id}. Try again in a second.", isTransient: true);
+        }
+
+        var (parent, obstacle) = id.IsRescue || existing is [] or [.., { IsRescue: true }]
+            ? default
+            : await ParentBackup.ChooseAsync(folder, existing[^1], codec, cancellationToken);
+        await folder.WriteTextAsync($"{Area.Runs}/{id}", parent?.Summary.Id.ToString() ?? "full", cancellationToken);
+        var writer = new BackupWriter(folder, id, codec, parent);
+        if (obstacle is not null)
+        {
+            writer.AddNote($"This is a full backup, because {obstacle}");
+        }
+
+        return writer;
+    }
+
+    /// <summary>Sets the cut. A later call starts over with another cut, and reuses what was written for the earlier one.</summary>
+    public void Begin(DateTimeOffset time, ulong epoch, IEnumerable<BackupKeyspace> keyspaces)
+    {
+        lock (_gate)
+        {
+            foreach (var (id, bucket) in _attempt?.Buckets ?? [])
+            {
+                _previous[id] = bucket;
+            }
+
+            _attempt = new Attempt(time, epoch, [.. keyspaces]);
+        }
+    }
+
+    /// <summary>Returns the position at which a bucket can be reused, or null if it must be read.</summary>
+    public BucketPosition? PreviousPosition(BucketId bucket)
+    {
+        lock (_gate)
+        {
+            return _previous.GetValueOrDefault(bucket)?.Position is { HadPrepared: false } position ? position : null;
+        }
+    }
+
+    /// <summary>Takes a bucket over from the previous backup if its log still ends at the same entry.</summary>
+    public bool TryReuse(BucketId bucket, ulong origin, ulong index)
+    {
+        lock (_gate)
+        {
+            if (PreviousPosition(bucket) is not { } position || position.Origin != origin || position.Index != index)
+            {
+                return false;
+            }
+
+            Current.Add(bucket, _previous[bucket]);
+            return true;
+        }
+    }
+
+    /// <summary>Starts to write a bucket. If the result is disposed before it is complete, the bucket can be opened again.</summary>
+    public BucketWriter OpenBucket(BucketId bucket, BucketPosition position)
+    {
+        lock (_gate)
+        {
+            // A bucket that completes after the next Begin is added to the attempt that was given up.
+            var attempt = Current;
+            return new BucketWriter(_uploader, _previous.GetValueOrDefault(bucket)?.Chunks ?? [], chunks =>
+            {
+                lock (_gate)
+                {
+                    attempt.Add(bucket, new BackupBucket(bucket.Number, position) { Chunks = chunks });
+                }
+            });
+        }
+    }
+
+    /// <summary>Adds a remark for the operator to the manifest. Remarks after the first thousand are dropped.</summary>
+    public void AddNote(string note)
+    {
+        lock (_gate)
+        {
+            if (_notes.Count < MaxNotes)
+            {
+                _notes.Add(_notes.Count == MaxNotes - 1 ? "Further notes were left out." : note);
+            }
+        }
+    }
+
+    /// <summary>Writes the manifest and reads it back. From then on the backup exists.</summary>
+    /// <exception cref="InvalidOperationException">A bucket is not done.</exception>
+    /// <exception cref="StoreException">The target fails, or a later run has finished first.</exception>
+    public async Task<BackupManifest> CommitAsync(CancellationToken cancellationToken)
+    {
+        await _uploader.DrainAsync();
+        var manifest = BuildManifest();
+        var name = $"{Area.Manifests}/{Id}";
+        RequireNewest(_folder, Id, await _folder.ListIdsAsync(Area.Manifests, cancellationToken));
+        _mayBePublished = true;
+        await _folder.WriteAsync(name, ManifestFormat.Encode(manifest, _uploader.Codec), cancellationToken);
+        try
+        {
+            // If a later run finished first, it may have pruned the objects of this one.
+            RequireNewest(_folder, Id, await _folder.ListIdsAsync(Area.Manifests, cancellationToken));
+            await _folder.ReadManifestAsync(Id, cancellationToken);
+        }
+        catch (StoreException failure) when (failure.Code is ErrorCode.LockLost or ErrorCode.BackupDamaged)
+        {
+            // The objects stay, because the later run may have seen this manifest and reused them.
+            await _folder.DeleteAsync(name, cancellationToken);
+            throw;
+        }
+
+        await _folder.DeleteAsync($"{Area.Runs}/{Id}", cancellationToken);
+        return manifest;
+    }
+
+    /// <summary>Deletes the objects of a run that failed, unless its manifest may have been written.</summary>
+    public async Task AbandonAsync(CancellationToken cancellationToken)
+    {
+        await _uploader.DrainAsync();
+        if (_mayBePublished)
+        {
+            return;
+        }
+
+        foreach (var area in (string[])[Area.Chunks, Area.Blobs])
+        {
+            await foreach (var name in _folder.ListAsync($"{area}/{Id}", cancellationToken))
+            {
+                await _folder.DeleteAsync(name, cancellationToken);
+            }
+        }
+
+        await _folder.DeleteAsync($"{Area.Runs}/{Id}", cancellationToken);
+    }
+
+    private static BucketId IdOf(BackupKeyspace keyspace, uint number) => new(number) { Keyspace = new KeyspaceId(keyspace.Id) };
+
+    private static void RequireNewest(StoreFolder folder, BackupId id, List<BackupId> existing)
+    {
+        if (!id.IsRescue && existing.FindLast(other => other != id && other.Sequence >= id.Sequence) is { IsRescue: false } later)
+        {
+            throw new StoreException(
+                ErrorCode.LockLost,
+                $"Backup {id} was given up, because {folder.Location} already has the later backup {later}. If the store's data folders were replaced by " +
+                "older copies, call POST /v1/revisions/advance once, and then try again.");
+        }
+    }
+
+    private BackupManifest BuildManifest()
+    {
+        lock (_gate)
+        {
+            var attempt = Current;
+            BackupKeyspace[] keyspaces =
+            [
+                .. attempt.Keyspaces.Select(keyspace => keyspace with
+                {
+                    Buckets = [.. Enumerable.Range(0, keyspace.BucketCount).Select(number => attempt.Get(IdOf(keyspace, (uint)number)))],
+                }),
+            ];
+            var buckets = keyspaces.SelectMany(keyspace => keyspace.Buckets).ToList();
+            var summary = new BackupSummary
+            {
+                Id = Id,
+                Store = _folder.Store,
+                Base = _base,
+                Time = attempt.Time,
+                KeyId = _uploader.Codec.KeyId,
+                Keyspaces = [.. keyspaces.Select(keyspace => keyspace.Name)],
+                Records = buckets.Sum(bucket => bucket.Records),
+                Bytes = buckets.Sum(bucket => bucket.Bytes),
+                StoredBytes = buckets.Sum(bucket => bucket.StoredBytes),
+                WrittenBytes = WrittenBytes,
+            };
+            return new BackupManifest(summary, attempt.Epoch, keyspaces, [.. _notes]);
+        }
+    }
+
+    private sealed record Attempt(DateTimeOffset Time, ulong Epoch, BackupKeyspace[] Keyspaces)
+    {
+        public Dictionary<BucketId, BackupBucket> Buckets { get; } = [];
+
+        public long Records { get; private set; }
+
+        public void Add(BucketId id, BackupBucket bucket)
+        {
+            Records += bucket.Records - (Buckets.GetValueOrDefault(id)?.Records ?? 0);
+            Buckets[id] = bucket;
+        }
+
+        public BackupBucket Get(BucketId id) => Buckets.GetValueOrDefault(id) ?? throw new InvalidOperationException($"Bucket {id} is not in the backup.");
+    }
+}

@@ -1,0 +1,117 @@
+using OrleansStore.Archive.Chunks;
+using OrleansStore.Archive.Folders;
+using OrleansStore.Archive.Manifests;
+
+namespace OrleansStore.Archive.Writing;
+
+/// <summary>Writes the records of one bucket. Used by one caller at a time.</summary>
+internal sealed class BucketWriter : IDisposable
+{
+    // These bound the memory of a bucket, and let it encode the next object while the target stores the last ones.
+    private const int MaxPendingUploads = 8;
+    private const int MaxPendingBytes = 4 * 1024 * 1024;
+
+    private readonly ObjectUploader _uploader;
+    private readonly Dictionary<string, ChunkReference> _previousChunks;
+    private readonly PreviousBlobs _previousBlobs;
+    private readonly Action<IReadOnlyList<ChunkReference>> _complete;
+    private readonly ChunkBuilder _builder;
+    private readonly List<ChunkReference> _chunks = [];
+    private readonly Queue<(Task Stored, int Bytes)> _uploads = new();
+    private readonly byte[] _lastKeyBytes = new byte[StoreLimits.MaxKeyBytes];
+    private StoreKey _lastKey;
+
+    public BucketWriter(ObjectUploader uploader, IReadOnlyList<ChunkReference> previous, Action<IReadOnlyList<ChunkReference>> complete)
+    {
+        (_uploader, _complete) = (uploader, complete);
+        _previousChunks = previous.DistinctBy(chunk => chunk.Object.Hash).ToDictionary(chunk => chunk.Object.Hash, StringComparer.Ordinal);
+        _previousBlobs = new PreviousBlobs(uploader.Files, previous);
+        _builder = new ChunkBuilder(uploader.Codec.BoundarySeed);
+    }
+
+    /// <summary>Adds the next record, and copies its bytes.</summary>
+    /// <exception cref="ArgumentException">The key is not above the last one, or the record has an owner or lacks its value.</exception>
+    public ValueTask AddAsync(StoreRecord record, CancellationToken cancellationToken)
+    {
+        Accept(record);
+        return _builder.Add(record, blob: null) ? FlushAsync(cancellationToken) : default;
+    }
+
+    /// <summary>Adds the next record with a blob. The key and the value of the record must determine the bytes of the blob.</summary>
+    /// <param name="record">The record.</param>
+    /// <param name="read">Returns at most <see cref="ObjectReference.MaxBytes"/>. It is not called if the previous backup has the blob.</param>
+    /// <param name="cancellationToken">Cancels the backup.</param>
+    public async ValueTask AddAsync(StoreRecord record, Func<CancellationToken, ValueTask<ReadOnlyMemory<byte>>> read, CancellationToken cancellationToken)
+    {
+        Accept(record);
+        if (await _previousBlobs.FindAsync(record, cancellationToken) is not { } blob)
+        {
+            var bytes = await read(cancellationToken);
+            blob = new BlobReference(Upload(Area.Blobs, bytes.Span, _uploader.Codec.Hash(bytes.Span), cancellationToken));
+            await WaitForUploadsAsync(MaxPendingUploads);
+        }
+
+        if (_builder.Add(record, blob))
+        {
+            await FlushAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>Waits until everything is stored and checked, and adds the bucket to the backup.</summary>
+    public async Task CompleteAsync(CancellationToken cancellationToken)
+    {
+        if (_builder.Records > 0)
+        {
+            await FlushAsync(cancellationToken);
+        }
+
+        await WaitForUploadsAsync(0);
+        _complete(_chunks);
+    }
+
+    public void Dispose() => _builder.Dispose();
+
+    private void Accept(StoreRecord record)
+    {
+        if (!_lastKey.IsDefault && record.Key <= _lastKey)
+        {
+            throw new ArgumentException("The records of a bucket must be added in ascending order.", nameof(record));
+        }
+
+        if (record.Owner is not null || record.Value.Length != record.ValueBytes)
+        {
+            throw new ArgumentException("A record in a backup has no owner, and has its whole value.", nameof(record));
+        }
+
+        record.Key.Bytes.CopyTo(_lastKeyBytes);
+        _lastKey = new StoreKey(record.Key.Namespace, _lastKeyBytes.AsMemory(0, record.Key.Bytes.Length));
+    }
+
+    private ValueTask FlushAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var hash = _uploader.Codec.Hash(_builder.Bytes);
+        var first = _builder.FirstKey;
+        _chunks.Add(_previousChunks.GetValueOrDefault(hash) ?? new ChunkReference(
+            Upload(Area.Chunks, _builder.Bytes, hash, cancellationToken), _builder.Records, first.Namespace.Value, first.Bytes, _builder.Blobs));
+        _builder.Clear();
+        return WaitForUploadsAsync(MaxPendingUploads);
+    }
+
+    private ObjectReference Upload(string area, ReadOnlySpan<byte> plain, string hash, CancellationToken cancellationToken)
+    {
+        var (reference, stored) = _uploader.Start(area, plain, hash, cancellationToken);
+        _uploads.Enqueue((stored, plain.Length));
+        return reference;
+    }
+
+    private async ValueTask WaitForUploadsAsync(int maxPending)
+    {
+        while (_uploads.Count > maxPending || (_uploads.Count > 1 && _uploads.Sum(upload => upload.Bytes) > MaxPendingBytes))
+        {
+            // A failed upload stays in the queue, so the bucket can never be completed without it.
+            await _uploads.Peek().Stored;
+            _ = _uploads.Dequeue();
+        }
+    }
+}
