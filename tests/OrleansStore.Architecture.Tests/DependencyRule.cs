@@ -21,7 +21,7 @@ internal static class DependencyRule
         ["Buckets"] = Cores,
         ["Service"] = [.. Cores, "Storage", "Buckets"],
         ["Files"] = UpToService,
-        ["Archive"] = ["Abstractions", "Storage"],
+        ["Archive"] = ["Abstractions", "Contract", "Storage"],
         ["Backup"] = [.. UpToFiles, "Archive"],
         ["Datacenters"] = UpToBackup,
         ["Embedded"] = [.. UpToBackup, "Datacenters"],

@@ -17,7 +17,7 @@ internal sealed partial class ManifestJson : JsonSerializerContext
     internal sealed class BackupIdConverter : JsonConverter<BackupId>
     {
         public override BackupId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            BackupId.TryParse(reader.GetString(), out var id) ? id : throw new JsonException("A backup id is malformed.");
+            Manifests.BackupId.TryParse(reader.GetString(), out var id) ? id : throw new JsonException("A backup id is malformed.");
 
         public override void Write(Utf8JsonWriter writer, BackupId value, JsonSerializerOptions options) => writer.WriteStringValue(value.ToString());
     }
@@ -25,7 +25,7 @@ internal sealed partial class ManifestJson : JsonSerializerContext
     internal sealed class StoreIdConverter : JsonConverter<StoreId>
     {
         public override StoreId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            StoreId.TryParse(reader.GetString(), out var id) ? id : throw new JsonException("A store id is malformed.");
+            OrleansStore.StoreId.TryParse(reader.GetString(), out var id) ? id : throw new JsonException("A store id is malformed.");
 
         public override void Write(Utf8JsonWriter writer, StoreId value, JsonSerializerOptions options) => writer.WriteStringValue(value.ToString());
     }

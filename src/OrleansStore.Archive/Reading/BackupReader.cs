@@ -32,12 +32,17 @@ internal sealed class BackupReader
     public static async Task<BackupReader> OpenAsync(StoreFolder folder, BackupId id, CancellationToken cancellationToken) =>
         new(folder, await folder.ReadManifestAsync(id, cancellationToken));
 
+    /// <summary>Whether a chunk of a bucket can have keys with a prefix.</summary>
+    public static bool MayHave(BackupBucket bucket, int index, NamespaceId namespaceId, ReadOnlySpan<byte> prefix) =>
+        Compare(bucket.Chunks[index].GetFirstKey(), namespaceId, prefix) <= 0
+        && (index + 1 == bucket.Chunks.Count || Compare(bucket.Chunks[index + 1].GetFirstKey(), namespaceId, prefix) >= 0);
+
     /// <summary>Returns the records of a bucket in ascending order, one chunk at a time. The caller owns their memory.</summary>
     public async IAsyncEnumerable<IReadOnlyList<BackupRecord>> ReadAsync(BackupBucket bucket, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         for (var i = 0; i < bucket.Chunks.Count; i++)
         {
-            yield return await ReadChunkAsync(bucket, i, new byte[bucket.Chunks[i].Object.Bytes], cancellationToken);
+            yield return await ReadChunkAsync(bucket, i, cancellationToken);
         }
     }
 
@@ -45,24 +50,22 @@ internal sealed class BackupReader
     public async IAsyncEnumerable<BackupRecord> ReadPrefixAsync(
         BackupBucket bucket, NamespaceId namespaceId, ReadOnlyMemory<byte> prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var chunks = bucket.Chunks;
-        for (var i = 0; i < chunks.Count && Compare(chunks[i].GetFirstKey()) <= 0; i++)
+        for (var i = 0; i < bucket.Chunks.Count; i++)
         {
-            if (i + 1 == chunks.Count || Compare(chunks[i + 1].GetFirstKey()) >= 0)
+            if (MayHave(bucket, i, namespaceId, prefix.Span))
             {
-                var records = await ReadChunkAsync(bucket, i, new byte[chunks[i].Object.Bytes], cancellationToken);
-                foreach (var record in records.Where(each => Compare(each.Record.Key) == 0))
+                var records = await ReadChunkAsync(bucket, i, cancellationToken);
+                foreach (var record in records.Where(each => Compare(each.Record.Key, namespaceId, prefix.Span) == 0))
                 {
                     yield return record;
                 }
             }
         }
-
-        // Negative before the keys with the prefix, and positive after them.
-        int Compare(StoreKey key) => key.Namespace != namespaceId ? key.Namespace.Value.CompareTo(namespaceId.Value)
-            : key.Bytes.Span.StartsWith(prefix.Span) ? 0
-            : key.Bytes.Span.SequenceCompareTo(prefix.Span);
     }
+
+    /// <summary>Returns the records of one chunk of a bucket. The caller owns their memory.</summary>
+    public Task<List<BackupRecord>> ReadChunkAsync(BackupBucket bucket, int index, CancellationToken cancellationToken) =>
+        ReadChunkAsync(bucket, index, new byte[bucket.Chunks[index].Object.Bytes], cancellationToken);
 
     public async Task<ReadOnlyMemory<byte>> ReadBlobAsync(BlobReference blob, CancellationToken cancellationToken)
     {
@@ -93,6 +96,12 @@ internal sealed class BackupReader
             }
         }
     }
+
+    // Negative before the keys with the prefix, and positive after them.
+    private static int Compare(StoreKey key, NamespaceId namespaceId, ReadOnlySpan<byte> prefix) =>
+        key.Namespace != namespaceId ? key.Namespace.Value.CompareTo(namespaceId.Value)
+        : key.Bytes.Span.StartsWith(prefix) ? 0
+        : key.Bytes.Span.SequenceCompareTo(prefix);
 
     private async Task<List<BackupRecord>> ReadChunkAsync(BackupBucket bucket, int index, Memory<byte> plain, CancellationToken cancellationToken)
     {

@@ -22,7 +22,7 @@ internal sealed class PreviousBlobs(ObjectFiles files, IReadOnlyList<ChunkRefere
 
         if (chunk is not null)
         {
-            (_records, _nextRecord) = (chunk.Blobs.Count == 0 ? [] : await files.ReadChunkAsync(chunk, new byte[chunk.Object.Bytes], cancellationToken), 0);
+            (_records, _nextRecord) = (chunk.Blobs.Count == 0 ? [] : await ReadAsync(chunk, cancellationToken), 0);
         }
 
         while (_nextRecord < _records.Count && _records[_nextRecord].Record.Key < record.Key)
@@ -32,5 +32,18 @@ internal sealed class PreviousBlobs(ObjectFiles files, IReadOnlyList<ChunkRefere
 
         return _nextRecord < _records.Count && _records[_nextRecord] is var (previous, blob)
             && previous.Key == record.Key && previous.Value.Span.SequenceEqual(record.Value.Span) ? blob : null;
+    }
+
+    private async Task<List<BackupRecord>> ReadAsync(ChunkReference chunk, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await files.ReadChunkAsync(chunk, new byte[chunk.Object.Bytes], cancellationToken);
+        }
+        catch (StoreException damage) when (damage.Code == ErrorCode.BackupDamaged)
+        {
+            // Its blobs are copied again, which also gives the new chunk another hash.
+            return [];
+        }
     }
 }

@@ -108,6 +108,13 @@ internal sealed partial class KeyspaceRouter : ITopologyObserver, IDisposable
         set;
     }
 
+    /// <summary>The backups of this process, which all keyspaces share; null until the engine has attached them.</summary>
+    public IBackupLayer? Backups
+    {
+        get => IsDefault ? field : _default.Backups;
+        set;
+    }
+
     public RouterOptions Options => _options;
 
     public RouterMetrics Metrics => _metrics;

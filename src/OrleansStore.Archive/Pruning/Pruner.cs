@@ -1,0 +1,102 @@
+using OrleansStore.Archive.Folders;
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Targets;
+
+namespace OrleansStore.Archive.Pruning;
+
+/// <summary>Deletes backups, and the objects that no other backup needs. The design page lists the rules that make this safe.</summary>
+/// <param name="folder">The folder of the store.</param>
+/// <param name="confirmLock">Throws unless the caller has held the one-runner lock since before the call of this class.</param>
+internal sealed class Pruner(StoreFolder folder, Func<CancellationToken, Task> confirmLock)
+{
+    /// <summary>Deletes the backups that the retention does not keep. It always keeps rescues, the newest backup and the newest verified one.</summary>
+    public async Task<PruneResult> PruneAsync(Retention retention, DateTimeOffset now, bool isDryRun, CancellationToken cancellationToken)
+    {
+        var listing = await ListAsync(cancellationToken);
+        var regular = listing.Backups.FindAll(id => !id.IsRescue);
+        var verified = await folder.ListIdsAsync(Area.Verified, cancellationToken);
+        var damaged = await folder.ListIdsAsync(Area.Damaged, cancellationToken);
+        var intact = regular.Except(damaged).ToList();
+        List<BackupId> doomed =
+        [
+            .. regular.Except(retention.Select(regular, damaged, now)).Except(listing.Needed).Except(intact.TakeLast(1))
+                .Except(intact.Intersect(verified).TakeLast(1)),
+        ];
+        return isDryRun ? new PruneResult(doomed, Objects: 0, Notes: []) : await DeleteAsync(listing, doomed, cancellationToken);
+    }
+
+    /// <summary>Deletes one backup.</summary>
+    /// <exception cref="StoreException">It does not exist, or the next backup may reuse it.</exception>
+    public async Task<PruneResult> DeleteAsync(BackupId id, CancellationToken cancellationToken)
+    {
+        var listing = await ListAsync(cancellationToken);
+        return !listing.Backups.Contains(id) ? throw ManifestFiles.NotFound(id, folder.Location)
+            : listing.Needed.Contains(id) ? throw new StoreException(
+                ErrorCode.Unsafe, $"Backup {id} was not deleted, because it is the newest one or an unfinished run uses it. Create another backup first.")
+            : await DeleteAsync(listing, [id], cancellationToken);
+    }
+
+    private async Task<Listing> ListAsync(CancellationToken cancellationToken)
+    {
+        // A run deletes its marker after it has written its manifest. With the markers first, one of the two is always seen.
+        Dictionary<BackupId, string?> parents = [];
+        foreach (var run in await folder.ListIdsAsync(Area.Runs, cancellationToken))
+        {
+            parents[run] = await folder.ReadTextAsync($"{Area.Runs}/{run}", cancellationToken);
+        }
+
+        var backups = await folder.ListIdsAsync(Area.Manifests, cancellationToken);
+        var newest = backups.LastOrDefault().Sequence;
+        var reused = parents.Where(run => run.Key.Sequence > newest).Select(run => run.Value).ToHashSet(StringComparer.Ordinal);
+        return new Listing(backups, newest, backups.FindAll(id => !id.IsRescue && (id.Sequence == newest || reused.Contains(id.ToString()))));
+    }
+
+    private async Task<PruneResult> DeleteAsync(Listing listing, List<BackupId> doomed, CancellationToken cancellationToken)
+    {
+        var kept = listing.Backups.Except(doomed).ToList();
+        var live = new LiveObjects(folder);
+        foreach (var id in kept)
+        {
+            await live.AddAsync(id, cancellationToken);
+        }
+
+        await confirmLock(cancellationToken);
+        foreach (var id in doomed)
+        {
+            await folder.DeleteAsync($"{Area.Manifests}/{id}", cancellationToken);
+        }
+
+        var objects = await SweepAsync(Area.Chunks, (run, number) => !live.Contains(run, number))
+            + await SweepAsync(Area.Blobs, (run, number) => !live.Contains(run, number));
+        await SweepAsync(Area.Runs, (_, _) => true);
+        await SweepAsync(Area.Manifests, (_, rest) => rest.EndsWith(FolderBackupTarget.PartialSuffix, StringComparison.Ordinal));
+        await SweepAsync(Area.Verified, (run, _) => !kept.Contains(run));
+
+        // A failed verification forces the next backup to be a full one, so its marker stays until that has happened.
+        await SweepAsync(Area.Damaged, (run, _) => !kept.Contains(run) && (run.IsRescue || run.Sequence < live.LastBase));
+        return new PruneResult(doomed, objects, live.Notes);
+
+        // Names are "area/run", "area/run/number", or one of them with the suffix of a partial file. Later runs and rescues may still be writing.
+        async Task<long> SweepAsync(string area, Func<BackupId, string, bool> isGarbage)
+        {
+            var count = 0L;
+            await foreach (var name in folder.ListAsync(area, cancellationToken))
+            {
+                var parts = name[(area.Length + 1)..].Split(['/', '.'], 2);
+                if (BackupId.TryParse(parts[0], out var run) && (run.IsRescue ? doomed.Contains(run) : run.Sequence <= listing.Newest)
+                    && isGarbage(run, parts.ElementAtOrDefault(1) ?? string.Empty))
+                {
+                    await folder.DeleteAsync(name, cancellationToken);
+                    count++;
+                }
+            }
+
+            return count;
+        }
+    }
+
+    /// <param name="Backups">All backups, oldest first.</param>
+    /// <param name="Newest">The sequence of the newest one, or 0.</param>
+    /// <param name="Needed">The backups whose objects a run may be reusing.</param>
+    private sealed record Listing(List<BackupId> Backups, ulong Newest, List<BackupId> Needed);
+}

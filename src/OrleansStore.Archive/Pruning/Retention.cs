@@ -1,0 +1,71 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using OrleansStore.Archive.Manifests;
+
+namespace OrleansStore.Archive.Pruning;
+
+/// <summary>Decides which backups are kept, as in <c>24h,14d,8w</c>.</summary>
+/// <param name="Hours">All backups of this many hours are kept.</param>
+/// <param name="Days">The last backup of each day is kept for this many days. Days are those of UTC.</param>
+/// <param name="Weeks">The last backup of each week is kept for this many weeks. A week begins on Monday.</param>
+internal sealed record Retention(int Hours, int Days, int Weeks)
+{
+    public const string Syntax = "up to three periods such as 24h,14d,8w: hours for all backups, days for daily ones, and weeks for weekly ones, each to 9999";
+
+    private const int MaxCount = 9999;
+    private const long DaySeconds = 86_400;
+
+    // 1 January 1970 was a Thursday.
+    private const long DaysSinceMonday = 3;
+
+    public static bool TryParse(string text, [NotNullWhen(true)] out Retention? retention)
+    {
+        retention = null;
+        Dictionary<char, int> counts = [];
+        foreach (var part in text.Split(',', StringSplitOptions.TrimEntries))
+        {
+            if (part is not [.. var digits, 'h' or 'd' or 'w'] || !digits.All(char.IsAsciiDigit)
+                || !int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var count) || count > MaxCount
+                || !counts.TryAdd(part[^1], count))
+            {
+                return false;
+            }
+        }
+
+        retention = new Retention(counts.GetValueOrDefault('h'), counts.GetValueOrDefault('d'), counts.GetValueOrDefault('w'));
+        return true;
+    }
+
+    /// <exception cref="StoreException"><see cref="ErrorCode.BadRequest"/>: the text is not valid.</exception>
+    public static Retention Parse(string text) =>
+        TryParse(text, out var retention) ? retention : throw new StoreException(ErrorCode.BadRequest, $"The retention must be {Syntax}.");
+
+    /// <summary>Returns the backups to keep.</summary>
+    /// <param name="backups">The backups, oldest first.</param>
+    /// <param name="damaged">Those that failed verification. They never stand for a day or a week.</param>
+    /// <param name="now">The current time.</param>
+    public HashSet<BackupId> Select(IReadOnlyList<BackupId> backups, IReadOnlyCollection<BackupId> damaged, DateTimeOffset now)
+    {
+        if (backups.Count == 0)
+        {
+            return [];
+        }
+
+        // Ages count from the newest backup, so that nothing expires while backups fail.
+        var end = Math.Min(now.ToUnixTimeSeconds(), backups[^1].UnixSeconds);
+        var intact = backups.Except(damaged).ToList();
+        return
+        [
+            .. backups.Where(backup => Hours > 0 && end - backup.UnixSeconds < Hours * 3600L),
+            .. LastOfEach(Days, seconds => seconds / DaySeconds),
+            .. LastOfEach(Weeks, seconds => ((seconds / DaySeconds) + DaysSinceMonday) / 7),
+        ];
+
+        IEnumerable<BackupId> LastOfEach(int periods, Func<long, long> periodOf) => intact.GroupBy(backup => periodOf(backup.UnixSeconds))
+            .Where(period => periods > 0 && periodOf(end) - period.Key < periods).Select(period => period.Last());
+    }
+
+    public override string ToString() => this is (0, 0, 0)
+        ? "0h"
+        : string.Join(',', new[] { (Hours, 'h'), (Days, 'd'), (Weeks, 'w') }.Where(part => part.Item1 > 0).Select(part => $"{part.Item1}{part.Item2}"));
+}

@@ -1,0 +1,100 @@
+using OrleansStore.Archive.Folders;
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Targets;
+
+namespace OrleansStore.Archive.Reading;
+
+/// <summary>Lists the backups in a target, and records the results of verifications there.</summary>
+internal static class BackupCatalog
+{
+    private const int ConcurrentReads = 16;
+
+    /// <summary>Lists the newest backups of all stores, newest first. It needs no key.</summary>
+    /// <returns>At most <paramref name="limit"/> backups, and whether there are more.</returns>
+    public static async Task<(List<ListedBackup> Backups, bool HasMore)> ListAsync(IBackupTarget target, int limit, CancellationToken cancellationToken)
+    {
+        List<(StoreFolder Folder, BackupId Id, bool HasMarker)> all = [];
+        foreach (var folder in await StoreFolder.ListAllAsync(target, keys: null, cancellationToken))
+        {
+            HashSet<BackupId> marked =
+                [.. await folder.ListIdsAsync(Area.Verified, cancellationToken), .. await folder.ListIdsAsync(Area.Damaged, cancellationToken)];
+            all.AddRange((await folder.ListIdsAsync(Area.Manifests, cancellationToken)).Select(id => (folder, id, marked.Contains(id))));
+        }
+
+        List<ListedBackup> backups = [];
+        foreach (var batch in all.OrderByDescending(each => (each.Id.UnixSeconds, each.Id.Sequence)).Take(limit).Chunk(ConcurrentReads))
+        {
+            var described = await Task.WhenAll(batch.Select(each => DescribeAsync(each.Folder, each.Id, each.HasMarker, cancellationToken)));
+            backups.AddRange(described.OfType<ListedBackup>());
+        }
+
+        return (backups, all.Count > limit);
+    }
+
+    /// <summary>Describes a backup that is open.</summary>
+    public static Task<ListedBackup> DescribeAsync(BackupReader reader, CancellationToken cancellationToken) =>
+        AddMarkersAsync(reader.Folder, new(reader.Manifest.Summary.Id, reader.Folder.Store, reader.Manifest.Summary, null, null), cancellationToken);
+
+    /// <summary>Verifies a backup, and records the result beside it. After damage, the next backup reuses nothing.</summary>
+    /// <param name="folder">The folder that has the backup.</param>
+    /// <param name="id">The backup.</param>
+    /// <param name="time">The clock for the record.</param>
+    /// <param name="progress">Receives the number of records that were checked, and their total.</param>
+    /// <param name="cancellationToken">Cancels the verification.</param>
+    public static async Task VerifyAsync(StoreFolder folder, BackupId id, TimeProvider time, Action<long, long> progress, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var reader = await BackupReader.OpenAsync(folder, id, cancellationToken);
+            await reader.VerifyAsync(done => progress(done, reader.Manifest.Summary.Records), cancellationToken);
+        }
+        catch (StoreException damage) when (damage.Code == ErrorCode.BackupDamaged)
+        {
+            if (!await folder.ExistsAsync($"{Area.Manifests}/{id}", cancellationToken))
+            {
+                // It was pruned during the verification.
+                throw ManifestFiles.NotFound(id, folder.Location);
+            }
+
+            await RecordDamageAsync(folder, id, damage, cancellationToken);
+            throw;
+        }
+
+        await folder.WriteTextAsync($"{Area.Verified}/{id}", new WallTime(time.GetUtcNow().ToUnixTimeMilliseconds()).ToString(), cancellationToken);
+        await folder.DeleteAsync($"{Area.Damaged}/{id}", cancellationToken);
+    }
+
+    private static async Task RecordDamageAsync(StoreFolder folder, BackupId id, StoreException damage, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await folder.WriteTextAsync($"{Area.Damaged}/{id}", damage.Message, cancellationToken);
+            await folder.DeleteAsync($"{Area.Verified}/{id}", cancellationToken);
+        }
+        catch (StoreException failure)
+        {
+            // The damage matters more than the failure of the target.
+            throw new StoreException(ErrorCode.BackupDamaged, $"{damage.Message} This could not be recorded. {failure.Message}", innerException: damage);
+        }
+    }
+
+    private static async Task<ListedBackup?> DescribeAsync(StoreFolder folder, BackupId id, bool hasMarker, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var backup = new ListedBackup(id, folder.Store, await folder.ReadSummaryAsync(id, cancellationToken), Verified: null, Damage: null);
+            return hasMarker ? await AddMarkersAsync(folder, backup, cancellationToken) : backup;
+        }
+        catch (StoreException failure) when (ManifestFiles.IsUnreadable(failure))
+        {
+            // A backup that is not found was pruned after it was listed.
+            return failure.Code == ErrorCode.NotFound ? null : new ListedBackup(id, folder.Store, Summary: null, Verified: null, failure.Message);
+        }
+    }
+
+    private static async Task<ListedBackup> AddMarkersAsync(StoreFolder folder, ListedBackup backup, CancellationToken cancellationToken) => backup with
+    {
+        Verified = WallTime.TryParse(await folder.ReadTextAsync($"{Area.Verified}/{backup.Id}", cancellationToken) ?? "", out var time) ? time : null,
+        Damage = await folder.ReadTextAsync($"{Area.Damaged}/{backup.Id}", cancellationToken),
+    };
+}

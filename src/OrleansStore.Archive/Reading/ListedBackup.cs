@@ -1,0 +1,11 @@
+using OrleansStore.Archive.Manifests;
+
+namespace OrleansStore.Archive.Reading;
+
+/// <summary>A backup in the catalogue.</summary>
+/// <param name="Id">Its id.</param>
+/// <param name="Store">The store whose folder has it.</param>
+/// <param name="Summary">Its summary; null if the manifest cannot be read.</param>
+/// <param name="Verified">The time of its last successful verification, if there was one.</param>
+/// <param name="Damage">The error of its manifest or of its last verification, if there is one.</param>
+internal sealed record ListedBackup(BackupId Id, StoreId Store, BackupSummary? Summary, WallTime? Verified, string? Damage);

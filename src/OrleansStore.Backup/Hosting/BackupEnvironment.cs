@@ -1,0 +1,16 @@
+using Microsoft.Extensions.Logging;
+using OrleansStore.Archive.Writing;
+using OrleansStore.Service;
+
+namespace OrleansStore.Backup.Hosting;
+
+/// <summary>The dependencies of the backups of one process.</summary>
+/// <param name="Store">The default keyspace.</param>
+/// <param name="CopyAsync">Takes a cut, and writes all buckets.</param>
+/// <param name="Time">Clocks and timers.</param>
+/// <param name="Random">The source of ids. It is safe for concurrent use.</param>
+/// <param name="Scheduler">Runs the operations.</param>
+/// <param name="Logger">The logger.</param>
+internal sealed record BackupEnvironment(
+    IStoreService Store, Func<BackupWriter, CancellationToken, Task> CopyAsync, TimeProvider Time, IRandomSource Random, TaskScheduler Scheduler,
+    ILogger Logger);

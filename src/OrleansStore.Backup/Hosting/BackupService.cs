@@ -1,0 +1,108 @@
+using System.Runtime.CompilerServices;
+using OrleansStore.Archive.Folders;
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Reading;
+using OrleansStore.Archive.Targets;
+using OrleansStore.Backup.Operations;
+using OrleansStore.Service;
+using OrleansStore.Service.Engine;
+using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Storage.Encryption;
+
+namespace OrleansStore.Backup.Hosting;
+
+/// <summary>The backup targets and long operations of one process. Safe for concurrent use.</summary>
+internal sealed class BackupService(BackupOptions options, BackupEnvironment environment) : IBackupLayer, IAsyncDisposable
+{
+    private static readonly TimeSpan LockWait = TimeSpan.FromMinutes(10);
+
+    private volatile StrongBox<StoreId>? _storeId;
+
+    public BackupEnvironment Environment => environment;
+
+    public IStoreService Store => environment.Store;
+
+    public TimeProvider Time => environment.Time;
+
+    public IRandomSource Random => environment.Random;
+
+    public MasterKeys? Keys => options.Keys;
+
+    public OperationTable Operations { get; } = new(environment.Time, environment.Random, environment.Scheduler, environment.Logger);
+
+    public IReadOnlyList<string> TargetNames { get; } = [.. options.Targets.Keys.Order(StringComparer.Ordinal)];
+
+    /// <summary>Runs the schedules. The engine sets it before the store serves.</summary>
+    public IScheduleDriver? Schedules { get; set; }
+
+    /// <summary>Whether the datacenter has joined its store, and so knows <see cref="StoreId"/>.</summary>
+    public bool IsStarted => _storeId is not null;
+
+    /// <exception cref="StoreException">The store has not been formed yet.</exception>
+    public StoreId StoreId =>
+        _storeId?.Value ?? throw new StoreException(ErrorCode.Unavailable, "This datacenter has not joined its store yet.", isTransient: true);
+
+    public static BackupService Of(KeyspaceRouter router) =>
+        router.Backups as BackupService ?? throw new StoreException(ErrorCode.BadRequest, "This store runs without support for backups.");
+
+    public void Start(StoreId store) => _storeId = new StrongBox<StoreId>(store);
+
+    /// <summary>Checks the name of a target. Null stands for the only one.</summary>
+    public string NameOf(string? target) => (target, TargetNames) switch
+    {
+        (_, []) => throw new StoreException(
+            ErrorCode.BadRequest, $"{Store.Datacenter} has no backup target. Start it with --backup-target NAME=file:DIR or NAME=s3://BUCKET/PREFIX."),
+        (null, [var only]) => only,
+        (null, _) => throw new StoreException(ErrorCode.BadRequest, $"Name one of the backup targets: {string.Join(", ", TargetNames)}."),
+        _ => options.Targets.ContainsKey(target)
+            ? target
+            : throw new StoreException(ErrorCode.NotFound, $"{Store.Datacenter} has no such backup target. It has: {string.Join(", ", TargetNames)}."),
+    };
+
+    public IBackupTarget Target(string? name) => options.Targets[NameOf(name)];
+
+    /// <summary>Returns the folder of this store in a target.</summary>
+    public StoreFolder Folder(string? target) => new(Target(target), StoreId, Keys);
+
+    /// <summary>Finds a backup of any store, in one target or else in all.</summary>
+    public async Task<(string Target, StoreFolder Folder)> FindAsync(BackupId id, string? target, CancellationToken cancellationToken)
+    {
+        var names = target is null && TargetNames.Count > 0 ? TargetNames : [NameOf(target)];
+        StoreException? failure = null;
+        foreach (var name in names)
+        {
+            try
+            {
+                if (await StoreFolder.FindAsync(Target(name), id, Keys, cancellationToken) is { } folder)
+                {
+                    return (name, folder);
+                }
+            }
+            catch (StoreException unavailable)
+            {
+                // Another target may have the backup.
+                failure ??= unavailable;
+            }
+        }
+
+        throw failure ?? ManifestFiles.NotFound(id, string.Join(" or ", names.Select(name => Target(name).Location)));
+    }
+
+    public async Task<BackupReader> OpenAsync(BackupId id, string? target, CancellationToken cancellationToken) =>
+        await BackupReader.OpenAsync((await FindAsync(id, target, cancellationToken)).Folder, id, cancellationToken);
+
+    /// <summary>Runs work under the one-runner lock, so that this store prunes nothing meanwhile.</summary>
+    public Task ExclusiveAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken) =>
+        ExclusiveAsync((_, token) => work(token), cancellationToken);
+
+    public async Task ExclusiveAsync(Func<RunnerLock, CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        if (!await RunnerLock.TryRunAsync(Store, Time, LockWait, work, cancellationToken))
+        {
+            throw new StoreException(
+                ErrorCode.LockHeld, $"Another operation has held the lock {RunnerLock.Name} for {Durations.Format(LockWait)}. Try again when it has ended.");
+        }
+    }
+
+    public ValueTask DisposeAsync() => Operations.DisposeAsync();
+}

@@ -1,0 +1,99 @@
+using System.Text;
+using OrleansStore.Service;
+using OrleansStore.Service.Requests;
+using OrleansStore.Service.Routing.Access;
+
+namespace OrleansStore.Backup.Hosting;
+
+/// <summary>The store lock that lets one process at a time write or prune backups.</summary>
+internal sealed class RunnerLock
+{
+    public const string Name = "orleansstore/backup";
+
+    // A crashed runner blocks the next one for this long.
+    private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan KeepInterval = TimeSpan.FromSeconds(3);
+    private static readonly RequestContext Context = new(TimeSpan.FromSeconds(10), InternalPrincipal.Store);
+    private static readonly RequestContext ReleaseContext = Context with { Timeout = TimeSpan.FromSeconds(2) };
+
+    private readonly IStoreService _store;
+    private readonly LockToken _token;
+
+    private RunnerLock(IStoreService store, LockToken token) => (_store, _token) = (store, token);
+
+    public ulong FencingToken => _token.Fence.Value;
+
+    /// <summary>Runs work under the lock. The work is cancelled if the lock is lost.</summary>
+    /// <returns>False if another runner held the lock for all of <paramref name="wait"/>.</returns>
+    /// <exception cref="StoreException">The store did not serve the request for the lock, or the lock was lost.</exception>
+    public static async Task<bool> TryRunAsync(
+        IStoreService store, TimeProvider time, TimeSpan wait, Func<RunnerLock, CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        var request = new AcquireLockRequest(Placement.Keyspace.DefaultName, StoreKey.FromText(Name), TimeToLive, identity: default, time)
+        {
+            Wait = wait,
+            Value = Encoding.UTF8.GetBytes(store.Datacenter),
+        };
+        var reply = await request.RunAsync(store, Context, cancellationToken);
+        if (reply.Status == CoordinationStatus.Busy)
+        {
+            return false;
+        }
+
+        var held = reply.Status == CoordinationStatus.Ok ? new RunnerLock(store, reply.Value) : throw new StoreException(
+            ErrorCode.Unavailable,
+            $"The lock {Name} could not be taken: {reply.Write?.Status}. A backup needs a majority of every bucket. See 'ostore status'.",
+            isTransient: true);
+        using var working = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var keeping = held.KeepAsync(time, working);
+        try
+        {
+            await work(held, working.Token);
+            return true;
+        }
+        catch (OperationCanceledException) when (working.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            throw Lost();
+        }
+        finally
+        {
+            await working.CancelAsync();
+            await keeping;
+
+            // If the release fails, the lock expires.
+            await new ReleaseLockRequest(held._token, identity: default).RunAsync(store, ReleaseContext, CancellationToken.None);
+        }
+    }
+
+    /// <summary>Proves with a linearizable read that no other runner has had the lock since it was taken.</summary>
+    public async Task ConfirmAsync(CancellationToken cancellationToken)
+    {
+        var reply = await new KeepLockRequest(_token).RunAsync(_store, Context, cancellationToken);
+        if (reply.Status != CoordinationStatus.Ok)
+        {
+            throw reply.Status == CoordinationStatus.Lost
+                ? Lost()
+                : new StoreException(ErrorCode.Unavailable, $"The lock {Name} could not be confirmed: {reply.Read?.Status}.", isTransient: true);
+        }
+    }
+
+    private static StoreException Lost() => new(ErrorCode.LockLost, $"The operation was stopped, because it lost the lock {Name}. Start it again.");
+
+    // A keep-alive without an answer does not stop the work. Only ConfirmAsync decides whether something may be deleted.
+    private async Task KeepAsync(TimeProvider time, CancellationTokenSource working)
+    {
+        try
+        {
+            do
+            {
+                await Task.Delay(KeepInterval, time, working.Token);
+            }
+            while ((await new KeepLockRequest(_token).RunAsync(_store, Context, working.Token)).Status != CoordinationStatus.Lost);
+            await working.CancelAsync();
+        }
+        catch (OperationCanceledException) when (working.IsCancellationRequested)
+        {
+            // The work has ended.
+        }
+    }
+}

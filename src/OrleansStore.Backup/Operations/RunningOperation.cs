@@ -1,0 +1,82 @@
+using OrleansStore.Archive.Manifests;
+
+namespace OrleansStore.Backup.Operations;
+
+/// <summary>The progress of a long operation, which its work updates. Safe for concurrent use.</summary>
+internal sealed class RunningOperation(OperationStatus initial)
+{
+    private const int MaxNotes = 1000;
+
+    private readonly Lock _gate = new();
+    private OperationStatus _status = initial;
+    private Func<long>? _readRecords;
+
+    public OperationStatus Status
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _readRecords is null ? _status : _status with { Records = _readRecords() };
+            }
+        }
+    }
+
+    /// <summary>Completes when the operation has ended. It never faults.</summary>
+    public Task Completion { get; set; } = Task.CompletedTask;
+
+    public string? Step
+    {
+        get => Status.Step;
+        set => Update(status => status with { Step = value });
+    }
+
+    public long Records
+    {
+        get => Status.Records;
+        set => Update(status => status with { Records = value });
+    }
+
+    public long? TotalRecords
+    {
+        get => Status.TotalRecords;
+        set => Update(status => status with { TotalRecords = value });
+    }
+
+    public BackupId? Backup
+    {
+        get => Status.Backup;
+        set => Update(status => status with { Backup = value });
+    }
+
+    /// <summary>Takes <see cref="Records"/> from a counter until this is called with null.</summary>
+    public void FollowRecords(Func<long>? counter)
+    {
+        lock (_gate)
+        {
+            (_status, _readRecords) = (Status, counter);
+        }
+    }
+
+    /// <summary>Adds a remark for the user. Remarks after the first thousand are dropped.</summary>
+    public void AddNote(string note) => Update(status => status.Notes.Count switch
+    {
+        MaxNotes => status,
+        MaxNotes - 1 => status with { Notes = [.. status.Notes, "Further notes were left out."] },
+        _ => status with { Notes = [.. status.Notes, note] },
+    });
+
+    public void End(DateTimeOffset now, StoreException? error)
+    {
+        FollowRecords(null);
+        Update(status => status with { Ended = now, Error = error, Step = error is null ? null : status.Step });
+    }
+
+    private void Update(Func<OperationStatus, OperationStatus> change)
+    {
+        lock (_gate)
+        {
+            _status = change(_status);
+        }
+    }
+}

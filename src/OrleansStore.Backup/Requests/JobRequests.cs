@@ -1,0 +1,91 @@
+using OrleansStore.Archive.Folders;
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Pruning;
+using OrleansStore.Backup.Hosting;
+using OrleansStore.Backup.Operations;
+using OrleansStore.Backup.Schedules;
+using OrleansStore.Service;
+
+namespace OrleansStore.Backup.Requests;
+
+/// <summary>A request that starts an operation on a folder.</summary>
+internal abstract class JobRequest : BackupRequest<OperationStatus>
+{
+    protected static OperationStatus Start(
+        BackupService service, string kind, string target, StoreFolder folder, BackupId? backup, Func<BackupJobs, CancellationToken, Task> work) =>
+        service.Operations.Start(kind, target, backup, async (operation, cancellationToken) =>
+        {
+            try
+            {
+                operation.Step = "waiting";
+                await work(new BackupJobs(service.Environment, folder, operation), cancellationToken);
+            }
+            finally
+            {
+                // The check updates the metrics. It handles its own errors.
+                _ = ScheduleTimer.CheckAsync(service, target, TimeSpan.Zero);
+            }
+        });
+}
+
+/// <summary>Starts a backup. It waits for another one to end.</summary>
+internal sealed class CreateBackupRequest(string? target) : JobRequest
+{
+    public override string OperationName => "create-backup";
+
+    public override string ChangeDescription => $"a backup to {Describe(target)}";
+
+    protected override Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken) => Task.FromResult(
+        Start(service, "backup", service.NameOf(target), service.Folder(target), null, (jobs, token) => service.ExclusiveAsync(jobs.CreateAsync, token)));
+}
+
+/// <summary>Starts the verification of a backup of any store. It needs no lock, and so no majority.</summary>
+internal sealed class VerifyBackupRequest(BackupId id, string? target) : JobRequest
+{
+    public override string OperationName => "verify-backup";
+
+    public override string ChangeDescription => $"verification of backup {id}";
+
+    protected override async Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
+    {
+        var (name, folder) = await service.FindAsync(id, target, cancellationToken);
+        return Start(service, "verify", name, folder, id, (jobs, token) => jobs.VerifyAsync(id, token));
+    }
+}
+
+/// <summary>Starts the deletion of a backup of this store.</summary>
+internal sealed class DeleteBackupRequest(BackupId id, string? target) : JobRequest
+{
+    public override string OperationName => "delete-backup";
+
+    public override string ChangeDescription => $"deletion of backup {id}";
+
+    protected override async Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
+    {
+        var (name, folder) = await service.FindAsync(id, target, cancellationToken);
+        return folder.Store == service.StoreId
+            ? Start(service, "delete", name, folder, id, (jobs, token) => service.ExclusiveAsync((held, inner) => jobs.DeleteAsync(held, id, inner), token))
+            : throw new StoreException(
+                ErrorCode.Unsafe, $"Backup {id} belongs to another store, so it was not deleted. If that store is gone, remove its folder yourself.");
+    }
+}
+
+/// <summary>Starts to prune the backups of this store in a target.</summary>
+/// <param name="target">The target; null for the only one.</param>
+/// <param name="retention">The backups to keep; null for those that the schedule keeps.</param>
+/// <param name="isDryRun">Whether to report only what would be deleted.</param>
+internal sealed class PruneBackupsRequest(string? target, Retention? retention, bool isDryRun) : JobRequest
+{
+    public override string OperationName => "prune-backups";
+
+    public override string? ChangeDescription => isDryRun ? null : $"pruning of {Describe(target)} to {retention?.ToString() ?? "its schedule"}";
+
+    protected override async Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
+    {
+        var (name, folder) = (service.NameOf(target), service.Folder(target));
+        var keep = retention ?? (await BackupSchedule.ReadAsync(folder, cancellationToken)).Schedule?.Keep ?? throw new StoreException(
+            ErrorCode.BadRequest, $"The target {name} has no schedule, so name the backups to keep, for example with --keep 24h,14d,8w.");
+        return Start(service, "prune", name, folder, backup: null, (jobs, token) =>
+            service.ExclusiveAsync((held, inner) => jobs.PruneAsync(held, keep, isDryRun, inner), token));
+    }
+}

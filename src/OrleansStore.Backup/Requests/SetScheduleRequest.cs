@@ -1,0 +1,23 @@
+using OrleansStore.Backup.Hosting;
+using OrleansStore.Backup.Schedules;
+using OrleansStore.Service;
+
+namespace OrleansStore.Backup.Requests;
+
+/// <summary>Sets the schedule of a target, or turns it off with null. A backup that is due then starts at once.</summary>
+internal sealed class SetScheduleRequest(string target, BackupSchedule? schedule) : BackupRequest<BackupSchedule?>
+{
+    public override string OperationName => "set-backup-schedule";
+
+    public override string ChangeDescription =>
+        $"the schedule of {Describe(target)}: {(schedule is null ? "off" : $"every {Durations.Format(schedule.Every)}, keep {schedule.Keep}")}";
+
+    protected override async Task<BackupSchedule?> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
+    {
+        await BackupSchedule.WriteAsync(service.Folder(target), schedule, cancellationToken);
+
+        // The check handles its own errors.
+        _ = ScheduleTimer.CheckAsync(service, target, TimeSpan.Zero);
+        return schedule;
+    }
+}

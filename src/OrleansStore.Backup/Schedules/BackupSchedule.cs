@@ -1,0 +1,47 @@
+using OrleansStore.Archive.Folders;
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Pruning;
+
+namespace OrleansStore.Backup.Schedules;
+
+/// <summary>How often a target gets a backup, and which backups it keeps.</summary>
+/// <remarks>
+/// It is stored in the target, so all datacenters that have the target share it. The object is one line: the seconds and the retention, or <c>off</c>.
+/// </remarks>
+internal sealed record BackupSchedule(TimeSpan Every, Retention Keep)
+{
+    public static readonly TimeSpan MinEvery = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan MaxEvery = TimeSpan.FromDays(30);
+
+    private const string ObjectName = "schedule";
+    private const string Off = "off";
+
+    // Schedules are checked once a minute. Without this allowance, each backup would begin one check later than the last.
+    private static readonly TimeSpan Allowance = TimeSpan.FromSeconds(30);
+
+    /// <returns>The schedule, if there is one, and whether the target has the object at all.</returns>
+    public static async Task<(BackupSchedule? Schedule, bool IsStored)> ReadAsync(StoreFolder folder, CancellationToken cancellationToken) =>
+        await folder.ReadTextAsync(ObjectName, cancellationToken) switch
+        {
+            null => (null, false),
+            Off => (null, true),
+            var text => (Parse(text) ?? throw folder.Damage(ObjectName, "it is not a schedule. Set it again with 'ostore backup schedule'"), true),
+        };
+
+    /// <summary>Stores a schedule, or turns it off with null.</summary>
+    public static Task WriteAsync(StoreFolder folder, BackupSchedule? schedule, CancellationToken cancellationToken) =>
+        folder.WriteTextAsync(ObjectName, schedule is null ? Off : $"{(long)schedule.Every.TotalSeconds} {schedule.Keep}", cancellationToken);
+
+    /// <summary>Returns the time of the next backup, which may have passed.</summary>
+    public DateTimeOffset NextDue(BackupId? newest, DateTimeOffset now) =>
+        // A backup from the future was made with a wrong clock. Waiting for it would stop the schedule.
+        newest is { } last && last.Time <= now + Every ? last.Time + Every : now;
+
+    public bool IsDue(BackupId? newest, DateTimeOffset now) => NextDue(newest, now) <= now + Allowance;
+
+    private static BackupSchedule? Parse(string text) =>
+        text.Split(' ') is [var every, var keep] && int.TryParse(every, provider: null, out var seconds) && Retention.TryParse(keep, out var retention)
+            && TimeSpan.FromSeconds(seconds) is var interval && interval >= MinEvery && interval <= MaxEvery
+            ? new BackupSchedule(interval, retention)
+            : null;
+}

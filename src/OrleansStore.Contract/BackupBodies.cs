@@ -1,0 +1,69 @@
+namespace OrleansStore.Contract;
+
+/// <summary>The backup targets of the process that answers, and the backups in them.</summary>
+/// <param name="Targets">The targets, by name.</param>
+/// <param name="Backups">The backups, newest first.</param>
+/// <param name="More">Whether a target has more backups than the limit.</param>
+internal sealed record BackupsAnswer(IReadOnlyList<BackupTargetEntry> Targets, IReadOnlyList<BackupEntry> Backups, bool More = false);
+
+/// <summary>A place that stores backups.</summary>
+/// <param name="Name">Its name in the settings.</param>
+/// <param name="Location">Its folder or bucket.</param>
+/// <param name="Schedule">Its schedule.</param>
+/// <param name="NextDue">When the next scheduled backup is due.</param>
+/// <param name="LastError">The reason why scheduled backups currently fail in this datacenter.</param>
+/// <param name="Error">The reason why the target cannot be listed now.</param>
+internal sealed record BackupTargetEntry(
+    string Name, string Location, BackupScheduleBody? Schedule = null, WallTime? NextDue = null, string? LastError = null, string? Error = null);
+
+/// <summary>The schedule of a target.</summary>
+/// <param name="Every">The time between two backups, from 1m to 30d.</param>
+/// <param name="Keep">The retention, such as <c>24h,14d,8w</c>: all backups of 24 hours, daily ones of 14 days, and weekly ones of 8 weeks.</param>
+internal sealed record BackupScheduleBody(TimeSpan Every, string Keep);
+
+/// <summary>A backup. If its manifest cannot be read, the counts are 0.</summary>
+/// <param name="Id">Its id.</param>
+/// <param name="Target">The name of its target.</param>
+/// <param name="Store">The id of the store that it was taken from.</param>
+/// <param name="Own">Whether that is the store that answers.</param>
+/// <param name="Time">The instant that it shows.</param>
+/// <param name="Consistent">False for a rescue, whose buckets show different instants.</param>
+/// <param name="Encrypted">Whether it is encrypted.</param>
+/// <param name="Keyspaces">The names of its keyspaces.</param>
+/// <param name="Records">The number of its records, including those of files, users and roles.</param>
+/// <param name="Bytes">The size of its records and files before compression.</param>
+/// <param name="StoredBytes">Its size in the target, including what it shares with other backups.</param>
+/// <param name="WrittenBytes">The bytes that it added to the target.</param>
+/// <param name="Key">The id of the key that encrypts it.</param>
+/// <param name="Verified">When it last passed verification.</param>
+/// <param name="Damage">The error of its manifest or of its last verification.</param>
+internal sealed record BackupEntry(
+    string Id, string Target, string Store, bool Own, WallTime Time, bool Consistent, bool Encrypted, IReadOnlyList<string> Keyspaces, long Records, long Bytes,
+    long StoredBytes, long WrittenBytes, string? Key = null, WallTime? Verified = null, string? Damage = null);
+
+/// <summary>A backup with its contents.</summary>
+/// <param name="Backup">The backup.</param>
+/// <param name="Keyspaces">Its keyspaces.</param>
+/// <param name="Notes">Remarks of the run that wrote it.</param>
+internal sealed record BackupAnswer(BackupEntry Backup, IReadOnlyList<BackupKeyspaceEntry> Keyspaces, IReadOnlyList<string> Notes);
+
+/// <summary>A keyspace in a backup.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Buckets">The number of its buckets.</param>
+/// <param name="Records">The number of its records.</param>
+/// <param name="Bytes">The size of its records and files before compression.</param>
+internal sealed record BackupKeyspaceEntry(string Name, int Buckets, long Records, long Bytes);
+
+/// <summary>A page of the records in a backup. They are in key order only within each bucket.</summary>
+/// <param name="Records">The records. There can be none although more pages follow.</param>
+/// <param name="Next">The cursor of the next page.</param>
+internal sealed record BackupRecordsAnswer(IReadOnlyList<BackupRecordEntry> Records, int? Next = null);
+
+/// <summary>A record in a backup.</summary>
+/// <param name="Key">Its key, percent-encoded.</param>
+/// <param name="Revision">Its revision.</param>
+/// <param name="ContentType">Its content type; empty for none.</param>
+/// <param name="Value">Its value, in base64.</param>
+/// <param name="Flags">Its flags.</param>
+/// <param name="Expires">When it expires.</param>
+internal sealed record BackupRecordEntry(StoreKey Key, Revision Revision, string ContentType, byte[] Value, uint Flags, WallTime? Expires = null);
