@@ -243,13 +243,6 @@ internal readonly ref struct AccessCheck
         }
     }
 
-    /// <summary>Requires the right <c>admin</c>. Unlike <see cref="Administer"/>, it needs no credential while the mode is off.</summary>
-    public void Admin()
-    {
-        Consult(AccessScope.Store, StoreAction.Write, NamespaceId.Default, default);
-        Store(StoreRights.Admin, "admin", TableFreshness.Fresh);
-    }
-
     /// <summary>Requires a credential with the right <c>admin</c>, in every mode. Roles of the anonymous user do not count.</summary>
     public void Administer()
     {
