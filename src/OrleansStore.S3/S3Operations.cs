@@ -38,7 +38,9 @@ internal static class S3Operations
     private static readonly Row[] ObjectRows =
     [
         new("GET", "uploadId", new("ListParts", UploadListing.ListPartsAsync, "uploadId", "max-parts", "part-number-marker")),
-        new("GET", "tagging", new("GetObjectTagging", ReadHandler.GetTaggingAsync, "tagging", "versionId")),
+        new("GET", "tagging", new("GetObjectTagging", DescriptionHandler.GetTaggingAsync, "tagging", "versionId")),
+        new("GET", "acl", new("GetObjectAcl", DescriptionHandler.GetAclAsync, "acl", "versionId")),
+        new("GET", "attributes", new("GetObjectAttributes", DescriptionHandler.GetAttributesAsync, "attributes", "versionId")),
         new("GET", "", new("GetObject", ReadHandler.GetAsync, ReadParameters)),
         new("HEAD", "", new("HeadObject", ReadHandler.HeadAsync, ReadParameters)),
         new("PUT", "uploadId", new("UploadPartCopy", CopyHandler.CopyPartAsync, "uploadId", "partNumber"), IsCopy: true),

@@ -32,6 +32,31 @@ public sealed class UploadTests(S3Store store)
         using var last = await S3.GetObjectAsync(new() { BucketName = bucket, Key = "k", PartNumber = 2 });
         Assert.Equal((2, 99L), (last.PartsCount, last.ContentLength));
         Assert.EndsWith("-2\"", last.ETag, StringComparison.Ordinal);
+
+        var attributes = await S3.GetObjectAttributesAsync(new()
+        {
+            BucketName = bucket, Key = "k", MaxParts = 1, ObjectAttributes = [ObjectAttributes.ObjectParts, ObjectAttributes.ObjectSize],
+        });
+        var (parts, first) = (attributes.ObjectParts, Assert.Single(attributes.ObjectParts.Parts));
+        Assert.Equal((bytes.Length, 2, true, 1), (attributes.ObjectSize, parts.TotalPartsCount, parts.IsTruncated, parts.NextPartNumberMarker));
+        Assert.Equal((1, PartBytes), (first.PartNumber, first.Size));
+    }
+
+    [Fact]
+    public async Task ObjectThatWasPutWhole_HasAChecksumAndAPrivateAcl_ButNoParts()
+    {
+        var bucket = await store.CreateBucketAsync();
+        var put = await S3.PutObjectAsync(new() { BucketName = bucket, Key = "k", ContentBody = "x", ChecksumAlgorithm = ChecksumAlgorithm.SHA256 });
+
+        var attributes = await S3.GetObjectAttributesAsync(
+            new() { BucketName = bucket, Key = "k", ObjectAttributes = [ObjectAttributes.ObjectParts, ObjectAttributes.Checksum, ObjectAttributes.ETag] });
+        var acl = await S3.GetObjectAclAsync(new() { BucketName = bucket, Key = "k" });
+
+        Assert.Equal((put.ChecksumSHA256, put.ETag.Trim('"')), (attributes.Checksum.ChecksumSHA256, attributes.ETag));
+        Assert.Null(attributes.ObjectParts?.Parts);
+        Assert.Null(attributes.ObjectSize);
+        Assert.Equal(S3Permission.FULL_CONTROL, Assert.Single(acl.Grants).Permission);
+        await RefusedAsync(404, "NoSuchKey", S3.GetObjectAclAsync(new() { BucketName = bucket, Key = "missing" }));
     }
 
     [Fact]

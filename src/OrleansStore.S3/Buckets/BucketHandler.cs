@@ -18,8 +18,6 @@ internal static class BucketHandler
     private const int MaxBuckets = 10_000;
     private const int ParallelReads = 32;
 
-    private static readonly XNamespace Schema = "http://www.w3.org/2001/XMLSchema-instance";
-
     public static async Task ListAsync(S3Exchange exchange)
     {
         var (prefix, limit) = (exchange.Target["prefix"], exchange.Target.Number("max-buckets", 1, MaxBuckets) ?? MaxBuckets);
@@ -99,13 +97,7 @@ internal static class BucketHandler
 
     public static Task GetVersioningAsync(S3Exchange exchange) => AnswerIfExistsAsync(exchange, Element("VersioningConfiguration"));
 
-    public static Task GetAclAsync(S3Exchange exchange)
-    {
-        var grantee = exchange.Owner("Grantee");
-        grantee.Add(new XAttribute(XNamespace.Xmlns + "xsi", Schema), new XAttribute(Schema + "type", "CanonicalUser"));
-        var grant = Element("Grant", grantee, Element("Permission", "FULL_CONTROL"));
-        return AnswerIfExistsAsync(exchange, Element("AccessControlPolicy", exchange.Owner(), Element("AccessControlList", grant)));
-    }
+    public static Task GetAclAsync(S3Exchange exchange) => AnswerIfExistsAsync(exchange, exchange.PrivateAcl());
 
     private static async Task AnswerIfExistsAsync(S3Exchange exchange, XElement document)
     {

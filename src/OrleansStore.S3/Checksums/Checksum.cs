@@ -11,6 +11,9 @@ internal sealed record Checksum(ChecksumAlgorithm Algorithm, string Value)
     /// <summary><see cref="Composite"/> or <see cref="FullObject"/>.</summary>
     public string Type => Value.Contains('-', StringComparison.Ordinal) ? Composite : FullObject;
 
+    /// <summary>The value without the number of parts.</summary>
+    public string BareValue => Value.Split('-')[0];
+
     /// <summary>Returns the checksum of the parts' checksums.</summary>
     public static Checksum Compose(ChecksumAlgorithm algorithm, IReadOnlyCollection<Checksum> parts)
     {

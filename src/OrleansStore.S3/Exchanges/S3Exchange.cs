@@ -72,6 +72,16 @@ internal sealed class S3Exchange(HttpContext http, S3Target target, IStoreServic
         return S3Xml.Element(element, S3Xml.Element("ID", name), S3Xml.Element("DisplayName", name));
     }
 
+    /// <summary>Creates the only ACL that buckets and objects have: full control for the <see cref="Owner"/>.</summary>
+    public XElement PrivateAcl()
+    {
+        XNamespace schema = "http://www.w3.org/2001/XMLSchema-instance";
+        var grantee = Owner("Grantee");
+        grantee.Add(new XAttribute(XNamespace.Xmlns + "xsi", schema), new XAttribute(schema + "type", "CanonicalUser"));
+        var grant = S3Xml.Element("Grant", grantee, S3Xml.Element("Permission", "FULL_CONTROL"));
+        return S3Xml.Element("AccessControlPolicy", Owner(), S3Xml.Element("AccessControlList", grant));
+    }
+
     public Task AnswerAsync(XElement document) => XmlAnswer.SendAsync(http, StatusCodes.Status200OK, document);
 
     public ValueTask DisposeAsync() => _body?.DisposeAsync() ?? default;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Xml.Linq;
@@ -31,6 +32,13 @@ internal static class ObjectAttributes
         var identity = FormattableString.Invariant($"{file.Content} {file.Size} {file.Crc32C} {time}");
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(identity)), 0, MD5.HashSizeInBytes) + "-1";
     }
+
+    /// <summary>Returns the number of parts that the ETag states; null for an object that was put whole.</summary>
+    public static string? PartCountOf(StoreFileInfo file) => TagOf(file).Split('-') is [_, var count] ? count : null;
+
+    /// <summary>Returns the sizes of the parts. If the ETag states one part, that is the whole object, whatever another interface has appended.</summary>
+    public static async ValueTask<ImmutableArray<long>> GetPartSizesAsync(OpenedFile file, CancellationToken cancellationToken) =>
+        PartCountOf(file.Info) is null or "1" ? [file.Info.Size] : await file.GetPartSizesAsync(cancellationToken);
 
     public static string Quote(string tag) => $"\"{tag}\"";
 

@@ -5,7 +5,6 @@ using OrleansStore.Files.Contents;
 using OrleansStore.S3.Bodies;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
-using OrleansStore.S3.Xml;
 
 namespace OrleansStore.S3.Objects;
 
@@ -34,12 +33,6 @@ internal static class ReadHandler
     {
         using var file = await exchange.OpenAsync(exchange.Name);
         await DescribeAsync(exchange, file);
-    }
-
-    public static async Task GetTaggingAsync(S3Exchange exchange)
-    {
-        using var file = await exchange.OpenAsync(exchange.Name);
-        await exchange.AnswerAsync(S3Xml.Element("Tagging", S3Xml.Element("TagSet")));
     }
 
     /// <summary>Sets the status and the headers, and returns the bytes that the response must have.</summary>
@@ -103,10 +96,8 @@ internal static class ReadHandler
             throw S3Error.InvalidRequest.With("A request cannot have both a Range header and the parameter partNumber.");
         }
 
-        // Clients take the number of parts from the ETag. If it is 1, the object is one part, whatever another interface has appended.
-        var count = ObjectAttributes.TagOf(opened.Info).Split('-') is [_, var suffix] ? suffix : null;
-        var sizes = count is null or "1" ? [opened.Info.Size] : await opened.GetPartSizesAsync(exchange.Aborted);
-        exchange.Response.Headers["x-amz-mp-parts-count"] = count;
+        var sizes = await ObjectAttributes.GetPartSizesAsync(opened, exchange.Aborted);
+        exchange.Response.Headers["x-amz-mp-parts-count"] = ObjectAttributes.PartCountOf(opened.Info);
         return number <= sizes.Length
             ? (sizes.Take(number - 1).Sum(), sizes[number - 1])
             : throw S3Error.InvalidPart.With($"The object has no part {number}. Its last part is {sizes.Length}.");
