@@ -146,7 +146,7 @@ public sealed class CollectionTests
     }
 
     /// <summary>Sends part 1 twice and part 2 once, and returns a commit of part 1.</summary>
-    private static UploadCommit Upload(VirtualCluster cluster, string path)
+    internal static UploadCommit Upload(VirtualCluster cluster, string path)
     {
         var upload = new UploadName(cluster.Execute(1, new CreateUploadRequest(path, FileDescription.None)).Id);
         foreach (var (number, length) in new[] { (1, 5000), (1, 5001), (2, 5002) })

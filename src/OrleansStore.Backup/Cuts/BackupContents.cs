@@ -1,0 +1,28 @@
+using OrleansStore.Service.Access.Tables;
+
+namespace OrleansStore.Backup.Cuts;
+
+/// <summary>Decides which kinds of records a backup holds. The store's own records are left out unless they are named here.</summary>
+internal static class BackupContents
+{
+    /// <param name="record">A record of any namespace.</param>
+    /// <param name="withCredentials">Whether the backup is encrypted, and may therefore hold token hashes and S3 secrets.</param>
+    public static bool Includes(StoreRecord record, bool withCredentials)
+    {
+        if (record.Owner is not null)
+        {
+            // A restore acts as if every lease had expired.
+            return false;
+        }
+
+        var key = record.Key.Bytes.Span;
+        if (record.Key.Namespace == NamespaceId.System)
+        {
+            // Locks, leases, outbox messages and statistics mean something only in the store that made them.
+            var rest = key.StartsWith(AccessRecords.Prefix.Span) ? key[AccessRecords.Prefix.Length..] : [];
+            return rest.StartsWith("u/"u8) || rest.StartsWith("r/"u8) || (withCredentials && rest.StartsWith("c/"u8));
+        }
+
+        return record.Key.Namespace != NamespaceId.Contents || ContentKeys.KindOf(key) is ContentKind.Block or ContentKind.Layout;
+    }
+}

@@ -1,0 +1,154 @@
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Writing;
+using OrleansStore.Placement;
+using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Routing;
+using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Status;
+using OrleansStore.Service.Wire;
+
+namespace OrleansStore.Backup.Cuts;
+
+/// <summary>Takes backups of a running store: it finds a cut and copies all keyspaces as of that cut. A process has one. Safe for concurrent use.</summary>
+/// <param name="router">The router of the default keyspace.</param>
+/// <param name="silo">The buckets of this process.</param>
+/// <param name="random">The source of ids. It is safe for concurrent use.</param>
+/// <param name="hold">The longest time for which one attempt to find a cut postpones writes, from <see cref="MinHold"/> to <see cref="MaxHold"/>.</param>
+internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRandomSource random, TimeSpan hold)
+{
+    public static readonly TimeSpan DefaultHold = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan MinHold = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan MaxHold = CutMessage.MaxHold;
+
+    private const int MaxCuts = 3;
+
+    // Each needs a page of records, the buffers of its writer, and at most one block.
+    private const int ConcurrentBuckets = 4;
+
+    private readonly CutFinder _finder = new(router, silo, random, hold);
+
+    // A log index identifies a state only within one history. If all data folders are put back to an earlier time, the store uses the same indexes again,
+    // but with other processes. So a bucket counts as unchanged only if this process copied it. Zero until the first backup.
+    private ulong _origin;
+
+    /// <summary>Fills a backup. The caller commits or abandons it.</summary>
+    /// <exception cref="StoreException">The message tells the operator why no backup can be taken.</exception>
+    public async Task RunAsync(BackupWriter writer, CancellationToken cancellationToken)
+    {
+        await LevelGate.RequireAsync(router.Status, router.Time, "A backup", cancellationToken);
+        Interlocked.CompareExchange(ref _origin, random.NextUInt64(), 0);
+        for (var cuts = 1; ; cuts++)
+        {
+            await using var cut = await _finder.FindAsync(cancellationToken);
+            try
+            {
+                await CopyAsync(cut, writer, cancellationToken);
+                return;
+            }
+            catch (CutLostException lost)
+            {
+                if (cuts == MaxCuts)
+                {
+                    throw new StoreException(ErrorCode.Unavailable, $"The backup was begun {MaxCuts} times. The last time, {lost.Message}.", isTransient: true);
+                }
+            }
+        }
+    }
+
+    private static BackupKeyspace Describe(KeyspaceStatus keyspace) =>
+        new(keyspace.Id.Value, keyspace.Name, keyspace.Buckets)
+        {
+            Primary = keyspace.FollowsCallers ? KeyspaceWish.FollowCallers : keyspace.Primary,
+            Policy = keyspace.Policy,
+        };
+
+    private static List<BucketId> BucketsOf(KeyspaceStatus keyspace) =>
+        [.. Enumerable.Range(0, keyspace.Buckets).Select(number => new BucketId((uint)number) { Keyspace = keyspace.Id })];
+
+    private async Task CopyAsync(Cut cut, BackupWriter writer, CancellationToken cancellationToken)
+    {
+        var topology = cut.Placement.Topology;
+        List<KeyspaceStatus> keyspaces =
+        [
+            KeyspaceStatus.Of(topology, null),
+            .. topology.Keyspaces.Where(static keyspace => keyspace.State == KeyspaceState.Active).Select(keyspace => KeyspaceStatus.Of(topology, keyspace)),
+        ];
+        if (topology.FindRestore(KeyspaceId.Default) is not null)
+        {
+            throw new StoreException(ErrorCode.Unavailable, "No backup can be taken while the keyspace default is being restored.", isTransient: true);
+        }
+
+        List<KeyspaceStatus> restoring = keyspaces.FindAll(keyspace => topology.FindRestore(keyspace.Id) is not null);
+        keyspaces.RemoveAll(restoring.Contains);
+        writer.Begin(DateTimeOffset.FromUnixTimeMilliseconds(cut.Time.UnixMilliseconds), topology.Epoch.Value, keyspaces.Select(Describe));
+        foreach (var keyspace in keyspaces)
+        {
+            try
+            {
+                await CopyAsync(cut, keyspace, writer, cancellationToken);
+            }
+            catch (StoreException) when (router.Map.In(keyspace.Id) is null)
+            {
+                throw new CutLostException($"the keyspace {keyspace.Name} was deleted before it was copied");
+            }
+        }
+
+        restoring.ForEach(keyspace => writer.AddNote($"The keyspace {keyspace.Name} was left out, because it was being restored."));
+    }
+
+    private async Task CopyAsync(Cut cut, KeyspaceStatus keyspace, BackupWriter writer, CancellationToken cancellationToken)
+    {
+        var reader = new CutReader(cut, router, silo);
+        var blocks = new BlockReader(await router.OpenKeyspaceAsync(keyspace.Name, cancellationToken));
+        var (copier, origin) = (new BucketCopier(blocks, withCredentials: writer.IsEncrypted), Interlocked.Read(ref _origin));
+        try
+        {
+            await Workers.ForEachAsync(BucketsOf(keyspace), ConcurrentBuckets, CopyBucketAsync, cancellationToken);
+        }
+        finally
+        {
+            // A bucket that was copied without a damaged block must not be reused. At a later cut, a file may need the block.
+            if (blocks.Unreadable.Values.Any(static failure => failure.Code == ErrorCode.FileDamaged))
+            {
+                Interlocked.Exchange(ref _origin, random.NextUInt64());
+            }
+        }
+
+        if (!blocks.Unreadable.IsEmpty)
+        {
+            await Workers.ForEachAsync(BucketsOf(keyspace), ConcurrentBuckets, CheckNamesAsync, cancellationToken);
+        }
+
+        async Task CopyBucketAsync(BucketId id, CancellationToken stop)
+        {
+            var index = cut.IndexOf(id).Value;
+            if (!writer.TryReuse(id, origin, index))
+            {
+                var bucket = await reader.DecideAsync(id, stop);
+                using var target = writer.OpenBucket(id, new BucketPosition(origin, index, bucket.Revision.Value, bucket.HadPrepared));
+                await copier.CopyAsync(after => reader.ListAsync(bucket, after, stop), target, stop);
+                await target.CompleteAsync(stop);
+            }
+        }
+
+        async Task CheckNamesAsync(BucketId id, CancellationToken stop)
+        {
+            var first = new StoreKey(NamespaceId.Files, new byte[1]);
+            await foreach (var name in reader.ListAsync(await reader.DecideAsync(id, stop), first, stop))
+            {
+                if (name.Key.Namespace != NamespaceId.Files)
+                {
+                    break;
+                }
+
+                if (name.Owner is null && blocks.Unreadable.TryGetValue(FileRecordLayout.ContentOf(name.Value.Span), out var failure))
+                {
+                    var file = $"the file '{name.Key.GetText()}' of the keyspace {keyspace.Name}";
+                    throw failure.Code == ErrorCode.FileDamaged
+                        ? new StoreException(ErrorCode.FileDamaged, $"A block of {file} has no intact copy. Replace or delete the file, and try again.")
+                        : new CutLostException($"the blocks of {file} were removed before they were copied");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using OrleansStore.Files;
+using OrleansStore.Files.Copies;
+using OrleansStore.Files.Records;
+using OrleansStore.Service.Routing.Keyspaces;
+
+namespace OrleansStore.Backup.Cuts;
+
+/// <summary>Reads the plain bytes of the blocks of one keyspace. Safe for concurrent use.</summary>
+/// <param name="router">The router of the keyspace.</param>
+internal sealed class BlockReader(KeyspaceRouter router)
+{
+    private const int MaxAttempts = 5;
+    private static readonly TimeSpan RecordTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>The contents with a block that is gone or damaged. That matters only if a file refers to them.</summary>
+    public ConcurrentDictionary<ContentId, StoreException> Unreadable { get; } = new();
+
+    /// <summary>Whether a failure of <see cref="ReadAsync"/> is permanent, and is listed in <see cref="Unreadable"/>.</summary>
+    public static bool IsPermanent(StoreException failure) => failure.Code is ErrorCode.FileDamaged or ErrorCode.Compacted;
+
+    /// <summary>Reads a whole block.</summary>
+    /// <param name="key">The key of its record.</param>
+    /// <param name="block">Its record. If the copies have moved since, the present record is used.</param>
+    /// <param name="destination">Receives the bytes. It has the length of the block.</param>
+    /// <param name="cancellationToken">Ends the read.</param>
+    /// <exception cref="StoreException">The block cannot be read.</exception>
+    public async ValueTask ReadAsync(StoreKey key, BlockRecord block, Memory<byte> destination, CancellationToken cancellationToken)
+    {
+        var home = new BlockHome(router.Map.Keyspace, ContentKeys.ContentOf(key.Bytes.Span));
+        try
+        {
+            await ReadAnyAsync(key, home, block, destination, cancellationToken);
+        }
+        catch (StoreException failure) when (IsPermanent(failure))
+        {
+            Unreadable[home.Content] = failure;
+            throw;
+        }
+    }
+
+    private async ValueTask ReadAnyAsync(StoreKey key, BlockHome home, BlockRecord block, Memory<byte> destination, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                await ReadCopiesAsync(home, block, destination, cancellationToken);
+                return;
+            }
+            catch (StoreException failure) when (failure.Code is ErrorCode.FileDamaged or ErrorCode.Unavailable or ErrorCode.Throttled && attempt < MaxAttempts)
+            {
+                var tried = block.Copies;
+                block = await RefreshAsync(key, cancellationToken);
+                var hasMoved = block.Copies.Any(copy => tried.All(old => old.Id != copy.Id));
+                if (!hasMoved && failure.Code == ErrorCode.FileDamaged)
+                {
+                    throw;
+                }
+
+                await Task.Delay(hasMoved ? TimeSpan.Zero : RetryInterval, router.Time, cancellationToken);
+            }
+        }
+    }
+
+    private async ValueTask ReadCopiesAsync(BlockHome home, BlockRecord block, Memory<byte> destination, CancellationToken cancellationToken)
+    {
+        // Damaged copies are left to the scrub, because a backup writes nothing to the store.
+        await foreach (var piece in FileRuntime.Of(router).Blocks.ReadAsync(home, block, 0, block.Length, static _ => { }, cancellationToken))
+        {
+            piece.CopyTo(destination);
+            destination = destination[piece.Length..];
+        }
+    }
+
+    private async ValueTask<BlockRecord> RefreshAsync(StoreKey key, CancellationToken cancellationToken) =>
+        await new FileRecords(router, RecordTimeout).GetAsync(key, cancellationToken) is { } record
+            ? BlockRecord.Decode(record.Value)
+            : throw new StoreException(ErrorCode.Compacted, "The blocks were removed after the file was replaced or deleted.");
+}

@@ -1,0 +1,48 @@
+using OrleansStore.Placement;
+using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Wire;
+
+namespace OrleansStore.Backup.Cuts;
+
+/// <summary>The commit index of every bucket at one instant. The replicas retain their states at these indexes until it is disposed of.</summary>
+internal sealed class Cut : IAsyncDisposable
+{
+    private static readonly TimeSpan KeepInterval = TimeSpan.FromSeconds(2);
+
+    private readonly BucketSilo _silo;
+    private readonly CutMessage _keep;
+    private readonly PositionRound _first;
+    private readonly PositionRound _second;
+    private readonly ITimer _timer;
+
+    /// <summary>Begins to keep the states.</summary>
+    /// <param name="silo">The buckets of this process.</param>
+    /// <param name="mark">The message of the last round.</param>
+    /// <param name="first">The round that gives the indexes.</param>
+    /// <param name="second">The round that confirmed them.</param>
+    public Cut(BucketSilo silo, CutMessage mark, PositionRound first, PositionRound second)
+    {
+        (_silo, _keep, _first, _second) = (silo, mark with { Step = CutStep.Keep }, first, second);
+        _timer = silo.Time.CreateTimer(_ => silo.Announce(_keep), null, KeepInterval, KeepInterval);
+    }
+
+    public ulong Id => _keep.Cut;
+
+    /// <summary>The instant, by the clock of this process.</summary>
+    public required WallTime Time { get; init; }
+
+    /// <summary>The keyspaces and buckets at the instant.</summary>
+    public required PlacementMap Placement { get; init; }
+
+    /// <summary>The position of a bucket; <see cref="LogIndex.None"/> if it was never written, or its keyspace did not exist.</summary>
+    public LogIndex IndexOf(BucketId bucket) => Placement.Contains(bucket) ? _first.CommitOf(bucket) : LogIndex.None;
+
+    /// <summary>The datacenters that should retain the state of a bucket, starting with the local one.</summary>
+    public List<DatacenterId> SourcesOf(BucketId bucket) => [.. _second.EndingAt(bucket, IndexOf(bucket)).OrderBy(source => source != _silo.Local)];
+
+    public async ValueTask DisposeAsync()
+    {
+        await _timer.DisposeAsync();
+        _silo.Announce(_keep with { Step = CutStep.Release });
+    }
+}

@@ -1,0 +1,135 @@
+using OrleansStore.Placement;
+using OrleansStore.Service.Replicas;
+using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Wire;
+
+namespace OrleansStore.Backup.Cuts;
+
+/// <summary>Finds a <see cref="Cut"/>: it has all silos postpone their writes, and queries the log positions until two rounds in a row agree.</summary>
+/// <param name="router">The router of the default keyspace.</param>
+/// <param name="silo">The buckets of this process.</param>
+/// <param name="random">The source of cut ids.</param>
+/// <param name="hold">The longest time for which one attempt postpones writes.</param>
+internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomSource random, TimeSpan hold)
+{
+    private const int MaxAttempts = 10;
+    private const int MaxWaking = 32;
+
+    // The pause after an attempt is at least as long as the hold, so writes run for most of the time.
+    private const int MaxPauseInHolds = 4;
+    private static readonly TimeSpan RoundInterval = TimeSpan.FromMilliseconds(3);
+    private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(10);
+
+    /// <exception cref="StoreException">A bucket has no majority, or no attempt succeeded.</exception>
+    public async Task<Cut> FindAsync(CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var (cut, obstacle) = await TryFindAsync(cancellationToken);
+            if (cut is not null)
+            {
+                return cut;
+            }
+
+            if (attempt == MaxAttempts)
+            {
+                throw Unavailable($"The backup found no consistent state of the store in {MaxAttempts} attempts. In the last one, {obstacle}");
+            }
+
+            await Task.Delay(hold * Math.Min(attempt, MaxPauseInHolds), router.Time, cancellationToken);
+        }
+    }
+
+    private static StoreException Unavailable(string message) => new(ErrorCode.Unavailable, message, isTransient: true);
+
+    private static string Describe(PlacementMap placement, BucketId bucket) =>
+        $"bucket {bucket.Number} of the keyspace {placement.KeyspaceOf(bucket)?.Name ?? Keyspace.DefaultName}";
+
+    private async Task<(Cut? Cut, string? Obstacle)> TryFindAsync(CancellationToken cancellationToken)
+    {
+        var (placement, mark) = (silo.Placement, new CutMessage(random.NextUInt64(), CutStep.Mark, router.Wall));
+        (Cut? Cut, string? Obstacle) result = default;
+        try
+        {
+            await WakeUnsettledAsync(placement, mark, cancellationToken);
+            return result = await HoldAsync(placement, mark, cancellationToken);
+        }
+        finally
+        {
+            if (result.Cut is null)
+            {
+                silo.Announce(mark with { Step = CutStep.Release });
+            }
+        }
+    }
+
+    /// <summary>
+    /// Makes sure that each bucket with open entries has a leader that will commit them. A sleeping group would not, and no write should wait for an attempt
+    /// that cannot succeed.
+    /// </summary>
+    private async Task WakeUnsettledAsync(PlacementMap placement, CutMessage mark, CancellationToken cancellationToken)
+    {
+        var round = await QueryAsync(placement, mark);
+        List<BucketId> unsettled = [.. placement.AllBuckets.Where(bucket => round.Compare(bucket, round.CommitOf(bucket)) != LogComparison.Confirmed)];
+        await Workers.ForEachAsync(unsettled, MaxWaking, WakeAsync, cancellationToken);
+
+        async Task WakeAsync(BucketId bucket, CancellationToken stop)
+        {
+            // If the topology has changed, the bucket may be gone. The attempt then fails, and the next one has the new topology.
+            if (IsCurrent(placement) && !await router.TryReachLeaderAsync(bucket, LeaderTimeout, stop) && IsCurrent(placement))
+            {
+                throw Unavailable($"A backup needs a majority of every bucket, but {Describe(placement, bucket)} has none. See 'ostore status'.");
+            }
+        }
+    }
+
+    private async Task<(Cut? Cut, string? Obstacle)> HoldAsync(PlacementMap placement, CutMessage mark, CancellationToken cancellationToken)
+    {
+        var since = router.Now;
+        var first = await QueryAsync(placement, mark with { Hold = hold });
+        while (true)
+        {
+            var time = router.Wall;
+            var second = await QueryAsync(placement, mark);
+            if (FindUnconfirmed(placement, first, second) is not var (bucket, comparison))
+            {
+                silo.Announce(mark with { Step = CutStep.Keep });
+
+                // This query begins after the instant of the cut. A keyspace that was created before, or a bucket that moved, shows as a later epoch.
+                return await router.Status.FindLatestEpochAsync() <= placement.Topology.Epoch
+                    ? (new Cut(silo, mark, first, second) { Time = time, Placement = placement }, null)
+                    : (null, "the datacenters or keyspaces changed.");
+            }
+
+            if (comparison == LogComparison.TooFewVoters)
+            {
+                return (null, $"fewer than a majority of the voters of {Describe(placement, bucket)} responded to this datacenter.");
+            }
+
+            if (router.Now - since >= hold)
+            {
+                return (null, $"{Describe(placement, bucket)} did not come to rest in {hold.TotalMilliseconds:F0} ms. A longer --backup-hold may help.");
+            }
+
+            first = second;
+            await Task.Delay(RoundInterval, router.Time, cancellationToken);
+        }
+    }
+
+    private static (BucketId Bucket, LogComparison Comparison)? FindUnconfirmed(PlacementMap placement, PositionRound first, PositionRound second)
+    {
+        foreach (var bucket in placement.AllBuckets)
+        {
+            if (second.Compare(bucket, first.CommitOf(bucket)) is not LogComparison.Confirmed and var comparison)
+            {
+                return (bucket, comparison);
+            }
+        }
+
+        return null;
+    }
+
+    private bool IsCurrent(PlacementMap placement) => router.Map.Topology.Epoch == placement.Topology.Epoch;
+
+    private async Task<PositionRound> QueryAsync(PlacementMap placement, CutMessage message) => new(placement, await silo.AnnounceAndQueryAsync(message));
+}
