@@ -4,6 +4,7 @@ using System.CommandLine.Invocation;
 using System.Reflection;
 using OrleansStore.Cli.Access;
 using OrleansStore.Cli.Administration;
+using OrleansStore.Cli.Backups;
 using OrleansStore.Cli.Bench;
 using OrleansStore.Cli.Certificates;
 using OrleansStore.Cli.Commands;
@@ -125,6 +126,7 @@ internal static class CliApplication
             new KeyspaceCommands(runner),
             new BucketCommands(runner),
             new DiskCommands(runner),
+            new BackupCommand(runner),
             new UpgradeCommands(runner),
             new EncryptionCommands(runner),
             new ExportCommand(runner),

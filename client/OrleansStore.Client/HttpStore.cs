@@ -78,6 +78,9 @@ public sealed partial class HttpStore : IStore, ILockSource, ILeaseSource, IForw
     /// <summary>The administration of users, roles, credentials and the access mode.</summary>
     public StoreAccess Access => new(_environment);
 
+    /// <summary>The backups of the store and their schedules.</summary>
+    public StoreBackups Backups => new(_environment);
+
     /// <inheritdoc/>
     ITransport IForwardingStore.Transport => _transport;
 

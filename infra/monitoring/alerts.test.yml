@@ -203,3 +203,70 @@ tests:
             exp_annotations:
               summary: "dc1 cannot write its audit log."
               runbook: infra/docs/monitoring.md#orleansstoreauditlogfailing
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_backup_age_seconds{datacenter="dc1",target="main"}', values: 0+60x200}
+      - {series: 'orleansstore_backup_interval_seconds{datacenter="dc1",target="main"}', values: 3600x200}
+    alert_rule_test:
+      - {alertname: OrleansStoreBackupOverdue, eval_time: 125m}
+      - alertname: OrleansStoreBackupOverdue
+        eval_time: 140m
+        exp_alerts:
+          - exp_labels: {target: main, severity: warning}
+            exp_annotations:
+              summary: "The backup target main has missed two scheduled backups."
+              runbook: infra/docs/monitoring.md#orleansstorebackupoverdue
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_backup_age_seconds{datacenter="dc1",target="main"}', values: 172000+60x60}
+    alert_rule_test:
+      - {alertname: OrleansStoreBackupMissing, eval_time: 20m}
+      - alertname: OrleansStoreBackupMissing
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "The store has no backup schedule, and no backup from the last two days."
+              runbook: infra/docs/monitoring.md#orleansstorebackupmissing
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_backup_failing{datacenter="dc1",target="main"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreBackupFailing, eval_time: 20m}
+      - alertname: OrleansStoreBackupFailing
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {datacenter: dc1, target: main, severity: warning}
+            exp_annotations:
+              summary: "Backups of dc1 to main are failing."
+              runbook: infra/docs/monitoring.md#orleansstorebackupfailing
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_backup_damaged{datacenter="dc1",target="main"}', values: 0x9 1x30}
+    alert_rule_test:
+      - {alertname: OrleansStoreBackupDamaged, eval_time: 9m}
+      - alertname: OrleansStoreBackupDamaged
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {target: main, severity: warning}
+            exp_annotations:
+              summary: "A backup in main has failed verification."
+              runbook: infra/docs/monitoring.md#orleansstorebackupdamaged
+
+  - interval: 1m
+    input_series:
+      - {series: 'orleansstore_backup_verified_age_seconds{datacenter="dc1",target="main"}', values: 1213000+60x100}
+      - {series: 'orleansstore_backup_interval_seconds{datacenter="dc1",target="main"}', values: 3600x100}
+    alert_rule_test:
+      - {alertname: OrleansStoreBackupUnverified, eval_time: 50m}
+      - alertname: OrleansStoreBackupUnverified
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: {target: main, severity: warning}
+            exp_annotations:
+              summary: "No backup in main has passed verification in two weeks."
+              runbook: infra/docs/monitoring.md#orleansstorebackupunverified

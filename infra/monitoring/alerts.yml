@@ -125,3 +125,43 @@ groups:
         annotations:
           summary: "{{ $labels.datacenter }} cannot write its audit log."
           runbook: infra/docs/monitoring.md#orleansstoreauditlogfailing
+
+      - alert: OrleansStoreBackupOverdue
+        expr: min by (target) (orleansstore_backup_age_seconds) > 2 * max by (target) (orleansstore_backup_interval_seconds)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup target {{ $labels.target }} has missed two scheduled backups."
+          runbook: infra/docs/monitoring.md#orleansstorebackupoverdue
+
+      - alert: OrleansStoreBackupMissing
+        expr: min(orleansstore_backup_age_seconds) > 2 * 86400 unless max(orleansstore_backup_interval_seconds)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The store has no backup schedule, and no backup from the last two days."
+          runbook: infra/docs/monitoring.md#orleansstorebackupmissing
+
+      - alert: OrleansStoreBackupFailing
+        expr: orleansstore_backup_failing > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Backups of {{ $labels.datacenter }} to {{ $labels.target }} are failing."
+          runbook: infra/docs/monitoring.md#orleansstorebackupfailing
+
+      - alert: OrleansStoreBackupDamaged
+        expr: max by (target) (orleansstore_backup_damaged) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A backup in {{ $labels.target }} has failed verification."
+          runbook: infra/docs/monitoring.md#orleansstorebackupdamaged
+
+      - alert: OrleansStoreBackupUnverified
+        expr: min by (target) (orleansstore_backup_verified_age_seconds) > 14 * 86400 + max by (target) (orleansstore_backup_interval_seconds)
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "No backup in {{ $labels.target }} has passed verification in two weeks."
+          runbook: infra/docs/monitoring.md#orleansstorebackupunverified

@@ -17,8 +17,11 @@ internal sealed class EmbeddedEngine(EmbeddedDatacenter datacenter) : IDatacente
 
     public Task Completion => datacenter.Completion;
 
-    public static async Task<IDatacenterEngine> StartAsync(EmbeddedSettings settings, ILoggerFactory loggers, TimeProvider time) =>
-        new EmbeddedEngine(await EmbeddedDatacenter.StartAsync(settings.Engine, loggers, time));
+    public static async Task<IDatacenterEngine> StartAsync(EmbeddedSettings settings, ILoggerFactory loggers, TimeProvider time)
+    {
+        BackupStorage.CreateFolders(settings.Engine.Backup);
+        return new EmbeddedEngine(await EmbeddedDatacenter.StartAsync(settings.Engine, loggers, time));
+    }
 
     public Task StopAsync(TimeSpan timeout) => datacenter.StopAsync(timeout);
 

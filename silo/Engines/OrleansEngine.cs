@@ -26,6 +26,8 @@ internal sealed class OrleansEngine(OrleansDatacenter datacenter) : IDatacenterE
     {
         settings.Engine.Store.Time = time;
         settings.Engine.GatewayConnections = callers.Gateways.Bound;
+        settings.Engine.BackupStorage = await BackupStorage.ChooseAsync(settings.Engine.Store, loggers);
+        BackupStorage.CreateFolders(settings.Engine.Store.Backup);
         try
         {
             return new OrleansEngine(await OrleansDatacenter.StartAsync(settings.Engine, new QuietStartLoggers(loggers)));

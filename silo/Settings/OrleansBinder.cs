@@ -90,6 +90,7 @@ internal sealed class OrleansBinder(RawSettings raw, StoreFacts facts)
                 Access = facts.Access,
                 Storage = facts.Storage,
                 Blocks = facts.Blocks,
+                Backup = facts.Backup,
                 Encryption = facts.Encryption,
             },
         };

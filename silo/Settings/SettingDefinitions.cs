@@ -112,6 +112,16 @@ internal static class SettingDefinitions
         "A lower rate keeps requests fast while buckets move. Default: up to 256M on each link for buckets, and no limit for files.");
     public static readonly SettingDefinition RecordScrubInterval = new(
         "RecordScrubInterval", "TIME", "The pause between two background checks of the log and the snapshots for damage, from 1s to 30d. Default: 1d.");
+    public static readonly SettingDefinition BackupTarget = new(
+        "BackupTarget",
+        "NAME=PLACE,…",
+        "The places for backups, each as NAME=file:DIR or NAME=s3://BUCKET/PREFIX. S3 uses the credentials of the AWS SDK, such as AWS_ACCESS_KEY_ID.");
+    public static readonly SettingDefinition BackupS3Endpoint = new(
+        "BackupS3Endpoint", "URL", "The address of an S3-compatible service for the s3:// targets, such as https://minio.example.com. Default: Amazon S3.");
+    public static readonly SettingDefinition BackupKeyFile = new(
+        "BackupKeyFile", "FILE", "Encrypt backups with the first key in this file, from `ostore encryption new-key`. Its other keys read older backups.");
+    public static readonly SettingDefinition BackupHold = new(
+        "BackupHold", "TIME", "The longest time for which one attempt to take a backup delays writes. From 100ms to 5s. Default: 500ms.");
     public static readonly SettingDefinition CorsOrigins = new(
         "CorsOrigins", "ORIGIN,…", "The web origins that may read and write from a browser, such as https://app.example.com, or * for all. Default: none.");
     public static readonly SettingDefinition OidcIssuer = new(
@@ -133,6 +143,7 @@ internal static class SettingDefinitions
         InsecurePeers, Engine, SiloPort, GatewayPort,
         Advertise, Remotes, Clustering, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
         DatabaseBlocks, DiskAbsence, SweepInterval, BlockScrubInterval, RecordScrubInterval, CopyDeadline,
+        BackupTarget, BackupS3Endpoint, BackupKeyFile, BackupHold,
         Blocks, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, LogLevel, LogFormat, Config,
     ];
 }

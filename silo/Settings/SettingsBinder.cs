@@ -62,6 +62,7 @@ internal sealed class SettingsBinder
         {
             Access = AccessBinder.Bind(_values),
             Blocks = BlocksBinder.Bind(raw),
+            Backup = BackupBinder.Bind(raw),
             Encryption = new EncryptionOptions
             {
                 KeyFile = _values.Text(SettingDefinitions.EncryptionKeyFile),
@@ -212,6 +213,7 @@ internal sealed class SettingsBinder
             Postgres = _facts.Postgres,
             Storage = _facts.Storage,
             Blocks = _facts.Blocks,
+            Backup = _facts.Backup,
             Encryption = _facts.Encryption,
             Buckets = _facts.Buckets,
         };

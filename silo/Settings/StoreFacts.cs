@@ -1,3 +1,4 @@
+using OrleansStore.Backup;
 using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Encryption;
@@ -23,6 +24,9 @@ internal sealed record StoreFacts(
 
     /// <summary>The disks for the blocks of files.</summary>
     public required BlockOptions Blocks { get; init; }
+
+    /// <summary>The targets and keys of backups.</summary>
+    public required BackupOptions Backup { get; init; }
 
     /// <summary>The source of the master key.</summary>
     public required EncryptionOptions Encryption { get; init; }

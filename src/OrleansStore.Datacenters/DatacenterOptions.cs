@@ -1,3 +1,4 @@
+using OrleansStore.Backup;
 using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Encryption;
@@ -65,6 +66,9 @@ public sealed class DatacenterOptions
     /// <summary>The source of the master key for encryption at rest. By default, the data is not encrypted.</summary>
     public EncryptionOptions Encryption { get; init; } = new();
 
+    /// <summary>The targets and keys of backups. By default, there is no target.</summary>
+    public BackupOptions Backup { get; init; } = new();
+
     /// <summary>The timeouts and limits of the buckets.</summary>
     public SiloOptions Buckets { get; init; } = new();
 
@@ -98,6 +102,10 @@ public sealed class DatacenterOptions
         errors.AddRange(Access.FindErrors(Security));
         errors.AddRange(Blocks.Validate());
         errors.AddRange(Encryption.Validate());
+        errors.AddRange(Backup.Validate());
+        errors.Require(
+            !Encryption.IsOn || Backup.Targets.Count == 0 || Backup.Keys is not null,
+            $"This datacenter encrypts its data, so its backups must be encrypted too. Set --backup-key-file to a file from `ostore encryption new-key`.");
         errors.AddRange(Buckets.Validate());
         errors.AddRange(Router.Validate());
         return errors;

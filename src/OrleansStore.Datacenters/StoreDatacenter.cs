@@ -105,6 +105,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
         Files = new DatacenterFiles(options, environment, uplink, _topology, _router.DefaultKeyspace, _silo.Contents, isEncrypted: keys is not null);
         status.Files = Files.Keeping.Health;
         _router.DefaultKeyspace.Files = Files.Runtime;
+        Backups = new DatacenterBackups(options.Backup, environment, _router.DefaultKeyspace, _silo);
     }
 
     /// <summary>The store, through this datacenter.</summary>
@@ -124,6 +125,9 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
     /// <summary>The disks and transfers of this process.</summary>
     internal DatacenterFiles Files { get; }
+
+    /// <summary>The backup targets and long operations of this process.</summary>
+    internal DatacenterBackups Backups { get; }
 
     /// <summary>The links to other datacenters.</summary>
     internal IDatacenterUplink Uplink => _uplink;
@@ -236,6 +240,8 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
             return;
         }
 
+        // A backup releases its lock while the store still serves, so that the next runner need not wait for it to expire.
+        await Backups.Service.DisposeAsync();
         if (!await _silo.StopAsync(patience))
         {
             LogCutOff(Name, patience);
@@ -258,6 +264,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
         // Wait for this first, because a recovery that is still running would start the silo afterwards.
         await ObserveAsync(_serving);
+        await Backups.DisposeAsync();
         await Files.DisposeAsync();
         if (_watch is { } watch)
         {
@@ -423,6 +430,7 @@ public sealed partial class StoreDatacenter : IAsyncDisposable
 
         _silo.Start(storage);
         _access.OnServing();
+        Backups.OnServing(own.StoreId);
         LogServing(Name, own.StoreId.ToString(), own.Incarnation);
         _scrubbing = _damage.ScrubAsync();
         _watch = _time.CreateTimer(_ => Watch(storage), null, WatchInterval, WatchInterval);

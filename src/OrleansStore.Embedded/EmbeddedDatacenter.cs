@@ -63,6 +63,7 @@ public sealed class EmbeddedDatacenter : IAsyncDisposable
         try
         {
             var datacenter = await StoreDatacenter.StartAsync(options.ToDatacenter(), ListenAsync, new OpenGate(), loggers, time);
+            datacenter.Backups.RunSchedules();
             return new EmbeddedDatacenter(datacenter, credentials);
         }
         catch

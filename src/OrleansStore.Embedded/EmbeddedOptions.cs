@@ -1,3 +1,4 @@
+using OrleansStore.Backup;
 using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Blocks;
@@ -68,6 +69,9 @@ public sealed class EmbeddedOptions
     /// <summary>The source of the master key for encryption at rest. By default, the data is not encrypted.</summary>
     public EncryptionOptions Encryption { get; init; } = new();
 
+    /// <summary>The targets and keys of backups. By default, there is no target.</summary>
+    public BackupOptions Backup { get; init; } = new();
+
     /// <summary>The timeouts and limits of the buckets.</summary>
     public SiloOptions Buckets { get; init; } = new();
 
@@ -94,6 +98,7 @@ public sealed class EmbeddedOptions
         Storage = Storage,
         Blocks = Blocks,
         Encryption = Encryption,
+        Backup = Backup,
         Buckets = Buckets,
         Router = Router,
     };

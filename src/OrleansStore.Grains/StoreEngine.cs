@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using OrleansStore.Backup.Hosting;
 using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Identity;
@@ -10,6 +11,7 @@ using OrleansStore.Datacenters.Silos;
 using OrleansStore.Datacenters.Time;
 using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Files.Keeping.Hosting;
+using OrleansStore.Grains.Backups;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Grains.Links;
@@ -60,6 +62,9 @@ internal sealed partial class StoreEngine(
     /// <summary>The disks and transfers of this silo; null before the store has started.</summary>
     public DatacenterFiles? Files => _datacenter?.Files;
 
+    /// <summary>The backups of this silo; null before the store has started.</summary>
+    public BackupService? Backups => _datacenter?.Backups.Service;
+
     /// <summary>The access control of this silo; null before the store has started.</summary>
     public AccessControl? Access => _datacenter?.Store.FindAccessControl();
 
@@ -93,6 +98,7 @@ internal sealed partial class StoreEngine(
             bucketGrains.Replicas = datacenter.Buckets;
             topology.BucketCount = datacenter.BucketCount;
             (_datacenter, _gateways) = (datacenter, gateways);
+            datacenter.Backups.RunSchedules(new BackupGrains(services.GetRequiredService<IGrainFactory>()), BackupGrains.ReminderTimeout);
             _ = Task.Factory.StartNew(() => WatchAsync(datacenter), CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default);
         }
         catch

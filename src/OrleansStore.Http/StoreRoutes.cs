@@ -36,6 +36,7 @@ internal static class StoreRoutes
         MapBuckets(data);
         MapEncryption(api);
         DiskRoutes.Map(api with { Tag = "disks" });
+        BackupRoutes.Map(api with { Tag = "backups" });
         AccessRoutes.Map(api with { Tag = "access" });
         MapMonitoring(api with { IsGuarded = false }, metrics, openApi, stopping);
     }

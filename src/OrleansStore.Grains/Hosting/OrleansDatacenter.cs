@@ -180,6 +180,13 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
                 silo.Configure<SiloConnectionOptions>(silos => silos.ConfigureGatewayInboundConnection(connections));
             }
 
+            if (store.Backup.Targets.Count > 0)
+            {
+                // A lost reminder is registered again within two minutes, so it needs no table.
+                silo.UseInMemoryReminderService();
+                options.BackupStorage?.Invoke(silo);
+            }
+
             silo.AddOrleansStore(configured =>
             {
                 Copy(store, configured);
@@ -248,7 +255,7 @@ public sealed partial class OrleansDatacenter : IAsyncDisposable
 
         (to.Datacenter, to.ServiceId, to.DataDirectory, to.Postgres) = (from.Datacenter, from.ServiceId, from.DataDirectory, from.Postgres);
         (to.BucketCount, to.Primary, to.Join, to.Encryption) = (from.BucketCount, from.Primary, from.Join, from.Encryption);
-        (to.StopPatience, to.Security, to.Access, to.Time) = (from.StopPatience, from.Security, from.Access, from.Time);
+        (to.StopPatience, to.Security, to.Access, to.Time, to.Backup) = (from.StopPatience, from.Security, from.Access, from.Time, from.Backup);
         (to.Links, to.Storage, to.Blocks, to.Buckets, to.Router) = (from.Links, from.Storage, from.Blocks, from.Buckets, from.Router);
     }
 

@@ -24,6 +24,9 @@ public sealed class OrleansDatacenterOptions
     /// </summary>
     public Action<ISiloBuilder>? Clustering { get; init; }
 
+    /// <summary>Adds the grain storage <see cref="OrleansStoreOptions.BackupStorageName"/>; null keeps that state in memory.</summary>
+    public Action<ISiloBuilder>? BackupStorage { get; set; }
+
     /// <summary>Middleware for incoming gateway connections, such as a connection limit, or null for none.</summary>
     public Action<IConnectionBuilder>? GatewayConnections { get; set; }
 

@@ -1,3 +1,4 @@
+using OrleansStore.Backup;
 using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Access;
 using OrleansStore.Datacenters.Blocks;
@@ -13,6 +14,12 @@ namespace OrleansStore.Grains.Hosting;
 /// <summary>The options for running the store in a silo.</summary>
 public sealed class OrleansStoreOptions
 {
+    /// <summary>
+    /// The name of the grain storage in which the schedules of backups keep their progress and last error. If the silo has no storage of this name when
+    /// <c>AddOrleansStore</c> is called, that state is kept in memory.
+    /// </summary>
+    public const string BackupStorageName = "orleansstore-backups";
+
     /// <summary>The name of this datacenter: the <c>ClusterId</c> of its silos. At most 63 of <c>a–z 0–9 -</c>.</summary>
     public string Datacenter { get; set; } = "dc1";
 
@@ -73,6 +80,9 @@ public sealed class OrleansStoreOptions
     /// <summary>The source of the master key for encryption at rest. By default, the data is not encrypted.</summary>
     public EncryptionOptions Encryption { get; set; } = new();
 
+    /// <summary>The targets and keys of backups. By default, there is no target.</summary>
+    public BackupOptions Backup { get; set; } = new();
+
     /// <summary>The timeouts and limits of the buckets.</summary>
     public SiloOptions Buckets { get; set; } = new();
 
@@ -127,6 +137,7 @@ public sealed class OrleansStoreOptions
         Storage = Storage,
         Blocks = Blocks,
         Encryption = Encryption,
+        Backup = Backup,
         Buckets = Buckets,
         Router = Router,
         Authorizer = Authorizer,

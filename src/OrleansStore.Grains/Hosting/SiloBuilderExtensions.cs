@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
+using Orleans.Storage;
 using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Files.Keeping.Hosting;
@@ -54,6 +55,11 @@ public static class SiloBuilderExtensions
         silo.AddGrainService<SiloService>();
         silo.AddGrainService<DiskService>();
         services.AddPlacementDirector<BucketPlacement, BucketPlacementDirector>();
+        if (!services.Any(static service => service.ServiceType == typeof(IGrainStorage) && OrleansStoreOptions.BackupStorageName.Equals(service.ServiceKey)))
+        {
+            silo.AddMemoryGrainStorage(OrleansStoreOptions.BackupStorageName);
+        }
+
         return silo;
     }
 }

@@ -1,0 +1,178 @@
+using System.CommandLine;
+using OrleansStore.Archive.Pruning;
+using OrleansStore.Cli.Commands;
+using OrleansStore.Cli.Options;
+using OrleansStore.Cli.Records;
+using OrleansStore.Cli.Sessions;
+using OrleansStore.Contract;
+
+namespace OrleansStore.Cli.Backups;
+
+/// <summary><c>ostore backup</c>: creates, checks and prunes consistent backups.</summary>
+internal sealed class BackupCommand : CommandGroup
+{
+    private const string ExampleId = "20261227T054600Z-3f9a1c2e-17";
+
+    private readonly Argument<string> _id = new("id") { Description = "The id of the backup, from `ostore backup list`." };
+    private readonly Argument<string?> _target = new("target")
+    {
+        Description = "The name of a target in the server's --backup-target. It can be left out if there is only one.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    private readonly Argument<string> _scheduled = new("target") { Description = "The name of a target in the server's --backup-target." };
+    private readonly Option<string?> _in = NewOption.Text("--target", "NAME", "Look only in this target of the server.");
+    private readonly Option<string?> _from = NewOption.Text("--from", "DIR", "Read the folder of a target on this machine, without a store.");
+    private readonly Option<string?> _keyFile = NewOption.Text("--backup-key-file", "FILE", "With --from, the keys of encrypted backups.");
+    private readonly DefaultedOption<int> _limit = CountOption.Create("--limit", "The most backups to list of each target.", 100, 1, 10_000);
+    private readonly Option<string?> _prefix = NewOption.Text("--prefix", "PREFIX", "Export only the keys that start with this.");
+    private readonly Option<bool> _isDryRun = NewOption.Flag("--dry-run", "Only report what would be deleted.");
+    private readonly Option<bool> _isOff = NewOption.Flag("--off", "Turn the schedule off. The backups stay.");
+    private readonly Option<TimeSpan?> _every = DurationOption.CreateOptional(
+        "--every", "The time between two backups.", TimeSpan.FromMinutes(1), TimeSpan.FromDays(30));
+
+    private readonly Option<string?> _keep = NewOption.Parsed<string>(
+        "--keep",
+        "PERIODS",
+        "The backups to keep. 24h,14d,8w keeps all of 24 hours, the last of each of 14 days, and the last of each of 8 weeks.",
+        Retention.Syntax,
+        static text => Retention.TryParse(text, out var retention) ? retention.ToString() : null);
+
+    public BackupCommand(CommandRunner runner)
+        : base(runner, "backup", "Creates, checks and prunes consistent backups.\nThe server writes them to the targets that its --backup-target names.")
+    {
+        Symbol[] sources = [_in, _from, _keyFile];
+        Add("create", "Backs up all keyspaces and files at one instant, and prints the id.", [_target], CreateAsync, "ostore backup create");
+        Add(
+            "list",
+            "Lists the targets and their backups, newest first.\nExits with 6 if a target cannot be read.",
+            [_in, _from, _limit],
+            ListAsync,
+            "ostore backup list",
+            "ostore backup list --from /var/backups/ostore");
+        Add("show", "Shows a backup and its keyspaces.", [_id, .. sources], ShowAsync, $"ostore backup show {ExampleId}");
+        Add(
+            "verify",
+            "Reads and checks all of a backup.\nExits with 1 if it is damaged.",
+            [_id, .. sources],
+            VerifyAsync,
+            $"ostore backup verify {ExampleId}",
+            $"ostore backup verify {ExampleId} --from /var/backups/ostore --backup-key-file backup.key");
+        Add(
+            "export",
+            "Writes the records of one keyspace in a backup to standard output, for `ostore import`.\nFiles, users and roles are not exported.",
+            [_id, _prefix, .. sources],
+            ExportAsync,
+            $"ostore backup export {ExampleId} --prefix orders/ | ostore import - --if-absent");
+        Add(
+            "schedule",
+            "Sets how often a target gets a backup, and which backups it keeps.",
+            [_scheduled, _every, _keep, _isOff],
+            ScheduleAsync,
+            "ostore backup schedule main --every 1h --keep 24h,14d,8w",
+            "ostore backup schedule main --off");
+        Add(
+            "prune",
+            "Deletes the backups that the schedule or --keep does not keep.\nThe newest backup, the newest verified one, and rescues are always kept.",
+            [_target, _keep, _isDryRun],
+            PruneAsync,
+            "ostore backup prune --keep 24h,14d,8w --dry-run");
+        Add("delete", "Deletes one backup, unless it is the newest.", [_id, _in], DeleteAsync, $"ostore backup delete {ExampleId}");
+    }
+
+    public override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];
+
+    private async Task<ExitCode> CreateAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        if (arguments.GetValue<string?>("--keyspace") is not null)
+        {
+            throw new UsageException("A backup always has all keyspaces, so --keyspace does not apply. A restore can select one.");
+        }
+
+        var started = await session.Connection.Backups.CreateAsync(arguments.GetValue(_target), cancellationToken);
+        var done = await OperationProgress.FollowAsync(session, started, cancellationToken);
+        if (session.IsJson)
+        {
+            return OperationProgress.Write(session, done);
+        }
+
+        session.WriteLines([done.Backup!]);
+        session.Flush();
+        session.Notify(string.Join(' ', [$"Backed up {done.Records} records in {(done.Ended!.Value - done.Started).TotalSeconds:0.0} s.", .. done.Notes]));
+        return ExitCode.Ok;
+    }
+
+    private async Task<ExitCode> ListAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var answer = await SourceOf(session, arguments, keyFile: null).ListAsync(_limit.Read(arguments), cancellationToken);
+        session.WriteResult(answer, ContractJson.TypeOf<BackupsAnswer>(), BackupText.List(answer));
+        return answer.Targets.Any(static target => target.Error is not null) ? ExitCode.Unavailable : ExitCode.Ok;
+    }
+
+    private async Task<ExitCode> ShowAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var answer = await SourceOf(session, arguments, arguments.GetValue(_keyFile)).ShowAsync(arguments.GetRequiredValue(_id), cancellationToken);
+        return session.WriteResult(answer, ContractJson.TypeOf<BackupAnswer>(), BackupText.Show(answer));
+    }
+
+    private async Task<ExitCode> VerifyAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var id = arguments.GetRequiredValue(_id);
+        var records = await SourceOf(session, arguments, arguments.GetValue(_keyFile)).VerifyAsync(id, cancellationToken);
+        if (session.IsJson)
+        {
+            session.WriteJson(json =>
+            {
+                json.WriteString("backup", id);
+                json.WriteNumber("records", records);
+            });
+        }
+        else
+        {
+            session.WriteLines([$"Backup {id} is intact: {records} records."]);
+        }
+
+        return ExitCode.Ok;
+    }
+
+    private Task<ExitCode> ExportAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken) => BackupExport.RunAsync(
+        session,
+        SourceOf(session, arguments, arguments.GetValue(_keyFile)),
+        arguments.GetRequiredValue(_id),
+        RangeOptions.Bound(arguments.GetValue(_prefix), "--prefix", StoreLimits.MaxKeyBytes, isBase64: false),
+        cancellationToken);
+
+    private async Task<ExitCode> ScheduleAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var (target, backups) = (arguments.GetRequiredValue(_scheduled), session.Connection.Backups);
+        await ((arguments.GetValue(_isOff), arguments.GetValue(_every), arguments.GetValue(_keep)) switch
+        {
+            (true, null, null) => backups.RemoveScheduleAsync(target, cancellationToken),
+            (false, { } every, { } keep) => backups.SetScheduleAsync(target, every, keep, cancellationToken),
+            _ => throw new UsageException("Give both --every and --keep, or only --off. `ostore backup list` shows the schedules."),
+        });
+        var entry = (await new StoreSource(session, target).ListAsync(limit: 1, cancellationToken)).Targets[0];
+        return session.WriteResult(entry, ContractJson.TypeOf<BackupTargetEntry>(), BackupText.Describe(entry).Select(Rendering.TerminalText.Plain));
+    }
+
+    private async Task<ExitCode> PruneAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var started = await session.Connection.Backups.PruneAsync(
+            arguments.GetValue(_target), arguments.GetValue(_keep), arguments.GetValue(_isDryRun), cancellationToken);
+        return OperationProgress.Write(session, await OperationProgress.FollowAsync(session, started, cancellationToken));
+    }
+
+    private async Task<ExitCode> DeleteAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var started = await session.Connection.Backups.DeleteAsync(arguments.GetRequiredValue(_id), arguments.GetValue(_in), cancellationToken);
+        return OperationProgress.Write(session, await OperationProgress.FollowAsync(session, started, cancellationToken));
+    }
+
+    private IBackupSource SourceOf(CliSession session, ParseResult arguments, string? keyFile) => (arguments.GetValue(_from), arguments.GetValue(_in)) switch
+    {
+        ({ } folder, null) => FolderSource.Open(session, folder, keyFile),
+        ({ }, { }) => throw new UsageException("--from reads a folder without a store, so it cannot be combined with --target."),
+        _ when keyFile is not null => throw new UsageException("--backup-key-file needs --from. A store uses the keys from its own settings."),
+        (_, var target) => new StoreSource(session, target),
+    };
+}

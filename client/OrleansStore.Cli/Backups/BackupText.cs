@@ -1,0 +1,80 @@
+using OrleansStore.Cli.Rendering;
+using OrleansStore.Contract;
+using OrleansStore.Storage.Space;
+
+namespace OrleansStore.Cli.Backups;
+
+/// <summary>Formats backups and targets for people.</summary>
+internal static class BackupText
+{
+    public static IEnumerable<string> List(BackupsAnswer answer)
+    {
+        if (answer.Targets.Count == 0)
+        {
+            return ["This datacenter has no backup target. Start it with --backup-target NAME=file:DIR."];
+        }
+
+        var table = new TextTable("ID", "TARGET", "#RECORDS", "#SIZE", "#ADDED", "STATE");
+        foreach (var backup in answer.Backups)
+        {
+            var state = StateOf(backup);
+            table.Add(backup.Id, backup.Target, $"{backup.Records}", ByteText.Of(backup.StoredBytes), ByteText.Of(backup.WrittenBytes), state);
+        }
+
+        return
+        [
+            .. answer.Targets.SelectMany(Describe).Select(TerminalText.Plain),
+            "",
+            .. answer.Backups.Count == 0 ? ["There are no backups."] : table.Lines(),
+            .. answer.More ? ["There are older backups. Raise --limit to see them."] : Array.Empty<string>(),
+        ];
+    }
+
+    public static IEnumerable<string> Show(BackupAnswer answer)
+    {
+        var backup = answer.Backup;
+        var table = new TextTable("KEYSPACE", "#BUCKETS", "#RECORDS", "#DATA");
+        foreach (var keyspace in answer.Keyspaces)
+        {
+            table.Add(keyspace.Name, $"{keyspace.Buckets}", $"{keyspace.Records}", ByteText.Of(keyspace.Bytes));
+        }
+
+        string?[] lines =
+        [
+            $"backup    {backup.Id}",
+            $"store     {backup.Store}",
+            $"time      {backup.Time}{(backup.Consistent ? "" : ", a rescue whose buckets show different instants")}",
+            $"size      {ByteText.Of(backup.StoredBytes)} in the target, of which it added {ByteText.Of(backup.WrittenBytes)}",
+            $"key       {backup.Key ?? "none, it is not encrypted"}",
+            backup.Damage is null ? $"verified  {backup.Verified?.ToString() ?? "never"}" : $"damage    {backup.Damage}",
+            "",
+            .. table.Lines(),
+            answer.Notes.Count > 0 ? "" : null,
+            .. answer.Notes,
+        ];
+        return lines.OfType<string>().Select(TerminalText.Plain);
+    }
+
+    public static IEnumerable<string> Describe(BackupTargetEntry target)
+    {
+        yield return $"{target.Name}: {target.Location}" + (target.Schedule is { } schedule
+            ? $", every {Durations.Format(schedule.Every)}, keep {schedule.Keep}, next due {target.NextDue}"
+            : target.Error is null && target.Name != FolderSource.TargetName ? ", no schedule" : "");
+        if ((target.Error ?? target.LastError) is { } error)
+        {
+            yield return $"  error: {error}";
+        }
+    }
+
+    private static string StateOf(BackupEntry backup)
+    {
+        string?[] words =
+        [
+            backup.Damage is not null ? "DAMAGED" : backup.Verified is not null ? "verified" : "complete",
+            backup.Encrypted ? "encrypted" : null,
+            backup.Consistent ? null : "rescue",
+            backup.Own || backup.Target == FolderSource.TargetName ? null : "other store",
+        ];
+        return string.Join(", ", words.OfType<string>());
+    }
+}

@@ -1,0 +1,81 @@
+using OrleansStore.Client.Http;
+using OrleansStore.Client.Http.Requests;
+using OrleansStore.Contract;
+
+namespace OrleansStore.Client;
+
+/// <summary>Creates, lists, verifies and prunes backups. Get it from <see cref="HttpStore.Backups"/>. Safe for concurrent use.</summary>
+/// <remarks>
+/// <para>All methods need the right <see cref="StoreRights.Admin"/>, and throw <see cref="StoreException"/> if the store refuses them. A target is a name
+/// from the server's settings. Null stands for the only target, or for all targets if a backup is looked up.</para>
+/// <para>Methods that return a <see cref="StoreOperation"/> only start the work. Pass the result to <see cref="WaitAsync"/>.</para>
+/// </remarks>
+public sealed class StoreBackups
+{
+    private readonly CallEnvironment _environment;
+
+    internal StoreBackups(CallEnvironment environment) => _environment = environment with { Keyspace = null };
+
+    /// <summary>Lists the targets of a datacenter, and the newest backups in each, up to a limit of at most 10,000.</summary>
+    public async ValueTask<BackupList> ListAsync(string? target = null, int limit = 100, CancellationToken cancellationToken = default) =>
+        new(await RunAsync(BackupCalls.List(target, limit), cancellationToken).ConfigureAwait(false));
+
+    /// <summary>Returns a backup. Fails with <see cref="ErrorCode.NotFound"/> if there is none.</summary>
+    public async ValueTask<BackupInfo> GetAsync(string id, string? target = null, CancellationToken cancellationToken = default) =>
+        new((await RunAsync(BackupCalls.Show(id, target), cancellationToken).ConfigureAwait(false)).Backup);
+
+    /// <summary>Starts a backup of all keyspaces. <see cref="StoreOperation.Backup"/> of the finished operation is its id.</summary>
+    public ValueTask<StoreOperation> CreateAsync(string? target = null, CancellationToken cancellationToken = default) =>
+        RunAsync(BackupCalls.Create(target), cancellationToken);
+
+    /// <summary>Starts to read and check all of a backup. Damage makes the operation fail with <see cref="ErrorCode.BackupDamaged"/>.</summary>
+    public ValueTask<StoreOperation> VerifyAsync(string id, string? target = null, CancellationToken cancellationToken = default) =>
+        RunAsync(BackupCalls.Verify(id, target), cancellationToken);
+
+    /// <summary>Starts to delete a backup. For the newest one, the operation fails with <see cref="ErrorCode.Unsafe"/>.</summary>
+    public ValueTask<StoreOperation> DeleteAsync(string id, string? target = null, CancellationToken cancellationToken = default) =>
+        RunAsync(BackupCalls.Delete(id, target), cancellationToken);
+
+    /// <summary>Starts to delete the backups that a retention does not keep. The notes of the operation name them.</summary>
+    /// <param name="target">The target.</param>
+    /// <param name="keep">The retention, such as <c>24h,14d,8w</c>; null for that of the schedule.</param>
+    /// <param name="isDryRun">Whether to report only what would be deleted.</param>
+    /// <param name="cancellationToken">Cancels the call, but not the operation.</param>
+    public ValueTask<StoreOperation> PruneAsync(
+        string? target = null, string? keep = null, bool isDryRun = false, CancellationToken cancellationToken = default) =>
+        RunAsync(BackupCalls.Prune(target, keep, isDryRun), cancellationToken);
+
+    /// <summary>Sets the schedule of a target.</summary>
+    /// <param name="target">The target.</param>
+    /// <param name="every">The time between two backups, from a minute to 30 days.</param>
+    /// <param name="keep">The retention, such as <c>24h,14d,8w</c>: all backups of 24 hours, daily ones of 14 days, and weekly ones of 8 weeks.</param>
+    /// <param name="cancellationToken">Cancels the call. The schedule may still be set.</param>
+    public async ValueTask SetScheduleAsync(string target, TimeSpan every, string keep, CancellationToken cancellationToken = default) =>
+        await RunAsync(BackupCalls.Schedule(target, new BackupScheduleBody(every, Arguments.NotNull(keep))), cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Turns the schedule of a target off. Its backups stay.</summary>
+    public async ValueTask RemoveScheduleAsync(string target, CancellationToken cancellationToken = default) =>
+        await RunAsync(BackupCalls.Schedule(target, schedule: null), cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Waits until an operation has succeeded, and returns its final state.</summary>
+    /// <param name="operation">The operation.</param>
+    /// <param name="progress">Receives its state about once a second, and at its end.</param>
+    /// <param name="cancellationToken">Stops the waiting, but not the operation.</param>
+    /// <exception cref="StoreException">
+    /// The error with which the operation failed, or <see cref="ErrorCode.OutcomeUnknown"/> if its process has stopped or cannot be reached.
+    /// </exception>
+    public async ValueTask<StoreOperation> WaitAsync(
+        StoreOperation operation, IProgress<StoreOperation>? progress = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(operation);
+        while (operation.Ended is null)
+        {
+            operation = await RunAsync(BackupCalls.Poll(operation.Id), cancellationToken).ConfigureAwait(false);
+            progress?.Report(operation);
+        }
+
+        return operation.Error is { } error ? throw error : operation;
+    }
+
+    internal ValueTask<T> RunAsync<T>(StoreCall<T> call, CancellationToken cancellationToken) => _environment.RunAsync(call, timeout: null, cancellationToken);
+}

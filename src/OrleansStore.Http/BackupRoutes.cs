@@ -1,0 +1,55 @@
+using Microsoft.AspNetCore.Builder;
+using OrleansStore.Contract;
+using OrleansStore.Http.Backups;
+using OrleansStore.Http.OpenApi;
+using OrleansStore.Http.Routing;
+using static OrleansStore.Http.Problems.ProblemTypes;
+
+namespace OrleansStore.Http;
+
+/// <summary>The routes of backups, schedules and long operations, with the metadata of the OpenAPI document.</summary>
+internal static class BackupRoutes
+{
+    private static readonly ApiParameter Id = new("id", "The id of the backup.", ApiLocation.Path);
+    private static readonly ApiParameter Target = new("target", "The name of the target. It can be left out if there is only one.") { Problems = [NotFound] };
+    private static readonly ApiParameter AnyTarget = Target with { Description = "The name of a target. By default, all targets are read." };
+
+    public static void Map(RouteGroup api)
+    {
+        api.Get("/v1/backups", "listBackups", BackupHandler.ListAsync, "Lists the backup targets and the backups in them.")
+            .With(AnyTarget, ApiParameter.Number("limit", $"The most backups of each target, up to {BackupHandler.MaxLimit}. Default: 100.", minimum: 1))
+            .Returns<BackupsAnswer>();
+        api.Post("/v1/backups", "createBackup", BackupHandler.CreateAsync, "Starts a backup of all keyspaces.").With(Target).StartsOperation();
+        api.Get("/v1/backups/{id}", "getBackup", BackupHandler.GetAsync, "Shows a backup and its keyspaces.")
+            .With(Id, AnyTarget).Returns<BackupAnswer>().Fails(BackupDamaged);
+        api.Delete("/v1/backups/{id}", "deleteBackup", BackupHandler.DeleteAsync, "Starts to delete a backup. The newest one cannot be deleted.")
+            .With(Id, AnyTarget).StartsOperation().Fails(Unsafe);
+        api.Post("/v1/backups/{id}/verify", "verifyBackup", BackupHandler.VerifyAsync, "Starts to read and check all of a backup.")
+            .With(Id, AnyTarget).StartsOperation();
+        api.Get("/v1/backups/{id}/records", "readBackup", BackupHandler.ReadRecordsAsync, "Reads a page of the records in a backup.")
+            .With(Id, AnyTarget, new("keyspace", "The keyspace. Default: `default`."), new("prefix", "The prefix of the keys, percent-encoded."))
+            .With(ApiParameter.Number("cursor", "The member `next` of the previous page.", minimum: 0))
+            .Returns<BackupRecordsAnswer>().Fails(BackupDamaged);
+        api.Post("/v1/backups/prune", "pruneBackups", BackupHandler.PruneAsync, "Starts to delete the backups that the retention does not keep.")
+            .With(Target, new("keep", "The retention, such as `24h,14d,8w`. Default: that of the schedule."))
+            .With(ApiParameter.Flag("dry-run", "Only reports what would be deleted."))
+            .StartsOperation().Fails(BackupDamaged);
+
+        var target = Target with { Description = "The name of the target.", In = ApiLocation.Path, IsRequired = true };
+        api.Put("/v1/backup-schedules/{target}", "putBackupSchedule", BackupHandler.PutScheduleAsync, "Sets the schedule of a target.")
+            .With(target).Body(typeof(BackupScheduleBody)).Returns<BackupScheduleBody>();
+        api.Delete("/v1/backup-schedules/{target}", "deleteBackupSchedule", BackupHandler.DeleteScheduleAsync, "Turns the schedule of a target off.")
+            .With(target).Returns(204, "The target has no schedule.");
+
+        api.Get("/v1/operations", "listOperations", OperationAnswers.ListAsync, "Lists the running and recent operations of this process.")
+            .Returns<OperationsAnswer>();
+        api.Get("/v1/operations/{id}", "getOperationStatus", OperationAnswers.GetAsync, "Shows an operation that this process has started.")
+            .With(new("id", "The id of the operation.", ApiLocation.Path), new("wait", "How long to wait for its end, such as `2s`; at most half the timeout."))
+            .Returns<OperationAnswer>().Fails(NotFound);
+    }
+
+    /// <summary>Declares the answer of a route that starts a long operation.</summary>
+    public static IEndpointConventionBuilder StartsOperation(this IEndpointConventionBuilder endpoint) => endpoint
+        .With(new ApiParameter("Location", "The path of the operation.", ApiLocation.ResponseHeader))
+        .Returns<OperationAnswer>(202, "The operation has started.").Fails(Throttled);
+}

@@ -1,0 +1,93 @@
+using System.Globalization;
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Pruning;
+using OrleansStore.Archive.Reading;
+using OrleansStore.Backup.Requests;
+using OrleansStore.Backup.Schedules;
+using OrleansStore.Contract;
+using OrleansStore.Http.Problems;
+using OrleansStore.Http.Replies;
+using OrleansStore.Http.Targets;
+
+namespace OrleansStore.Http.Backups;
+
+/// <summary>Lists, creates, verifies and prunes backups, and sets their schedules. Repeating a request is harmless, so it needs no id.</summary>
+internal static class BackupHandler
+{
+    public const int DefaultLimit = 100;
+    public const int MaxLimit = 10_000;
+
+    private const int MaxBodyBytes = 1024;
+
+    public static async Task ListAsync(Exchange exchange)
+    {
+        var query = exchange.ReadQuery("target", "limit");
+        var targets = await exchange.AdministerAsync(new ListBackupsRequest(query.NonEmpty(0), Number(query, 1, "limit", 1, MaxLimit) ?? DefaultLimit));
+        var entries = targets.Select(static target => new BackupTargetEntry(
+            target.Name, target.Location, BodyOf(target.Schedule), target.NextDue is { } due ? OperationAnswers.TimeOf(due) : null, target.LastError,
+            target.Error));
+        var backups = targets.SelectMany(static target => target.Backups.Select(each => BackupAnswers.EntryOf(each, target.Name, each.Store == target.Store)));
+        await Reply.LongJsonAsync(
+            exchange, new BackupsAnswer([.. entries], [.. backups.OrderByDescending(static each => each.Time)], targets.Any(static target => target.HasMore)));
+    }
+
+    public static async Task GetAsync(Exchange exchange)
+    {
+        var (target, isOwn, backup, manifest) = await exchange.AdministerAsync(new GetBackupRequest(IdOf(exchange), TargetOf(exchange)));
+        await Reply.LongJsonAsync(exchange, BackupAnswers.AnswerOf(BackupAnswers.EntryOf(backup, target, isOwn), manifest));
+    }
+
+    public static async Task ReadRecordsAsync(Exchange exchange)
+    {
+        var query = exchange.ReadQuery("target", "keyspace", "prefix", "cursor");
+        ProblemException.ThrowIfAny(KeyText.TryReadBytes(query[2], "prefix", StoreLimits.MaxKeyBytes, out var prefix));
+        var request = new ReadBackupRequest(
+            IdOf(exchange), query.NonEmpty(0), query.NonEmpty(1) ?? Placement.Keyspace.DefaultName, prefix, Number(query, 3, "cursor", 0, int.MaxValue) ?? 0);
+        await Reply.LongJsonAsync(exchange, BackupAnswers.AnswerOf(await exchange.AdministerAsync(request)));
+    }
+
+    public static async Task CreateAsync(Exchange exchange) =>
+        await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(new CreateBackupRequest(TargetOf(exchange))));
+
+    public static async Task VerifyAsync(Exchange exchange) =>
+        await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(new VerifyBackupRequest(IdOf(exchange), TargetOf(exchange))));
+
+    public static async Task DeleteAsync(Exchange exchange) =>
+        await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(new DeleteBackupRequest(IdOf(exchange), TargetOf(exchange))));
+
+    public static async Task PruneAsync(Exchange exchange)
+    {
+        var query = exchange.ReadQuery("target", "keep", "dry-run");
+        var retention = query[1] is { } keep ? Retention.Parse(Uri.UnescapeDataString(keep)) : null;
+        await OperationAnswers.AcceptedAsync(
+            exchange, await exchange.AdministerAsync(new PruneBackupsRequest(query.NonEmpty(0), retention, query.Flag(2, "dry-run") == true)));
+    }
+
+    public static async Task PutScheduleAsync(Exchange exchange)
+    {
+        var body = StrictBody.Read<BackupScheduleBody>(await exchange.ReadBodyAsync(MaxBodyBytes));
+        var every = StrictBody.CheckRange(body.Every, BackupSchedule.MinEvery, BackupSchedule.MaxEvery, "/every");
+        var schedule = new BackupSchedule(TimeSpan.FromSeconds((long)every.TotalSeconds), Retention.Parse(body.Keep));
+        await Reply.JsonAsync(exchange, BodyOf(await exchange.AdministerAsync(new SetScheduleRequest(SegmentOf(exchange), schedule)))!);
+    }
+
+    public static async Task DeleteScheduleAsync(Exchange exchange)
+    {
+        exchange.ReadQuery();
+        await exchange.AdministerAsync(new SetScheduleRequest(SegmentOf(exchange), schedule: null));
+        await Reply.NoContentAsync(exchange);
+    }
+
+    private static BackupScheduleBody? BodyOf(BackupSchedule? schedule) => schedule is null ? null : new(schedule.Every, schedule.Keep.ToString());
+
+    private static string SegmentOf(Exchange exchange) => exchange.Target.Path.ToString().Split('/')[3];
+
+    private static BackupId IdOf(Exchange exchange) => BackupId.Parse(SegmentOf(exchange));
+
+    private static string? TargetOf(Exchange exchange) => exchange.ReadQuery("target").NonEmpty(0);
+
+    private static int? Number(QueryParameters query, int position, string name, int min, int max) =>
+        query.NonEmpty(position) is not { } text ? null
+        : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max ? number
+        : throw ProblemException.BadRequest($"The parameter {name} must be a whole number from {min} to {max}.");
+}
