@@ -41,9 +41,9 @@ internal static class BackupRoutes
         api.Delete("/v1/backup-schedules/{target}", "deleteBackupSchedule", BackupHandler.DeleteScheduleAsync, "Turns the schedule of a target off.")
             .With(target).Returns(204, "The target has no schedule.");
 
-        api.Get("/v1/operations", "listOperations", OperationAnswers.ListAsync, "Lists the running and recent operations of this process.")
+        api.Get("/v1/backup-operations", "listBackupOperations", OperationAnswers.ListAsync, "Lists the running and recent operations of this process.")
             .Returns<OperationsAnswer>();
-        api.Get("/v1/operations/{id}", "getOperationStatus", OperationAnswers.GetAsync, "Shows an operation that this process has started.")
+        api.Get("/v1/backup-operations/{id}", "getBackupOperation", OperationAnswers.GetAsync, "Shows an operation that this process has started.")
             .With(new("id", "The id of the operation.", ApiLocation.Path), new("wait", "How long to wait for its end, such as `2s`; at most half the timeout."))
             .Returns<OperationAnswer>().Fails(NotFound);
     }

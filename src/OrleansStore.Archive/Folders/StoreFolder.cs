@@ -8,7 +8,7 @@ using OrleansStore.Storage.Encryption;
 namespace OrleansStore.Archive.Folders;
 
 /// <summary>The objects of one store in a target. Nothing that goes through it can touch the backups of another store. Safe for concurrent use.</summary>
-/// <remarks>Names are relative to the folder. A failure of the target becomes a <see cref="StoreException"/> with <see cref="ErrorCode.Unavailable"/>.</remarks>
+/// <remarks>Names are relative to the folder. A failure of the target becomes <see cref="ErrorCode.Unavailable"/>.</remarks>
 /// <param name="target">The target.</param>
 /// <param name="store">The store, whose id is the name of the folder.</param>
 /// <param name="keys">The keys of the backups. The first one encrypts new backups.</param>

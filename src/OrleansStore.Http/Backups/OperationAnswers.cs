@@ -15,7 +15,7 @@ internal static class OperationAnswers
     /// <summary>Answers a request that has started an operation.</summary>
     public static Task AcceptedAsync(Exchange exchange, OperationStatus status)
     {
-        exchange.Response.Headers.Location = $"/v1/operations/{status.Id}";
+        exchange.Response.Headers.Location = $"/v1/backup-operations/{status.Id}";
         return Reply.JsonAsync(exchange, AnswerOf(status), StatusCodes.Status202Accepted);
     }
 

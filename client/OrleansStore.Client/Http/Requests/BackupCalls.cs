@@ -62,7 +62,7 @@ internal static class BackupCalls
 
     /// <summary>Only one process knows an operation, so the call goes on to other endpoints, or through a load balancer again, until it finds it.</summary>
     private sealed class PollCall(string id)
-        : JsonCall<StoreOperation>(new("get-operation", HttpMethod.Get, $"/v1/operations/{Uri.EscapeDataString(id)}?wait=1s"), ReadOperation)
+        : JsonCall<StoreOperation>(new("get-operation", HttpMethod.Get, $"/v1/backup-operations/{Uri.EscapeDataString(id)}?wait=1s"), ReadOperation)
     {
         public override StoreOperation GiveUp(bool mayBeUnderWay, StoreException fault) => throw (
             fault.Code is ErrorCode.NotFound or ErrorCode.Unavailable or ErrorCode.OutcomeUnknown
