@@ -17,7 +17,8 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
 
     // The pause after an attempt is at least as long as the hold, so writes run for most of the time.
     private const int MaxPauseInHolds = 4;
-    private static readonly TimeSpan RoundInterval = TimeSpan.FromMilliseconds(3);
+    private const int RoundTripsPerPause = 8;
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(3);
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(10);
 
     /// <exception cref="StoreException">A bucket has no majority, or no attempt succeeded.</exception>
@@ -87,8 +88,15 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
     {
         var since = router.Now;
         var first = await QueryAsync(placement, mark with { Hold = hold });
+        var pause = ShortestPause + ((router.Now - since) / RoundTripsPerPause);
         while (true)
         {
+            if (FindUnconfirmed(placement, first, first) is not null)
+            {
+                // Entries are still being committed. That takes a round trip and a write to the disks, and a round takes only the round trip.
+                await Task.Delay(pause, router.Time, cancellationToken);
+            }
+
             var time = router.Wall;
             var second = await QueryAsync(placement, mark);
             if (FindUnconfirmed(placement, first, second) is not var (bucket, comparison))
@@ -112,7 +120,6 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
             }
 
             first = second;
-            await Task.Delay(RoundInterval, router.Time, cancellationToken);
         }
     }
 

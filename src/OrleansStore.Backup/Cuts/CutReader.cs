@@ -16,6 +16,7 @@ internal sealed class CutReader(Cut cut, KeyspaceRouter router, BucketSilo silo)
     // A replica may have to be loaded first.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PageTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WakeDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Decides the prepared transactions of a bucket. A transaction is in the backup if all its participants had voted yes at the cut.</summary>
@@ -103,8 +104,11 @@ internal sealed class CutReader(Cut cut, KeyspaceRouter router, BucketSilo silo)
                 throw new CutLostException($"no replica kept the state of bucket {bucket}, because of restarts, moves or a shortage of memory");
             }
 
-            // A follower may not know yet that the entry is committed. A leader tells it.
-            await router.TryReachLeaderAsync(bucket, CallTimeout, cancellationToken);
+            if (router.Now - since > WakeDelay)
+            {
+                // A follower may not know that the entry is committed. A leader tells it.
+                await router.TryReachLeaderAsync(bucket, CallTimeout, cancellationToken);
+            }
         }
     }
 }

@@ -21,14 +21,11 @@ public sealed partial class BucketReplica
 
     private bool IsCatchingUp => _catchUpTo != LogIndex.None;
 
-    /// <summary>Applies the deferred entries now, because the state is needed.</summary>
-    internal void FinishCatchUp()
+    /// <summary>Applies all entries that are known to be committed, including the deferred ones.</summary>
+    internal void ApplyCommitted()
     {
-        if (IsCatchingUp)
-        {
-            EndCatchUp();
-            Flush();
-        }
+        EndCatchUp();
+        Flush();
     }
 
     /// <summary>Defers applying the recovered log.</summary>

@@ -39,7 +39,11 @@ public sealed partial class BucketReplica
         }
         else if (request is ReadRequest { Consistency: not ReadConsistency.Linearizable } or PageRequest { Scan.Consistency: not ReadConsistency.Linearizable })
         {
-            FinishCatchUp();
+            if (IsCatchingUp)
+            {
+                ApplyCommitted();
+            }
+
             AnswerHere(token, request);
             LearnWhatWasMissed();
         }

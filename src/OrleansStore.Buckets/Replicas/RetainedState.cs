@@ -7,7 +7,7 @@ using OrleansStore.Buckets.StateMachine;
 namespace OrleansStore.Buckets.Replicas;
 
 /// <summary>The state of a bucket after one log entry, kept for a backup while the replica moves on. Both share the unchanged records.</summary>
-/// <remarks>Only <see cref="Discard"/> may be called outside the turns of the replica.</remarks>
+/// <remarks>Only <see cref="IsOutdated"/> and <see cref="Discard"/> may be used outside the turns of the replica.</remarks>
 /// <param name="index">The entry. The state is taken once the replica has applied it, so it contains only committed entries.</param>
 internal sealed class RetainedState(LogIndex index)
 {
@@ -16,13 +16,22 @@ internal sealed class RetainedState(LogIndex index)
     // A copy of _state in which the backup's prepared parts are committed. Votes are always read from the original.
     private volatile BucketState? _decided;
     private volatile bool _isLost;
+    private volatile bool _isOutdated;
 
-    public LogIndex Index => index;
+    /// <summary>Whether the replica has not applied the entry yet.</summary>
+    public bool IsPending => _state is null && !_isLost;
+
+    /// <summary>Whether the replica has applied a later entry.</summary>
+    public bool IsOutdated => _isOutdated;
+
+    /// <summary>Whether the runner has begun to read the bucket, and has not reached its last record.</summary>
+    public bool IsBeingRead { get; private set; }
 
     /// <summary>Takes a copy of the state if the replica has applied exactly the entry.</summary>
     public void Observe(LogIndex applied, BucketState state)
     {
-        if (_state is not null || _isLost || applied < index)
+        _isOutdated |= applied > index;
+        if (!IsPending || applied < index)
         {
             return;
         }
@@ -48,7 +57,12 @@ internal sealed class RetainedState(LogIndex index)
             return CutAnswer.Lost;
         }
 
-        return _state is not { } state ? CutAnswer.Unavailable : request.Query switch
+        if (_state is not { } state)
+        {
+            return CutAnswer.Unavailable;
+        }
+
+        var answer = request.Query switch
         {
             CutQuery.Prepared => ListPrepared(state, request.Skip),
             CutQuery.Votes => new CutAnswer(CutStatus.Read)
@@ -57,6 +71,8 @@ internal sealed class RetainedState(LogIndex index)
             },
             _ => ReadPage(Commit(state, request.Parts), request.AfterKey),
         };
+        IsBeingRead = request.Query == CutQuery.Votes ? IsBeingRead : request.Query == CutQuery.Prepared || answer.HasMore;
+        return answer;
     }
 
     private static CutAnswer ListPrepared(BucketState state, int skip) => new(CutStatus.Read)

@@ -17,6 +17,9 @@ internal sealed partial class BucketHost
     // The engine's permission to hold the replica. Invariant: set exactly while the replica is loading, is in memory, or has failed to load.
     private IBucketActivation? _activation;
 
+    // Whether only a backup has used the replica since it was loaded.
+    private bool _isLoadedForBackup;
+
     private void BeginActivation()
     {
         State = HostState.Activating;
@@ -237,7 +240,7 @@ internal sealed partial class BucketHost
         _promisedUntil = replica.PromisedUntil;
         EndMove();
         LeaveFollowers(replica);
-        Array.ForEach(_silo.Cuts.Marks, mark => mark.OnUnloaded(Bucket, replica.Applied));
+        Array.ForEach(_silo.Cuts.Marks, mark => mark.DropIfReloadable(Bucket));
         _seenMarks = null;
         _replica = null;
         _asleepSince = null;

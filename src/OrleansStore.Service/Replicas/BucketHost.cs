@@ -235,9 +235,10 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
                 continue;
             }
 
-            if (State == HostState.Inactive && input.Wakes && !CanWaitAsleep(input))
+            if (State == HostState.Inactive && input.Wakes && !CanWaitAsleep(input) && !IsRetained(input))
             {
                 // The input stays where it is; it is processed when the replica is loaded.
+                _isLoadedForBackup = input is HostInput.Request { Content: CutRequest };
                 BeginActivation();
                 return;
             }
@@ -251,6 +252,13 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
     {
         if (_replica is not { } replica)
         {
+            return;
+        }
+
+        if (_isLoadedForBackup)
+        {
+            // A voter would campaign. That would wake its group, and change the log that the next backup compares.
+            Leave();
             return;
         }
 
@@ -301,12 +309,17 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
     {
         if (_replica is { } replica && HoldsClaim)
         {
+            _isLoadedForBackup = false;
             replica.Receive(_silo.ReadTime(), _heartbeat);
         }
     }
 
+    /// <summary>Whether an input is a backup's request that can be answered without loading the replica.</summary>
+    private bool IsRetained(HostInput input) => input is HostInput.Request { Content: CutRequest cut } && _silo.Cuts.MarkOf(cut.Cut)?.Lacks(Bucket) != true;
+
     private void Process(HostInput input)
     {
+        _isLoadedForBackup &= !input.Wakes || input is HostInput.Request { Content: CutRequest };
         if (input is HostInput.Request request)
         {
             Interlocked.Decrement(ref _requestsQueued);
@@ -416,16 +429,17 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
             return;
         }
 
-        if (_replica is not { } replica || !HoldsClaim)
+        if (request.Content is CutRequest cut)
         {
-            request.Reply(Refusals.Unavailable(request.Content));
+            // A committed state stays valid, so this needs no claim.
+            _replica?.ApplyCommitted();
+            request.Reply(new BucketReply(0) { Cut = _silo.Cuts.MarkOf(cut.Cut)?.Answer(Bucket, cut, isLoaded: _replica is not null) ?? CutAnswer.Lost });
             return;
         }
 
-        if (request.Content is CutRequest cut)
+        if (_replica is not { } replica || !HoldsClaim)
         {
-            replica.FinishCatchUp();
-            request.Reply(new BucketReply(0) { Cut = _silo.Cuts.Answer(Bucket, cut) });
+            request.Reply(Refusals.Unavailable(request.Content));
             return;
         }
 

@@ -120,7 +120,7 @@ public sealed partial class BucketSilo
         if (Memory.State >= MemoryState.Full)
         {
             // Writes matter more than a backup, which can read from another replica or start over.
-            Array.ForEach(Cuts.Marks, mark => mark.DiscardOutdated(bucket => StatusOf(bucket)?.Applied ?? LogIndex.None));
+            Array.ForEach(Cuts.Marks, static mark => mark.DiscardOutdated());
         }
     }
 

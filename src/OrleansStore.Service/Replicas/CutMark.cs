@@ -19,23 +19,36 @@ internal sealed class CutMark(ulong cut)
     public static RetainedState[] Retain(CutMark[] marks, BucketId bucket, LogIndex last) =>
         [.. marks.Select(mark => mark._states.GetOrAdd(bucket, static (_, index) => new RetainedState(index), last))];
 
-    public CutAnswer Answer(BucketId bucket, CutRequest request) => _states.TryGetValue(bucket, out var state) ? state.Answer(request) : CutAnswer.Lost;
+    /// <summary>Whether the replica must be loaded before a request can be answered.</summary>
+    public bool Lacks(BucketId bucket) => !_states.TryGetValue(bucket, out var state) || state.IsPending;
 
-    /// <summary>Lets an unloaded replica free its memory, if loading it again will lead to the same state.</summary>
-    public void OnUnloaded(BucketId bucket, LogIndex applied)
+    /// <summary>Answers a request in a turn of its bucket.</summary>
+    public CutAnswer Answer(BucketId bucket, CutRequest request, bool isLoaded)
     {
-        if (_states.TryGetValue(bucket, out var state) && applied <= state.Index)
+        var answer = _states.GetValueOrDefault(bucket)?.Answer(request) ?? CutAnswer.Unavailable;
+        if (!isLoaded)
+        {
+            DropIfReloadable(bucket);
+        }
+
+        return answer;
+    }
+
+    /// <summary>Frees the state of an unloaded replica if loading the replica will lead to the same state, unless the runner is reading it.</summary>
+    public void DropIfReloadable(BucketId bucket)
+    {
+        if (_states.TryGetValue(bucket, out var state) && state is { IsOutdated: false, IsBeingRead: false })
         {
             _states.TryRemove(bucket, out _);
         }
     }
 
     /// <summary>Frees the states that their replicas have moved past. The others use no memory of their own.</summary>
-    public void DiscardOutdated(Func<BucketId, LogIndex> appliedOf)
+    public void DiscardOutdated()
     {
-        foreach (var (bucket, state) in _states)
+        foreach (var (_, state) in _states)
         {
-            if (appliedOf(bucket) > state.Index)
+            if (state.IsOutdated)
             {
                 state.Discard();
             }

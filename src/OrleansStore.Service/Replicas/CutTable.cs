@@ -1,4 +1,3 @@
-using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Service.Replicas;
@@ -96,9 +95,8 @@ internal sealed class CutTable(TimeSpan tickInterval)
         }
     }
 
-    /// <summary>Answers a request in a turn of its bucket.</summary>
-    public CutAnswer Answer(BucketId bucket, CutRequest request) =>
-        Array.Find(_marks, mark => mark.Cut == request.Cut)?.Answer(bucket, request) ?? CutAnswer.Lost;
+    /// <summary>The latest mark of a cut; null if the cut has ended or is unknown.</summary>
+    public CutMark? MarkOf(ulong cut) => Array.Find(_marks, mark => mark.Cut == cut);
 
     private void Publish(MonotonicTime now)
     {

@@ -63,6 +63,25 @@ public sealed class CutTests
     public void Backup_LoadsNoUnchangedBucket_AmongTheMostBuckets() => LoadsNoUnchangedBucket(buckets: 65_536);
 
     [Fact]
+    public void Backup_ReadsALargeBucketThatWasUnloaded_WithoutKeepingItInMemory()
+    {
+        using var store = new VirtualDatacenters(1, seed: 12, buckets: 1, settings: new SiloOptions { UnloadAfter = TimeSpan.FromSeconds(1) });
+        WriteKeys(store, 60, new string('x', 100_000));
+        store.World.RunFor(TimeSpan.FromSeconds(30));
+        var (silo, time) = (store[1]!.Buckets, store.ProcessOf(1).Time);
+        _backups.Target.Before = (action, _) => action == "write" ? Task.Delay(TimeSpan.FromSeconds(3), time) : Task.CompletedTask;
+        var taking = Begin(store);
+
+        store.World.RunUntil(() => silo.IsActive(default), TimeSpan.FromMinutes(1));
+        store.World.RunUntil(() => !silo.IsActive(default), TimeSpan.FromSeconds(2.5));
+        Assert.False(silo.Cuts.Marks[0].Lacks(default));
+        store.World.RunUntil(() => silo.IsActive(default) || silo.Cuts.Marks[0].Lacks(default), TimeSpan.FromMinutes(1));
+
+        Assert.False(silo.IsActive(default));
+        Assert.Equal(60, Finish(store, taking).Records.Count);
+    }
+
+    [Fact]
     public void Runner_ThatDiesDuringTheHold_DelaysWritesByAtMostTheHold_AndLeavesNothing()
     {
         using var store = new VirtualDatacenters(3, seed: 3, buckets: 4);
@@ -114,11 +133,7 @@ public sealed class CutTests
         store.World.RunFor(TimeSpan.FromSeconds(1));
 
         WriteKeys(store, 60, "new");
-        foreach (var silo in Enumerable.Range(1, 3).Select(number => store[number]!.Buckets))
-        {
-            Assert.Single(silo.Cuts.Marks).DiscardOutdated(bucket => silo.StatusOf(bucket)?.Applied ?? LogIndex.None);
-        }
-
+        Assert.All([1, 2, 3], number => Assert.Single(store[number]!.Buckets.Cuts.Marks).DiscardOutdated());
         store.ProcessOf(1).Start(() => Task.FromResult(target.TrySetResult()));
         Assert.Equal(Enumerable.Repeat("new", 60), Finish(store, taking).Records.Values.Select(static record => record.GetText()));
     }
@@ -274,21 +289,16 @@ public sealed class CutTests
     {
         using var store = new VirtualDatacenters(3, seed: 2, buckets: buckets, settings: new SiloOptions { UnloadAfter = TimeSpan.FromSeconds(1) });
         WriteKeys(store, 100, "old");
-        Sleep();
+        store.World.RunFor(TimeSpan.FromSeconds(30));
         Assert.Equal(100, Take(store).Records.Count);
-        Sleep();
+        store.World.RunFor(TimeSpan.FromSeconds(3));
+        Assert.Equal([0, 0, 0], Enumerable.Range(1, 3).Select(number => store[number]!.Buckets.Activity.InMemory));
         Write(store, 1, Default, "key0", "new");
 
         var backup = Take(store);
 
         Assert.Equal((100, "new"), (backup.Records.Count, backup.TextOf("key0")));
         Assert.Equal([1, 1, 1], Enumerable.Range(1, 3).Select(number => store[number]!.Buckets.Activity.InMemory));
-
-        void Sleep()
-        {
-            store.World.RunFor(TimeSpan.FromSeconds(30));
-            Assert.Equal(0, store[1]!.Buckets.Activity.InMemory);
-        }
     }
 
     private Task<TakenBackup> Begin(VirtualDatacenters store, TestBackups? backups = null) => Task.Factory.StartNew(
