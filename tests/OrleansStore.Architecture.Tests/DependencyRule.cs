@@ -34,6 +34,10 @@ internal static class DependencyRule
         ["Client.Analyzers"] = [],
         ["Client.Orleans"] = ["Abstractions", "Client", "Grains.Abstractions"],
         ["Orleans"] = ["Abstractions", "Client", "Client.Orleans"],
+        ["Extensions"] = ["Abstractions", "Client"],
+        ["DistributedLock"] = ["Abstractions", "Client"],
+        ["Testing"] = [.. UpToFiles, "Datacenters", "Http", "Client"],
+        ["Aspire.Hosting"] = [],
 
         // An application with a silo of its own: the engine comes with it.
         ["Samples.OrleansApp"] = ["Abstractions", "Client", "Client.Orleans", "Grains", "Grains.Abstractions"],

@@ -1,0 +1,69 @@
+using System.Reflection;
+using Aspire.Hosting;
+using Aspire.Hosting.ApplicationModel;
+using Aspire.Hosting.Testing;
+using Microsoft.Extensions.DependencyInjection;
+using OrleansStore.Client;
+
+namespace OrleansStore.Extensions.Tests;
+
+/// <summary>The resource under Aspire's own orchestrator.</summary>
+public sealed class AspireTests
+{
+    [AspireFact, Trait("Category", "Slow")]
+    public async Task ReadmeAppHost_StartsAStore_AndGivesTheProjectItsConnectionString()
+    {
+        using var folder = new TestFolder();
+        using var program = new ReadmeProgram();
+        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(4));
+        await File.WriteAllTextAsync(folder.Child("Web.csproj"), "<Project />");
+        await program.CompileAsync("OrleansStore.Aspire.Hosting/README.md", generated: GeneratedCode(folder));
+
+        // The orchestrator looks for a container engine even if no resource needs one. It must not find that of this machine.
+        Environment.SetEnvironmentVariable("DOCKER_HOST", $"unix://{folder.Child("none.sock")}");
+        Environment.SetEnvironmentVariable("CONTAINER_HOST", $"unix://{folder.Child("none.sock")}");
+        string[] arguments = ["ASPIRE_VERSION_CHECK_DISABLED=true", "DcpPublisher:WaitForResourceCleanup=true", "Logging:LogLevel:Default=Warning"];
+        var entryPoint = Assembly.LoadFrom(program.AssemblyPath).EntryPoint!.DeclaringType!;
+        await using var builder = await DistributedApplicationTestingBuilder.CreateAsync(entryPoint, arguments, deadline.Token);
+        builder.CreateResourceBuilder<OrleansStoreResource>("orleansstore")
+            .WithCommand(Path.ChangeExtension(BuiltFiles.Output("silo", "OrleansStore.Silo"), null));
+        var web = builder.CreateResourceBuilder<ProjectResource>("web").WithExplicitStart().Resource;
+        await using var application = await builder.BuildAsync(deadline.Token);
+
+        await application.StartAsync(deadline.Token);
+
+        var healthy = await application.ResourceNotifications
+            .WaitForResourceHealthyAsync("orleansstore", WaitBehavior.StopOnResourceUnavailable, deadline.Token);
+        var environment = await ExecutionConfigurationBuilder.Create(web).WithEnvironmentVariablesConfig()
+            .BuildAsync(builder.ExecutionContext, cancellationToken: deadline.Token);
+        var services = new ServiceCollection();
+        services.AddOrleansStore(environment.EnvironmentVariables.ToDictionary()["ConnectionStrings__orleansstore"] + ";Timeout=60");
+        await using var container = services.BuildServiceProvider();
+        await container.GetRequiredService<IStore>().PutTextAsync("greeting", "hello").ThrowIfNotApplied();
+        var console = new Uri(Assert.Single(healthy.Snapshot.Urls, url => url.DisplayProperties.DisplayName == "Console").Url);
+        Assert.Equal("/console", console.AbsolutePath);
+        using var browser = new HttpClient();
+        Assert.Equal("hello", await browser.GetStringAsync(new Uri(console, "/v1/kv/greeting")));
+        Assert.True(Directory.Exists(folder.Child("obj/orleansstore/orleansstore/dc1")));
+        await application.StopAsync(deadline.Token);
+    }
+
+    [Fact, Trait("Category", "Unit")]
+    public void Publishing_IsRefused_WithAdvice()
+    {
+        var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { Args = ["--operation", "publish"], DisableDashboard = true });
+
+        var error = Assert.Throws<InvalidOperationException>(() => builder.AddOrleansStore("store"));
+
+        Assert.Contains("AddConnectionString(\"store\")", error.Message, StringComparison.Ordinal);
+    }
+
+    private static string GeneratedCode(TestFolder folder) => $$"""
+        global using Aspire.Hosting;
+        [assembly: System.Reflection.AssemblyMetadata("dcpclipath", @"{{AspireFactAttribute.Orchestrator}}")]
+        [assembly: System.Reflection.AssemblyMetadata("apphostprojectpath", @"{{folder.Path}}")]
+        [assembly: System.Reflection.AssemblyMetadata("aspiredashboardpath", "unused, because tests have no dashboard")]
+        namespace Projects;
+        public class Web : IProjectMetadata { public string ProjectPath => @"{{folder.Child("Web.csproj")}}"; }
+        """;
+}
