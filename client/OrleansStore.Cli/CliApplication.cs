@@ -107,6 +107,7 @@ internal static class CliApplication
         {
             new PutCommand(runner),
             new GetCommand(runner),
+            new EditCommand(runner),
             new DelCommand(runner),
             new UndeleteCommand(runner),
             new IncrCommand(runner),

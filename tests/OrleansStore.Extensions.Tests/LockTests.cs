@@ -65,7 +65,7 @@ public sealed class LockTests : StoreTest
     [Fact]
     public async Task Names_OfAnyForm_AreDistinctLocks()
     {
-        string[] names = ["", "a", "A", "a/../b", "b", "..", "\0", "\ud800", "\udc00", new('é', 256), new('é', 257), new('é', 258), "a/keep-alive"];
+        string[] names = ["", "a", "A", "a/../b", "b", ".", "\0", "\ud800", "\udc00", new('é', 256), new('é', 257), new('é', 258), "a/keep-alive"];
 
         var handles = names.Select(name => Locks.TryAcquireLock(name)).ToList();
 

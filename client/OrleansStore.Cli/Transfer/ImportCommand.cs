@@ -1,5 +1,6 @@
 using System.CommandLine;
 using OrleansStore.Cli.Commands;
+using OrleansStore.Cli.GrainState;
 using OrleansStore.Cli.Inputs;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Rendering;
@@ -12,7 +13,8 @@ internal sealed class ImportCommand : CliCommand
 {
     private const int MaxCallers = 1024;
 
-    private readonly Argument<string> _file = new("file") { Description = "The file to read, or - for standard input." };
+    private readonly AdoNetOptions _adoNet = new();
+    private readonly Argument<string?> _file = new("file") { Description = "The file to read, or - for standard input.", Arity = ArgumentArity.ZeroOrOne };
     private readonly Option<int?> _skip = CountOption.CreateOptional(
         "--skip", "Skip this many lines at the start, to continue a failed import. The failed import reports the number.", 0, int.MaxValue);
 
@@ -40,22 +42,29 @@ internal sealed class ImportCommand : CliCommand
         : base(
             runner,
             "import",
-            "Imports records from an export of ostore, Consul or etcd.\n"
+            "Imports records from an export of ostore, Consul or etcd, or the grain state of an Orleans database.\n"
                 + "Missing keyspaces are created. If the import fails, it reports the line and how to continue.",
             "ostore import backup.ndjson",
             "ostore import backup.ndjson --skip 120000 --expect 500000",
             "ostore import backup.ndjson --from orders --keyspace orders-copy",
             "ostore import - --if-absent < backup.ndjson",
-            "ostore import consul.json --format consul") =>
-        this.AddAll(_file, _skip, _ifAbsent, _expect, _callers, _format, _from, _allowPartial, _defaultPlacement, _noAdvance);
+            "ostore import consul.json --format consul",
+            "ostore import --from-adonet 'Host=127.0.0.1;Database=orleans;Username=postgres' --provider Default") =>
+        this.AddAll([_file, _skip, _ifAbsent, _expect, _callers, _format, _from, _allowPartial, _defaultPlacement, _noAdvance, .. _adoNet.All]);
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
         var options = ReadOptions(arguments);
+        if (_adoNet.Read(arguments, sharedOption: _callers) is { } source)
+        {
+            return await new AdoNetImport(session, source, options.Callers).RunAsync(cancellationToken);
+        }
+
+        var path = arguments.GetValue(_file) ?? throw new UsageException("The file is missing. Give its path, or - to read standard input.");
 
         // This rejects a wrong keyspace name or lock token as a usage error, before the file is read.
         _ = session.Store;
-        await using var file = InputFile.Open(session, arguments.GetRequiredValue(_file));
+        await using var file = InputFile.Open(session, path);
         var input = await OpenAsync(file, options, cancellationToken);
         var targets = new ImportTargets(session, options);
         using var run = new ImportRun(targets, options);

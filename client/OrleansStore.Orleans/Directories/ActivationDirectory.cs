@@ -86,5 +86,5 @@ internal sealed partial class ActivationDirectory(ProviderStore store, string cl
     private async ValueTask DeleteIfUnchangedAsync(StoreItem item, CancellationToken cancellationToken) =>
         await store.TryCommitAsync([Guard.RevisionIn(item.Key, item.Revision)], [Operation.Delete(item.Key)], cancellationToken);
 
-    private StoreKey KeyOf(GrainId grain) => StoreKey.FromText(_prefix + KeySegment.Of(grain));
+    private StoreKey KeyOf(GrainId grain) => StoreKey.FromText(_prefix + GrainSegments.Of(grain));
 }

@@ -16,9 +16,6 @@ internal static class KeySegment
 
     public static string Of(string text) => Of(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Returns two segments: the type and the key.</summary>
-    public static string Of(GrainId grain) => $"{Of(grain.Type.AsSpan())}/{Of(grain.Key.AsSpan())}";
-
     public static string Of(ReadOnlySpan<byte> bytes)
     {
         var text = Escape(bytes);
@@ -27,7 +24,7 @@ internal static class KeySegment
             return text;
         }
 
-        var suffix = Marker + (bytes.IsEmpty ? "" : Convert.ToHexStringLower(SHA256.HashData(bytes)));
+        var suffix = Marker + (bytes.IsEmpty ? "" : Convert.ToHexString(SHA256.HashData(bytes)).ToLowerInvariant());
         return text[..Math.Min(text.Length, MaxLength - suffix.Length)] + suffix;
     }
 

@@ -55,8 +55,8 @@ internal sealed class ProviderStore(string provider, Func<IStore> getStore)
         }
     }
 
-    /// <summary>Commits operations on keys of one bucket.</summary>
-    /// <returns>The revision of the changes, or null if the store reported that a guard failed.</returns>
+    /// <summary>Commits operations atomically.</summary>
+    /// <returns>The revision of the changes, which is zero if they span buckets; or null if the store reported that a guard failed.</returns>
     public async ValueTask<Revision?> TryCommitAsync(Guard[] guards, Operation[] operations, CancellationToken cancellationToken)
     {
         var key = operations[0].Key;

@@ -39,5 +39,5 @@ internal sealed class ReminderKeys(string serviceId)
 
     private string TextOf(uint hash) => PartitionOf(hash) + hash.ToString("x8", CultureInfo.InvariantCulture);
 
-    private string TextOf(GrainId grain) => $"{TextOf(grain.GetUniformHashCode())}/{KeySegment.Of(grain)}/";
+    private string TextOf(GrainId grain) => $"{TextOf(grain.GetUniformHashCode())}/{GrainSegments.Of(grain)}/";
 }

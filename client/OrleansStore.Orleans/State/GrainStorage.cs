@@ -9,15 +9,13 @@ namespace OrleansStore.Orleans.State;
 internal sealed class GrainStorage(ProviderStore store, string serviceId, string name, IGrainStorageSerializer serializer, IActivatorProvider activators)
     : IGrainStorage
 {
-    /// <summary>Marks a record that holds the state itself.</summary>
-    public const string InlineContentType = "application/vnd.orleansstore.grain-state";
-
     // The ETag says whether the state has a file, so that the next write can delete it without reading the record first.
     private const string FileSuffix = "+file";
     private const int MaxReads = 10;
 
     private readonly StateFiles _files = new(store);
-    private readonly string _prefix = $"orleans/state/{KeySegment.Of(serviceId)}/{KeySegment.Of(name)}/";
+    private readonly ImportedRows _imported = new(store, new StateLayout(serviceId, name));
+    private readonly string _prefix = new StateLayout(serviceId, name).Prefix;
 
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
         ReadStateAsync(stateName, grainId, grainState, CancellationToken.None);
@@ -33,7 +31,15 @@ internal sealed class GrainStorage(ProviderStore store, string serviceId, string
         var (key, earlier) = (KeyOf(stateName, grainId), Revision.None);
         for (var reads = 0; reads < MaxReads; reads++)
         {
-            if (await store.GetAsync(key, cancellationToken) is not { } item)
+            var item = await store.GetAsync(key, cancellationToken);
+            if (item is null && reads == 0 && await _imported.ExistAsync(cancellationToken))
+            {
+                // Read again even if there is no row, because another activation may just have moved it.
+                await MoveImportedAsync<T>(key, await _imported.FindAsync(stateName, grainId, cancellationToken), cancellationToken);
+                continue;
+            }
+
+            if (item is null)
             {
                 Reset(grainState);
                 return;
@@ -42,13 +48,11 @@ internal sealed class GrainStorage(ProviderStore store, string serviceId, string
             if (await TryReadAsync(item, cancellationToken) is { } value)
             {
                 grainState.State = serializer.Deserialize<T>(value) ?? activators.GetActivator<T>().Create();
-                (grainState.ETag, grainState.RecordExists) = (ETagOf(item.Revision, item.ContentType == StateFiles.ContentType), true);
+                (grainState.ETag, grainState.RecordExists) = (ETagOf(item.Revision, item.ContentType == StateLayout.FileContentType), true);
                 return;
             }
 
-            earlier = item.Revision != earlier ? item.Revision : throw ProviderFailure.Create(
-                ErrorCode.FileDamaged,
-                $"Grain state {key} is in the file with that path, but the file was deleted or replaced. Restore it, or delete the record.");
+            earlier = item.Revision != earlier ? item.Revision : throw MissingFile(key);
         }
 
         throw ProviderFailure.Create(ErrorCode.Throttled, $"Grain state {key} changed during each of {MaxReads} reads. Try again.");
@@ -57,36 +61,26 @@ internal sealed class GrainStorage(ProviderStore store, string serviceId, string
     public async Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
         var (key, etag) = (KeyOf(stateName, grainId), grainState.ETag);
-        var value = serializer.Serialize(grainState.State);
-
-        // Only the store knows its limit for values. A state that it has refused once goes straight to the file until it is small again.
-        if (value.Length <= (HasFile(etag) ? StoreLimits.DefaultMaxValueBytes : StoreLimits.MaxValueBytes))
-        {
-            try
-            {
-                var inline = await CommitAsync(ProviderStore.Put(key, value.ToMemory(), InlineContentType), etag, cancellationToken);
-                (grainState.ETag, grainState.RecordExists) = (ETagOf(inline, hasFile: false), true);
-                return;
-            }
-            catch (OrleansException error) when (ProviderFailure.CodeOf(error) == ErrorCode.ValueTooLarge)
-            {
-                // Nothing was changed, and the file takes the state.
-            }
-        }
-
-        var revision = await _files.TryWriteAsync(GuardOf(key, etag), value, cancellationToken) ?? throw Conflict(key, etag);
-        (grainState.ETag, grainState.RecordExists) = (ETagOf(revision, hasFile: true), true);
+        var written = await TryWriteAsync([GuardOf(key, etag)], serializer.Serialize(grainState.State), HasFile(etag), [], cancellationToken);
+        (grainState.ETag, grainState.RecordExists) = (written ?? throw Conflict(key, etag), true);
     }
 
     public async Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
-        await CommitAsync(Operation.Delete(KeyOf(stateName, grainId)), grainState.ETag, cancellationToken);
+        var (key, etag) = (KeyOf(stateName, grainId), grainState.ETag);
+        _ = await store.TryCommitAsync([GuardOf(key, etag)], WithFile(Operation.Delete(key), HasFile(etag)), cancellationToken) ?? throw Conflict(key, etag);
         Reset(grainState);
     }
 
     private static string ETagOf(Revision revision, bool hasFile) => hasFile ? $"{revision}{FileSuffix}" : revision.ToString();
 
     private static bool HasFile(string? etag) => etag?.EndsWith(FileSuffix, StringComparison.Ordinal) == true;
+
+    /// <summary>Adds the deletion of the record's file to an operation that replaces or deletes the record.</summary>
+    private static Operation[] WithFile(Operation operation, bool hasFile) => hasFile ? [operation, StateFiles.Delete(operation.Key)] : [operation];
+
+    private static OrleansException MissingFile(StoreKey key) => ProviderFailure.Create(
+        ErrorCode.FileDamaged, $"Grain state {key} is in the file with that path, but the file was deleted or replaced. Restore it, or delete the record.");
 
     private static Guard GuardOf(StoreKey key, string? etag) => string.IsNullOrEmpty(etag)
         ? Guard.NotExists(key)
@@ -101,22 +95,60 @@ internal sealed class GrainStorage(ProviderStore store, string serviceId, string
 
     private async Task<BinaryData?> TryReadAsync(StoreItem item, CancellationToken cancellationToken) => item.ContentType switch
     {
-        InlineContentType => new BinaryData(item.Value),
-        StateFiles.ContentType => await _files.TryReadAsync(item, cancellationToken),
+        StateLayout.InlineContentType => new BinaryData(item.Value),
+        StateLayout.FileContentType => await _files.TryReadAsync(item, cancellationToken),
         _ => throw ProviderFailure.Create(
             ErrorCode.UnsupportedFormat,
-            $"Record {item.Key} has the content type '{item.ContentType}', but this release reads only grain state of the types '{InlineContentType}' and "
-            + $"'{StateFiles.ContentType}'. Upgrade the package OrleansStore.Orleans, or correct the record."),
+            $"Record {item.Key} has the content type '{item.ContentType}', but this release reads only grain state of the types "
+            + $"'{StateLayout.InlineContentType}' and '{StateLayout.FileContentType}'. Upgrade the package OrleansStore.Orleans, or correct the record."),
     };
 
-    /// <summary>Replaces or deletes a record, together with the file that it may refer to.</summary>
-    private async ValueTask<Revision> CommitAsync(Operation operation, string? etag, CancellationToken cancellationToken)
+    /// <summary>Writes the state of the first guard's key, and applies further operations. Returns the new ETag, or null if a guard failed.</summary>
+    private async ValueTask<string?> TryWriteAsync(Guard[] guards, BinaryData value, bool hasFile, Operation[] further, CancellationToken cancellationToken)
     {
-        Operation[] operations = HasFile(etag) ? [operation, StateFiles.Delete(operation.Key)] : [operation];
-        return await store.TryCommitAsync([GuardOf(operation.Key, etag)], operations, cancellationToken) ?? throw Conflict(operation.Key, etag);
+        // Only the store knows its limit for values. A state that it has refused once goes straight to the file until it is small again.
+        if (value.Length <= (hasFile ? StoreLimits.DefaultMaxValueBytes : StoreLimits.MaxValueBytes))
+        {
+            try
+            {
+                var put = ProviderStore.Put(guards[0].Key, value.ToMemory(), StateLayout.InlineContentType);
+                var inline = await store.TryCommitAsync(guards, [.. WithFile(put, hasFile), .. further], cancellationToken);
+                return inline is null ? null : ETagOf(inline.Value, hasFile: false);
+            }
+            catch (OrleansException error) when (ProviderFailure.CodeOf(error) == ErrorCode.ValueTooLarge)
+            {
+                // Nothing was changed, and the file takes the state.
+            }
+        }
+
+        return await _files.TryWriteAsync(guards, value, further, cancellationToken) is { } revision ? ETagOf(revision, hasFile: true) : null;
     }
 
-    private StoreKey KeyOf(string stateName, GrainId grainId) => StoreKey.FromText($"{_prefix}{KeySegment.Of(grainId)}/{KeySegment.Of(stateName)}");
+    /// <summary>Moves an imported row to the key of its grain in one transaction. If a guard fails, another activation has moved it.</summary>
+    private async Task MoveImportedAsync<T>(StoreKey key, StoreItem? row, CancellationToken cancellationToken)
+    {
+        if (row is null)
+        {
+            return;
+        }
+
+        if (await TryReadAsync(row, cancellationToken) is not { } value)
+        {
+            if (await store.GetAsync(row.Key, cancellationToken) is not null)
+            {
+                throw MissingFile(row.Key);
+            }
+
+            return;
+        }
+
+        // Grain types with the same key and state name share a row. A grain that cannot deserialize it fails here, and leaves it to the other.
+        serializer.Deserialize<T>(value);
+        var removal = WithFile(Operation.Delete(row.Key), row.ContentType == StateLayout.FileContentType);
+        await TryWriteAsync([Guard.NotExists(key), Guard.RevisionIn(row.Key, row.Revision)], value, hasFile: false, removal, cancellationToken);
+    }
+
+    private StoreKey KeyOf(string stateName, GrainId grainId) => StoreKey.FromText($"{_prefix}{GrainSegments.Of(grainId)}/{KeySegment.Of(stateName)}");
 
     private void Reset<T>(IGrainState<T> grainState) =>
         (grainState.State, grainState.ETag, grainState.RecordExists) = (activators.GetActivator<T>().Create(), null, false);

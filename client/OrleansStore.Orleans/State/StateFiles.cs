@@ -11,10 +11,7 @@ namespace OrleansStore.Orleans.State;
 /// </remarks>
 internal sealed class StateFiles(ProviderStore store)
 {
-    /// <summary>Marks a record whose state is in a file.</summary>
-    public const string ContentType = "application/vnd.orleansstore.grain-state-file";
-
-    private const string IdName = "state-id";
+    private const string IdName = StateLayout.FileIdName;
 
     public static Operation Delete(StoreKey key) => new TransactionBuilder().DeleteFile(key.GetText()).Build().Operations[0];
 
@@ -43,11 +40,11 @@ internal sealed class StateFiles(ProviderStore store)
         }
     }
 
-    /// <summary>Replaces the file and the record if a guard holds.</summary>
-    /// <returns>The revision of the record, or null if the guard failed.</returns>
-    public async Task<Revision?> TryWriteAsync(Guard guard, BinaryData state, CancellationToken cancellationToken)
+    /// <summary>Replaces the file and the record of the first guard, and applies further operations, if all guards hold.</summary>
+    /// <returns>The revision of the transaction, or null if a guard failed.</returns>
+    public async Task<Revision?> TryWriteAsync(Guard[] guards, BinaryData state, Operation[] further, CancellationToken cancellationToken)
     {
-        var (key, id) = (guard.Key, Guid.NewGuid().ToString("N"));
+        var (key, id) = (guards[0].Key, Guid.NewGuid().ToString("N"));
         var options = new FileWriteOptions { Metadata = new Dictionary<string, string> { [IdName] = id }, TimeToLive = Timeout.InfiniteTimeSpan };
         StoreUpload? upload = null;
         Revision? revision = null;
@@ -55,8 +52,9 @@ internal sealed class StateFiles(ProviderStore store)
         {
             upload = await store.Files.BeginUploadAsync(key.GetText(), options, cancellationToken);
             await upload.WriteAsync(state.ToStream(), cancellationToken);
-            var steps = new TransactionBuilder().Then(ProviderStore.Put(key, Encoding.ASCII.GetBytes(id), ContentType)).Commit(upload).Build().Operations;
-            return revision = await store.TryCommitAsync([guard], [.. steps], cancellationToken);
+            var record = ProviderStore.Put(key, Encoding.ASCII.GetBytes(id), StateLayout.FileContentType);
+            var steps = new TransactionBuilder().Then(record).Commit(upload).Build().Operations;
+            return revision = await store.TryCommitAsync(guards, [.. steps, .. further], cancellationToken);
         }
         catch (Exception e) when (upload is null && e is NotSupportedException or StoreException { Code: ErrorCode.NotUpgraded or ErrorCode.NotFound })
         {

@@ -77,8 +77,8 @@ public sealed class StoreSilo : IAsyncLifetime, IDisposable
 
     internal static ProviderStore Wrap(IStore store) => new("The provider", () => store);
 
-    internal GrainStorage StorageOn(IStore store) =>
-        new(Wrap(store), "shop", "main", Services.GetRequiredService<IGrainStorageSerializer>(), Services.GetRequiredService<IActivatorProvider>());
+    internal GrainStorage StorageOn(IStore store, string name = "main") =>
+        new(Wrap(store), "shop", name, Services.GetRequiredService<IGrainStorageSerializer>(), Services.GetRequiredService<IActivatorProvider>());
 }
 
 [CollectionDefinition(StoreSilo.Collection)]
