@@ -17,6 +17,17 @@ public sealed class NemesisTests(ITestOutputHelper output)
     private const ulong Seed = 20_261_120;
 
     [LinuxFact, Trait("Category", "Slow")]
+    public async Task History_IsLinearizable_UnderKillsPartitionsAndDamage()
+    {
+        FaultKind[] faults = [FaultKind.Kill, FaultKind.Partition, FaultKind.AllKilled, FaultKind.Flip];
+
+        var report = await RunAsync(TimeSpan.FromSeconds(25), faults, new LinkConditions());
+
+        Assert.Equal(faults.Order(), report.Faults.Select(fault => fault.Event.Kind).Distinct().Order());
+        Assert.All(report.Operations, row => Assert.True(row.Answered > 0, $"No {row.Name} was answered."));
+    }
+
+    [LinuxFact, Trait("Category", "Slow"), Trait("Category", "Long")]
     public async Task History_IsLinearizable_UnderEveryFault()
     {
         var report = await RunAsync(TimeSpan.FromSeconds(60), Enum.GetValues<FaultKind>(), new LinkConditions());
