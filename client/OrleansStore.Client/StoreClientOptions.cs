@@ -35,7 +35,7 @@ public sealed class StoreClientOptions : IRetryOptions
     /// <summary>
     /// How long to wait for one endpoint before the request goes to another, in [1 ms, 60 s]. Default 2 s. A short value moves requests away from a slow
     /// endpoint, but causes needless retries if the store itself is slow. The timeout doubles after every endpoint has exceeded it, so that large or distant
-    /// requests eventually complete.
+    /// requests eventually complete. A change of users, roles or credentials waits at least half of <see cref="Timeout"/>, because it has no request id.
     /// </summary>
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(2);
 

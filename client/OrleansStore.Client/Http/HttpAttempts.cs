@@ -22,6 +22,8 @@ internal sealed class HttpAttempts<TResult>(CallEnvironment environment, StoreCa
 
     public bool IsRepeatable => call.IsRepeatable;
 
+    public bool PrefersLongAttempts => call.PrefersLongAttempts;
+
     public TimeSpan TransferTime { get; private set; }
 
     private TimeSpan Now => environment.Endpoints.Now;

@@ -22,6 +22,9 @@ internal abstract class StoreCall<TResult>
     /// <summary>Whether the request may be sent again after an attempt with an unknown outcome.</summary>
     public bool IsRepeatable { get; init; } = true;
 
+    /// <inheritdoc cref="IAttempts{TResult}.PrefersLongAttempts"/>
+    public virtual bool PrefersLongAttempts => false;
+
     /// <summary>How long the server may work on each attempt without a response, in addition to the timeout.</summary>
     public TimeSpan WorkTime { get; init; }
 

@@ -13,6 +13,9 @@ internal interface IAttempts<TResult>
     /// <summary>Whether another attempt may follow one with an unknown outcome.</summary>
     bool IsRepeatable => true;
 
+    /// <summary>Whether abandoning an attempt can leave the outcome unknown for good. Such an attempt gets at least half of the call's time.</summary>
+    bool PrefersLongAttempts => false;
+
     /// <summary>The time that the attempts have spent on moving the bytes of a file. It does not count towards the timeout of the call.</summary>
     TimeSpan TransferTime => TimeSpan.Zero;
 

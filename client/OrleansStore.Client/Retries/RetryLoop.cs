@@ -38,6 +38,7 @@ internal sealed record RetryLoop(IRetryOptions Options, TimeProvider Time, Locke
         var (started, limit, slowAttempts, mayBeUnderWay) = (Time.GetTimestamp(), timeout ?? Options.Timeout, 0, false);
         var attemptTimeout = timeToLive is { } life
             ? Min(Options.AttemptTimeout, Max(ShortestKeepAliveAttempt, TimeSpan.FromTicks(life.Ticks / AttemptsPerTimeToLive)))
+            : attempts.PrefersLongAttempts ? Max(Options.AttemptTimeout, limit / 2)
             : Options.AttemptTimeout;
         for (var failures = 0; ; failures++)
         {

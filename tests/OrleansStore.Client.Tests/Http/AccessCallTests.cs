@@ -32,6 +32,17 @@ public sealed class AccessCallTests
     }
 
     [Fact]
+    public async Task Change_GetsHalfOfTheTimeout_BeforeItIsAbandoned()
+    {
+        await using var server = ScriptedServer.Answering(ScriptedReply.Problem(412, "precondition-failed"));
+        using var store = Scripted.Connect([server.Address], options => options.Timeout = TimeSpan.FromSeconds(60));
+
+        await Assert.ThrowsAsync<StoreException>(async () => await store.Access.CreateUserAsync("a", []));
+
+        Assert.Equal("29900", Assert.Single(server.Requests).Headers["OrleansStore-Timeout"]);
+    }
+
+    [Fact]
     public async Task Deletion_CountsItsOwnLostAttempt_AndIgnoresTheKeyspaceOfAView()
     {
         await using var server = ScriptedServer.Answering(Lost, ScriptedReply.Problem(404, "not-found"));
