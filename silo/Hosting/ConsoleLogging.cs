@@ -32,8 +32,9 @@ internal static class ConsoleLogging
             // A taken port is reported once, as the reason why the process ends.
             .AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.None)
 
-            // Orleans logs its own messages under the name of our grain service.
+            // Orleans logs its own messages under the names of our grain services.
             .AddFilter("OrleansStore.Grains.Silos", level > LogLevel.Warning ? level : LogLevel.Warning)
+            .AddFilter("OrleansStore.Grains.Disks.DiskService", level > LogLevel.Warning ? level : LogLevel.Warning)
 
             // While a datacenter is away Orleans repeats its warnings; the links report that once.
             .AddFilter("Orleans.", level > LogLevel.Error ? level : LogLevel.Error)
