@@ -6,6 +6,7 @@ using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Targets;
 using OrleansStore.Service;
 using OrleansStore.Service.Access;
+using OrleansStore.Service.Tracing;
 
 namespace OrleansStore.Http;
 
@@ -54,6 +55,9 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Endpoint?
 
     /// <summary>The result of authentication; null if the request has no credential for the store.</summary>
     public Caller? Caller { get; set; }
+
+    /// <summary>The span of the request; null if it is not traced.</summary>
+    public TraceSpan? Trace { get; set; }
 
     /// <summary>Whether the credential was not accepted, and the client's address has exceeded its limit of such failures.</summary>
     public bool HasTooManyFailures { get; set; }
@@ -128,7 +132,7 @@ internal sealed class Exchange(HttpContext http, RequestTarget target, Endpoint?
     public ClaimsPrincipal Principal => Caller ?? Http.Features.Get<IHttpAuthenticationFeature>()?.User ?? Facade.Anonymous;
 
     /// <summary>The caller and its whole timeout, for a call to the store that takes no admission slot.</summary>
-    public RequestContext Context => new(Timeout, Principal) { Address = Http.Connection.RemoteIpAddress };
+    public RequestContext Context => new(Timeout, Principal) { Address = Http.Connection.RemoteIpAddress, Trace = Trace };
 
     private static TimeSpan Max(TimeSpan left, TimeSpan right) => left > right ? left : right;
 }

@@ -25,6 +25,10 @@ internal static class HeaderNames
 
     /// <summary>Shows that a script of the store's own origin made a request that uses the login cookie.</summary>
     public const string Console = "OrleansStore-Console";
+
+    /// <summary>Asks for the steps of the request in <see cref="ServerTiming"/>.</summary>
+    public const string Explain = "OrleansStore-Explain";
+    public const string ServerTiming = "Server-Timing";
     public const string LastEventId = "Last-Event-ID";
     public const string FetchSite = "Sec-Fetch-Site";
 }

@@ -14,6 +14,7 @@ using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
 using OrleansStore.Http.Routing;
 using OrleansStore.Http.Targets;
+using OrleansStore.Http.Tracing;
 using OrleansStore.Http.Watches;
 
 namespace OrleansStore.Http;
@@ -113,6 +114,7 @@ internal sealed partial class StoreFacade : IDisposable
         connection?.Begin();
         try
         {
+            ExchangeTracing.Begin(exchange);
             if (_context.Cors?.Apply(exchange.Http) == true)
             {
                 await UnreadBody.LeaveAsync(exchange, _context.Options.DrainLimitBytes);
@@ -135,6 +137,7 @@ internal sealed partial class StoreFacade : IDisposable
             exchange.Body.Release();
             connection?.End();
             _metrics.Answered(exchange);
+            HttpSpans.End(exchange.Trace, exchange.Http);
             Interlocked.Decrement(ref _inFlight);
         }
     }

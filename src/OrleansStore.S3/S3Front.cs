@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Http.Budgets;
 using OrleansStore.Http.Listening;
+using OrleansStore.Http.Tracing;
 using OrleansStore.S3.Authentication;
 using OrleansStore.S3.Errors;
 using OrleansStore.S3.Exchanges;
@@ -12,6 +13,7 @@ using OrleansStore.S3.Targets;
 using OrleansStore.S3.Xml;
 using OrleansStore.Service;
 using OrleansStore.Service.Requests;
+using OrleansStore.Service.Tracing;
 
 namespace OrleansStore.S3;
 
@@ -43,6 +45,7 @@ internal sealed partial class S3Front : IDisposable
         var (started, connection, operation) = (_time.GetTimestamp(), http.Features.Get<ConnectionEntry>(), S3Operation.Unknown);
         S3Target? target = null;
         S3Exchange? exchange = null;
+        TraceSpan? span = null;
         int? status = null;
         connection?.Begin();
         _metrics.Begin();
@@ -57,7 +60,8 @@ internal sealed partial class S3Front : IDisposable
             target = S3Target.Parse(http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
             var signature = RequestSignature.Read(http.Request, target, _time.GetUtcNow());
             operation = S3Operations.Find(http.Request, target);
-            exchange = await EnterAsync(http, target, signature, operation.AuditName);
+            span = StoreActivities.IsOn ? HttpSpans.Start(http, $"S3 {operation.Name}", _store.Datacenter, isExplained: false, _time) : null;
+            exchange = await EnterAsync(http, target, signature, operation.AuditName, span);
             await RunAsync(operation, exchange);
         }
         catch (Exception exception)
@@ -68,6 +72,7 @@ internal sealed partial class S3Front : IDisposable
         finally
         {
             connection?.End();
+            HttpSpans.End(span, http);
             _metrics.End(operation.Name, status ?? http.Response.StatusCode, _time.GetElapsedTime(started), exchange);
         }
     }
@@ -89,10 +94,10 @@ internal sealed partial class S3Front : IDisposable
         return Task.CompletedTask;
     }
 
-    private async ValueTask<S3Exchange> EnterAsync(HttpContext http, S3Target target, RequestSignature? signature, string operation)
+    private async ValueTask<S3Exchange> EnterAsync(HttpContext http, S3Target target, RequestSignature? signature, string operation, TraceSpan? span)
     {
         var caller = await _authenticator.AuthenticateAsync(http, signature, operation);
-        var context = new RequestContext(_options.Timeout, caller) { Address = http.Connection.RemoteIpAddress };
+        var context = new RequestContext(_options.Timeout, caller) { Address = http.Connection.RemoteIpAddress, Trace = span };
         var keyspace = caller.Credential?.Keyspace;
         await _store.RequireEntryAsync(operation, keyspace, context, http.RequestAborted);
         var store = keyspace is null ? _store : await _store.OpenKeyspaceAsync(keyspace, http.RequestAborted);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Claims;
+using OrleansStore.Service.Tracing;
 
 namespace OrleansStore.Service;
 
@@ -21,6 +22,9 @@ public readonly record struct RequestContext(TimeSpan Timeout, ClaimsPrincipal P
 
     /// <summary>The network address of the caller, for the audit log; null if the front knows none.</summary>
     internal IPAddress? Address { get; init; }
+
+    /// <summary>The current step of the request; null if it is not traced.</summary>
+    internal TraceSpan? Trace { get; init; }
 
     /// <summary>Returns the context for a later step of the request, with the time that is left.</summary>
     internal RequestContext After(TimeSpan elapsed) =>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using OrleansStore.Client.Pipeline;
 using OrleansStore.Client.Retries;
 using OrleansStore.Grains.Abstractions;
@@ -40,6 +41,7 @@ internal readonly record struct GrainAttempts<TState, TAnswer, TResult>(
 
     private async ValueTask<Attempt<TResult>> SendAsync(IStoreRouter router, TimeSpan serverTimeout, CancellationToken cancellationToken)
     {
+        using var activity = GrainTelemetry.StartAttempt();
         try
         {
             var sent = Send(router, State, serverTimeout);
@@ -57,6 +59,8 @@ internal readonly record struct GrainAttempts<TState, TAnswer, TResult>(
         }
         catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
+            activity?.SetStatus(ActivityStatusCode.Error);
+
             // After any exception, including one from a bug in the transport or the silo, the outcome of the attempt is unknown.
             return Verdicts.Lost<TResult>(ErrorCode.Unavailable, $"The call to the silo failed: {e.Message}", e);
         }

@@ -77,6 +77,10 @@ public sealed partial class BucketReplica
         }
     }
 
+    /// <summary>Lists the requests that are in the log and not answered yet, by their tokens.</summary>
+    internal IEnumerable<(LogIndex Index, ulong Token)> ListProposals() =>
+        _proposed.Where(static entry => entry.Value.Request is not null).Select(static entry => (entry.Key, entry.Value.Token));
+
     /// <summary>
     /// Wakes a sleeping replica that may have missed writes, so that the leader sends them. Reads do not wake a replica that has missed nothing.
     /// </summary>

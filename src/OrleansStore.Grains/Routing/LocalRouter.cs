@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Requests;
@@ -6,6 +7,7 @@ using OrleansStore.Grains.Files;
 using OrleansStore.Service;
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Requests;
+using OrleansStore.Service.Tracing;
 using RequestContext = OrleansStore.Service.RequestContext;
 
 namespace OrleansStore.Grains.Routing;
@@ -206,10 +208,12 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
         StoreRequest<TReply> request, TimeSpan timeout, ReadTerms? terms, Func<TReply, StoreReply<T>> translate, T notServed)
         where T : class
     {
+        TraceSpan? span = null;
         try
         {
+            span = StoreActivities.IsOn ? StartSpan() : null;
             var (store, context) = await EnterAsync(request.OperationName ?? "lock-or-lease", timeout);
-            context = terms is null ? context : WithTerms(context, terms);
+            context = (terms is null ? context : WithTerms(context, terms)) with { Trace = span };
             if (request is CommitRequest commit)
             {
                 ValueSizes.Checked(commit.Transaction);
@@ -222,7 +226,14 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
         {
             return answer;
         }
+        finally
+        {
+            span?.End(status: null, isError: false);
+        }
     }
+
+    private TraceSpan? StartSpan() => TraceSpan.StartRequest(
+        "grain call", ActivityKind.Server, StoreActivities.ParentOf(TraceParent.Current), engine.Store.Datacenter, isExplained: false, TimeProvider.System);
 
     private static StoreReply<T> WithoutBucket<T>(T result) => new(default, RequestId.None, result);
 

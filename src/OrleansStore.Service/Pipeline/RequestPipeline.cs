@@ -1,7 +1,9 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Tracing;
 
 namespace OrleansStore.Service.Pipeline;
 
@@ -12,8 +14,50 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
     public AccessGate Gate { get; } = new(router, policy);
 
     /// <inheritdoc cref="IRequestExecutor.ExecuteAsync"/>
+    public ValueTask<TResult> ExecuteAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken) =>
+        StartSpan(request, context) is { } span ? TraceAsync(request, span, context, cancellationToken) : RunAsync(request, context, cancellationToken);
+
+    /// <summary>Opens a watch. The watch hub admits and meters it, because it knows when watches end.</summary>
+    public IAsyncEnumerable<WatchEvent> StreamAsync(WatchRequest request, RequestContext context, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return new GuardedWatch(router, Gate, request, context).Open(cancellationToken);
+    }
+
+    /// <summary>Continues the trace of a front, or that of an application which calls the store in its own process.</summary>
+    private TraceSpan? StartSpan(GuardedRequest request, in RequestContext context) =>
+        context.Trace is { } parent ? parent.StartChild("pipeline", request.AuditName)
+        : StoreActivities.IsOn && Activity.Current is { Recorded: true, IsStopped: false } host && context.Principal is not InternalPrincipal
+        ? TraceSpan.StartRequest("pipeline", ActivityKind.Internal, host.Context, router.Datacenter, isExplained: false, router.Time)
+        : null;
+
+    private async ValueTask<TResult> TraceAsync<TResult>(
+        StoreRequest<TResult> request, TraceSpan span, RequestContext context, CancellationToken cancellationToken)
+    {
+        span.SetTag(StoreActivities.OperationTag, request.AuditName).SetTag(StoreActivities.KeyspaceTag, router.CheckedKeyspace.Name);
+        var (status, isError) = ("CallerGaveUp", false);
+        try
+        {
+            var result = await RunAsync(request, context with { Trace = span }, cancellationToken);
+            status = request.StatusOf(result);
+            isError = status is nameof(WriteStatus.Unavailable) or nameof(WriteStatus.OutcomeUnknown) or nameof(WriteStatus.Throttled);
+            return result;
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            // The message may contain a key, so only the code is recorded.
+            status = failure is StoreException refusal ? refusal.Code.ToString() : failure.GetType().Name;
+            isError = failure is not (StoreException { IsTransient: false } or ArgumentException);
+            throw;
+        }
+        finally
+        {
+            span.End(status, isError);
+        }
+    }
+
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<TResult> ExecuteAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken)
+    private async ValueTask<TResult> RunAsync<TResult>(StoreRequest<TResult> request, RequestContext context, CancellationToken cancellationToken)
     {
         context = await Gate.EnterAsync(request, context, cancellationToken);
         await request.ValidateAsync(router, context, cancellationToken);
@@ -42,13 +86,6 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
 
         var routed = MeterAndRouteAsync(request, slots, context, cancellationToken);
         return request.OutlivesCaller ? await routed.AsTask().WaitAsync(cancellationToken) : await routed;
-    }
-
-    /// <summary>Opens a watch. The watch hub admits and meters it, because it knows when watches end.</summary>
-    public IAsyncEnumerable<WatchEvent> StreamAsync(WatchRequest request, RequestContext context, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(request);
-        return new GuardedWatch(router, Gate, request, context).Open(cancellationToken);
     }
 
     /// <summary>Performs an administrative change, and reports its outcome to the audit log. Such requests are not throttled.</summary>

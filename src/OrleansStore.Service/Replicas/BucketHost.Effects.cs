@@ -30,7 +30,10 @@ internal sealed partial class BucketHost
             return;
         }
 
+        _traced?.BeforeFlush(_silo.Now);
         replica.Flush();
+        _traced?.AfterFlush(replica, _silo.Now);
+        _traced = _traced is { IsEmpty: false } ? _traced : null;
         RequireKnown(replica.State.FeatureLevel);
         while (!replica.Effects.IsEmpty)
         {

@@ -6,6 +6,7 @@ using OrleansStore.Consensus.Messages;
 using OrleansStore.Placement;
 using OrleansStore.Service.Memory;
 using OrleansStore.Service.Peers;
+using OrleansStore.Service.Tracing;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
@@ -63,6 +64,9 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
     private IReplicaClaim? _claim;
     private MonotonicTime? _promisedUntil;
     private LogIndex? _leftUpTo;
+
+    // Null while no request is traced.
+    private TracedRequests? _traced;
 
     public BucketHost(BucketSilo silo, BucketId bucket)
     {
@@ -372,6 +376,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
                     replica.Receive(time, message.Content);
                 }
 
+                _traced?.OnMessage(message.Content, _silo.Now);
                 break;
             case HostInput.Tick:
                 ProcessTick();
@@ -450,6 +455,11 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
         ApplyPolicy(replica);
         var token = ++_lastToken;
         _replies.Add(token, request.Reply);
+        if (request.Trace is { } trace)
+        {
+            (_traced ??= new TracedRequests(_silo.Local)).Add(token, trace, _silo.Now);
+        }
+
         replica.Submit(_silo.ReadTime(), token, request.Content);
     }
 
@@ -467,6 +477,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
             return;
         }
 
+        _traced?.OnWriteCompleted(completion.Token, _silo.Now);
         replica.CompleteWrite(time, completion.Token);
     }
 

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using OrleansStore.Buckets.Commands;
 using OrleansStore.Buckets.Parts;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Tracing;
 using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Service.Replicas;
@@ -58,7 +60,7 @@ public sealed partial class BucketSilo
 
         if (datacenter == Local && Gate.IsHere(bucket))
         {
-            return AwaitAsync(datacenter, request, id => TryPost(bucket, id, request), cancellationToken);
+            return AwaitAsync(datacenter, request, id => TryPost(bucket, id, request, context.Trace?.Context), cancellationToken);
         }
 
         return datacenter == Local && _actorCalls?.CanSend(request, Now) == true && Placement.Contains(bucket) && Placement.IsHeldBy(bucket, Local)
@@ -109,7 +111,8 @@ public sealed partial class BucketSilo
         CallResult result;
         try
         {
-            result = await AwaitAsync(Local, forwarded.Request, id => !unloaded.IsCancellationRequested && TryPost(bucket, id, forwarded.Request), unloaded);
+            result = await AwaitAsync(
+                Local, forwarded.Request, id => !unloaded.IsCancellationRequested && TryPost(bucket, id, forwarded.Request, forwarded.Trace), unloaded);
         }
         catch (OperationCanceledException) when (unloaded.IsCancellationRequested)
         {
@@ -187,14 +190,15 @@ public sealed partial class BucketSilo
         _ => 0,
     };
 
-    private bool TryPost(BucketId bucket, ulong id, BucketRequest request)
+    private bool TryPost(BucketId bucket, ulong id, BucketRequest request, ActivityContext? caller)
     {
         if (_left.ContainsKey(bucket) || HostOf(bucket) is not { State: not HostState.Failed } host)
         {
             return false;
         }
 
-        if (!host.TryPost(new HostInput.Request(request, Now, reply => Complete(Local, id, ToResult(reply)))))
+        var trace = caller is { } span ? ReplicaTrace.Start(span, bucket, Now) : null;
+        if (!host.TryPost(new HostInput.Request(request, Now, reply => Complete(Local, id, ToResult(reply, trace))) { Trace = trace }))
         {
             Complete(Local, id, ToResult(Refusals.Throttled(request)));
         }
@@ -204,6 +208,22 @@ public sealed partial class BucketSilo
 
     // A reply without an answer comes from a replica that failed while the request was under way.
     private static CallResult ToResult(in BucketReply reply) => reply.IsAnswer ? new CallResult(CallStatus.Answered, reply) : new CallResult(CallStatus.Lost);
+
+    private CallResult ToResult(in BucketReply reply, ReplicaTrace? trace)
+    {
+        if (trace is null)
+        {
+            return ToResult(reply);
+        }
+
+        var timings = trace.Finish(reply.Applied, Now);
+        if (trace.IsSampled)
+        {
+            Run(new ReplicaSpans(trace.Caller, timings, Time.GetUtcNow(), trace.Bucket, Local, Placement.Topology).Export);
+        }
+
+        return ToResult(reply) with { Timings = trace.IsExplained ? timings : null };
+    }
 
     private void ExpireCalls()
     {

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using OrleansStore.Consensus.Messages;
 using OrleansStore.Service.Engine;
 using OrleansStore.Service.Peers;
+using OrleansStore.Service.Tracing;
 using OrleansStore.Service.Wire;
 
 namespace OrleansStore.Service.Replicas;
@@ -170,7 +171,9 @@ public sealed partial class BucketSilo
             return;
         }
 
-        if (!host.TryPost(new HostInput.Request(forwarded.Request, Now, reply => Messenger.TrySendReply(from, id, bucket, ToResult(reply)))))
+        var trace = forwarded.Trace is { } caller ? ReplicaTrace.Start(caller, bucket, Now) : null;
+        var input = new HostInput.Request(forwarded.Request, Now, reply => Messenger.TrySendReply(from, id, bucket, ToResult(reply, trace))) { Trace = trace };
+        if (!host.TryPost(input))
         {
             Messenger.TrySendReply(from, id, bucket, new CallResult(CallStatus.Answered, Refusals.Throttled(forwarded.Request)));
         }
@@ -190,7 +193,8 @@ public sealed partial class BucketSilo
 
         async Task ForwardAsync()
         {
-            var context = new RequestContext(AnswerGrace, forwarded.Principal);
+            var trace = forwarded.Trace is { } caller ? TraceSpan.Relayed(caller, Time) : null;
+            var context = new RequestContext(AnswerGrace, forwarded.Principal) { Trace = trace };
             var result = await CallAsync(forwarded.Destination, forwarded.Bucket, forwarded.Request, context, CancellationToken.None);
             Interlocked.Decrement(ref _relaying);
             Messenger.TrySendReply(from, forwarded.CorrelationId, forwarded.Bucket, result);

@@ -3,6 +3,7 @@ using OrleansStore.Buckets.Replicas;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Consensus;
 using OrleansStore.Consensus.Messages;
+using OrleansStore.Service.Tracing;
 using OrleansStore.Storage;
 
 namespace OrleansStore.Service.Replicas;
@@ -18,6 +19,9 @@ internal abstract record HostInput
     /// <param name="Reply">Takes the answer.</param>
     public sealed record Request(BucketRequest Content, MonotonicTime QueuedAt, Action<BucketReply> Reply) : HostInput
     {
+        /// <summary>Measures the steps of the request; null if it is not traced.</summary>
+        public ReplicaTrace? Trace { get; init; }
+
         public override bool Wakes => true;
     }
 

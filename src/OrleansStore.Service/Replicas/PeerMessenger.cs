@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Consensus.Messages;
@@ -64,7 +63,7 @@ internal sealed class PeerMessenger(IPeerLinks links)
         DatacenterId to, ulong id, BucketId bucket, BucketRequest request, RequestContext context, DatacenterId destination, MonotonicTime now)
     {
         var buffer = Rent();
-        var forwarded = new ForwardedRequest(bucket, Epoch, id, request, context.Principal) { Trace = Activity.Current?.Context, Destination = destination };
+        var forwarded = new ForwardedRequest(bucket, Epoch, id, request, context.Principal) { Trace = context.Trace?.Context, Destination = destination };
         var isSent = ForwardedRequestCodec.TryEncode(forwarded, now, buffer)
             && links.TrySend(to, LinkChoice.Of(WireKind.Request, buffer.WrittenCount), buffer.WrittenSpan);
         Return(buffer);
@@ -88,7 +87,7 @@ internal sealed class PeerMessenger(IPeerLinks links)
     public byte[]? EncodeRequest(ulong id, BucketId bucket, BucketRequest request, RequestContext context, MonotonicTime now)
     {
         var buffer = Rent();
-        var forwarded = new ForwardedRequest(bucket, Epoch, id, request, context.Principal) { Trace = Activity.Current?.Context };
+        var forwarded = new ForwardedRequest(bucket, Epoch, id, request, context.Principal) { Trace = context.Trace?.Context };
         return Take(buffer, ForwardedRequestCodec.TryEncode(forwarded, now, buffer));
     }
 

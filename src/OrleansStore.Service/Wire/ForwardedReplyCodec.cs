@@ -11,8 +11,9 @@ namespace OrleansStore.Service.Wire;
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
 /// reply     header 18, kind 3 | correlation id v | reply kind 1 | options 1: bit 0 leader follows, bit 1 expiry follows (Write only; feature level 2),
-///             bit 2 the applied index follows (Write, Outcome, Vote and Query; feature level 3), others 0
-///           | [leader 8, not 0] | [expiry 8] | [log index v, not 0] | body
+///             bit 2 the applied index follows (Write, Outcome, Vote and Query; feature level 3),
+///             bit 3 timings follow (only if the trace flags of the request asked for them), others 0
+///           | [leader 8, not 0] | [expiry 8] | [log index v, not 0] | [timings (TimingsCodec)] | body
 /// Write     write result (ResultCodec)
 /// Outcome   outcome result (ResultCodec)
 /// Read      read result (ResultCodec)
@@ -30,6 +31,7 @@ public static class ForwardedReplyCodec
     private const byte WithLeader = 1;
     private const byte WithExpiry = 2;
     private const byte WithApplied = 4;
+    private const byte WithTimings = 8;
 
     /// <summary>Encodes a reply. It goes on the connection that <see cref="LinkChoice"/> names for its length.</summary>
     /// <param name="reply">The reply. Its retry delay is rounded up to whole milliseconds and clamped to [0, <see cref="WireLimits.MaxRetryAfter"/>].</param>
@@ -80,12 +82,14 @@ public static class ForwardedReplyCodec
         var kind = (ReplyKind)reader.Enum("reply kind", (byte)ReplyKind.Cut);
         var isAnswered = kind is <= ReplyKind.Page or >= ReplyKind.History;
         var options = reader.Options(
-            "reply options", (byte)((isAnswered ? WithLeader : 0) | (kind == ReplyKind.Write ? WithExpiry : 0) | (HasAppliedIndex(kind) ? WithApplied : 0)));
+            "reply options",
+            (byte)((isAnswered ? WithLeader | WithTimings : 0) | (kind == ReplyKind.Write ? WithExpiry : 0) | (HasAppliedIndex(kind) ? WithApplied : 0)));
         var hasLeader = (options & WithLeader) != 0;
         var leader = new ReplicaId(hasLeader ? reader.Fixed64("leader") : 0);
         reader.Require(!hasLeader || leader != ReplicaId.None, "leader", leader.Value);
         WallTime? expiresAt = (options & WithExpiry) == 0 ? null : reader.Time("expiry", allowZero: false);
         var applied = new LogIndex((options & WithApplied) == 0 ? 0 : reader.Varint("applied index", 1, ulong.MaxValue));
+        var timings = (options & WithTimings) == 0 ? null : TimingsCodec.Read(ref reader);
         var result = kind switch
         {
             ReplyKind.Write => Answered(
@@ -101,7 +105,7 @@ public static class ForwardedReplyCodec
             _ => new CallResult(CallStatus.Lost),
         };
         reader.RequireEnd();
-        return new ForwardedReply(header.Bucket, header.Epoch, correlationId, result);
+        return new ForwardedReply(header.Bucket, header.Epoch, correlationId, result with { Timings = timings });
     }
 
     // Read results carry the applied index themselves.
@@ -126,7 +130,9 @@ public static class ForwardedReplyCodec
         writer.Byte((byte)kind);
         var expiresAt = kind == ReplyKind.Write ? answer.Write!.ExpiresAt : null;
         var applied = HasAppliedIndex(kind) ? answer.Applied : LogIndex.None;
-        writer.Byte((byte)((hasLeader ? WithLeader : 0) | (expiresAt is null ? 0 : WithExpiry) | (applied == LogIndex.None ? 0 : WithApplied)));
+        var timings = reply.Result.Status == CallStatus.Answered ? reply.Result.Timings : null;
+        writer.Byte((byte)((hasLeader ? WithLeader : 0) | (expiresAt is null ? 0 : WithExpiry) | (applied == LogIndex.None ? 0 : WithApplied)
+            | (timings is null ? 0 : WithTimings)));
         if (hasLeader)
         {
             writer.Fixed64(answer.Leader.Value);
@@ -140,6 +146,11 @@ public static class ForwardedReplyCodec
         if (applied != LogIndex.None)
         {
             writer.Varint(applied.Value);
+        }
+
+        if (timings is not null)
+        {
+            TimingsCodec.Write(ref writer, timings);
         }
 
         switch (kind)

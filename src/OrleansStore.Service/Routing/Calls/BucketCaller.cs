@@ -57,7 +57,6 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
         }
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private static BucketRequest WithQuotas(BucketRequest request, RoutePlan plan)
     {
         var isOverFileQuota = plan.IsOverFileQuota
@@ -67,6 +66,7 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
             : request;
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<AttemptVerdict> TryAsync<TResult>(
         RoutePlan plan, RequestTracker<TResult> tracker, RouteHop hop, MonotonicTime now, RequestContext context, RequestClock clock)
         where TResult : class
@@ -74,8 +74,10 @@ internal sealed class BucketCaller(IBucketClient client, TimeProvider time, IRan
         var end = now + plan.TimeFor(hop, clock.LastAttempt - now);
         var deadline = end < clock.LastAttempt ? end : clock.LastAttempt;
         var request = tracker.CreateAttempt(deadline);
-        var call = await SendAsync(hop, plan.Bucket, WithQuotas(request, plan), context, clock);
+        using var span = context.Trace is { } parent ? AttemptSpan.Start(parent, plan, hop, client.Local) : null;
+        var call = await SendAsync(hop, plan.Bucket, WithQuotas(request, plan), context with { Trace = span?.Span }, clock);
         var verdict = tracker.Judge(call);
+        span?.Report(call, verdict);
         plan.Note(hop, verdict, new DatacenterId(call.Reply.Leader.Datacenter), usedItsTime: client.Now >= end);
         if (verdict == AttemptVerdict.Settled && (call.Reply.Applied != LogIndex.None || call.Reply is { Read: null, Page: null }))
         {

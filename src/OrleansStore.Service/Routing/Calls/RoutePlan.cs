@@ -27,6 +27,8 @@ internal sealed class RoutePlan(PlacementMap map, BucketId bucket, bool anyRepli
 
     public BucketId Bucket => bucket;
 
+    public Topology Topology => map.Topology;
+
     /// <inheritdoc cref="Buckets.Replicas.BucketRequest.IsOverQuota"/>
     public bool IsOverQuota { get; init; }
 
