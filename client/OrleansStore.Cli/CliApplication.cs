@@ -11,6 +11,7 @@ using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Databases;
 using OrleansStore.Cli.Disks;
 using OrleansStore.Cli.Encryption;
+using OrleansStore.Cli.Explain;
 using OrleansStore.Cli.Files;
 using OrleansStore.Cli.Leases;
 using OrleansStore.Cli.Locks;
@@ -115,6 +116,7 @@ internal static class CliApplication
             new WatchCommand(runner),
             new TxnCommand(runner),
             new OutcomeCommand(runner),
+            new ExplainCommands(runner),
             new FileCommands(runner),
             new LockCommand(runner),
             new LocksCommand(runner),

@@ -102,6 +102,13 @@ internal sealed class WriteReport(CliSession session, StoreKey key, string? give
     public ExitCode Unknown(WriteOutcome.Unknown unknown)
     {
         Write(new("outcome-unknown"), unknown.RequestId);
+        ExplainUnknown(unknown);
+        return ExitCode.OutcomeUnknown;
+    }
+
+    /// <summary>Writes the messages of <see cref="Unknown"/> to standard error.</summary>
+    public void ExplainUnknown(WriteOutcome.Unknown unknown)
+    {
         session.Notify(unknown.Cause is OperationCanceledException
             ? "ostore: Cancelled after the write was sent. It may or may not take effect."
             : "ostore: The store did not respond in time. The write may or may not take effect.");
@@ -111,7 +118,6 @@ internal sealed class WriteReport(CliSession session, StoreKey key, string? give
         var sent = _firstSent is { } time ? $" --first-sent {TimeOption.Show(time)}" : "";
         session.Notify($"Find out with: ostore outcome{store}{keyspace}{space} {ShellText.Quote(KeyText.Show(key))} {ShellText.Quote(_id)}{sent}");
         session.Notify($"Or send the same write again with --idempotency-key {ShellText.Quote(_id)}.");
-        return ExitCode.OutcomeUnknown;
     }
 
     private ExitCode Write(WriteOutput result, RequestId id, params IEnumerable<string> lines) => session.WriteResult(

@@ -1,9 +1,11 @@
 using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Microsoft.Extensions.Logging.Abstractions;
 using OrleansStore.Cli.Endpoints;
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Client;
+using OrleansStore.Client.Retries;
 
 namespace OrleansStore.Cli.Sessions;
 
@@ -58,6 +60,11 @@ internal sealed class CliSession(CliHost host, IReadOnlyList<Uri> endpoints, Out
     /// <summary>Creates a client that uses only the given endpoints. The caller disposes of it.</summary>
     public HttpStore Connect(IEnumerable<Uri> addresses) =>
         new(Security.Apply(new StoreClientOptions { Endpoints = [.. addresses], LearnsEndpoints = false, Timeout = timeout }), host.Time);
+
+    /// <summary>Makes <see cref="Connection"/> send its requests through a handler, which it then owns. Call it before the first use.</summary>
+    public void ConnectThrough(HttpMessageHandler handler) => _connection = new(
+        new StoreClientOptions { Endpoints = [.. endpoints], LearnsEndpoints = false, Timeout = timeout },
+        handler, LockedRandom.Create(), host.Time, NullLogger<HttpStore>.Instance);
 
     /// <summary>Writes a result in the selected format: as one line of JSON, or as the given lines of text.</summary>
     /// <returns><see cref="ExitCode.Ok"/>, for a command that ends with this result.</returns>
