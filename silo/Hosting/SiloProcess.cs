@@ -1,6 +1,8 @@
+using Microsoft.Extensions.Hosting.Systemd;
 using OrleansStore.Datacenters.Time;
 using OrleansStore.Silo.Limits;
 using OrleansStore.Silo.Settings;
+using OrleansStore.Silo.Tracing;
 
 namespace OrleansStore.Silo.Hosting;
 
@@ -27,11 +29,14 @@ internal static class SiloProcess
         {
             var time = new SteadyTimeProvider(new BootTimeProvider());
             var announcer = new ReadyAnnouncer(output, loggers, time, settings.Datacenters.Count, settings.DataDirectory);
+            using var traces = settings.Tracing is { } tracing ? new TraceExport(tracing, loggers) : null;
             using var callers = CallerLimits.Create(settings, loggers, time);
             await StartAsync(settings.Datacenters.Select(datacenter => Task.Run(() => StartOneAsync(datacenter, StartRetry.FirstStartLimit))), hosts);
 
             isStarting = false;
             using var memory = new IdleMemory(() => hosts.OfType<DatacenterHost>().Select(static host => host.Activity), time);
+            var notifying = new ServiceNotifier(new SystemdNotifier(), () => FindObstacle(hosts), loggers.CreateLogger("OrleansStore.Silo"), time)
+                .RunAsync(signals.Requested);
             while (await ServeAsync([.. hosts.OfType<DatacenterHost>()], signals.Requested, callers.Descriptors.Completion, announcer) is { } outdated)
             {
                 // This datacenter's data was restored or is damaged. It restarts to get a new identity, while the others keep running.
@@ -41,6 +46,7 @@ internal static class SiloProcess
                 hosts[i] = await StartOneAsync(settings.Datacenters[i], limit: null);
             }
 
+            await notifying;
             await StopAsync([.. hosts.OfType<DatacenterHost>()], () => Volatile.Write(ref isEnding, true));
             return ExitCode.Stopped;
 
@@ -59,6 +65,10 @@ internal static class SiloProcess
             await Task.WhenAll(hosts.OfType<DatacenterHost>().Select(host => host.DisposeAsync().AsTask()));
         }
     }
+
+    private static string? FindObstacle(DatacenterHost?[] hosts) => hosts
+        .Select(static host => host is null ? "A datacenter is restarting." : host.Store.NotReadyReason)
+        .FirstOrDefault(static reason => reason is not null);
 
     /// <summary>Waits for all datacenters, which start at the same time.</summary>
     /// <param name="starts">The start tasks, in order.</param>

@@ -127,6 +127,8 @@ internal static class SettingDefinitions
     public static readonly SettingDefinition OidcIssuer = new(
         "OidcIssuer", "URL", "Accept the tokens of this OpenID Connect issuer, such as https://login.example.com/realms/main. Needs --oidc-audience.");
     public static readonly SettingDefinition OidcAudience = new("OidcAudience", "TEXT", "The audience that an OpenID Connect token must name.");
+    public static readonly SettingDefinition OtlpEndpoint = new(
+        "OtlpEndpoint", "URL", "Export traces to this OTLP receiver, such as http://127.0.0.1:4318. Default: OTEL_EXPORTER_OTLP_ENDPOINT, or no tracing.");
     public static readonly SettingDefinition Config = new(
         "Config", "FILE", "A settings file in the format of appsettings.json. It overrides appsettings.json.");
     public static readonly SettingDefinition LogFormat = new(
@@ -144,6 +146,6 @@ internal static class SettingDefinitions
         Advertise, Remotes, Clustering, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
         DatabaseBlocks, DiskAbsence, SweepInterval, BlockScrubInterval, RecordScrubInterval, CopyDeadline,
         BackupTarget, BackupS3Endpoint, BackupKeyFile, BackupHold,
-        Blocks, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, LogLevel, LogFormat, Config,
+        Blocks, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, OtlpEndpoint, LogLevel, LogFormat, Config,
     ];
 }

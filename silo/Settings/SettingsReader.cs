@@ -31,7 +31,7 @@ internal static class SettingsReader
         }
 
         SettingsFile.Read(file, raw);
-        var settings = new SettingsBinder(raw).Bind();
+        var settings = new SettingsBinder(raw).Bind() with { Tracing = TracingBinder.Bind(raw, variables) };
         return raw.Errors.Count == 0 ? new SettingsReading(settings, null, null) : new SettingsReading(null, Complain(raw.Errors), null);
     }
 

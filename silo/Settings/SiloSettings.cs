@@ -18,6 +18,9 @@ internal sealed record SiloSettings(IReadOnlyList<DatacenterSettings> Datacenter
     /// <summary>The OpenID Connect issuer whose tokens the store accepts, if any.</summary>
     public OpenIdOptions? OpenId { get; init; }
 
+    /// <summary>Where traces are exported; null if tracing is off.</summary>
+    public TracingSettings? Tracing { get; init; }
+
     /// <summary>The folder that holds a folder for each datacenter; null where the data are in databases.</summary>
     public string? DataDirectory { get; init; }
 }
