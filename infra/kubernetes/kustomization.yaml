@@ -1,0 +1,9 @@
+# Three datacenters in one cluster, with TLS and access control. See infra/docs/deployment.md for the secrets.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: orleansstore
+resources: [services.yaml, disruption-budget.yaml, dc1, dc2, dc3]
+images:
+  # Add newName with the place to which you pushed the image.
+  - name: orleansstore
+    newTag: 0.3.0

@@ -1,0 +1,120 @@
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using OrleansStore.Client.Tests.Support;
+using OrleansStore.Integration.Harness;
+
+namespace OrleansStore.Integration.Deployment;
+
+/// <summary>The files in <c>infra/kubernetes</c>. <c>kubectl</c> only renders them, and the tests take the place of the kubelet.</summary>
+public sealed class KubernetesTests
+{
+    private const string Pod = "spec.template.spec";
+    private const string Container = $"{Pod}.containers.0";
+
+    [ProgramFact("kubectl")]
+    public async Task EachDatacenter_HasValidSettings_ItsOwnSecret_AndTheSharedBudget()
+    {
+        var objects = await RenderAsync();
+        var sets = OfKind(objects, "StatefulSet");
+        await using var pods = new LoopbackDeployment([.. sets.Select(ToServer)]);
+
+        Assert.Equal(["dc1", "dc2", "dc3"], sets.Select(set => set.At("spec.selector.matchLabels")["app.kubernetes.io/instance"]!.ToString()));
+        foreach (var (i, set) in sets.Index())
+        {
+            await pods.CheckSettingsAsync(i);
+            var labels = set.At("spec.template.metadata.labels");
+            var peers = OfKind(objects, "Service").Single(service => service.Text("metadata.name") == set.Text("spec.serviceName"));
+            Assert.Equal(("None", "true"), (peers.Text("spec.clusterIP"), peers.Text("spec.publishNotReadyAddresses")));
+            Assert.All(
+                [peers.At("spec.selector"), OfKind(objects, "PodDisruptionBudget").Single().At("spec.selector.matchLabels")],
+                selector => Assert.All(selector.AsObject(), label => Assert.Equal($"{label.Value}", $"{labels[label.Key]}")));
+            Assert.Equal($"orleansstore-dc{i + 1}-tls", set.Items($"{Pod}.volumes").Single(volume => volume.Text("name") == "tls").Text("secret.secretName"));
+            Assert.Equal($"orleansstore:{GetType().Assembly.GetName().Version!.ToString(3)}", set.Text($"{Container}.image"));
+        }
+    }
+
+    [ProgramFact("kubectl", "curl", "timeout"), Trait("Category", "Slow"), Trait("Category", "Long")]
+    public async Task Pods_PassTheirProbes_AndTheStopHookWaitsForTheOthers()
+    {
+        var sets = OfKind(await RenderAsync(), "StatefulSet");
+        await using var pods = new LoopbackDeployment([.. sets.Select(ToServer)]);
+        await pods.InstallCertificatesAsync();
+
+        pods.Start(0);
+        await Until.TrueAsync("dc1 has started", () => ProbeAsync(0, "startupProbe"));
+        Assert.Equal((true, false), (await ProbeAsync(0, "livenessProbe"), await ProbeAsync(0, "readinessProbe")));
+        pods.Start(1);
+        var third = pods.Start(2);
+        for (var i = 0; i < sets.Count; i++)
+        {
+            await Until.TrueAsync("the pod is ready", () => ProbeAsync(i, "readinessProbe"));
+        }
+
+        await MountMonitorTokenAsync(pods, sets[0]);
+        var hook = sets[0].Items($"{Container}.lifecycle.preStop.exec.command").Select(word => word.ToString()).ToList();
+        Assert.Equal(0, (await pods.RunAsync(0, hook)).ExitCode);
+
+        await third.KillAsync();
+        var refused = await pods.RunAsync(0, hook.Select(word => word == "60" ? "15" : word));
+        Assert.True(refused.ExitCode == 124 && refused.Output.Contains("dc1 must not be stopped", StringComparison.Ordinal), refused.Output);
+        pods.Start(2);
+        Assert.Equal(0, (await pods.RunAsync(0, hook)).ExitCode);
+
+        // The kubelet sends no credential, and does not verify the certificate.
+        async Task<bool> ProbeAsync(int pod, string name)
+        {
+            var probe = sets[pod].At($"{Container}.{name}.httpGet");
+            var port = sets[pod].Items($"{Container}.ports").Single(each => each.Text("name") == probe.Text("port")).Text("containerPort");
+            Assert.Equal("5101", port);
+            return (await pods.RunAsync(pod, "curl", "-skf", "--noproxy", "*", $"{probe.Text("scheme")}://127.0.0.1:{port}{probe.Text("path")}")).ExitCode == 0;
+        }
+    }
+
+    /// <summary>Runs the commands that the deployment guide runs in the pod, and puts the last token where the secret would be.</summary>
+    private static async Task MountMonitorTokenAsync(LoopbackDeployment pods, JsonNode set)
+    {
+        var guide = await File.ReadAllTextAsync(Repository.PathOf("infra/docs/deployment.md"));
+        var commands = Regex.Match(guide, @"(?s)# Users\n(.*?)kubectl -n orleansstore create secret").Groups[1].Value
+            .Replace("kubectl -n orleansstore exec orleansstore-dc1-0 -- ", "", StringComparison.Ordinal);
+        var (exitCode, output) = await pods.RunAsync(0, "bash", "-ec", commands);
+        Assert.True(exitCode == 0, output);
+        var mount = set.Items($"{Container}.volumeMounts").Single(each => each.Text("name") == "monitor").Text("mountPath");
+        File.Copy(Path.Combine(pods.Folder, "monitor.token"), Path.Combine(Directory.CreateDirectory(pods.Translate(0, mount)).FullName, "token"));
+    }
+
+    private static DeployedServer ToServer(JsonNode set, int index)
+    {
+        var (name, space, address) = ($"{set.Text("metadata.name")}-0", set.Text("metadata.namespace"), $"10.244.0.{index + 1}");
+        var fields = new Dictionary<string, string> { ["metadata.name"] = name, ["metadata.namespace"] = space, ["status.podIP"] = address };
+        var variables = Containerfile.Variables;
+        foreach (var variable in set.Items($"{Container}.env"))
+        {
+            variables[variable.Text("name")] = variable["value"] is { } value
+                ? Regex.Replace(value.ToString(), @"\$\((\w+)\)", reference => variables[reference.Groups[1].Value])
+                : fields[variable.Text("valueFrom.fieldRef.fieldPath")];
+        }
+
+        var host = $"{name}.{set.Text("spec.serviceName")}";
+        return new DeployedServer(variables, address, host, $"{host}.{space}.svc");
+    }
+
+    private static List<JsonNode> OfKind(List<JsonNode> objects, string kind) => objects.FindAll(each => each.Text("kind") == kind);
+
+    private static async Task<List<JsonNode>> RenderAsync()
+    {
+        // Some distributions of kubectl first ask the current cluster for its version, so the user's configuration is replaced.
+        using var folder = new TestFolder();
+        await File.WriteAllTextAsync(folder.Child("config"), $$"""
+            {"apiVersion": "v1", "kind": "Config", "current-context": "test", "contexts": [{"name": "test", "context": {"cluster": "test"} }],
+             "clusters": [{"name": "test", "cluster": {"server": "http://127.0.0.1:{{FreePorts.Take()}}"} }]}
+            """);
+        var start = new ProcessStartInfo("kubectl", ["kustomize", Repository.PathOf("infra/kubernetes")]) { RedirectStandardOutput = true };
+        start.Environment["KUBECONFIG"] = folder.Child("config");
+        using var kubectl = Process.Start(start)!;
+        var text = await kubectl.StandardOutput.ReadToEndAsync();
+        await kubectl.WaitForExitAsync();
+        Assert.Equal(0, kubectl.ExitCode);
+        return Yaml.Parse(text);
+    }
+}

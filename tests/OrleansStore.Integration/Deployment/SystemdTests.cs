@@ -1,0 +1,88 @@
+using System.Net.Sockets;
+using System.Text;
+using OrleansStore.Integration.Harness;
+
+namespace OrleansStore.Integration.Deployment;
+
+/// <summary>The files in <c>infra/systemd</c>. The tests take the place of systemd.</summary>
+public sealed class SystemdTests
+{
+    private static readonly ILookup<string, string> Unit = ReadAssignments("orleansstore.service");
+
+    [ProgramFact("systemd-analyze")]
+    public async Task Unit_IsValid()
+    {
+        await using var machine = new LoopbackDeployment([Machine(1)]);
+        var unit = (await File.ReadAllTextAsync(Repository.PathOf("infra/systemd/orleansstore.service")))
+            .Replace(Unit["ExecStart"].Single(), Environment.ProcessPath, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(Path.Combine(machine.Folder, "orleansstore.service"), unit);
+
+        // An unknown key is only a warning.
+        var (exitCode, output) = await machine.RunAsync(0, "sh", "-c", "systemd-analyze verify ./orleansstore.service 2>&1");
+
+        Assert.True(exitCode == 0 && !output.Contains("orleansstore", StringComparison.Ordinal), output);
+        await machine.CheckSettingsAsync(0);
+    }
+
+    [LinuxFact, Trait("Category", "Slow")]
+    public async Task Server_NotifiesOfItsStartAndStop_WithTheShippedSettings()
+    {
+        await using var machines = new LoopbackDeployment([Machine(1), Machine(2), Machine(3)]);
+        await machines.InstallCertificatesAsync();
+        var socketPath = Path.Combine(machines.Folder, "notify");
+        using var systemd = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+        systemd.Bind(new UnixDomainSocketEndPoint(socketPath));
+        for (var i = 0; i < 3; i++)
+        {
+            Directory.CreateDirectory(machines.Translate(i, string.Join('/', "", "var", "log", Unit["LogsDirectory"].Single())));
+        }
+
+        var first = machines.Start(0, ("NOTIFY_SOCKET", socketPath));
+        Assert.StartsWith("STATUS=not ready: ", await ReceiveAsync(systemd), StringComparison.Ordinal);
+        var unheard = machines.Start(1, ("NOTIFY_SOCKET", $"{socketPath}-missing"));
+        machines.Start(2);
+
+        var messages = await ReceiveUntilAsync(systemd, "STATUS=ready");
+        Assert.Single(messages, message => message.StartsWith("READY=1\n", StringComparison.Ordinal));
+        await unheard.ReadyAsync(1);
+        Assert.Contains("cannot be notified", unheard.Errors, StringComparison.Ordinal);
+        var stopped = first.TerminateAsync();
+        await ReceiveUntilAsync(systemd, "STOPPING=1");
+        Assert.Equal(0, await stopped);
+    }
+
+    /// <summary>The shipped settings are those of dc1. Another machine swaps its name and address with that one's.</summary>
+    private static DeployedServer Machine(int number)
+    {
+        var variables = ReadAssignments("orleansstore.env").Select(group => (Name: group.Key, Value: group.Single()))
+            .Concat(Unit["Environment"].Select(pair => pair.Split('=', 2)).Select(pair => (Name: pair[0], Value: pair[1])))
+            .ToDictionary(pair => pair.Name, pair => Swap(Swap(pair.Value, "dc1", $"dc{number}"), "10.0.1.1", $"10.0.{number}.1"));
+        return new DeployedServer(variables, $"10.0.{number}.1");
+
+        static string Swap(string text, string one, string other) =>
+            string.Join(other, text.Split(one).Select(part => part.Replace(other, one, StringComparison.Ordinal)));
+    }
+
+    private static ILookup<string, string> ReadAssignments(string file) => File.ReadLines(Repository.PathOf($"infra/systemd/{file}"))
+        .Where(line => line.Length > 0 && char.IsLetter(line[0]))
+        .Select(line => line.Split('=', 2))
+        .ToLookup(pair => pair[0], pair => pair[1]);
+
+    private static async Task<List<string>> ReceiveUntilAsync(Socket socket, string line)
+    {
+        List<string> messages = [await ReceiveAsync(socket)];
+        while (!messages[^1].Split('\n').Contains(line))
+        {
+            messages.Add(await ReceiveAsync(socket));
+        }
+
+        return messages;
+    }
+
+    private static async Task<string> ReceiveAsync(Socket socket)
+    {
+        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var buffer = new byte[4096];
+        return Encoding.UTF8.GetString(buffer, 0, await socket.ReceiveAsync(buffer, deadline.Token));
+    }
+}
