@@ -6,7 +6,7 @@ using OrleansStore.Client.Tests.Support;
 namespace OrleansStore.Client.Tests.Guides;
 
 /// <summary>Runs the examples of a page in order, in one shell and an empty folder. Only the ports and the two commands of the product are replaced.</summary>
-internal sealed partial class GuideShell : IDisposable
+internal sealed partial class GuideShell(TimeSpan timeout) : IDisposable
 {
     private const string StartServer = """
         ostore-server > server.log 2>&1 &
@@ -76,7 +76,7 @@ internal sealed partial class GuideShell : IDisposable
         using var process = Process.Start(start)!;
         try
         {
-            await process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(4));
+            await process.WaitForExitAsync().WaitAsync(timeout);
             return process.ExitCode == 0 ? null : $"failed with exit code {process.ExitCode}";
         }
         catch (TimeoutException)
@@ -94,6 +94,6 @@ internal sealed partial class GuideShell : IDisposable
 
     private string PathOf(string name) => Path.Combine(_folder.Path, name);
 
-    [GeneratedRegex(@"(?<=[: ])5[123]0(?=[123]\b|\$)")]
+    [GeneratedRegex(@"(?<=[: ])5[123]0(?=[1-9]\b|\$)")]
     private static partial Regex PortGroup();
 }

@@ -13,19 +13,14 @@ public sealed class GuideTests
     [InlineData("infra/docs/transactions.md")]
     [InlineData("infra/docs/keyspaces.md")]
     [InlineData("infra/docs/security.md")]
+    [InlineData("infra/docs/tracing.md")]
     [InlineData("infra/docs/client.md")]
     [InlineData("client/OrleansStore.Client/README.md")]
-    public async Task Examples_PrintWhatThePageSays(string page)
-    {
-        var examples = GuideExample.Parse((await File.ReadAllTextAsync(Path.Combine(BuiltFiles.Root, page))).ReplaceLineEndings("\n"));
-        Assert.Contains(examples, example => example.Output is not null);
-        using var shell = new GuideShell();
+    public Task Examples_PrintWhatThePageSays(string page) => RunAsync(page, TimeSpan.FromMinutes(4));
 
-        var printed = await shell.RunAsync(examples);
-
-        Assert.Equal(examples.Count, printed.Length);
-        Assert.All(examples.Zip(printed), run => Assert.True(run.First.Accepts(run.Second), $"The example in line {run.First.Line} printed:\n{run.Second}"));
-    }
+    [ShellTheory, Trait("Category", "Slow"), Trait("Category", "Long")]
+    [InlineData("infra/docs/drill.md")]
+    public Task Drill_LosesNoAcknowledgedWrite(string page) => RunAsync(page, TimeSpan.FromMinutes(20));
 
     [Theory, Trait("Category", "Unit")]
     [InlineData("created a at revision 7\n90\n", true)]
@@ -38,5 +33,17 @@ public sealed class GuideTests
         var example = Assert.Single(GuideExample.Parse("```sh\ntrue\n```\n\n```text\ncreated a at revision …\n90\n```\n"));
 
         Assert.Equal(isAccepted, example.Accepts(printed));
+    }
+
+    private static async Task RunAsync(string page, TimeSpan timeout)
+    {
+        var examples = GuideExample.Parse((await File.ReadAllTextAsync(Path.Combine(BuiltFiles.Root, page))).ReplaceLineEndings("\n"));
+        Assert.Contains(examples, example => example.Output is not null);
+        using var shell = new GuideShell(timeout);
+
+        var printed = await shell.RunAsync(examples);
+
+        Assert.Equal(examples.Count, printed.Length);
+        Assert.All(examples.Zip(printed), run => Assert.True(run.First.Accepts(run.Second), $"The example in line {run.First.Line} printed:\n{run.Second}"));
     }
 }
