@@ -14,7 +14,7 @@ public sealed class ServiceNotifierTests : ISystemdNotifier
 
     public bool IsEnabled => true;
 
-    public void Notify(ServiceState state) => _messages.Writer.TryWrite(state.ToString());
+    void ISystemdNotifier.Notify(ServiceState state) => _messages.Writer.TryWrite(state.ToString());
 
     // Otherwise, a tool that starts the machines of a new store one after another would wait for the first one forever.
     [Fact]

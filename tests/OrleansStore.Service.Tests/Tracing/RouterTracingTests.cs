@@ -28,11 +28,13 @@ public sealed class RouterTracingTests : IDisposable
         long Measure()
         {
             var before = GC.GetAllocatedBytesForCurrentThread();
-            var isTraced = ((IRequestExecutor)_store.Router).ExecuteAsync(request, context, default) is { IsCompleted: true, Result: true };
+            var isTraced = IsTraced(((IRequestExecutor)_store.Router).ExecuteAsync(request, context, default));
             var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
             Assert.Equal(StoreActivities.IsOn, isTraced);
             return allocated;
         }
+
+        static bool IsTraced(ValueTask<bool> result) => result.IsCompleted && result.Result;
     }
 
     [Fact]
