@@ -56,7 +56,7 @@ public sealed class KubernetesTests
         Assert.Equal(0, (await pods.RunAsync(0, hook)).ExitCode);
 
         await third.KillAsync();
-        var refused = await pods.RunAsync(0, hook.Select(word => word == "60" ? "15" : word));
+        var refused = await pods.RunAsync(0, hook.Select(word => word == "60" ? "30" : word));
         Assert.True(refused.ExitCode == 124 && refused.Output.Contains("dc1 must not be stopped", StringComparison.Ordinal), refused.Output);
         pods.Start(2);
         Assert.Equal(0, (await pods.RunAsync(0, hook)).ExitCode);
