@@ -22,4 +22,6 @@ internal sealed record CutAnswer(CutStatus Status)
     public ImmutableArray<bool> Votes { get; init; } = [];
 
     public ImmutableArray<PackedRecord> Records { get; init; } = [];
+
+    public WholeLog? Log { get; init; }
 }

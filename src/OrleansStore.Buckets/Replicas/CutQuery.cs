@@ -11,4 +11,10 @@ internal enum CutQuery : byte
 
     /// <summary>A page of the records of all namespaces.</summary>
     Records = 3,
+
+    /// <summary>The committed parts of which other participants may not know the outcome, ordered by id.</summary>
+    Unfinished = 4,
+
+    /// <summary>The end of the log. It is valid only with <see cref="CutRequest.WholeLog"/>.</summary>
+    LogEnd = 5,
 }

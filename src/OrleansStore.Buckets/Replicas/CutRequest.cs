@@ -10,13 +10,18 @@ namespace OrleansStore.Buckets.Replicas;
 /// <param name="Deadline">When the caller stops waiting.</param>
 internal sealed record CutRequest(ulong Cut, LogIndex Index, CutQuery Query, MonotonicTime Deadline) : BucketRequest(Deadline)
 {
+    /// <summary>The id in place of a cut with which a rescue reads the present result of a replica's whole log. The index is then ignored.</summary>
+    public const ulong WholeLog = 0;
+
     /// <summary>The most prepared parts in one answer.</summary>
     public const int MaxPrepared = 512;
 
     /// <summary>A page ends with the record that brings it to this many bytes.</summary>
     public const int PageBytes = 256 * 1024;
 
-    /// <summary>For <see cref="CutQuery.Prepared"/>, the number of parts that earlier answers have listed.</summary>
+    public bool IsForRescue => Cut == WholeLog;
+
+    /// <summary>For a list of parts, the number of parts that earlier answers have listed.</summary>
     public int Skip { get; init; }
 
     /// <summary>For <see cref="CutQuery.Votes"/>, the attempts to look up. For <see cref="CutQuery.Records"/>, the prepared parts to commit first.</summary>

@@ -64,7 +64,8 @@ internal sealed class RetainedState(LogIndex index)
 
         var answer = request.Query switch
         {
-            CutQuery.Prepared => ListPrepared(state, request.Skip),
+            CutQuery.Prepared => List(state, [.. state.PreparedParts.Select(static prepared => (prepared.Part.Id, prepared.Part.Others))], request.Skip),
+            CutQuery.Unfinished => List(state, [.. state.ListUnfinishedParts()], request.Skip),
             CutQuery.Votes => new CutAnswer(CutStatus.Read)
             {
                 Votes = [.. request.Parts.Select(id => state.FindVote(id) is { Status: VoteStatus.Yes or VoteStatus.Committed })],
@@ -75,15 +76,11 @@ internal sealed class RetainedState(LogIndex index)
         return answer;
     }
 
-    private static CutAnswer ListPrepared(BucketState state, int skip) => new(CutStatus.Read)
+    private static CutAnswer List(BucketState state, List<(PartId Id, ImmutableArray<Participant> Others)> parts, int skip) => new(CutStatus.Read)
     {
         Revision = state.Revision,
-        HasMore = state.PreparedCount - skip > CutRequest.MaxPrepared,
-        Prepared = [.. state.PreparedParts
-            .Select(static prepared => (prepared.Part.Id, prepared.Part.Others))
-            .OrderBy(static part => (part.Id.Made, part.Id.Attempt))
-            .Skip(skip)
-            .Take(CutRequest.MaxPrepared)],
+        HasMore = parts.Count - skip > CutRequest.MaxPrepared,
+        Prepared = [.. parts.OrderBy(static part => (part.Id.Made, part.Id.Attempt)).Skip(skip).Take(CutRequest.MaxPrepared)],
     };
 
     private static CutAnswer ReadPage(BucketState state, StoreKey? after)

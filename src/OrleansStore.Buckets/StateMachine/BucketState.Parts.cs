@@ -30,6 +30,9 @@ public sealed partial class BucketState
         ? _parts.FindUnfinished(AppliedTime).Concat(_parts.FindAllUnfinished().Where(part => Leaves(own, part.Others)))
         : _parts.FindUnfinished(AppliedTime);
 
+    /// <summary>Returns all committed parts whose other participants are not known to have committed too.</summary>
+    internal IEnumerable<(PartId Id, ImmutableArray<Participant> Others)> ListUnfinishedParts() => _parts.FindAllUnfinished();
+
     internal BucketSurvey GetStatistics() => new(
         RecordBytes - _records.Own.Bytes,
         Records.Count - _records.Own.Records - _records.Files.Records,

@@ -242,7 +242,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
             if (State == HostState.Inactive && input.Wakes && !CanWaitAsleep(input) && !IsRetained(input))
             {
                 // The input stays where it is; it is processed when the replica is loaded.
-                _isLoadedForBackup = input is HostInput.Request { Content: CutRequest };
+                _isLoadedForBackup = input is HostInput.Request { Content: CutRequest { IsForRescue: false } };
                 BeginActivation();
                 return;
             }
@@ -319,11 +319,12 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
     }
 
     /// <summary>Whether an input is a backup's request that can be answered without loading the replica.</summary>
-    private bool IsRetained(HostInput input) => input is HostInput.Request { Content: CutRequest cut } && _silo.Cuts.MarkOf(cut.Cut)?.Lacks(Bucket) != true;
+    private bool IsRetained(HostInput input) =>
+        input is HostInput.Request { Content: CutRequest { IsForRescue: false } cut } && _silo.Cuts.MarkOf(cut.Cut)?.Lacks(Bucket) != true;
 
     private void Process(HostInput input)
     {
-        _isLoadedForBackup &= !input.Wakes || input is HostInput.Request { Content: CutRequest };
+        _isLoadedForBackup &= !input.Wakes || input is HostInput.Request { Content: CutRequest { IsForRescue: false } };
         if (input is HostInput.Request request)
         {
             Interlocked.Decrement(ref _requestsQueued);
@@ -434,7 +435,7 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
             return;
         }
 
-        if (request.Content is CutRequest cut)
+        if (request.Content is CutRequest { IsForRescue: false } cut)
         {
             // A committed state stays valid, so this needs no claim.
             _replica?.ApplyCommitted();
@@ -452,6 +453,13 @@ internal sealed partial class BucketHost : IThreadPoolWorkItem
 
         // Local reads do not wake the group, but they keep the replica in memory.
         _asleepSince = _asleepSince is null ? null : _silo.Now;
+        if (request.Content is CutRequest rescue)
+        {
+            replica.ApplyCommitted();
+            request.Reply(new BucketReply(0) { Cut = replica.AnswerFromWholeLog(rescue) });
+            return;
+        }
+
         ApplyPolicy(replica);
         var token = ++_lastToken;
         _replies.Add(token, request.Reply);

@@ -17,6 +17,7 @@ namespace OrleansStore.Service.Wire;
 ///           | count v, and for each prepared part: part | count v, and for each other participant: bucket v, BucketId.Packed | made 8
 ///           | count v, and for each vote: 1 for yes, or 0
 ///           | count v, and for each record: length v | PackedRecord
+///           | options 1: bit 0 the end of a log follows, others 0: term v | index v | uncommitted entries v | time 8 | records v
 /// part      made 8, Unix milliseconds | attempt 16
 /// </code>
 /// </remarks>
@@ -71,7 +72,7 @@ internal static class CutCodec
     public static CutRequest ReadRequest(ref WireReader reader, MonotonicTime deadline)
     {
         var (cut, index) = (reader.Fixed64("cut"), new LogIndex(reader.Varint("log index")));
-        var (query, skip) = ((CutQuery)reader.Enum("query", (byte)CutQuery.Records), reader.Count("skip", 0, int.MaxValue));
+        var (query, skip) = ((CutQuery)reader.Enum("query", (byte)CutQuery.LogEnd), reader.Count("skip", 0, int.MaxValue));
         var parts = ReadList(ref reader, ReadPart);
         return new CutRequest(cut, index, query, deadline)
         {
@@ -109,6 +110,16 @@ internal static class CutCodec
         {
             writer.Counted(record.Bytes.Span);
         }
+
+        WriteFlag(ref writer, answer.Log is not null);
+        if (answer.Log is { } log)
+        {
+            writer.Varint(log.Term.Value);
+            writer.Varint(log.Last.Value);
+            writer.Varint((uint)log.Uncommitted);
+            writer.Fixed64((ulong)log.Time.UnixMilliseconds);
+            writer.Varint((ulong)log.Records);
+        }
     }
 
     public static CutAnswer ReadAnswer(ref WireReader reader) => new((CutStatus)reader.Enum("status", (byte)CutStatus.Lost))
@@ -118,7 +129,12 @@ internal static class CutCodec
         Prepared = ReadList(ref reader, static (ref each) => (ReadPart(ref each), ReadList(ref each, ReadParticipant))),
         Votes = ReadList(ref reader, ReadFlag),
         Records = ReadList(ref reader, static (ref each) => PackedRecord.Parse(each.Counted("record", 1, PackedRecord.MaxBytes).ToArray())),
+        Log = ReadFlag(ref reader) ? ReadLog(ref reader) : null,
     };
+
+    private static WholeLog ReadLog(ref WireReader reader) => new(
+        new Term(reader.Varint("term")), new LogIndex(reader.Varint("log index")), reader.Count("uncommitted entries", 0, int.MaxValue),
+        reader.Time("time of the last command", allowZero: true), reader.Count("records", 0, int.MaxValue));
 
     private static void Write(ref WireWriter writer, Epoch epoch, CutMessage message)
     {

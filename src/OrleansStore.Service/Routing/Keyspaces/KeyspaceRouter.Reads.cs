@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansStore.Buckets.Replicas;
 using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Calls;
@@ -14,6 +15,12 @@ internal sealed partial class KeyspaceRouter
     private static readonly StoreKey PositionKey = new(NamespaceId.System, "position"u8.ToArray());
 
     private readonly LeaderPositions _leaderPositions = new();
+
+    public bool IsReachable(DatacenterId datacenter) => _client.IsReachable(datacenter);
+
+    /// <summary>Sends one request of the store to one replica of any keyspace. The reply is empty if the replica did not answer.</summary>
+    public async ValueTask<BucketReply> AskReplicaAsync(DatacenterId datacenter, BucketId bucket, BucketRequest request, CancellationToken cancellationToken) =>
+        (await _client.CallAsync(datacenter, bucket, request, new RequestContext(request.Deadline - Now, InternalPrincipal.Store), cancellationToken)).Reply;
 
     /// <summary>Wakes a bucket of any keyspace, and returns whether a leader has confirmed that it has a majority. Call it on the default router.</summary>
     public async ValueTask<bool> TryReachLeaderAsync(BucketId bucket, TimeSpan timeout, CancellationToken cancellationToken)
