@@ -55,7 +55,7 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
         }
     }
 
-    private static BackupKeyspace Describe(KeyspaceStatus keyspace) =>
+    public static BackupKeyspace Describe(KeyspaceStatus keyspace) =>
         new(keyspace.Id.Value, keyspace.Name, keyspace.Buckets)
         {
             Primary = keyspace.FollowsCallers ? KeyspaceWish.FollowCallers : keyspace.Primary,

@@ -17,6 +17,9 @@ internal sealed class BlockReader(KeyspaceRouter router)
     /// <summary>The contents with a block that is gone or damaged. That matters only if a file refers to them.</summary>
     public ConcurrentDictionary<ContentId, StoreException> Unreadable { get; } = new();
 
+    /// <summary>Whether the store has lost its majority. A block that the reachable datacenters cannot provide then counts as damaged.</summary>
+    public bool UsesOnlySurvivors { get; init; }
+
     /// <summary>Whether a failure of <see cref="ReadAsync"/> is permanent, and is listed in <see cref="Unreadable"/>.</summary>
     public static bool IsPermanent(StoreException failure) => failure.Code is ErrorCode.FileDamaged or ErrorCode.Compacted;
 
@@ -31,7 +34,9 @@ internal sealed class BlockReader(KeyspaceRouter router)
         var home = new BlockHome(router.Map.Keyspace, ContentKeys.ContentOf(key.Bytes.Span));
         try
         {
-            await ReadAnyAsync(key, home, block, destination, cancellationToken);
+            await (UsesOnlySurvivors
+                ? ReadSurvivingAsync(home, block, destination, cancellationToken)
+                : ReadAnyAsync(key, home, block, destination, cancellationToken));
         }
         catch (StoreException failure) when (IsPermanent(failure))
         {
@@ -62,6 +67,25 @@ internal sealed class BlockReader(KeyspaceRouter router)
                 await Task.Delay(hasMoved ? TimeSpan.Zero : RetryInterval, router.Time, cancellationToken);
             }
         }
+    }
+
+    private async ValueTask ReadSurvivingAsync(BlockHome home, BlockRecord block, Memory<byte> destination, CancellationToken cancellationToken)
+    {
+        block = block with { Copies = block.Copies.RemoveAll(copy => !router.IsReachable(copy.Datacenter)) };
+        for (var attempt = 1; attempt <= MaxAttempts && !block.Copies.IsEmpty; attempt++)
+        {
+            try
+            {
+                await ReadCopiesAsync(home, block, destination, cancellationToken);
+                return;
+            }
+            catch (StoreException failure) when (failure.Code == ErrorCode.Unavailable || (failure.Code == ErrorCode.Throttled && attempt < MaxAttempts))
+            {
+                await Task.Delay(RetryInterval, router.Time, cancellationToken);
+            }
+        }
+
+        throw new StoreException(ErrorCode.FileDamaged, "No surviving datacenter has provided the block.");
     }
 
     private async ValueTask ReadCopiesAsync(BlockHome home, BlockRecord block, Memory<byte> destination, CancellationToken cancellationToken)

@@ -9,13 +9,17 @@ namespace OrleansStore.Backup.Requests;
 /// <summary>A request about backups. Only administrators may make it, because a backup has all records and users.</summary>
 internal abstract class BackupRequest<TResult> : StoreRequest<TResult>
 {
-    public sealed override void RequireAccess(AccessCheck access) => access.Admin();
+    /// <summary>The router of the default keyspace. It is set when <see cref="RunAsync"/> is called.</summary>
+    protected KeyspaceRouter Router { get; private set; } = null!;
+
+    public override void RequireAccess(AccessCheck access) => access.Admin();
 
     public sealed override async ValueTask<TResult> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
         // A target can hang, for example on a network volume. The caller must get an answer before its deadline.
         using var timeout = new CancellationTokenSource(context.Timeout > TimeSpan.Zero ? context.Timeout * 0.9 : context.Timeout, router.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        Router = router;
         try
         {
             return await RunAsync(BackupService.Of(router), context, either.Token).WaitAsync(either.Token);

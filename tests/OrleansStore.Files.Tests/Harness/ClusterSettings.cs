@@ -1,3 +1,4 @@
+using OrleansStore.Backup;
 using OrleansStore.Datacenters.Blocks;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Identity;
@@ -28,4 +29,6 @@ internal sealed record ClusterSettings
     public SiloOptions Buckets { get; init; } = new();
 
     public EncryptionOptions Encryption { get; init; } = new();
+
+    public BackupOptions Backup { get; init; } = new();
 }

@@ -74,6 +74,7 @@ internal sealed class VirtualCluster : IDisposable
             Blocks = blocks ?? _settings.Blocks,
             Buckets = _settings.Buckets,
             Encryption = _settings.Encryption,
+            Backup = _settings.Backup,
         };
         var environment = new DatacenterEnvironment(process.Time, machine.Log)
         {

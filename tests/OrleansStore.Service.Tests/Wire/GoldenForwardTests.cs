@@ -191,7 +191,9 @@ public sealed class GoldenForwardTests
         Check(GoldenPayloads.Request(request), Anonymous + "0B 0900000000000000 05 03 00 01 " + part + "01 00 01 61");
 
         var answer = new CutAnswer(CutStatus.Read) { HasMore = true, Prepared = [(id, [new(new BucketId(4), new WallTime(6))])], Votes = [true, false] };
-        Check(new BucketReply(0) { Cut = answer }, "0A 00 01 00 01 01 " + part + "01 04 0600000000000000 02 01 00 00");
+        Check(new BucketReply(0) { Cut = answer }, "0A 00 01 00 01 01 " + part + "01 04 0600000000000000 02 01 00 00 00");
+        var end = new CutAnswer(CutStatus.Read) { Log = new WholeLog(new Term(2), new LogIndex(9), Uncommitted: 1, new WallTime(6), Records: 3) };
+        Check(new BucketReply(0) { Cut = end }, "0A 00 01 00 00 00 00 00 01 02 09 01 0600000000000000 03");
 
         var message = new CutMessage(9, CutStep.Mark, new WallTime(2)) { Hold = TimeSpan.FromMilliseconds(500), CorrelationId = 300 };
         Assert.Equal(

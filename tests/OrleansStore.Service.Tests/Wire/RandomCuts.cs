@@ -18,7 +18,7 @@ internal static class RandomCuts
 
     public static ForwardedRequest Request(WireRandom random) => RandomForwards.Request(random) with
     {
-        Request = new CutRequest(random.Number(), new LogIndex(random.Number()), (CutQuery)(1 + random.Below(3)), RandomForwards.Now)
+        Request = new CutRequest(random.Number(), new LogIndex(random.Number()), (CutQuery)(1 + random.Below(5)), RandomForwards.Now)
         {
             Skip = random.Below(int.MaxValue),
             Parts = ListOf(random, Part),
@@ -36,6 +36,9 @@ internal static class RandomCuts
             Votes = ListOf(random, _ => random.Chance(50)),
             Records = ListOf(random, _ =>
                 PackedRecord.Pack(Operation.Put(RandomForwards.Key(random), random.Bytes(0, 300)), new Revision(1), new Revision(2), version: 3, null)),
+            Log = random.Chance(50)
+                ? new WholeLog(new Term(random.Number()), new LogIndex(random.Number()), random.Below(int.MaxValue), Time(random), random.Below(int.MaxValue))
+                : null,
         };
         return RandomForwards.Reply(random) with { Result = new CallResult(CallStatus.Answered, new BucketReply(0) { Cut = answer }) };
     }

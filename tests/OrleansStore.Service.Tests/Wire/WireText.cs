@@ -77,7 +77,7 @@ internal static class WireText
     private static string Of(CutAnswer? c) => c is null
         ? "none"
         : $"{c.Status} {c.Revision} {c.HasMore} {string.Join(' ', c.Prepared.Select(part => $"{part.Id} {string.Join(' ', part.Others)}"))} "
-            + $"{string.Join(' ', c.Votes)} {string.Join(' ', c.Records.Select(record => Of(record.Bytes)))}";
+            + $"{string.Join(' ', c.Votes)} {string.Join(' ', c.Records.Select(record => Of(record.Bytes)))} {c.Log}";
 
     private static string Of(ReadResult? r) => r is null ? "none" : $"{r.Status} {r.Revision} {r.AppliedIndex} retry {r.RetryAfter} {Of(r.Record)}";
 

@@ -1,0 +1,35 @@
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Writing;
+using OrleansStore.Backup.Hosting;
+using OrleansStore.Backup.Operations;
+using OrleansStore.Backup.Requests;
+using OrleansStore.Service;
+
+namespace OrleansStore.Backup.Rescues;
+
+/// <summary>Starts to save what the surviving datacenters have.</summary>
+/// <param name="target">The target to write to; null for the only one. A dry run needs none.</param>
+/// <param name="fillFrom">A backup of this store for the buckets without a survivor; null for none.</param>
+/// <param name="isDryRun">Whether to report only.</param>
+internal sealed class RescueRequest(string? target, BackupId? fillFrom, bool isDryRun) : BackupRequest<OperationStatus>
+{
+    public override string OperationName => "rescue";
+
+    public override string? ChangeDescription => isDryRun ? null : $"rescue of the surviving buckets{(fillFrom is null ? null : $", filled from {fillFrom}")}";
+
+    protected override async Task<OperationStatus> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
+    {
+        var (store, name) = (service.StoreId, isDryRun && target is null ? null : service.NameOf(target));
+        var filling = fillFrom is { } id ? await service.OpenAsync(id, target: null, cancellationToken) : null;
+        if (filling is not null && filling.Manifest.Summary.Store != store)
+        {
+            throw new StoreException(ErrorCode.BadRequest, $"The backup {fillFrom} belongs to another store, so it cannot fill in buckets of this one.");
+        }
+
+        var run = new RescueRun(Router, filling);
+        return service.Operations.Start("rescue", name, backup: null, (operation, stopping) => run.RunAsync(operation, isDryRun ? null : StartAsync, stopping));
+
+        Task<BackupWriter> StartAsync(CancellationToken token) =>
+            BackupWriter.StartAsync(service.Folder(name), BackupId.ForRescue(store, service.Time.GetUtcNow()), token);
+    }
+}

@@ -1,0 +1,154 @@
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Reading;
+using OrleansStore.Archive.Writing;
+using OrleansStore.Backup.Cuts;
+using OrleansStore.Backup.Operations;
+using OrleansStore.Placement;
+using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Status;
+
+namespace OrleansStore.Backup.Rescues;
+
+/// <summary>Saves what the surviving datacenters have, as a backup without a cut. It needs no majority, and changes nothing in the store.</summary>
+internal sealed class RescueRun
+{
+    private const int ParallelSurveys = 16;
+    private const int ParallelCopies = 4;
+
+    private readonly KeyspaceRouter _router;
+    private readonly BackupReader? _filling;
+    private readonly Topology _topology;
+    private readonly SurvivorReader _survivors;
+    private readonly List<KeyspaceStatus> _keyspaces;
+
+    /// <param name="router">The router of the default keyspace.</param>
+    /// <param name="filling">An earlier backup of this store for the buckets without a survivor; null for none.</param>
+    public RescueRun(KeyspaceRouter router, BackupReader? filling)
+    {
+        var map = router.Map;
+        (_router, _filling, _topology, _survivors) = (router, filling, map.Topology, new SurvivorReader(router, map));
+        _keyspaces =
+        [
+            .. _topology.Keyspaces.Select(keyspace => KeyspaceStatus.Of(_topology, keyspace)).Prepend(KeyspaceStatus.Of(_topology, null))
+                .Where(static keyspace => !keyspace.IsDeleting),
+        ];
+    }
+
+    /// <summary>Reports what survives, and then saves it.</summary>
+    /// <param name="operation">Receives the report.</param>
+    /// <param name="startWriter">Starts the backup; null for a dry run, which reports every bucket instead.</param>
+    /// <param name="cancellationToken">Ends the work.</param>
+    public async Task RunAsync(RunningOperation operation, Func<CancellationToken, Task<BackupWriter>>? startWriter, CancellationToken cancellationToken)
+    {
+        operation.Step = "surveying";
+        List<string> notes = [.. _keyspaces.Where(static each => each.RestoringFrom is not null).Select(static each =>
+            $"Keyspace {each.Name} is left out, because it was being restored from the backup {each.RestoringFrom}.")];
+        _keyspaces.RemoveAll(static keyspace => keyspace.RestoringFrom is not null);
+        var buckets = await SurveyAsync(cancellationToken);
+        var transactions = await TransactionDecisions.MakeAsync(_survivors, buckets, cancellationToken);
+        var report = new RescueReport(_topology, buckets, _filling?.Manifest.Summary.Id);
+        notes.InsertRange(0, report.Summarize([.. _topology.Datacenters.Where(each => !_router.IsReachable(each.Id))], transactions));
+        notes.ForEach(operation.AddNote);
+        if (startWriter is null)
+        {
+            report.ListBuckets().ToList().ForEach(operation.AddNote);
+            return;
+        }
+
+        var writer = await startWriter(cancellationToken);
+        notes.ForEach(writer.AddNote);
+        (operation.Step, operation.Backup) = ("copying", writer.Id);
+        operation.FollowRecords(() => writer.Records);
+        try
+        {
+            writer.Begin(_router.Time.GetUtcNow(), _topology.Epoch.Value, _keyspaces.Select(BackupRunner.Describe));
+            foreach (var keyspace in buckets.GroupBy(static bucket => bucket.Keyspace))
+            {
+                foreach (var note in await CopyAsync(keyspace.Key, [.. keyspace], transactions, writer, cancellationToken))
+                {
+                    operation.AddNote(note);
+                    writer.AddNote(note);
+                }
+            }
+
+            await writer.CommitAsync(cancellationToken);
+        }
+        catch (StoreException)
+        {
+            await writer.AbandonAsync(cancellationToken);
+            throw;
+        }
+    }
+
+    private async Task<SurvivingBucket[]> SurveyAsync(CancellationToken cancellationToken)
+    {
+        SurvivingBucket[] buckets =
+        [
+            .. _keyspaces.SelectMany(static keyspace => Enumerable.Range(0, keyspace.Buckets)
+                .Select(number => new SurvivingBucket(new BucketId((uint)number) { Keyspace = keyspace.Id }, keyspace.Name))),
+        ];
+        await Workers.ForEachAsync(
+            [.. Enumerable.Range(0, buckets.Length)],
+            ParallelSurveys,
+            async (i, token) => buckets[i] = Fill(await _survivors.FindAsync(buckets[i].Id, buckets[i].Keyspace, token)),
+            cancellationToken);
+        return buckets;
+    }
+
+    // A survivor that was cut off for a long time can be older than the backup.
+    private SurvivingBucket Fill(SurvivingBucket bucket) =>
+        _filling?.Manifest.Keyspaces.FirstOrDefault(saved => saved.Id == bucket.Id.Keyspace.Value)?.Buckets[(int)bucket.Id.Number] is { } saved
+            && (bucket.Log is null || (saved.Position.Index > bucket.Log.Last.Value && saved.Position.Revision > bucket.Revision.Value))
+            ? bucket with { Log = null, Filling = saved, Revision = new Revision(saved.Position.Revision) }
+            : bucket;
+
+    /// <returns>The notes for the operator.</returns>
+    private async Task<List<string>> CopyAsync(
+        string keyspace, List<SurvivingBucket> buckets, TransactionDecisions transactions, BackupWriter writer, CancellationToken cancellationToken)
+    {
+        var blocks = new BlockReader(await _router.OpenKeyspaceAsync(keyspace, cancellationToken)) { UsesOnlySurvivors = true };
+        var (copier, changing) = (new BucketCopier(blocks, withCredentials: writer.IsEncrypted), 0);
+        await Workers.ForEachAsync(buckets, ParallelCopies, CopyBucketAsync, cancellationToken);
+        List<string> notes = [];
+        if (changing > 0)
+        {
+            notes.Add($"Keyspace {keyspace}: {changing} buckets still took writes while they were copied, so each may have a part of a transaction.");
+        }
+
+        if (!blocks.Unreadable.IsEmpty)
+        {
+            notes.Add($"LOST: up to {blocks.Unreadable.Count} files of the keyspace {keyspace} have a block without a surviving copy. A restore names them.");
+        }
+
+        return notes;
+
+        async Task CopyBucketAsync(SurvivingBucket bucket, CancellationToken token)
+        {
+            using var target = writer.OpenBucket(bucket.Id, new BucketPosition(0, bucket.Log?.Last.Value ?? 0, bucket.Revision.Value));
+            HashSet<Revision> revisions = [];
+            if (bucket.Filling is { } saved)
+            {
+                await CopyAsync(_filling!, saved, target, writer.IsEncrypted, token);
+            }
+            else if (bucket.Log is not null)
+            {
+                var commits = transactions.CommitsOf(bucket.Id);
+                await copier.CopyAsync(after => _survivors.ListAsync(bucket, commits, after, revision => revisions.Add(revision), token), target, token);
+            }
+
+            Interlocked.Add(ref changing, revisions.Count > 1 ? 1 : 0);
+            await target.CompleteAsync(token);
+        }
+    }
+
+    private static async Task CopyAsync(BackupReader reader, BackupBucket saved, BucketWriter target, bool withCredentials, CancellationToken token)
+    {
+        await foreach (var chunk in reader.ReadAsync(saved, token))
+        {
+            foreach (var (record, blob) in chunk.Where(each => BackupContents.Includes(each.Record, withCredentials)))
+            {
+                await (blob is null ? target.AddAsync(record, token) : target.AddAsync(record, async stop => await reader.ReadBlobAsync(blob, stop), token));
+            }
+        }
+    }
+}

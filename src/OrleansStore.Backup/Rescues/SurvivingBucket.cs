@@ -1,0 +1,26 @@
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Buckets.Replicas;
+
+namespace OrleansStore.Backup.Rescues;
+
+/// <summary>The source from which a rescue takes one bucket. If it has neither a log nor a backup, the bucket is lost.</summary>
+/// <param name="Id">The bucket.</param>
+/// <param name="Keyspace">The name of its keyspace.</param>
+internal sealed record SurvivingBucket(BucketId Id, string Keyspace)
+{
+    /// <summary>The datacenter with the most complete log.</summary>
+    public DatacenterId Source { get; init; }
+
+    /// <summary>The end of that log; null if the bucket is not taken from a survivor.</summary>
+    public WholeLog? Log { get; init; }
+
+    /// <summary>The revision after the whole log.</summary>
+    public Revision Revision { get; init; }
+
+    /// <summary>The bucket in an earlier backup; null if it is not taken from there.</summary>
+    public BackupBucket? Filling { get; init; }
+
+    public bool IsLost => Log is null && Filling is null;
+
+    public override string ToString() => $"{Keyspace}/{Id.Number}";
+}

@@ -1,0 +1,53 @@
+using OrleansStore.Placement;
+using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Routing.Restores;
+
+namespace OrleansStore.Backup.Restores;
+
+/// <summary>Gives up unfinished restores. It can be repeated after a crash.</summary>
+/// <param name="router">The router of the default keyspace.</param>
+internal sealed class RestoreAbort(KeyspaceRouter router)
+{
+    /// <summary>Empties and opens the default keyspace if it is being restored, and deletes the other keyspaces that are.</summary>
+    /// <param name="note">Receives a sentence for each keyspace.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public async Task RunAsync(Action<string> note, CancellationToken cancellationToken)
+    {
+        await router.CatchUpWithTopologyAsync(cancellationToken);
+        var marks = router.Map.Topology.Restores;
+        foreach (var mark in marks)
+        {
+            if (mark.Keyspace == KeyspaceId.Default)
+            {
+                await EmptyDefaultAsync(mark, cancellationToken);
+                note($"The keyspace {Keyspace.DefaultName} is open again, without the records of the backup {mark.Backup}.");
+            }
+            else if (router.Map.Topology is var topology && topology.FindRestore(mark.Keyspace) == mark)
+            {
+                var name = topology.Keyspaces.First(keyspace => keyspace.Id == mark.Keyspace).Name;
+
+                // No caller has used the keyspace, so it has no transactions to finish first.
+                await router.Status.DeleteKeyspaceAsync(name, cancellationToken);
+                note($"The keyspace {name}, which was being restored from the backup {mark.Backup}, is deleted.");
+            }
+        }
+
+        if (marks.IsEmpty)
+        {
+            note("No keyspace is being restored.");
+        }
+    }
+
+    /// <exception cref="StoreException">The keyspace is completely loaded, or the store has failed.</exception>
+    public async Task EmptyDefaultAsync(RestoreMark mark, CancellationToken cancellationToken)
+    {
+        if (!await new RestoreChannel(router, mark).TryAbortAsync(cancellationToken))
+        {
+            throw new StoreException(
+                ErrorCode.PreconditionFailed,
+                $"The restore of the backup {mark.Backup} has loaded everything and has begun to open the keyspaces. Repeat it to finish.");
+        }
+
+        await router.Status.Restores.OpenAsync([mark], cancellationToken);
+    }
+}

@@ -1,0 +1,93 @@
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Placement;
+using OrleansStore.Service.Status;
+
+namespace OrleansStore.Backup.Restores;
+
+/// <summary>Decides which keyspaces a restore creates, replaces or resumes. Pure.</summary>
+internal static class RestorePlan
+{
+    // The backup may have been taken a moment ago, by a datacenter whose clock is slightly ahead.
+    private static readonly TimeSpan MaxClockDifference = TimeSpan.FromSeconds(1);
+
+    /// <summary>Checks the options against each other.</summary>
+    /// <exception cref="StoreException">They contradict each other.</exception>
+    public static void Validate(RestoreSpec spec)
+    {
+        if ((spec.Keyspace is not null && !Keyspace.IsName(spec.Keyspace)) || (spec.As is not null && !Keyspace.IsName(spec.As)))
+        {
+            throw Invalid($"The name of a keyspace has 1 to {Keyspace.MaxNameLength} ASCII letters, digits, - and _, and starts with a letter or digit.");
+        }
+
+        if (spec is { As: not null, Keyspace: null })
+        {
+            throw Invalid("A new name (--as) needs the keyspace to restore (--keyspace).");
+        }
+
+        if (spec is { WithCredentials: true, Keyspace: not null })
+        {
+            throw Invalid("Credentials are restored only with the whole store. Leave out --keyspace or --with-credentials.");
+        }
+    }
+
+    /// <summary>Plans the keyspaces. The default one comes first, because only its buckets can still refuse the restore.</summary>
+    /// <exception cref="StoreException">The restore is refused.</exception>
+    public static List<KeyspaceRestore> Make(RestoreSpec spec, BackupManifest manifest, Topology topology, WallTime now)
+    {
+        var taken = new WallTime(manifest.Summary.Time.ToUnixTimeMilliseconds());
+        if (taken - now > MaxClockDifference)
+        {
+            throw Refuse(
+                $"The clock of this datacenter shows {now}, but the backup was taken at {taken}. Revisions and fencing tokens come from the clock, so they " +
+                "could fall. Correct the clock, and try again.");
+        }
+
+        if (spec.WithCredentials && manifest.Summary.KeyId is null)
+        {
+            throw Invalid($"The backup {spec.Backup} has no credentials, because it is not encrypted. Leave out --with-credentials, and create new ones.");
+        }
+
+        var sources = manifest.Keyspaces.Where(source => spec.Keyspace is null || source.Name == spec.Keyspace).ToList();
+        return sources.Count > 0
+            ? [.. sources.Select(source => PlanKeyspace(spec, source, topology)).OrderByDescending(static each => each.IsDefault)]
+            : throw new StoreException(
+                ErrorCode.KeyspaceNotFound,
+                $"The backup {spec.Backup} has no keyspace '{spec.Keyspace}'. It has: {string.Join(", ", manifest.Summary.Keyspaces)}.");
+    }
+
+    public static StoreException DefaultIsNotEmpty() => Refuse(
+        $"The keyspace {Keyspace.DefaultName} has records or files, and can be restored only while it is empty. Restore into a new store, or restore it " +
+        $"beside the original with --keyspace {Keyspace.DefaultName} --as NAME.");
+
+    private static KeyspaceRestore PlanKeyspace(RestoreSpec spec, BackupKeyspace source, Topology topology)
+    {
+        var name = spec.As ?? source.Name;
+        var mark = topology.FindRestore(name);
+        var isResumed = mark is not null && (mark.Backup, mark.Source) == (spec.Backup.ToString(), source.Name);
+        var replaces = !isResumed && (mark is not null || topology.FindKeyspace(name) is not null);
+        if (replaces && !spec.Replaces)
+        {
+            throw Refuse(mark is null
+                ? $"The keyspace {name} exists. Add --replace to delete it first, or restore beside it with --keyspace {source.Name} --as NAME."
+                : $"The keyspace {name} is being restored from the keyspace {mark.Source} of the backup {mark.Backup}. Repeat that restore to finish it, " +
+                    "or add --replace.");
+        }
+
+        return new KeyspaceRestore(source, SpecOf(name, source, spec.UsesDefaultPlacement), isResumed, replaces);
+    }
+
+    // The default keyspace has no policy, and its placement belongs to its store.
+    private static KeyspaceWish SpecOf(string name, BackupKeyspace source, bool usesDefaultPlacement) =>
+        name == Keyspace.DefaultName ? new KeyspaceWish(name)
+        : source.Name == Keyspace.DefaultName ? new KeyspaceWish(name) { Buckets = Math.Min(source.BucketCount, Topology.MaxKeyspaceBuckets / 4) }
+        : new KeyspaceWish(name)
+        {
+            Buckets = source.BucketCount,
+            Primary = usesDefaultPlacement && source.Primary != KeyspaceWish.FollowCallers ? null : source.Primary,
+            Policy = usesDefaultPlacement ? source.Policy with { Synchronous = null, Asynchronous = null, Witness = null, FileCopies = null } : source.Policy,
+        };
+
+    private static StoreException Invalid(string message) => new(ErrorCode.BadRequest, message);
+
+    private static StoreException Refuse(string message) => new(ErrorCode.PreconditionFailed, $"{message} Nothing was restored.");
+}

@@ -1,0 +1,211 @@
+using OrleansStore.Archive.Reading;
+using OrleansStore.Backup.Operations;
+using OrleansStore.Buckets.Restores;
+using OrleansStore.Placement;
+using OrleansStore.Service.Access.Changes;
+using OrleansStore.Service.Access.Tables;
+using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Routing.Restores;
+
+namespace OrleansStore.Backup.Restores;
+
+/// <summary>One attempt to restore a backup. It keeps nothing but the marks in the topology, so another attempt in any process resumes it.</summary>
+/// <remarks>infra/docs/design/restore.md explains the order of the steps.</remarks>
+/// <param name="router">The router of the default keyspace.</param>
+/// <param name="reader">The backup.</param>
+/// <param name="spec">What to restore.</param>
+internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, RestoreSpec spec)
+{
+    private const int MaxFilesInNotes = 20;
+
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _gate = new();
+
+    /// <summary>Plans the keyspaces, and checks everything that needs only the manifest and the topology. It changes nothing.</summary>
+    /// <exception cref="StoreException">The restore is refused.</exception>
+    public async Task<List<KeyspaceRestore>> PlanAsync(CancellationToken cancellationToken)
+    {
+        await router.CatchUpWithTopologyAsync(cancellationToken);
+        var plans = RestorePlan.Make(spec, reader.Manifest, router.Map.Topology, router.Wall);
+        try
+        {
+            router.Status.Restores.Check([.. plans.Where(static plan => !plan.IsResumed).Select(static plan => plan.Spec)]);
+        }
+        catch (StoreException refusal)
+        {
+            var advice = spec.UsesDefaultPlacement ? string.Empty : " If this store has other datacenters than the original, add --default-placement.";
+            throw new StoreException(refusal.Code, $"{refusal.Message}{advice} Nothing was restored.", innerException: refusal);
+        }
+
+        return plans;
+    }
+
+    public async Task RunAsync(RunningOperation operation, CancellationToken cancellationToken)
+    {
+        var contents = await VerifyAsync(await PlanAndCheckDefaultAsync(cancellationToken), operation, cancellationToken);
+        var access = spec.Keyspace is null
+            ? new AccessMerge(AccessRecords.ToTable(contents.Values.SelectMany(static each => each.SystemRecords).Where(IsAccessRecord)), spec.WithCredentials)
+            : null;
+        _ = access?.PlanNext(await router.Access.GetCurrentTableAsync(cancellationToken), router.Wall);
+
+        // The store may have changed during the verification.
+        var plans = await PlanAndCheckDefaultAsync(cancellationToken);
+        try
+        {
+            await ChangeAsync(plans, contents, access, operation, cancellationToken);
+        }
+        catch (StoreException failure) when (plans.Exists(plan => router.Map.Topology.FindRestore(plan.Spec.Name) is not null))
+        {
+            throw new StoreException(
+                failure.Code,
+                $"{failure.Message} The keyspaces of the restore stay closed. Repeat it to continue, or give it up with 'ostore restore --abort'.",
+                failure.IsTransient,
+                failure);
+        }
+    }
+
+    private static bool IsAccessRecord(StoreRecord record) => record.Key.Bytes.Span.StartsWith(AccessRecords.Prefix.Span);
+
+    // This wakes all buckets of the default keyspace, which can take longer than a request may.
+    private async Task<List<KeyspaceRestore>> PlanAndCheckDefaultAsync(CancellationToken cancellationToken)
+    {
+        var plans = await PlanAsync(cancellationToken);
+        return plans[0] is { IsDefault: true, IsResumed: false, Replaces: false }
+            && await router.GetUsageAsync(cancellationToken) is not { Records: 0, Files: 0 }
+            ? throw RestorePlan.DefaultIsNotEmpty()
+            : plans;
+    }
+
+    private async Task<Dictionary<string, VerifiedKeyspace>> VerifyAsync(List<KeyspaceRestore> plans, RunningOperation operation, CancellationToken token)
+    {
+        (operation.Step, operation.TotalRecords) = ("verifying", plans.Sum(static plan => plan.Source.Buckets.Sum(static bucket => bucket.Records)));
+        Dictionary<string, VerifiedKeyspace> contents = [];
+        foreach (var plan in plans)
+        {
+            contents[plan.Source.Name] = await VerifiedKeyspace.ReadAsync(reader, plan.Source, records => Count(operation, records), token);
+        }
+
+        return contents;
+    }
+
+    private async Task ChangeAsync(
+        List<KeyspaceRestore> plans, Dictionary<string, VerifiedKeyspace> contents, AccessMerge? access, RunningOperation operation, CancellationToken token)
+    {
+        (operation.Step, operation.Records, operation.TotalRecords) = ("creating keyspaces", 0, contents.Values.Sum(static each => each.Records));
+        List<(KeyspaceRestore Plan, RestoreChannel Channel, bool IsLoaded)> keyspaces = [];
+        foreach (var plan in plans)
+        {
+            var channel = await CloseAsync(plan, token);
+            keyspaces.Add((plan, channel, await BeginAsync(channel, contents[plan.Source.Name].Highest, token)));
+        }
+
+        operation.Step = "loading";
+        foreach (var (plan, channel, isLoaded) in keyspaces)
+        {
+            var (verified, loader) = (contents[plan.Source.Name], new KeyspaceLoader(reader, channel, records => Count(operation, records)));
+            await (isLoaded ? Task.CompletedTask : loader.LoadAsync(plan, verified, token));
+            Count(operation, isLoaded ? verified.Records : 0);
+            Describe(plan, verified, loader.Expired).ForEach(operation.AddNote);
+        }
+
+        operation.Step = "opening";
+        await (access is null ? Task.CompletedTask : AddUsersAsync(access, operation, token));
+        foreach (var (plan, channel, _) in keyspaces)
+        {
+            await channel.FinishAsync(token);
+            if (plan.Spec != plan.LoadingSpec)
+            {
+                var quotas = new KeyspacePolicy
+                {
+                    QuotaBytes = plan.Spec.Policy.QuotaBytes,
+                    QuotaFileBytes = plan.Spec.Policy.QuotaFileBytes,
+                    QuotaRequests = plan.Spec.Policy.QuotaRequests,
+                };
+                await router.Status.PutKeyspaceAsync(new(plan.Spec.Name) { MustExist = true, Policy = quotas }, token);
+            }
+        }
+
+        await router.Status.Restores.OpenAsync([.. keyspaces.Select(static each => each.Channel.Mark)], token);
+        await router.CatchUpWithTopologyAsync(token);
+    }
+
+    /// <summary>Removes what the keyspace replaces, and creates it with a mark.</summary>
+    private async Task<RestoreChannel> CloseAsync(KeyspaceRestore plan, CancellationToken cancellationToken)
+    {
+        if (plan is { Replaces: true, IsDefault: false })
+        {
+            await router.DeleteKeyspaceAsync(plan.Spec.Name, cancellationToken);
+        }
+        else if (plan.Replaces && router.Map.Topology.FindRestore(KeyspaceId.Default) is { } other)
+        {
+            await new RestoreAbort(router).EmptyDefaultAsync(other, cancellationToken);
+        }
+
+        var mark = await router.Status.Restores.MarkAsync(plan.LoadingSpec, spec.Backup.ToString(), plan.Source.Name, cancellationToken);
+        await router.CatchUpWithTopologyAsync(cancellationToken);
+        return new RestoreChannel(await router.OpenKeyspaceAsync(plan.Spec.Name, cancellationToken), mark);
+    }
+
+    /// <returns>Whether an earlier attempt has loaded everything.</returns>
+    private async Task<bool> BeginAsync(RestoreChannel channel, Revision highest, CancellationToken cancellationToken)
+    {
+        var outcome = await channel.BeginAsync(highest, cancellationToken);
+        if (outcome == RestoreOutcome.NotEmpty)
+        {
+            // A caller wrote to the default keyspace just before it was closed. No other keyspace has been touched yet.
+            await new RestoreAbort(router).EmptyDefaultAsync(channel.Mark, cancellationToken);
+            await router.CatchUpWithTopologyAsync(cancellationToken);
+            throw RestorePlan.DefaultIsNotEmpty();
+        }
+
+        return outcome == RestoreOutcome.Complete;
+    }
+
+    private async Task AddUsersAsync(AccessMerge access, RunningOperation operation, CancellationToken cancellationToken)
+    {
+        var notes = access.Describe(await router.Access.GetCurrentTableAsync(cancellationToken), router.Wall).ToList();
+        for (var hasMore = true; hasMore;)
+        {
+            hasMore = await TableWriter.CommitAsync(router.Access, table => access.PlanNext(table, router.Wall), WriteTimeout, cancellationToken);
+        }
+
+        if (notes.Count > 0 && router.Access.Mode != AccessMode.On)
+        {
+            notes.Add("A restore does not change the access mode, and this store serves every caller. To enforce the rights, run 'ostore access mode on'.");
+        }
+
+        notes.ForEach(operation.AddNote);
+    }
+
+    private static List<string> Describe(KeyspaceRestore plan, VerifiedKeyspace contents, long expired)
+    {
+        var name = plan.Spec.Name;
+        List<string> notes =
+        [
+            $"Keyspace {name}: restored {contents.Records - expired} records and files"
+                + (expired > 0 ? $", and left out {expired} that have expired since the backup." : "."),
+            .. contents.IncompleteFiles.Take(MaxFilesInNotes)
+                .Select(file => $"Keyspace {name}: the file '{file.GetText()}' is left out, because it lacks blocks."),
+        ];
+        if (contents.IncompleteFiles.Count > MaxFilesInNotes)
+        {
+            notes.Add($"Keyspace {name}: {contents.IncompleteFiles.Count - MaxFilesInNotes} more files are left out, because they lack blocks.");
+        }
+
+        if (plan.IsDefault && plan.Source.Policy != new KeyspacePolicy())
+        {
+            notes.Add($"The policy of {plan.Source.Name} is left out, because the keyspace {Keyspace.DefaultName} cannot have one.");
+        }
+
+        return notes;
+    }
+
+    private void Count(RunningOperation operation, long records)
+    {
+        lock (_gate)
+        {
+            operation.Records += records;
+        }
+    }
+}
