@@ -130,6 +130,7 @@ internal static class CliApplication
             new BucketCommands(runner),
             new DiskCommands(runner),
             new BackupCommand(runner),
+            new RestoreCommand(runner),
             new UpgradeCommands(runner),
             new EncryptionCommands(runner),
             new ExportCommand(runner),

@@ -4,7 +4,7 @@ using OrleansStore.Contract;
 
 namespace OrleansStore.Client;
 
-/// <summary>Creates, lists, verifies and prunes backups. Get it from <see cref="HttpStore.Backups"/>. Safe for concurrent use.</summary>
+/// <summary>Creates, lists, verifies, prunes and restores backups. Get it from <see cref="HttpStore.Backups"/>. Safe for concurrent use.</summary>
 /// <remarks>
 /// <para>All methods need the right <see cref="StoreRights.Admin"/>, and throw <see cref="StoreException"/> if the store refuses them. A target is a name
 /// from the server's settings. Null stands for the only target, or for all targets if a backup is looked up.</para>
@@ -44,6 +44,29 @@ public sealed class StoreBackups
     public ValueTask<StoreOperation> PruneAsync(
         string? target = null, string? keep = null, bool isDryRun = false, CancellationToken cancellationToken = default) =>
         RunAsync(BackupCalls.Prune(target, keep, isDryRun), cancellationToken);
+
+    /// <summary>Starts a restore, or continues the same one if it was interrupted. The notes of the operation say what was restored and left out.</summary>
+    /// <param name="id">The id of the backup, which may be that of another store.</param>
+    /// <param name="options">The options; null restores all keyspaces, users and roles.</param>
+    /// <param name="cancellationToken">Cancels the call, but not the operation.</param>
+    /// <exception cref="StoreException">
+    /// <see cref="ErrorCode.PreconditionFailed"/>: a keyspace exists, or the store's clock is behind the backup.
+    /// </exception>
+    public ValueTask<StoreOperation> RestoreAsync(string id, RestoreOptions? options = null, CancellationToken cancellationToken = default) =>
+        RunAsync(BackupCalls.Restore(id, options ?? new RestoreOptions()), cancellationToken);
+
+    /// <summary>Starts to give up all unfinished restores. Their keyspaces are deleted, and the default one is emptied and opened.</summary>
+    public ValueTask<StoreOperation> AbortRestoresAsync(CancellationToken cancellationToken = default) =>
+        RunAsync(BackupCalls.AbortRestores(), cancellationToken);
+
+    /// <summary>Starts to save the survivors of a store that has lost its majority, as a backup. The notes of the operation say what may be lost.</summary>
+    /// <param name="target">The target.</param>
+    /// <param name="fillFrom">The id of a backup of this store for the buckets that have no survivor; null to leave them empty.</param>
+    /// <param name="isDryRun">Whether to report only, with a note for each bucket.</param>
+    /// <param name="cancellationToken">Cancels the call, but not the operation.</param>
+    public ValueTask<StoreOperation> RescueAsync(
+        string? target = null, string? fillFrom = null, bool isDryRun = false, CancellationToken cancellationToken = default) =>
+        RunAsync(BackupCalls.Rescue(target, fillFrom, isDryRun), cancellationToken);
 
     /// <summary>Sets the schedule of a target.</summary>
     /// <param name="target">The target.</param>

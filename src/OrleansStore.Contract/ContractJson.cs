@@ -92,7 +92,7 @@ internal static class ContractJson
 [JsonSerializable(typeof(BucketAnswer)), JsonSerializable(typeof(EncryptionAnswer))]
 [JsonSerializable(typeof(DisksAnswer)), JsonSerializable(typeof(FileCheckAnswer))]
 [JsonSerializable(typeof(BackupsAnswer)), JsonSerializable(typeof(BackupAnswer)), JsonSerializable(typeof(BackupRecordsAnswer))]
-[JsonSerializable(typeof(OperationsAnswer))]
+[JsonSerializable(typeof(OperationsAnswer)), JsonSerializable(typeof(RestoreBody))]
 [JsonSerializable(typeof(KeyspaceBody)), JsonSerializable(typeof(KeyspacesAnswer)), JsonSerializable(typeof(RevisionsAnswer))]
 [JsonSerializable(typeof(AcquireLockBody)), JsonSerializable(typeof(HeldLockAnswer)), JsonSerializable(typeof(PageAnswer<LockStateAnswer>))]
 [JsonSerializable(typeof(GrantLeaseBody)), JsonSerializable(typeof(LeaseStateAnswer)), JsonSerializable(typeof(PageAnswer<LeaseAnswer>))]

@@ -2,7 +2,7 @@ namespace OrleansStore.Contract;
 
 /// <summary>A long operation. Only the process that started it knows it.</summary>
 /// <param name="Id">Its id.</param>
-/// <param name="Kind"><c>backup</c>, <c>verify</c>, <c>prune</c>, <c>delete</c>, <c>restore</c> or <c>rescue</c>.</param>
+/// <param name="Kind"><c>backup</c>, <c>verify</c>, <c>prune</c>, <c>delete</c>, <c>restore</c>, <c>restore-abort</c> or <c>rescue</c>.</param>
 /// <param name="State"><c>running</c>, <c>succeeded</c> or <c>failed</c>.</param>
 /// <param name="Started">When it began.</param>
 /// <param name="Records">The number of records that its current step has processed.</param>

@@ -41,6 +41,14 @@ internal static class BackupRoutes
         api.Delete("/v1/backup-schedules/{target}", "deleteBackupSchedule", BackupHandler.DeleteScheduleAsync, "Turns the schedule of a target off.")
             .With(target).Returns(204, "The target has no schedule.");
 
+        api.Post("/v1/restores", "restoreBackup", RestoreHandler.RestoreAsync, "Starts a restore, or continues one that was interrupted.")
+            .Body(typeof(RestoreBody)).StartsOperation().Fails(NotFound, KeyspaceNotFound, PreconditionFailed, NotUpgraded, BackupDamaged);
+        api.Delete("/v1/restores", "abortRestores", RestoreHandler.AbortAsync, "Starts to give up all unfinished restores.").StartsOperation();
+        api.Post("/v1/backups/rescue", "rescueSurvivors", RestoreHandler.RescueAsync, "Starts to save what is left of a store that has lost its majority.")
+            .With(Target, new("fill-from", "The id of a backup for the buckets that have no survivor."))
+            .With(ApiParameter.Flag("dry-run", "Only reports what would be saved and what may be lost."))
+            .StartsOperation().Fails(BackupDamaged);
+
         api.Get("/v1/backup-operations", "listBackupOperations", OperationAnswers.ListAsync, "Lists the running and recent operations of this process.")
             .Returns<OperationsAnswer>();
         api.Get("/v1/backup-operations/{id}", "getBackupOperation", OperationAnswers.GetAsync, "Shows an operation that this process has started.")

@@ -26,7 +26,8 @@ internal sealed class BackupCommand : CommandGroup
     private readonly Option<string?> _keyFile = NewOption.Text("--backup-key-file", "FILE", "With --from, the keys of encrypted backups.");
     private readonly DefaultedOption<int> _limit = CountOption.Create("--limit", "The most backups to list of each target.", 100, 1, 10_000);
     private readonly Option<string?> _prefix = NewOption.Text("--prefix", "PREFIX", "Export only the keys that start with this.");
-    private readonly Option<bool> _isDryRun = NewOption.Flag("--dry-run", "Only report what would be deleted.");
+    private readonly Option<bool> _isDryRun = NewOption.Flag("--dry-run", "Only report, and change nothing.");
+    private readonly Option<string?> _fillFrom = NewOption.Text("--fill-from", "ID", "Take the buckets that have no survivor from this backup.");
     private readonly Option<bool> _isOff = NewOption.Flag("--off", "Turn the schedule off. The backups stay.");
     private readonly Option<TimeSpan?> _every = DurationOption.CreateOptional(
         "--every", "The time between two backups.", TimeSpan.FromMinutes(1), TimeSpan.FromDays(30));
@@ -78,6 +79,14 @@ internal sealed class BackupCommand : CommandGroup
             PruneAsync,
             "ostore backup prune --keep 24h,14d,8w --dry-run");
         Add("delete", "Deletes one backup, unless it is the newest.", [_id, _in], DeleteAsync, $"ostore backup delete {ExampleId}");
+        Add(
+            "rescue",
+            "Saves what is left of a store that has lost its majority, as a backup.\nIt first says what may be lost. Send it to a survivor.",
+            [_target, _fillFrom, _isDryRun],
+            (session, arguments, cancellationToken) => BackupRescue.RunAsync(
+                session, arguments.GetValue(_target), arguments.GetValue(_fillFrom), arguments.GetValue(_isDryRun), cancellationToken),
+            "ostore backup rescue --dry-run",
+            $"ostore backup rescue --fill-from {ExampleId}");
     }
 
     public override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];

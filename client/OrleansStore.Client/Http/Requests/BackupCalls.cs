@@ -29,6 +29,22 @@ internal static class BackupCalls
     public static JsonCall<StoreOperation> Prune(string? target, string? keep, bool isDryRun) =>
         Start("prune-backups", HttpMethod.Post, Address("/v1/backups/prune", ("target", target), ("keep", keep), ("dry-run", isDryRun ? "true" : null)));
 
+    /// <summary>Starts a restore. A lost request is not repeated, because it could replace a keyspace that is already in use again.</summary>
+    public static JsonCall<StoreOperation> Restore(string id, RestoreOptions options)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        var body = new RestoreBody(id, options.Target, options.Keyspace, options.NewName, options.Replace, options.WithCredentials, options.DefaultPlacement);
+        return new(new("restore", HttpMethod.Post, "/v1/restores", ContractJson.Write(body)) { Statuses = [HttpStatusCode.Accepted] }, ReadOperation)
+        {
+            IsRepeatable = false,
+        };
+    }
+
+    public static JsonCall<StoreOperation> AbortRestores() => Start("abort-restores", HttpMethod.Delete, "/v1/restores");
+
+    public static JsonCall<StoreOperation> Rescue(string? target, string? fillFrom, bool isDryRun) =>
+        Start("rescue", HttpMethod.Post, Address("/v1/backups/rescue", ("target", target), ("fill-from", fillFrom), ("dry-run", isDryRun ? "true" : null)));
+
     /// <summary>Sets a schedule, or turns it off with null.</summary>
     public static JsonCall<bool> Schedule(string target, BackupScheduleBody? schedule)
     {

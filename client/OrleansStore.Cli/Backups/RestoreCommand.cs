@@ -1,0 +1,83 @@
+using System.CommandLine;
+using OrleansStore.Cli.Commands;
+using OrleansStore.Cli.Options;
+using OrleansStore.Cli.Sessions;
+using OrleansStore.Client;
+
+namespace OrleansStore.Cli.Backups;
+
+/// <summary><c>ostore restore</c></summary>
+internal sealed class RestoreCommand : CliCommand
+{
+    private const string ExampleId = "20261227T054600Z-3f9a1c2e-17";
+
+    private readonly Argument<string?> _id = new("id") { Description = "The id of the backup, from `ostore backup list`.", Arity = ArgumentArity.ZeroOrOne };
+    private readonly Option<string?> _target = NewOption.Text("--target", "NAME", "Look only in this target of the server.");
+    private readonly Option<string?> _as = NewOption.Text("--as", "NAME", "With --keyspace, restore the keyspace under this name, beside the original.");
+    private readonly Option<bool> _replace = NewOption.Flag("--replace", "Delete existing keyspaces with the same names. The keyspace default must be empty.");
+    private readonly Option<bool> _withCredentials = NewOption.Flag(
+        "--with-credentials", "Also restore tokens and S3 keys, including those that were revoked after the backup.");
+
+    private readonly Option<bool> _defaultPlacement = NewOption.Flag(
+        "--default-placement", "Ignore the datacenters that the backup names for its keyspaces, and let the store choose.");
+
+    private readonly Option<bool> _abort = NewOption.Flag("--abort", "Give up all unfinished restores, and remove what they have loaded.");
+
+    public RestoreCommand(CommandRunner runner)
+        : base(
+            runner,
+            "restore",
+            "Restores a backup: all keyspaces, users and roles, or the keyspace that --keyspace names.\n"
+                + "The backup is verified before anything changes. If a restore was interrupted, repeat the command to continue it.",
+            $"ostore restore {ExampleId}",
+            $"ostore restore {ExampleId} --keyspace orders --as earlier",
+            $"ostore restore {ExampleId} --keyspace orders --replace",
+            "ostore restore --abort") =>
+        this.AddAll(_id, _target, _as, _replace, _withCredentials, _defaultPlacement, _abort);
+
+    public override IEnumerable<string> UnusedGlobalOptions => ["--namespace"];
+
+    protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var options = new RestoreOptions
+        {
+            Target = arguments.GetValue(_target),
+            Keyspace = arguments.GetValue<string?>("--keyspace"),
+            NewName = arguments.GetValue(_as),
+            Replace = arguments.GetValue(_replace),
+            WithCredentials = arguments.GetValue(_withCredentials),
+            DefaultPlacement = arguments.GetValue(_defaultPlacement),
+        };
+        if (arguments.GetValue(_abort))
+        {
+            var aborting = arguments.GetValue(_id) is null && options == new RestoreOptions()
+                ? await session.Connection.Backups.AbortRestoresAsync(cancellationToken)
+                : throw new UsageException("--abort gives up all unfinished restores, so it takes no id and no other option.");
+            return OperationProgress.Write(session, await OperationProgress.FollowAsync(session, aborting, cancellationToken));
+        }
+
+        var id = arguments.GetValue(_id) is { Length: > 0 } given ? given : throw new UsageException("Give the id of a backup, from `ostore backup list`.");
+        if (session.Keyspace != options.Keyspace)
+        {
+            // With --replace, a wrong guess in either direction would delete data.
+            throw new UsageException("OSTORE_KEYSPACE is set. Unset it to restore the whole store, or name the keyspace with --keyspace.");
+        }
+
+        var done = await RestoreAsync(session, id, options, cancellationToken);
+        return OperationProgress.Write(session, done, $"Restored the backup {id} in {(done.Ended!.Value - done.Started).TotalSeconds:0.0} s.");
+    }
+
+    private static async Task<StoreOperation> RestoreAsync(CliSession session, string id, RestoreOptions options, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var started = await session.Connection.Backups.RestoreAsync(id, options, cancellationToken);
+            return await OperationProgress.FollowAsync(session, started, cancellationToken);
+        }
+        catch (StoreException unknown) when (unknown.Code == ErrorCode.OutcomeUnknown)
+        {
+            throw new FailureException(
+                unknown.Code, $"{unknown.Message} If `ostore keyspace list` shows the state restoring, repeat the command to continue the restore.");
+        }
+    }
+}

@@ -1,0 +1,13 @@
+namespace OrleansStore.Contract;
+
+/// <summary>What to restore.</summary>
+/// <param name="Backup">The id of the backup, which may be that of another store.</param>
+/// <param name="Target">The name of its target. By default, all targets are searched.</param>
+/// <param name="Keyspace">The only keyspace to restore. By default, all keyspaces, users and roles are restored.</param>
+/// <param name="As">The name that this keyspace gets.</param>
+/// <param name="Replace">Whether existing keyspaces with the same names are deleted. The records of <c>default</c> never are.</param>
+/// <param name="WithCredentials">Whether credentials are restored, including those that were revoked after the backup.</param>
+/// <param name="DefaultPlacement">Whether the settings that depend on the datacenters of the original store are left out.</param>
+internal sealed record RestoreBody(
+    string Backup, string? Target = null, string? Keyspace = null, string? As = null, bool Replace = false, bool WithCredentials = false,
+    bool DefaultPlacement = false);

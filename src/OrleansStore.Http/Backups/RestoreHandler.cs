@@ -1,0 +1,42 @@
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Backup.Rescues;
+using OrleansStore.Backup.Restores;
+using OrleansStore.Contract;
+
+namespace OrleansStore.Http.Backups;
+
+/// <summary>Starts and aborts restores, and starts rescues.</summary>
+internal static class RestoreHandler
+{
+    private const int MaxBodyBytes = 4096;
+
+    public static async Task RestoreAsync(Exchange exchange)
+    {
+        exchange.ReadQuery();
+        var body = StrictBody.Read<RestoreBody>(await exchange.ReadBodyAsync(MaxBodyBytes));
+        var spec = new RestoreSpec(BackupId.Parse(body.Backup))
+        {
+            Target = body.Target,
+            Keyspace = body.Keyspace,
+            As = body.As,
+            Replaces = body.Replace,
+            WithCredentials = body.WithCredentials,
+            UsesDefaultPlacement = body.DefaultPlacement,
+        };
+        await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(new RestoreRequest(spec)));
+    }
+
+    public static async Task AbortAsync(Exchange exchange)
+    {
+        exchange.ReadQuery();
+        await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(new AbortRestoresRequest()));
+    }
+
+    public static async Task RescueAsync(Exchange exchange)
+    {
+        var query = exchange.ReadQuery("target", "fill-from", "dry-run");
+        var fillFrom = query.NonEmpty(1) is { } id ? BackupId.Parse(id) : default(BackupId?);
+        var request = new RescueRequest(query.NonEmpty(0), fillFrom, isDryRun: query.Flag(2, "dry-run") == true);
+        await OperationAnswers.AcceptedAsync(exchange, await exchange.AdministerAsync(request));
+    }
+}
