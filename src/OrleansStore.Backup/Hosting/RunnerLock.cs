@@ -57,7 +57,7 @@ internal sealed class RunnerLock
         }
         finally
         {
-            await working.CancelAsync();
+            working.Cancel();
             await keeping;
 
             // If the release fails, the lock expires.
@@ -89,7 +89,7 @@ internal sealed class RunnerLock
                 await Task.Delay(KeepInterval, time, working.Token);
             }
             while ((await new KeepLockRequest(_token).RunAsync(_store, Context, working.Token)).Status != CoordinationStatus.Lost);
-            await working.CancelAsync();
+            working.Cancel();
         }
         catch (OperationCanceledException) when (working.IsCancellationRequested)
         {

@@ -75,7 +75,7 @@ internal sealed partial class OperationTable(TimeProvider time, IRandomSource ra
     /// <summary>Cancels all operations and waits for them.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
+        _stop.Cancel();
         Task all;
         lock (_operations)
         {
