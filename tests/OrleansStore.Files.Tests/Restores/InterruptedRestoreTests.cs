@@ -109,7 +109,6 @@ public sealed class InterruptedRestoreTests : IDisposable
         _original.Commit(new Transaction([], [.. Enumerable.Range(0, 30).Select(static i => Operation.Delete(StoreKey.FromText($"key-{i}")))]));
         var later = new RestoreSpec(_original.TakeBackup());
         var (store, _, _) = BeginAndPause();
-        _scene.Target.Before = null;
         store.Restart(1);
 
         Assert.Contains("Repeat that restore", store.Refuse(later).Message);
@@ -137,6 +136,7 @@ public sealed class InterruptedRestoreTests : IDisposable
         var resumed = _scene.PauseWhileLoading(store, afterReads: 2);
         var operation = store.Execute(1, new RestoreRequest(_spec));
         store.World.RunFor(TimeSpan.FromSeconds(3));
+        _scene.Target.Before = null;
         Assert.InRange(store.Execute(2, new KeyspaceUsageRequest()).Records, 1, 39);
         return (store, operation, resumed);
     }

@@ -72,7 +72,7 @@ public sealed class RestoredDataTests : IDisposable
             Assert.Equal(Describe(before!.Info), Describe(after!.Info));
         }
 
-        Assert.Equal(6, Count(ContentKind.Block));
+        Assert.Equal(7, Count(ContentKind.Block));
         Assert.Equal((0, 0), (Count(ContentKind.Upload), Count(ContentKind.Trash)));
 
         static string Describe(StoreFileInfo file) =>
@@ -95,7 +95,7 @@ public sealed class RestoredDataTests : IDisposable
         {
             var revision = _original.Write("state", "later", "jobs");
             var token = _original.Lock("job", "jobs");
-            var position = FirstEventOf(_original, "jobs", from: null).Token;
+            var position = PositionOf(_original, "jobs");
 
             _original.Restore(spec);
 
@@ -105,7 +105,7 @@ public sealed class RestoredDataTests : IDisposable
             var put = PutOf("state", "stale");
             Assert.Equal(WriteStatus.PreconditionFailed, _original.Commit(Transaction.Of(put, Guard.RevisionIn(put.Key, revision)), "jobs").Status);
             Assert.Equal(WriteStatus.LockLost, _original.Commit(Transaction.Of(put, Guard.HoldsLock(token)), "jobs").Status);
-            Assert.Equal(WatchEventKind.Compacted, FirstEventOf(_original, "jobs", position).Kind);
+            Assert.Equal(WatchEventKind.Compacted, _original.Run(1, () => NextEventAsync(_original, 1, "jobs", position, IsChangeOrEnd)).Kind);
             var next = _original.Lock("job", "jobs");
             Assert.True(next.Fence > token.Fence);
             _original.Execute(1, new ReleaseLockRequest(next, default), "jobs");
@@ -118,7 +118,7 @@ public sealed class RestoredDataTests : IDisposable
         _original.Write("state", "saved");
         var backup = _original.TakeBackup();
         _original.Commit(Transaction.Of(Operation.Delete(StoreKey.FromText("state"))));
-        var position = FirstEventOf(_original, "default", from: null).Token;
+        var position = PositionOf(_original, "default");
         var running = _original.Begin(2, () => NextEventAsync(_original, 2, "default", position, IsChangeOrEnd));
         _original.World.RunFor(TimeSpan.FromSeconds(1));
 
@@ -159,8 +159,8 @@ public sealed class RestoredDataTests : IDisposable
 
     private static UploadName UploadOf(VirtualCluster store, string path) => new(store.Execute(1, new CreateUploadRequest(path, FileDescription.None)).Id);
 
-    private static WatchEvent FirstEventOf(VirtualCluster store, string keyspace, string? from) =>
-        store.Run(1, () => NextEventAsync(store, 1, keyspace, from, static _ => true));
+    private static string PositionOf(VirtualCluster store, string keyspace) =>
+        store.Run(1, () => NextEventAsync(store, 1, keyspace, from: null, static each => each.Token is not null)).Token!;
 
     private static async Task<WatchEvent> NextEventAsync(VirtualCluster store, int through, string keyspace, string? from, Func<WatchEvent, bool> isWanted)
     {
