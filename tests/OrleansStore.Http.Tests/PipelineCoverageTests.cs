@@ -46,6 +46,7 @@ public sealed class PipelineCoverageTests
         ["revokeLease"] = [($"/v1/leases/{Lease}", null)],
         ["keepLeaseAlive"] = [($"/v1/leases/{Lease}/keep-alive", null)],
         ["keepLeasesAlive"] = [("/v1/leases/keep-alive", $$"""{"leases":["{{Lease}}"]}""")],
+        ["restoreBackup"] = [("/v1/restores", """{"backup":"20261227T054600Z-3f9a1c2e-17"}""")],
         ["getKeyspace"] = [("/v1/keyspaces/default?usage=true", null)],
         ["putKeyspace"] = [("/v1/keyspaces/k", null)],
         ["deleteKeyspace"] = [("/v1/keyspaces/k", null), ("/v1/keyspaces/k?force=true", null)],

@@ -57,6 +57,7 @@ internal sealed class RunnerLock
         }
         finally
         {
+            // CancelAsync would run the callbacks on the thread pool, and so leave the scheduler.
             working.Cancel();
             await keeping;
 
