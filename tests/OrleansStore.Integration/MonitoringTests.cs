@@ -88,9 +88,10 @@ public sealed partial class MonitoringTests
         return queries;
     }
 
-    // A healthy store without TLS has no reasons and no certificates.
+    // A healthy store without TLS and without a backup target has no metrics of reasons, certificates and backups.
     private static IEnumerable<string> AlwaysExportedRuleMetrics() => MetricName().Matches(Rules).Select(match => match.Value).Distinct()
-        .Where(name => !name.EndsWith("_reasons", StringComparison.Ordinal) && !name.Contains("certificate", StringComparison.Ordinal));
+        .Where(name => !name.EndsWith("_reasons", StringComparison.Ordinal) && !name.Contains("certificate", StringComparison.Ordinal))
+        .Where(name => !name.StartsWith("orleansstore_backup_", StringComparison.Ordinal));
 
     [GeneratedRegex(@"- alert: (\w+)")]
     private static partial Regex AlertName();

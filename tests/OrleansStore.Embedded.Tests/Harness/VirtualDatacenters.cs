@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using OrleansStore.Backup;
 using OrleansStore.Datacenters;
 using OrleansStore.Datacenters.Encryption;
 using OrleansStore.Datacenters.Uplinks;
@@ -22,6 +23,7 @@ internal sealed class VirtualDatacenters : IDisposable
 
     private readonly ulong _seed;
     private readonly SiloOptions _settings;
+    private readonly BackupOptions _backup;
     private readonly int? _buckets;
     private readonly TimeSpan _diskTime;
     private readonly string[] _names;
@@ -50,9 +52,11 @@ internal sealed class VirtualDatacenters : IDisposable
     /// <param name="spares">Datacenters that have not joined yet; see <see cref="Join"/>.</param>
     /// <param name="settings">Those of all datacenters; the defaults by default.</param>
     /// <param name="encryption">The encryption of all datacenters at first; none by default.</param>
+    /// <param name="backup">The backup targets of all datacenters; none by default.</param>
     public VirtualDatacenters(int count, ulong seed, TimeSpan? latency = null, int? buckets = null, TimeSpan diskTime = default, ProgramRelease? program = null,
-        int spares = 0, SiloOptions? settings = null, EncryptionOptions? encryption = null)
+        int spares = 0, SiloOptions? settings = null, EncryptionOptions? encryption = null, BackupOptions? backup = null)
     {
+        _backup = backup ?? new BackupOptions();
         _settings = settings ?? new SiloOptions();
         (_seed, _buckets, _diskTime, _founders) = (seed, buckets, diskTime, count);
         count += spares;
@@ -122,6 +126,7 @@ internal sealed class VirtualDatacenters : IDisposable
             Join = _joins[number - 1],
             Buckets = _settings,
             Encryption = _encryption[number],
+            Backup = _backup,
         };
         var environment = new DatacenterEnvironment(process.Time, _logs[number] = new RecordingLogger())
         {
@@ -135,6 +140,7 @@ internal sealed class VirtualDatacenters : IDisposable
         {
             var datacenter = await StoreDatacenter.StartAsync(
                 options, _ => Task.FromResult(Network.Listen(Identities.Dc(number), process)), new OpenGate(), environment);
+            datacenter.Backups.RunSchedules();
             _datacenters[number - 1] = datacenter;
             _newFacades[number - 1] = () =>
                 new StoreFacade(new FacadeContext(datacenter.Store, new HttpFacadeOptions(), process.Time, environment.Logger), CancellationToken.None);

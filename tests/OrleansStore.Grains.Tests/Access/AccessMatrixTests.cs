@@ -6,6 +6,7 @@ using OrleansStore.Client.Tests.Support;
 using OrleansStore.Datacenters.Silos;
 using OrleansStore.Grains.Abstractions;
 using OrleansStore.Grains.Abstractions.Files;
+using OrleansStore.Grains.Backups;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Disks;
 using OrleansStore.Grains.Keepers;
@@ -79,7 +80,7 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
 
     private static readonly Type[] WithoutToken = [typeof(IRouterGrain), typeof(IKeyspaceRouterGrain), typeof(IEnvelopeGrain), typeof(IWatchGrain)];
     private static readonly Type[] OnlyForSilos =
-        [typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(ISiloPost), typeof(IDiskService), typeof(IKeeperGrain)];
+        [typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(ISiloPost), typeof(IDiskService), typeof(IKeeperGrain), typeof(IBackupGrain)];
 
     // Peers are cluster clients too, so these calls pass. Nothing is opened or delivered for a caller that is no peer.
     private static readonly Dictionary<string, Func<object?, bool>> ForPeers = new()

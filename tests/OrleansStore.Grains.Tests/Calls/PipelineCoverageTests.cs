@@ -5,6 +5,7 @@ using OrleansStore.Client.Tests.Support;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
 using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Backups;
 using OrleansStore.Grains.Buckets;
 using OrleansStore.Grains.Disks;
 using OrleansStore.Grains.Hosting;
@@ -22,7 +23,10 @@ public sealed class PipelineCoverageTests
 {
     // These carry messages between the silos of the store, behind the pipeline. AccessMatrixTests shows who can call them.
     private static readonly Type[] BehindThePipeline =
-        [typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(IPeerGatewayGrain), typeof(ISiloPost), typeof(IDiskService), typeof(IKeeperGrain)];
+    [
+        typeof(IBucketGrain), typeof(IBucketReplicaGrain), typeof(IPeerGatewayGrain), typeof(ISiloPost), typeof(IDiskService), typeof(IKeeperGrain),
+        typeof(IBackupGrain),
+    ];
 
     [Fact]
     public async Task EveryGrainMethod_AndEveryEnvelope_PassesThePipeline()

@@ -1,0 +1,116 @@
+using OrleansStore.Archive.Targets;
+using OrleansStore.Backup;
+using OrleansStore.Cli.Tests.Support;
+using OrleansStore.Client;
+using OrleansStore.Client.Tests.Support;
+using OrleansStore.Datacenters.Links;
+using OrleansStore.Embedded;
+
+namespace OrleansStore.Cli.Tests;
+
+/// <summary><c>ostore backup</c>, through the client library and HTTP to a real datacenter that writes to a folder.</summary>
+[Trait("Category", "Integration")]
+public sealed class BackupTests : IDisposable
+{
+    private readonly TestFolder _folder = new();
+
+    private string Backups => Path.Combine(_folder.Path, "backups");
+
+    private string KeyFile => Path.Combine(_folder.Path, "backup.key");
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task DeletedPrefix_ComesBackFromAnEncryptedBackup_WithOrWithoutAStore()
+    {
+        await new Ostore().RunAsync("encryption", "new-key", KeyFile);
+        await using var datacenter = await StartAsync("east");
+        var ostore = new Ostore(datacenter.Address);
+        (await ostore.RunAsync("put", "orders/%FF 1", "piano", "--ttl", "1h")).Ends(ExitCode.Ok);
+        (await ostore.RunAsync("put", "other", "x")).Ends(ExitCode.Ok);
+        var expected = (await ostore.RunAsync("export", "--prefix", "orders/")).Output;
+        var id = Assert.Single((await ostore.RunAsync("backup", "create")).Ends(ExitCode.Ok).Lines);
+        (await ostore.RunAsync("del", "orders/%FF 1")).Ends(ExitCode.Ok);
+
+        var exported = (await ostore.RunAsync("backup", "export", id, "--prefix", "orders/%FF")).Ends(ExitCode.Ok);
+        var offline = await new Ostore().RunAsync("backup", "export", id, "--prefix", "orders/", "--from", Backups, "--backup-key-file", KeyFile);
+        (await ostore.RunAsync(exported.Bytes, CancellationToken.None, "import", "-", "--if-absent")).Ends(ExitCode.Ok);
+
+        Assert.Equal([expected, expected], [exported.Output, offline.Ends(ExitCode.Ok).Output]);
+        Assert.Equal("piano", (await ostore.RunAsync("get", "orders/%FF 1")).Output.Trim());
+        Assert.Contains("no key was given", (await new Ostore().RunAsync("backup", "verify", id, "--from", Backups)).Errors, StringComparison.Ordinal);
+        Assert.Contains(id, (await new Ostore().RunAsync("backup", "list", "--from", Backups)).Ends(ExitCode.Ok).Output, StringComparison.Ordinal);
+        (await ostore.RunAsync("backup", "export", id, "--keyspace", "none")).Ends(ExitCode.NotFound);
+    }
+
+    [Fact]
+    public async Task Damage_IsFoundAndShown_AndTheNextBackupIsIntact()
+    {
+        await using var datacenter = await StartAsync("east");
+        var ostore = new Ostore(datacenter.Address);
+        await ostore.RunAsync("put", "a", "1");
+        var first = (await ostore.RunAsync("backup", "create", "main", "-o", "json")).Json.GetProperty("backup").GetString()!;
+        (await ostore.RunAsync("backup", "verify", first)).Ends(ExitCode.Ok);
+        await File.AppendAllTextAsync(Assert.Single(Directory.GetFiles(Backups, "1", SearchOption.AllDirectories)), "x");
+
+        (await new Ostore().RunAsync("backup", "verify", first, "--from", Backups)).Ends(ExitCode.Failed);
+        Assert.Contains("is damaged", (await ostore.RunAsync("backup", "verify", first)).Ends(ExitCode.Failed).Errors, StringComparison.Ordinal);
+        (await ostore.RunAsync("backup", "delete", first)).Ends(ExitCode.Failed);
+        var second = (await ostore.RunAsync("backup", "create")).Lines[0];
+        (await ostore.RunAsync("backup", "verify", second)).Ends(ExitCode.Ok);
+
+        Assert.Equal(["verified", "DAMAGED"], (await ostore.RunAsync("backup", "list")).Lines[^2..].Select(line => line.Split(' ')[^1]));
+        Assert.Contains("full backup", (await ostore.RunAsync("backup", "show", second)).Output, StringComparison.Ordinal);
+        (await ostore.RunAsync("backup", "prune")).Ends(ExitCode.Usage);
+        Assert.Contains($"Would delete {first}.", (await ostore.RunAsync("backup", "prune", "--keep", "7d,4w", "--dry-run")).Lines);
+        Assert.Contains($"Deleted {first}.", (await ostore.RunAsync("backup", "prune", "--keep", "7d,4w")).Lines);
+        (await ostore.RunAsync("backup", "show", first)).Ends(ExitCode.NotFound);
+    }
+
+    [Fact]
+    public async Task Client_SchedulesBackups_AndFindsItsOperationAtAnotherEndpoint()
+    {
+        await using var east = await StartAsync("east");
+        await using var west = await StartAsync("west");
+        using var store = Connect(east.Address);
+        using var both = Connect(west.Address, east.Address);
+
+        await store.Backups.SetScheduleAsync("main", TimeSpan.FromHours(1), "14d, 24h");
+        await Until.TrueAsync("a backup is verified", async () => (await store.Backups.ListAsync()).Backups is [{ Verified: not null }]);
+        var done = await both.Backups.WaitAsync(await store.Backups.CreateAsync());
+
+        var list = await store.Backups.ListAsync(limit: 1);
+        Assert.Equal((TimeSpan.FromHours(1), "24h,14d", true), (list.Targets[0].Every, list.Targets[0].Keep, list.HasMore));
+        Assert.True((await store.Backups.GetAsync(done.Backup!)).IsOwn);
+        using var other = Connect(west.Address);
+        Assert.Equal(ErrorCode.Unsafe, (await Assert.ThrowsAsync<StoreException>(async () => await other.Backups.DeleteAsync(done.Backup!))).Code);
+        Assert.Contains("no schedule", (await new Ostore(east.Address).RunAsync("backup", "schedule", "main", "--off")).Output, StringComparison.Ordinal);
+
+        static HttpStore Connect(params Uri[] endpoints) =>
+            new(new StoreClientOptions { Endpoints = [.. endpoints], LearnsEndpoints = false, Timeout = TimeSpan.FromMinutes(1) });
+    }
+
+    [Theory]
+    [InlineData("schedule main --every 1h"), InlineData("schedule main --off --keep 1d"), InlineData("prune --keep 30"), InlineData("create --keyspace a")]
+    [InlineData("verify x --from ."), InlineData("verify x --backup-key-file k"), InlineData("list --from missing"), InlineData("list --from . --target a")]
+    public async Task Mistake_IsRefused_BeforeAnythingIsSent(string arguments) =>
+        (await new Ostore(new Uri($"http://127.0.0.1:{FreePorts.Take()}")).RunAsync(["backup", .. arguments.Split(' ')])).Ends(ExitCode.Usage);
+
+    private async Task<RealDatacenter> StartAsync(string name)
+    {
+        var datacenter = await RealDatacenter.StartAsync(new EmbeddedOptions
+        {
+            Datacenter = name,
+            Peers = new Dictionary<string, PeerEndpoint> { [name] = new("127.0.0.1", FreePorts.Take()) },
+            DataDirectory = Path.Combine(_folder.Path, "data"),
+            BucketCount = 2,
+            Backup = new BackupOptions
+            {
+                Targets = new Dictionary<string, IBackupTarget> { ["main"] = new FolderBackupTarget(Directory.CreateDirectory(Backups).FullName) },
+                Keys = File.Exists(KeyFile) ? BackupKeyFile.Read(KeyFile) : null,
+            },
+        });
+        await Until.TrueAsync($"{name} is ready", () => datacenter.NotReadyReason is null);
+        return datacenter;
+    }
+}

@@ -1,0 +1,73 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansStore.Archive.Targets;
+using OrleansStore.Backup;
+using OrleansStore.Client;
+using OrleansStore.Client.Tests.Support;
+using OrleansStore.Grains.Backups;
+using OrleansStore.Grains.Hosting;
+using OrleansStore.Storage.Testing;
+using OrleansStore.Storage.Testing.Postgres;
+using SiloRun = OrleansStore.Integration.Harness.SiloRun;
+
+namespace OrleansStore.Grains.Tests.Backups;
+
+public sealed class BackupGrainTests : IDisposable
+{
+    private readonly TestFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact, Trait("Category", "Slow"), Trait("Category", "Long")]
+    public async Task Reminder_RunsASchedule_ThatAnotherDatacenterHasSet()
+    {
+        var target = new MemoryBackupTarget();
+        var backup = new BackupOptions { Targets = new Dictionary<string, IBackupTarget> { ["main"] = target } };
+        var options = new OrleansStoreOptions { DataDirectory = _folder.Path, BucketCount = 2, Backup = backup };
+        await using var datacenter = await OrleansDatacenter.StartAsync(
+            new OrleansDatacenterOptions { Store = options, SiloPort = FreePorts.Take(), GatewayPort = FreePorts.Take() }, NullLoggerFactory.Instance);
+        var (table, grain) = (datacenter.Services.GetRequiredService<IReminderTable>(), datacenter.Grains.GetGrain<IBackupGrain>("main"));
+        await Until.TrueAsync("the reminder is registered", async () => await table.ReadRow(grain.GetGrainId(), BackupGrain.ReminderName) is not null);
+
+        // The silo's timer now reaches no grain, so only the reminder can find the schedule.
+        var service = datacenter.Services.GetRequiredService<StoreEngine>().Backups!;
+        service.Schedules = null;
+        await service.Folder("main").WriteTextAsync("schedule", "3600 1h", CancellationToken.None);
+
+        await Until.TrueAsync("a backup is verified", () => target.Names().Any(name => name.Contains("/verified/", StringComparison.Ordinal)), seconds: 180);
+    }
+
+    [PostgresFact, Trait("Category", "Slow")]
+    public async Task LastError_SurvivesAKill_OnPostgreSql()
+    {
+        await using var database = await PostgresServer.StartAsync();
+        var arguments = $"--datacenter dc1 --http 127.0.0.1:0 --silo-port {FreePorts.Take()} --gateway-port {FreePorts.Take()} --buckets 2 "
+            + $"--storage postgres --postgres {await database.CreateStoreAsync()} --backup-target main=file:backups";
+        string? error;
+        await using (var first = new SiloRun(_folder.Path, arguments))
+        {
+            using var store = await ConnectAsync(first);
+            await store.Backups.WaitAsync(await store.Backups.CreateAsync());
+
+            // A file in the place of a folder makes every further run fail.
+            var own = Assert.Single(Directory.GetDirectories(Path.Combine(_folder.Path, "backups")));
+            Array.ForEach(Directory.GetDirectories(own), folder => Directory.Delete(folder, recursive: true));
+            await File.WriteAllTextAsync(Path.Combine(own, "runs"), "");
+            await store.Backups.SetScheduleAsync("main", TimeSpan.FromHours(1), "1h");
+            var name = arguments.Split(';').Single(part => part.StartsWith("Database=", StringComparison.Ordinal))["Database=".Length..];
+            await Until.TrueAsync("the error is saved", async () => await database.ExecuteAsync(
+                name, "SELECT bool_or(encode(payloadbinary, 'escape') LIKE '%failed to%') FROM orleansstorage") is true);
+            error = (await store.Backups.ListAsync()).Targets[0].Error;
+            await first.KillAsync();
+            File.Delete(Path.Combine(own, "runs"));
+        }
+
+        await using var second = new SiloRun(_folder.Path, arguments);
+        using var restarted = await ConnectAsync(second);
+        Assert.Contains("runs/", error, StringComparison.Ordinal);
+        Assert.Equal(error, (await restarted.Backups.ListAsync()).Targets[0].Error);
+    }
+
+    private static async Task<HttpStore> ConnectAsync(SiloRun server) =>
+        new(new StoreClientOptions { Endpoints = [.. await server.ReadyAsync(1)], Timeout = TimeSpan.FromMinutes(1) });
+}

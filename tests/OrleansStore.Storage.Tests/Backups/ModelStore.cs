@@ -1,0 +1,108 @@
+using System.Security.Cryptography;
+using System.Text;
+using OrleansStore.Archive.Folders;
+using OrleansStore.Archive.Manifests;
+using OrleansStore.Archive.Reading;
+using OrleansStore.Archive.Writing;
+using OrleansStore.Storage.Encryption;
+
+namespace OrleansStore.Storage.Tests.Backups;
+
+/// <summary>The buckets of one keyspace as sorted dictionaries, which tests back up and compare with backups. A key that starts with "blob" has one.</summary>
+internal sealed class ModelStore(int buckets = 2)
+{
+    public static readonly StoreId Id = new(new UInt128(0x3F9A1C2E_00000001, 2));
+    public static readonly DateTimeOffset Noon = new(2026, 12, 27, 12, 0, 0, TimeSpan.Zero);
+
+    private readonly SortedDictionary<StoreKey, StoreRecord>[] _buckets =
+        [.. Enumerable.Range(0, buckets).Select(_ => new SortedDictionary<StoreKey, StoreRecord>())];
+
+    private readonly ulong[] _indexes = new ulong[buckets];
+
+    public int BlobsRead { get; private set; }
+
+    public static MasterKeys Keys(params char[] digits) =>
+        MasterKeys.Parse(Encoding.ASCII.GetBytes(string.Join('\n', digits.Select(digit => new string(digit, 64)))), "test");
+
+    public static StoreRecord Record(string key, byte[] value) => new()
+    {
+        Key = StoreKey.FromText(key), Value = value, ValueBytes = value.Length, CreateRevision = new(1), ModifyRevision = new(2), Version = 2,
+    };
+
+    public static async Task<List<string>> ReadAsync(StoreFolder folder, BackupId id)
+    {
+        var reader = await BackupReader.OpenAsync(folder, id, CancellationToken.None);
+        List<string> lines = [];
+        foreach (var bucket in reader.Manifest.Keyspaces[0].Buckets)
+        {
+            await foreach (var chunk in reader.ReadAsync(bucket, CancellationToken.None))
+            {
+                foreach (var (record, blob) in chunk)
+                {
+                    lines.Add(Describe(bucket.Number, record, blob is null ? default : await reader.ReadBlobAsync(blob, CancellationToken.None)));
+                }
+            }
+        }
+
+        return lines;
+    }
+
+    public static async Task VerifyAsync(StoreFolder folder, BackupId id) =>
+        await (await BackupReader.OpenAsync(folder, id, CancellationToken.None)).VerifyAsync(null, CancellationToken.None);
+
+    public ModelStore Put(int bucket, string key, string value) => Put(bucket, Record(key, Encoding.UTF8.GetBytes(value)));
+
+    public ModelStore Put(int bucket, StoreRecord record)
+    {
+        _buckets[bucket][record.Key] = record;
+        _indexes[bucket]++;
+        return this;
+    }
+
+    public void Delete(int bucket, StoreKey key) => _indexes[bucket] += _buckets[bucket].Remove(key) ? 1UL : 0;
+
+    public List<string> Describe() =>
+        [.. _buckets.SelectMany((bucket, number) => bucket.Values.Select(record => Describe((uint)number, record, HasBlob(record) ? BlobOf(record) : null)))];
+
+    public async Task<BackupManifest> BackUpAsync(StoreFolder folder, ulong sequence, DateTimeOffset? time = null, Func<Task>? confirm = null)
+    {
+        var (now, token) = (time ?? Noon, CancellationToken.None);
+        var states = _buckets.Zip(_indexes, (bucket, index) => (Records: bucket.Values.ToList(), Index: index)).ToList();
+        var id = sequence == 0 ? BackupId.ForRescue(folder.Store, now) : BackupId.Create(folder.Store, now, sequence);
+        var writer = await BackupWriter.StartAsync(folder, id, token);
+        await (confirm?.Invoke() ?? Task.CompletedTask);
+        var policy = new KeyspacePolicy { Synchronous = ["dc1"], Acknowledge = Acknowledgement.AllSynchronous, History = TimeSpan.FromHours(1) };
+        writer.Begin(now, epoch: 3, [new BackupKeyspace(0, "default", buckets) { Primary = "dc1", Policy = policy }]);
+        foreach (var (number, (records, index)) in states.Index())
+        {
+            if (!writer.TryReuse(new BucketId((uint)number), origin: 1, index))
+            {
+                using var bucket = writer.OpenBucket(new BucketId((uint)number), new BucketPosition(1, index));
+                foreach (var record in records)
+                {
+                    await (HasBlob(record) ? bucket.AddAsync(record, _ => ReadBlob(record), token) : bucket.AddAsync(record, token));
+                }
+
+                await bucket.CompleteAsync(token);
+            }
+        }
+
+        return await writer.CommitAsync(token);
+    }
+
+    private static bool HasBlob(StoreRecord record) => record.Key.Bytes.Span.StartsWith("blob"u8);
+
+    private static byte[] BlobOf(StoreRecord record) => [.. "content of "u8, .. record.Key.Bytes.Span, .. record.Value.Span];
+
+    private static string Describe(uint bucket, StoreRecord record, ReadOnlyMemory<byte> blob) =>
+        $"{bucket} {record.Key.Namespace} {Convert.ToHexString(record.Key.Bytes.Span)} {record.ValueBytes} {Digest(record.Value)} {record.ContentType} "
+        + $"{record.CreateRevision} {record.ModifyRevision} {record.Version} {record.ExpiresAt} {record.Flags} {blob.Length} {Digest(blob)}";
+
+    private static string Digest(ReadOnlyMemory<byte> bytes) => Convert.ToHexString(SHA256.HashData(bytes.Span), 0, 8);
+
+    private ValueTask<ReadOnlyMemory<byte>> ReadBlob(StoreRecord record)
+    {
+        BlobsRead++;
+        return new(BlobOf(record));
+    }
+}
