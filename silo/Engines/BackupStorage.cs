@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
+using OrleansStore.Archive.Targets;
 using OrleansStore.Backup;
 using OrleansStore.Grains.Hosting;
 using OrleansStore.Silo.Settings;
@@ -17,7 +18,7 @@ internal static partial class BackupStorage
         foreach (var folder in options.Targets.Values.Select(BackupBinder.FolderOf).OfType<string>().Where(folder => !Directory.Exists(folder)))
         {
             FileAccessRights.CreateFolder(folder);
-            NativeSync.SyncDirectory(Path.GetDirectoryName(folder)!);
+            FolderBackupTarget.SyncFolder(Path.GetDirectoryName(folder)!);
         }
     }
 

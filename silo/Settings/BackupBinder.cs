@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Amazon.S3;
 using OrleansStore.Archive.Targets;
 using OrleansStore.Backup;
+using OrleansStore.Backup.Cuts;
 using OrleansStore.Silo.Backups;
 using OrleansStore.Storage.Encryption;
 
@@ -46,7 +47,7 @@ internal static partial class BackupBinder
         {
             Targets = targets,
             Keys = values.Text(SettingDefinitions.BackupKeyFile) is { } path ? ReadKeys(raw, path) : null,
-            Hold = values.Duration(SettingDefinitions.BackupHold, BackupOptions.MinHold, BackupOptions.MaxHold) ?? new BackupOptions().Hold,
+            Hold = values.Duration(SettingDefinitions.BackupHold, BackupRunner.MinHold, BackupRunner.MaxHold) ?? BackupRunner.DefaultHold,
         };
     }
 

@@ -1,4 +1,5 @@
 using OrleansStore.Archive.Targets;
+using OrleansStore.Backup.Cuts;
 using OrleansStore.Diagnostics;
 using OrleansStore.Storage.Encryption;
 
@@ -7,9 +8,6 @@ namespace OrleansStore.Backup;
 /// <summary>The places that a datacenter writes backups to and restores them from. All silos of a datacenter need the same ones.</summary>
 public sealed class BackupOptions
 {
-    internal static readonly TimeSpan MinHold = TimeSpan.FromMilliseconds(100);
-    internal static readonly TimeSpan MaxHold = TimeSpan.FromSeconds(5);
-
     private const int MaxTargets = 16;
     private const int MaxNameLength = 63;
 
@@ -20,14 +18,16 @@ public sealed class BackupOptions
     public MasterKeys? Keys { get; init; }
 
     /// <summary>The longest time for which one attempt to take a backup delays writes, from 100 ms to 5 s. Default 500 ms.</summary>
-    public TimeSpan Hold { get; init; } = TimeSpan.FromMilliseconds(500);
+    public TimeSpan Hold { get; init; } = BackupRunner.DefaultHold;
 
     /// <summary>Returns all errors. The list is empty if the options are valid.</summary>
     public IReadOnlyList<string> Validate()
     {
         List<string> errors = [];
         errors.Require(Targets.Count <= MaxTargets, $"There are {Targets.Count} backup targets, but at most {MaxTargets} are allowed.");
-        errors.Require(Hold >= MinHold && Hold <= MaxHold, $"The backup hold {Hold} must be from {MinHold} to {MaxHold}.");
+        errors.Require(
+            Hold >= BackupRunner.MinHold && Hold <= BackupRunner.MaxHold,
+            $"The backup hold {Hold} must be from {BackupRunner.MinHold} to {BackupRunner.MaxHold}.");
         foreach (var name in Targets.Keys)
         {
             errors.Require(

@@ -13,8 +13,17 @@ internal sealed class StoreSource(CliSession session, string? target) : IBackupS
     public async Task<BackupAnswer> ShowAsync(string id, CancellationToken cancellationToken) =>
         await session.Connection.Backups.RunAsync(BackupCalls.Show(id, target), cancellationToken);
 
-    public async Task<long> VerifyAsync(string id, CancellationToken cancellationToken) =>
-        (await OperationProgress.FollowAsync(session, await session.Connection.Backups.VerifyAsync(id, target, cancellationToken), cancellationToken)).Records;
+    public async Task<long> VerifyAsync(string id, CancellationToken cancellationToken)
+    {
+        var started = await session.Connection.Backups.VerifyAsync(id, target, cancellationToken);
+        var done = await OperationProgress.FollowAsync(session, started, cancellationToken);
+        foreach (var note in done.Notes)
+        {
+            session.Notify($"ostore: {note}");
+        }
+
+        return done.Records;
+    }
 
     public async Task<BackupRecordsAnswer> ReadAsync(
         string id, string keyspace, ReadOnlyMemory<byte> prefix, int cursor, CancellationToken cancellationToken) =>

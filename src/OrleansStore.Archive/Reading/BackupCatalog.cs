@@ -41,7 +41,9 @@ internal static class BackupCatalog
     /// <param name="time">The clock for the record.</param>
     /// <param name="progress">Receives the number of records that were checked, and their total.</param>
     /// <param name="cancellationToken">Cancels the verification.</param>
-    public static async Task VerifyAsync(StoreFolder folder, BackupId id, TimeProvider time, Action<long, long> progress, CancellationToken cancellationToken)
+    /// <returns>A warning if the backup is intact but that could not be recorded, as in a target that is read-only. Otherwise null.</returns>
+    public static async Task<string?> VerifyAsync(
+        StoreFolder folder, BackupId id, TimeProvider time, Action<long, long> progress, CancellationToken cancellationToken)
     {
         try
         {
@@ -60,8 +62,16 @@ internal static class BackupCatalog
             throw;
         }
 
-        await folder.WriteTextAsync($"{Area.Verified}/{id}", new WallTime(time.GetUtcNow().ToUnixTimeMilliseconds()).ToString(), cancellationToken);
-        await folder.DeleteAsync($"{Area.Damaged}/{id}", cancellationToken);
+        try
+        {
+            await folder.WriteTextAsync($"{Area.Verified}/{id}", new WallTime(time.GetUtcNow().ToUnixTimeMilliseconds()).ToString(), cancellationToken);
+            await folder.DeleteAsync($"{Area.Damaged}/{id}", cancellationToken);
+            return null;
+        }
+        catch (StoreException failure)
+        {
+            return $"The backup is intact, but this could not be recorded. {failure.Message}";
+        }
     }
 
     private static async Task RecordDamageAsync(StoreFolder folder, BackupId id, StoreException damage, CancellationToken cancellationToken)

@@ -10,6 +10,10 @@ public sealed class FolderBackupTarget : IBackupTarget
     /// <summary>Marks a file that is still being written. A crash leaves it behind, and pruning deletes it.</summary>
     internal const string PartialSuffix = ".partial";
 
+    // EINVAL and EOPNOTSUPP on Linux.
+    private const int InvalidArgument = 22;
+    private const int NotSupported = 95;
+
     private readonly string _root;
 
     /// <summary>Creates the target without accessing the folder.</summary>
@@ -58,6 +62,19 @@ public sealed class FolderBackupTarget : IBackupTarget
     /// <inheritdoc/>
     public Task DeleteAsync(string name, CancellationToken cancellationToken) => RunAsync(() => Delete(PathOf(name)), cancellationToken);
 
+    /// <summary>Makes the entries of a folder durable, if its file system can. SMB shares and some FUSE volumes cannot, and are common for backups.</summary>
+    internal static void SyncFolder(string folder)
+    {
+        try
+        {
+            NativeSync.SyncDirectory(folder);
+        }
+        catch (IOException unsupported) when (unsupported.HResult is InvalidArgument or NotSupported)
+        {
+            // The content of each file is still synced.
+        }
+    }
+
     private static int? Read(string path, Span<byte> buffer)
     {
         try
@@ -105,7 +122,7 @@ public sealed class FolderBackupTarget : IBackupTarget
             throw;
         }
 
-        NativeSync.SyncDirectory(folder);
+        SyncFolder(folder);
         return true;
     }
 
@@ -116,7 +133,7 @@ public sealed class FolderBackupTarget : IBackupTarget
             var parent = Path.GetDirectoryName(folder)!;
             CreateFolder(parent);
             FileAccessRights.CreateFolder(folder);
-            NativeSync.SyncDirectory(parent);
+            SyncFolder(parent);
         }
     }
 
@@ -134,7 +151,7 @@ public sealed class FolderBackupTarget : IBackupTarget
         if (Path.GetRelativePath(_root, folder).Count(character => character == Path.DirectorySeparatorChar) < 2)
         {
             // A manifest must not return after a crash, when its chunks are gone.
-            NativeSync.SyncDirectory(folder);
+            SyncFolder(folder);
         }
         else if (!Directory.EnumerateFileSystemEntries(folder).Any())
         {

@@ -38,11 +38,12 @@ internal sealed class BackupJobs(BackupEnvironment environment, StoreFolder fold
         }
     }
 
-    public Task VerifyAsync(BackupId id, CancellationToken cancellationToken)
+    public async Task VerifyAsync(BackupId id, CancellationToken cancellationToken)
     {
         (operation.Step, operation.Records) = ("verifying", 0);
-        return BackupCatalog.VerifyAsync(
+        var warning = await BackupCatalog.VerifyAsync(
             folder, id, environment.Time, (done, total) => (operation.Records, operation.TotalRecords) = (done, total), cancellationToken);
+        AddNotes(warning is null ? [] : [warning]);
     }
 
     public async Task PruneAsync(RunnerLock held, Retention retention, bool isDryRun, CancellationToken cancellationToken)

@@ -4,7 +4,7 @@ namespace OrleansStore.Backup.Operations;
 
 /// <summary>The state of a long operation at one moment.</summary>
 /// <param name="Id">Its id: 16 hexadecimal digits.</param>
-/// <param name="Kind">What it does, such as <c>backup</c> or <c>restore</c>.</param>
+/// <param name="Kind">The kind of its work, such as <c>backup</c> or <c>restore</c>.</param>
 /// <param name="Target">The name of its target, if it is known.</param>
 /// <param name="Started">The time at which it began.</param>
 internal sealed record OperationStatus(string Id, string Kind, string? Target, DateTimeOffset Started)

@@ -89,6 +89,7 @@ public sealed class PruneTests
         await _store.Put(0, "a", "2").BackUpAsync(Folder, 2);
         var copy = new StoreFolder(_target, new StoreId(Id.Value + 1), keys: null);
         _target.Objects[$"{copy.Store}/chunks/notes.txt"] = _target.Objects[$"{copy.Store}/manifests/.DS_Store"] = _target.Objects["lost+found/x"] = [1];
+        _target.Objects[$"{copy.Store}/manifests/"] = _target.Objects[$"{copy.Store}/chunks/"] = [];
         var before = _target.Names();
 
         await RunAsync(_store, copy, 8);
@@ -144,6 +145,25 @@ public sealed class PruneTests
 
         Assert.Equal(ErrorCode.Unavailable, (await Assert.ThrowsAsync<StoreException>(() => _store.BackUpAsync(folder, 3))).Code);
         Assert.False(Directory.Exists(root.FullName));
+    }
+
+    // Like an SMB share, /proc refuses to sync a directory.
+    [LinuxFact]
+    public void Folder_Works_OnAFileSystemThatCannotSyncDirectories()
+    {
+        Assert.Throws<IOException>(() => Storage.Files.NativeSync.SyncDirectory("/proc"));
+        FolderBackupTarget.SyncFolder("/proc");
+    }
+
+    [Fact]
+    public async Task TargetThatTakesNoWrites_CanStillBeVerifiedAndPruned()
+    {
+        await _store.BackUpAsync(Folder, 1);
+        var id = (await _store.Put(0, "a", "2").BackUpAsync(Folder, 2)).Summary.Id;
+        _target.Before = (action, _) => action == "write" ? throw new IOException("No space left") : Task.CompletedTask;
+
+        Assert.Contains("is intact", await BackupCatalog.VerifyAsync(Folder, id, TimeProvider.System, (_, _) => { }, default), StringComparison.Ordinal);
+        Assert.Equal(1, (await PruneAsync(Folder, _holder = 3)).Objects);
     }
 
     [Fact]
