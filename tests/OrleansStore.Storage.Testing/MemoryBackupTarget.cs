@@ -81,6 +81,6 @@ public sealed class MemoryBackupTarget : IBackupTarget
     private Task EnterAsync(string action, string name, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return Before?.Invoke(action, name) ?? Task.CompletedTask;
+        return Before?.Invoke(action, name).WaitAsync(cancellationToken) ?? Task.CompletedTask;
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using OrleansStore.Storage.Files;
 
@@ -5,6 +6,7 @@ namespace OrleansStore.Archive.Targets;
 
 /// <summary>Stores backups in a folder, with one file for each object. Only the user of the process can read the files.</summary>
 /// <remarks>The folder must exist. It is never created again, because a volume that was unmounted must not be replaced by the disk below it.</remarks>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphore holds no resource, because its wait handle is never used.")]
 public sealed class FolderBackupTarget : IBackupTarget
 {
     /// <summary>Marks a file that is still being written. A crash leaves it behind, and pruning deletes it.</summary>
@@ -14,6 +16,9 @@ public sealed class FolderBackupTarget : IBackupTarget
     private const int InvalidArgument = 22;
     private const int NotSupported = 95;
 
+    private const int MaxThreads = 32;
+
+    private readonly SemaphoreSlim _threads = new(MaxThreads);
     private readonly string _root;
 
     /// <summary>Creates the target without accessing the folder.</summary>
@@ -165,20 +170,27 @@ public sealed class FolderBackupTarget : IBackupTarget
         ? throw new ArgumentException($"'{name}' is not the name of a backup object.", nameof(name))
         : Path.Join(_root, name);
 
-    // File operations block, and a network volume can block for long. They must not occupy the thread pool, which Raft uses.
-    private Task<T> RunAsync<T>(Func<T> operation, CancellationToken cancellationToken) => Task.Factory.StartNew(
-        () =>
+    // File operations block, and a network volume can block for ever. They must neither occupy the thread pool, which Raft uses, nor delay a stop.
+    private async Task<T> RunAsync<T>(Func<T> operation, CancellationToken cancellationToken)
+    {
+        const TaskCreationOptions OwnThread = TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously;
+        await _threads.WaitAsync(cancellationToken);
+        return await Task.Factory.StartNew(() => Run(operation), CancellationToken.None, OwnThread, TaskScheduler.Default).WaitAsync(cancellationToken);
+    }
+
+    private T Run<T>(Func<T> operation)
+    {
+        try
         {
-            try
-            {
-                return Directory.Exists(_root) ? operation() : throw new IOException($"The folder {_root} does not exist.");
-            }
-            catch (UnauthorizedAccessException denied)
-            {
-                throw new IOException(denied.Message, denied);
-            }
-        },
-        cancellationToken,
-        TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
-        TaskScheduler.Default);
+            return Directory.Exists(_root) ? operation() : throw new IOException($"The folder {_root} does not exist.");
+        }
+        catch (UnauthorizedAccessException denied)
+        {
+            throw new IOException(denied.Message, denied);
+        }
+        finally
+        {
+            _threads.Release();
+        }
+    }
 }

@@ -15,6 +15,7 @@ namespace OrleansStore.Backup.Hosting;
 internal sealed class BackupService(BackupOptions options, BackupEnvironment environment) : IBackupLayer, IAsyncDisposable
 {
     private static readonly TimeSpan LockWait = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan SlowTargetWait = TimeSpan.FromSeconds(1);
 
     private volatile StrongBox<StoreId>? _storeId;
 
@@ -68,24 +69,34 @@ internal sealed class BackupService(BackupOptions options, BackupEnvironment env
     public async Task<(string Target, StoreFolder Folder)> FindAsync(BackupId id, string? target, CancellationToken cancellationToken)
     {
         var names = target is null && TargetNames.Count > 0 ? TargetNames : [NameOf(target)];
-        StoreException? failure = null;
-        foreach (var name in names)
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var searches = names.Select(name => (Name: name, Search: StoreFolder.FindAsync(Target(name), id, Keys, stop.Token))).ToList();
+        try
         {
-            try
+            // The first target by name wins, but one that fails or hangs must not hide the backups of the others.
+            var all = Task.WhenAll(searches.Select(each => each.Search));
+            for (var done = false; !done;)
             {
-                if (await StoreFolder.FindAsync(Target(name), id, Keys, cancellationToken) is { } folder)
+                await ((Task)all).WaitAsync(SlowTargetWait, Time, cancellationToken)
+                    .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+                cancellationToken.ThrowIfCancellationRequested();
+                done = all.IsCompleted;
+                foreach (var (name, search) in searches)
                 {
-                    return (name, folder);
+                    if (search.IsCompletedSuccessfully && await search is { } folder)
+                    {
+                        return (name, folder);
+                    }
                 }
             }
-            catch (StoreException unavailable)
-            {
-                // Another target may have the backup.
-                failure ??= unavailable;
-            }
-        }
 
-        throw failure ?? ManifestFiles.NotFound(id, string.Join(" or ", names.Select(name => Target(name).Location)));
+            await all;
+            throw ManifestFiles.NotFound(id, string.Join(" or ", names.Select(name => Target(name).Location)));
+        }
+        finally
+        {
+            stop.Cancel();
+        }
     }
 
     public async Task<BackupReader> OpenAsync(BackupId id, string? target, CancellationToken cancellationToken) =>

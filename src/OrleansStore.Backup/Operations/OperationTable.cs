@@ -108,7 +108,7 @@ internal sealed partial class OperationTable(TimeProvider time, IRandomSource ra
         var status = operation.Status;
         if (error is null)
         {
-            LogSucceeded(status.Kind, status.Id, status.Backup, status.Records);
+            LogSucceeded(status.Kind, status.Id, status.Backup?.ToString() ?? "none", status.Records);
         }
         else
         {
@@ -117,7 +117,7 @@ internal sealed partial class OperationTable(TimeProvider time, IRandomSource ra
     }
 
     [LoggerMessage(9100, LogLevel.Information, "The {Kind} operation {Operation} succeeded: backup {Backup}, {Records} records")]
-    private partial void LogSucceeded(string kind, string operation, BackupId? backup, long records);
+    private partial void LogSucceeded(string kind, string operation, string backup, long records);
 
     [LoggerMessage(EventId = 9101, Message = "The {Kind} operation {Operation} failed: {Reason}")]
     private partial void LogFailed(LogLevel level, Exception? exception, string kind, string operation, string reason);

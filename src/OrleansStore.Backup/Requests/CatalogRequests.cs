@@ -13,25 +13,33 @@ internal sealed class ListBackupsRequest(string? target, int limit) : BackupRequ
 {
     public override string OperationName => "list-backups";
 
-    protected override async Task<IReadOnlyList<ListedTarget>> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken) =>
-        await Task.WhenAll((target is null ? service.TargetNames : [service.NameOf(target)]).Select(name => ListAsync(service, name, cancellationToken)));
+    protected override async Task<IReadOnlyList<ListedTarget>> RunAsync(BackupService service, RequestContext context, CancellationToken cancellationToken)
+    {
+        // A target that hangs gets an error of its own, before the request as a whole times out.
+        using var timeout = new CancellationTokenSource(context.Timeout > TimeSpan.Zero ? context.Timeout * 0.8 : context.Timeout, service.Time);
+        return await Task.WhenAll((target is null ? service.TargetNames : [service.NameOf(target)]).Select(name => ListAsync(service, name, timeout.Token)));
+    }
 
-    private async Task<ListedTarget> ListAsync(BackupService service, string name, CancellationToken cancellationToken)
+    private async Task<ListedTarget> ListAsync(BackupService service, string name, CancellationToken timeout)
     {
         var folder = service.Folder(name);
         var listed = new ListedTarget(name, folder.Location, folder.Store);
         try
         {
-            var (backups, hasMore) = await BackupCatalog.ListAsync(service.Target(name), limit, cancellationToken);
+            var (backups, hasMore) = await BackupCatalog.ListAsync(service.Target(name), limit, timeout);
             listed = listed with { Backups = backups, HasMore = hasMore };
-            var contents = await TargetContents.ReadAsync(folder, cancellationToken);
+            var contents = await TargetContents.ReadAsync(folder, timeout);
             listed = listed with { Schedule = contents.Schedule, NextDue = contents.Schedule?.NextDue(contents.Newest, service.Time.GetUtcNow()) };
-            return listed with { LastError = service.Schedules is { } schedules ? await schedules.GetErrorAsync(name) : null };
+            return listed with { LastError = service.Schedules is { } schedules ? await schedules.GetErrorAsync(name).WaitAsync(timeout) : null };
         }
         catch (StoreException failure)
         {
             // The other targets are still listed.
             return listed with { Error = failure.Message };
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            return listed with { Error = $"The backup target {folder.Location} did not answer within the timeout of the request." };
         }
     }
 }

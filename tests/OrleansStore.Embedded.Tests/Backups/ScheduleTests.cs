@@ -13,18 +13,19 @@ using OrleansStore.Storage.Testing;
 
 namespace OrleansStore.Embedded.Tests.Backups;
 
-/// <summary>Three datacenters share one target, in virtual time.</summary>
+/// <summary>Three datacenters share their targets, in virtual time.</summary>
 [Trait("Category", "Simulation")]
 public sealed class ScheduleTests : IDisposable
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     private readonly MemoryBackupTarget _target = new();
+    private readonly MemoryBackupTarget _idle = new();
     private readonly VirtualDatacenters _store;
 
     public ScheduleTests()
     {
-        var options = new BackupOptions { Targets = new Dictionary<string, IBackupTarget> { ["main"] = _target } };
+        var options = new BackupOptions { Targets = new Dictionary<string, IBackupTarget> { ["main"] = _target, ["idle"] = _idle } };
         _store = new VirtualDatacenters(3, seed: 1, buckets: 2, backup: options);
         _store.Run(1, (store, context) => store.WriteAsync(Transaction.Of(Operation.Put(StoreKey.FromText("a"), default)), default, context, default));
     }
@@ -66,7 +67,7 @@ public sealed class ScheduleTests : IDisposable
         Assert.Single(Execute(1, new ListOperationsRequest()));
         Assert.EndsWith("/schedule", Assert.Single(_target.Names()), StringComparison.Ordinal);
         _target.Before = null;
-        Assert.Null(Finish(2, Execute(2, new CreateBackupRequest(null))).Error);
+        Assert.Null(Finish(2, Execute(2, new CreateBackupRequest("main"))).Error);
         _store.World.RunFor(Minute);
         Assert.Null(List(1).LastError);
     }
@@ -91,19 +92,32 @@ public sealed class ScheduleTests : IDisposable
         var isStuck = false;
         _target.Before = (action, name) =>
             (isStuck |= action == "read" && name.Contains("/chunks/", StringComparison.Ordinal)) ? new TaskCompletionSource().Task : Task.CompletedTask;
-        Execute(1, new CreateBackupRequest(null));
+        Execute(1, new CreateBackupRequest("main"));
         _store.World.RunUntil(() => isStuck, Minute);
         _target.Before = null;
-        var second = Execute(2, new CreateBackupRequest(null));
+        var second = Execute(2, new CreateBackupRequest("main"));
         _store.World.RunFor(0.5 * Minute);
         Assert.Equal("waiting", Execute(2, new GetOperationRequest(second.Id, TimeSpan.Zero)).Step);
 
         _store.Kill(1, CrashLoss.All);
         var backup = Finish(2, second).Backup;
-        Assert.Null(Finish(3, Execute(3, new PruneBackupsRequest(null, Retention.Parse("0h"), isDryRun: false))).Error);
+        Assert.Null(Finish(3, Execute(3, new PruneBackupsRequest("main", Retention.Parse("0h"), isDryRun: false))).Error);
 
         Assert.Equal([Area.Chunks, Area.Manifests], _target.Names().Select(name => name.Split('/')[1]));
         Assert.All(_target.Names(), name => Assert.Contains($"{backup}", name, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void TargetThatHangs_HidesNoBackupOfAnother()
+    {
+        var id = Finish(1, Execute(1, new CreateBackupRequest("main"))).Backup!.Value;
+
+        _idle.Before = (_, _) => new TaskCompletionSource().Task;
+
+        var targets = Execute(1, new ListBackupsRequest(null, 100));
+        Assert.Contains("did not answer", targets[0].Error, StringComparison.Ordinal);
+        Assert.Equal(id, Assert.Single(targets[1].Backups).Id);
+        Assert.Null(Finish(1, Execute(1, new VerifyBackupRequest(id, null))).Error);
     }
 
     [Fact]
@@ -117,7 +131,7 @@ public sealed class ScheduleTests : IDisposable
 
     private void Schedule(TimeSpan every, string keep) => Execute(1, new SetScheduleRequest("main", new BackupSchedule(every, Retention.Parse(keep))));
 
-    private ListedTarget List(int datacenter) => Assert.Single(Execute(datacenter, new ListBackupsRequest(null, 100)));
+    private ListedTarget List(int datacenter) => Assert.Single(Execute(datacenter, new ListBackupsRequest("main", 100)));
 
     private T Execute<T>(int datacenter, StoreRequest<T> request) => _store.Run(datacenter, (store, context) => store.ExecuteAsync(request, context, default));
 
