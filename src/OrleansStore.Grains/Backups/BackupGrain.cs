@@ -36,13 +36,12 @@ internal sealed partial class BackupGrain(
             return Task.CompletedTask;
         }
 
-        var checking = scheduler.CheckAsync(maxAge);
-        if (!checking.IsCompleted && _registering.IsCompleted)
+        if (_registering.IsCompleted)
         {
             _registering = RegisterAsync();
         }
 
-        return checking;
+        return scheduler.CheckAsync(maxAge);
     }
 
     public Task<string?> GetErrorAsync() => Task.FromResult(Open()?.Error);
