@@ -22,11 +22,18 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
     public Task<KeyspaceStatus> PutAsync(KeyspaceWish spec, CancellationToken cancellationToken) => _agreement.InTimeAsync(async token =>
     {
         var isNew = false;
+        Keyspace? proposed = null;
         spec = spec.Primary == KeyspaceWish.Here && !uplink.Topology.Datacenters.Any(static each => each.Name == KeyspaceWish.Here)
             ? spec with { Primary = uplink.Local.Name }
             : spec;
         var next = await _agreement.ChangeAsync(topology =>
         {
+            // This runs again on the topology that was chosen. If that has the proposed change, the condition of the spec must not refuse it.
+            if (proposed is not null && IsSameChange(proposed, topology.FindKeyspace(spec.Name)))
+            {
+                return topology;
+            }
+
             var granted = KeyspacePlan.Put(topology, spec, new MemberDirectory(uplink).Current);
             if (granted.FindKeyspace(spec.Name) is { Rules.HasFileSettings: true } && uplink.FeatureFloor < FeatureLevels.Restore)
             {
@@ -37,6 +44,7 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
             }
 
             isNew |= granted.LastKeyspace != topology.LastKeyspace;
+            proposed = granted.FindKeyspace(spec.Name);
             return granted;
         }, token);
         await _agreement.UntilAsync(next.Epoch, holders => IsMajority(next, holders), token);
@@ -70,6 +78,10 @@ internal sealed class KeyspaceChanges(BucketSilo silo, IDatacenterUplink uplink,
             : throw new StoreException(ErrorCode.Unavailable, "Too few datacenters answered, so the list of keyspaces may be incomplete. Try again.",
                 isTransient: true);
     }
+
+    private static bool IsSameChange(Keyspace proposed, Keyspace? chosen) => chosen is { State: KeyspaceState.Active }
+        && (chosen.Id, chosen.Changed, chosen.BucketCount, chosen.Primary, chosen.Layout, chosen.Rules)
+        == (proposed.Id, proposed.Changed, proposed.BucketCount, proposed.Primary, proposed.Layout, proposed.Rules);
 
     private static bool IsMajority(Topology topology, int datacenters) => datacenters > topology.Datacenters.Length / 2;
 

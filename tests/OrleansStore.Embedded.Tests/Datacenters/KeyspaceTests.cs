@@ -128,6 +128,19 @@ public sealed class KeyspaceTests
         store.Stop();
     }
 
+    [Fact]
+    public void ConditionalPut_Succeeds_Once()
+    {
+        using var store = new VirtualDatacenters(3, seed: 4, buckets: 8);
+        var created = Put(store, 1, new KeyspaceWish(Orders) { Buckets = 4, Expected = Epoch.None });
+        var change = new KeyspaceWish(Orders) { Primary = "dc2", Expected = created.Changed };
+
+        Assert.True(created.IsNew);
+        Assert.Equal("dc2", Put(store, 2, change).Primary);
+        Assert.Equal(ErrorCode.PreconditionFailed, Refuse(() => Put(store, 2, change)));
+        store.Stop();
+    }
+
     // Every bucket has to be known to do without the one that goes: also those of other keyspaces.
     [Fact]
     public void Keyspace_MovesWithTheDatacenters()
