@@ -4,6 +4,7 @@ using OrleansStore.Datacenters.Uplinks;
 using OrleansStore.Files;
 using OrleansStore.Files.Blocks;
 using OrleansStore.Files.Keeping.Hosting;
+using OrleansStore.Files.Silos;
 using OrleansStore.Files.Sweeping;
 using OrleansStore.Files.Transfer;
 using OrleansStore.Placement;
@@ -46,6 +47,8 @@ internal sealed class DatacenterFiles : IAsyncDisposable
             CopyBytesPerSecond = options.Buckets.CopyBytesPerSecond,
         });
         Router = router;
+        var startedAt = environment.Time.GetTimestamp();
+        Node.Control.SiloReport = () => SiloReport.Of(router, Node.Context.Environment.Silo, environment.Time.GetElapsedTime(startedAt)).Encode();
         Keeping = new KeepingService(
             new KeepingEnvironment(
                 uplink.Local.Id, router, contents, Node.Control, () => uplink.FeatureFloor >= FeatureLevels.Restore, environment.Random, environment.Logger),

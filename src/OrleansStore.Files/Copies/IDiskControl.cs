@@ -22,6 +22,9 @@ internal interface IDiskControl
     /// <summary>Returns the answers of all silos of the store, including this one. Those that stay silent for two seconds are left out.</summary>
     ValueTask<ImmutableArray<ReadOnlyMemory<byte>>> AskSilosAsync(CancellationToken cancellationToken);
 
+    /// <summary>As <see cref="AskSilosAsync"/>, but returns the encoded reports of their health and traffic.</summary>
+    ValueTask<ImmutableArray<ReadOnlyMemory<byte>>> CollectSiloReportsAsync(CancellationToken cancellationToken);
+
     /// <summary>Has a disk of this process refuse or accept new copies. Any other disk is ignored.</summary>
     void SetDraining(DiskId disk, bool isDraining);
 

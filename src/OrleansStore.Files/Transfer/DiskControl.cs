@@ -23,6 +23,9 @@ internal sealed class DiskControl(TransferContext context) : IDiskControl
 
     public Func<byte[]>? SiloAnswer { get; set; }
 
+    /// <summary>Produces the report of this process for <see cref="CollectSiloReportsAsync"/>. It must not block.</summary>
+    public Func<byte[]>? SiloReport { get; set; }
+
     public ImmutableArray<DiskReport> Reports
     {
         get
@@ -65,22 +68,20 @@ internal sealed class DiskControl(TransferContext context) : IDiskControl
         }
     }
 
-    public async ValueTask<ImmutableArray<ReadOnlyMemory<byte>>> AskSilosAsync(CancellationToken cancellationToken)
-    {
-        await ConnectAsync(cancellationToken);
-        List<BlockChannel> channels = [.. context.Neighbors.ListChannels(toSilos: true), .. context.Neighbors.ListChannels(toSilos: false)];
-        List<ReadOnlyMemory<byte>> answers = [];
-        await AskAsync(channels, StatusTimeout, answer => answers.Add(answer), cancellationToken);
-        return [.. answers];
-    }
+    public ValueTask<ImmutableArray<ReadOnlyMemory<byte>>> AskSilosAsync(CancellationToken cancellationToken) =>
+        AskAllAsync(DiskRequestKind.Status, cancellationToken);
+
+    public ValueTask<ImmutableArray<ReadOnlyMemory<byte>>> CollectSiloReportsAsync(CancellationToken cancellationToken) =>
+        AskAllAsync(DiskRequestKind.SiloReports, cancellationToken);
 
     /// <summary>Passes on the answer of this process, and those of the silos behind some neighbors. Silent ones are left out.</summary>
-    public async ValueTask AskAsync(List<BlockChannel> channels, TimeSpan timeout, Action<byte[]> collect, CancellationToken cancellationToken)
+    public async ValueTask AskAsync(
+        DiskRequestKind kind, List<BlockChannel> channels, TimeSpan timeout, Action<byte[]> collect, CancellationToken cancellationToken)
     {
-        var streams = channels.ConvertAll(static channel => channel.Open(new DiskRequest(DiskRequestKind.Status).Encode()));
+        var streams = channels.ConvertAll(channel => channel.Open(new DiskRequest(kind).Encode()));
         try
         {
-            if (SiloAnswer?.Invoke() is { Length: <= MaxStatusBytes } own)
+            if ((kind == DiskRequestKind.Status ? SiloAnswer : SiloReport)?.Invoke() is { Length: <= MaxStatusBytes } own)
             {
                 collect(own);
             }
@@ -131,6 +132,15 @@ internal sealed class DiskControl(TransferContext context) : IDiskControl
         {
             // The caller notices which silos are missing from the answers.
         }
+    }
+
+    private async ValueTask<ImmutableArray<ReadOnlyMemory<byte>>> AskAllAsync(DiskRequestKind kind, CancellationToken cancellationToken)
+    {
+        await ConnectAsync(cancellationToken);
+        List<BlockChannel> channels = [.. context.Neighbors.ListChannels(toSilos: true), .. context.Neighbors.ListChannels(toSilos: false)];
+        List<ReadOnlyMemory<byte>> answers = [];
+        await AskAsync(kind, channels, StatusTimeout, answer => answers.Add(answer), cancellationToken);
+        return [.. answers];
     }
 
     private async ValueTask<byte[]?> ExecuteAsync(IDisk disk, DiskRequest request, CancellationToken cancellationToken)

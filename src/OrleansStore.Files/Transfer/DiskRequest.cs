@@ -102,7 +102,7 @@ internal sealed record DiskRequest(DiskRequestKind Kind, BlockHome Home, BlockSh
 
     private bool IsValid() => Kind switch
     {
-        DiskRequestKind.Reports or DiskRequestKind.Status => true,
+        DiskRequestKind.Reports or DiskRequestKind.Status or DiskRequestKind.SiloReports => true,
         DiskRequestKind.Drop or DiskRequestKind.Scrub => !Copies.IsEmpty,
         DiskRequestKind.Verify or DiskRequestKind.Fetch or DiskRequestKind.FetchAsIs => !Copies.IsEmpty && Block.IsValid,
         DiskRequestKind.Write => !Copies.IsEmpty && Block.IsValid && Rest.Length <= FrameFormat.MaxBytes,

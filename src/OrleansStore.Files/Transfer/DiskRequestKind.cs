@@ -27,4 +27,7 @@ internal enum DiskRequestKind : byte
 
     /// <summary>Collects the status of silos. There is one result for each silo.</summary>
     Status = 9,
+
+    /// <summary>As <see cref="Status"/>, but collects the health and the traffic of the silos.</summary>
+    SiloReports = 10,
 }

@@ -47,8 +47,8 @@ internal sealed class DiskServer(TransferContext context, DiskControl control, b
             case DiskRequestKind.Read:
                 await ReadAsync(stream, request, cancellationToken);
                 break;
-            case DiskRequestKind.Status:
-                await AnswerAsync(stream, cancellationToken);
+            case DiskRequestKind.Status or DiskRequestKind.SiloReports:
+                await AnswerAsync(stream, request.Kind, cancellationToken);
                 break;
             default:
                 if (await control.ExecuteAsync(request, cancellationToken) is { } result)
@@ -60,11 +60,11 @@ internal sealed class DiskServer(TransferContext context, DiskControl control, b
         }
     }
 
-    private async Task AnswerAsync(BlockStream stream, CancellationToken cancellationToken)
+    private async Task AnswerAsync(BlockStream stream, DiskRequestKind kind, CancellationToken cancellationToken)
     {
         // The question crosses one link at most. A silo that it reaches from the holder of the links has no links, so it ends there.
         var onward = context.Neighbors.ListChannels(toSilos: !isSilo);
-        await control.AskAsync(onward, StatusTimeout, answer => stream.Send(MessageKind.Result, answer), cancellationToken);
+        await control.AskAsync(kind, onward, StatusTimeout, answer => stream.Send(MessageKind.Result, answer), cancellationToken);
     }
 
     private async Task ReportAsync(BlockStream stream, CancellationToken cancellationToken)

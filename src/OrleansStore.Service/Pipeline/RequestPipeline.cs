@@ -75,7 +75,7 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
 
         if (!request.TryAdmit(router, out var slots, out var refusal))
         {
-            router.Metrics.CountRequest(request.OperationName!, nameof(WriteStatus.Throttled), TimeSpan.Zero);
+            Count(context, request.OperationName!, nameof(WriteStatus.Throttled), TimeSpan.Zero);
             return refusal;
         }
 
@@ -146,8 +146,17 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
             slots?.Exit();
             if (request.OperationName is { } operation)
             {
-                router.Metrics.CountRequest(operation, status, router.Now - started);
+                Count(context, operation, status, router.Now - started);
             }
+        }
+    }
+
+    private void Count(in RequestContext context, string operation, string status, TimeSpan duration)
+    {
+        router.Metrics.CountRequest(operation, status, duration);
+        if (context.Principal is not InternalPrincipal)
+        {
+            router.Metrics.Totals.Count(operation, status, duration);
         }
     }
 }

@@ -48,6 +48,9 @@ internal sealed class RouterMetrics : IDisposable
             "Reasons why the datacenter is not ready, and warnings, by code.");
     }
 
+    /// <summary>The requests of callers, without those that the store makes itself.</summary>
+    public RequestTotals Totals { get; } = new();
+
     /// <summary>Counts the end of a request.</summary>
     /// <param name="operation">The name of the operation.</param>
     /// <param name="status">The name of its status.</param>

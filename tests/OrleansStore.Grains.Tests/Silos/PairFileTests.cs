@@ -5,6 +5,7 @@ using OrleansStore.Files;
 using OrleansStore.Files.Contents;
 using OrleansStore.Files.Names;
 using OrleansStore.Files.Requests;
+using OrleansStore.Files.Silos;
 using OrleansStore.Grains.Tests.Harness;
 using OrleansStore.Integration.Harness;
 using OrleansStore.Service;
@@ -75,6 +76,7 @@ public sealed class PairFileTests : IDisposable
             Assert.InRange((await engines[i].Store.ExecuteAsync(put, Context, CancellationToken.None)).Durability, 2, 3);
             Assert.Equal(BytesOf(i), await ReadAsync(engines[(i + 3) % engines.Length].Store, $"{prefix}-{i}"));
             Assert.Equal(engines.Length, (await engines[i].Files!.Runtime.Disks.AskSilosAsync(CancellationToken.None)).Length);
+            Assert.Equal(engines.Length, (await engines[i].Store.ExecuteAsync(new ListSilosRequest(), Context, CancellationToken.None)).Length);
         }
     }
 
