@@ -62,6 +62,7 @@ internal sealed partial class ReadyAnnouncer(TextWriter output, ILoggerFactory l
         {
             var address = _announced.Keys.MinBy(static each => each.Name, StringComparer.Ordinal)!.Address;
             var trust = address.StartsWith("https:", StringComparison.Ordinal) ? "--cacert AUTHORITY_FILE " : string.Empty;
+            await output.WriteLineAsync($"Web console: {address}/console/");
             await output.WriteLineAsync(
                 $"{(dataDirectory is null ? string.Empty : $"Data in {Path.GetFullPath(dataDirectory)}. ")}Try: " +
                 $"curl {trust}-X PUT {address}/v1/kv/greeting -d hello");

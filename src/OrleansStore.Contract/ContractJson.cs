@@ -83,7 +83,7 @@ internal static class ContractJson
     ])]
 [JsonSerializable(typeof(ProblemAnswer)), JsonSerializable(typeof(ProblemSummary))]
 [JsonSerializable(typeof(RootAnswer)), JsonSerializable(typeof(LiveAnswer)), JsonSerializable(typeof(ReadyAnswer)), JsonSerializable(typeof(StatusAnswer))]
-[JsonSerializable(typeof(StopReport)), JsonSerializable(typeof(OkToStopAnswer))]
+[JsonSerializable(typeof(StopReport)), JsonSerializable(typeof(OkToStopAnswer)), JsonSerializable(typeof(SilosAnswer))]
 [JsonSerializable(typeof(EndpointsAnswer)), JsonSerializable(typeof(TopologyAnswer)), JsonSerializable(typeof(VersionAnswer))]
 [JsonSerializable(typeof(PutAnswer)), JsonSerializable(typeof(IncrementAnswer)), JsonSerializable(typeof(ScanAnswer)), JsonSerializable(typeof(WatchAnswer))]
 [JsonSerializable(typeof(UserBody)), JsonSerializable(typeof(UsersAnswer)), JsonSerializable(typeof(RoleBody)), JsonSerializable(typeof(RolesAnswer))]

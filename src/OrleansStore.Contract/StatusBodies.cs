@@ -9,7 +9,7 @@ namespace OrleansStore.Contract;
 internal sealed record RootAnswer(string Service, string Datacenter, RootLinks Links);
 
 /// <summary>The paths of the main resources.</summary>
-internal sealed record RootLinks(string Keys, string Status, string Ready, string Live, string Metrics, string Openapi);
+internal sealed record RootLinks(string Keys, string Status, string Ready, string Live, string Metrics, string Openapi, string? Console = null);
 
 /// <summary>The process answers requests.</summary>
 /// <param name="Status">Always <c>live</c>.</param>

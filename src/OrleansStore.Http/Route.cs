@@ -14,6 +14,7 @@ internal sealed class Route
     public const string LeasePrefix = "/v1/leases/";
     public const string DatacenterPrefix = "/v1/datacenters/";
     public const string KeyspacePrefix = "/v1/keyspaces/";
+    public const string ConsolePrefix = "/console/";
 
     /// <summary>The path suffix for keep-alives. A lock name with this ending must have its slash escaped.</summary>
     public const string KeepAliveSuffix = "/keep-alive";

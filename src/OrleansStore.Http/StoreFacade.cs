@@ -82,7 +82,8 @@ internal sealed partial class StoreFacade : IDisposable
 
     private Task HandleAsync(HttpContext http, RequestDelegate next, RequestTarget target, Endpoint? endpoint)
     {
-        if ((endpoint is null || target.Path is "/") && http.GetEndpoint() is not null)
+        // An application may have its own pages at these paths.
+        if ((endpoint is null || target.Path is "/" || target.Path.StartsWith("/console", StringComparison.Ordinal)) && http.GetEndpoint() is not null)
         {
             return PassAsync(http, next);
         }

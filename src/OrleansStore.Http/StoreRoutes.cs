@@ -14,6 +14,7 @@ using OrleansStore.Http.Routing;
 using OrleansStore.Http.Scans;
 using OrleansStore.Http.Transactions;
 using OrleansStore.Http.Watches;
+using OrleansStore.Http.WebConsole;
 using static OrleansStore.Http.OpenApi.ApiParameter;
 using static OrleansStore.Http.OpenApi.ApiParameters;
 using static OrleansStore.Http.Problems.ProblemTypes;
@@ -39,6 +40,7 @@ internal static class StoreRoutes
         BackupRoutes.Map(api with { Tag = "backups" });
         AccessRoutes.Map(api with { Tag = "access" });
         MapMonitoring(api with { IsGuarded = false }, metrics, openApi, stopping);
+        MapConsole(api with { Tag = "console", IsGuarded = false, Entry = RouteEntry.Open });
     }
 
     private static void MapKeys(RouteGroup api, CancellationToken stopping)
@@ -192,6 +194,14 @@ internal static class StoreRoutes
             .Returns<EncryptionAnswer>().Fails(PreconditionFailed);
     }
 
+    private static void MapConsole(RouteGroup api)
+    {
+        api.Get("/console", "openConsole", ConsoleHandler.RedirectAsync, "Leads to the web console.").Returns(302, "The console is at `console/`.");
+        api.Get("/console/{**file}", "getConsoleFile", ConsoleHandler.SendAsync, "Returns a static file of the web console.")
+            .With(new ApiParameter("file", "The path of the file; empty for the page.", ApiLocation.Path))
+            .Returns(200, "OK.", "*/*").Returns(304, "The caller already has this file.").Fails(NotFound, Unavailable);
+    }
+
     // These routes answer even when the store is overloaded, and wake no bucket.
     private static void MapMonitoring(RouteGroup api, MetricsHandler metrics, OpenApiHandler openApi, CancellationToken stopping)
     {
@@ -199,6 +209,8 @@ internal static class StoreRoutes
         var (open, optional) = (api with { Entry = RouteEntry.Open }, api with { Entry = RouteEntry.Optional });
         var monitor = api with { Entry = RouteEntry.Monitor };
         each.Get("/v1/status", "getStatus", StatusHandler.HandleAsync, "Shows this datacenter's view of the store.").Returns<StatusAnswer>().Fails(BadRequest);
+        api.Get("/v1/silos", "listSilos", SilosHandler.HandleAsync, "Shows the health, the links and the traffic of every silo that responds.")
+            .Returns<SilosAnswer>().Fails(BadRequest, Unavailable);
         api.Get("/v1/version", "getVersion", VersionHandler.ReadAsync, "Shows the release of each datacenter, and whether a downgrade is possible.")
             .Returns<VersionAnswer>().Fails(BadRequest, Unavailable);
         api.Get("/v1/topology", "getTopology", TopologyHandler.ReadAsync, "Shows the datacenters and the progress of bucket moves.")

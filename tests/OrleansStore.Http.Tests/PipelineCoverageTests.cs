@@ -17,7 +17,7 @@ public sealed class PipelineCoverageTests
     private const string Lease = "00000000000000000000000000000001";
 
     // These describe the process and not the data, so they make no request.
-    private static readonly string[] WithoutRequest = ["getRoot", "getOpenApi", "getLive", "getReady", "getMetrics"];
+    private static readonly string[] WithoutRequest = ["getRoot", "getOpenApi", "getLive", "getReady", "getMetrics", "openConsole", "getConsoleFile"];
 
     // Valid requests for the operations for which the template alone is not one. {token} is the token of a held lock.
     private static readonly Dictionary<string, (string Path, string? Body)[]> Samples = new()

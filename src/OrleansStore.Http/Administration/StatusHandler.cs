@@ -26,6 +26,8 @@ internal static class StatusHandler
         }
     }
 
+    public static string NameOf(LinkState state) => state switch { LinkState.Up => "up", LinkState.Refused => "refused", _ => "down" };
+
     private static StatusAnswer ToAnswer(StoreStatus status, string? engine) => new(
         status.Datacenter,
         status.StoreId == StoreId.None ? null : status.StoreId.ToString(),
@@ -39,8 +41,8 @@ internal static class StatusHandler
         engine);
 
     private static LinkEntry ToEntry(LinkStatus link, string peer) => new(
-        peer, link.State switch { LinkState.Up => "up", LinkState.Refused => "refused", _ => "down" }, link.Reason, Milliseconds(link.RoundTrip),
-        Milliseconds(link.Skew), link.QueuedBytes, link.Refused, link.Bytes.Sent, link.Bytes.Received);
+        peer, NameOf(link.State), link.Reason, Milliseconds(link.RoundTrip), Milliseconds(link.Skew), link.QueuedBytes, link.Refused,
+        link.Bytes.Sent, link.Bytes.Received);
 
     private static BucketEntry ToEntry(BucketStatus bucket) => new(
         bucket.Id.Packed, bucket.Primary, bucket.Leader, bucket.Term.Value, bucket.Commit.Value, bucket.Applied.Value, bucket.State, bucket.Replicas);

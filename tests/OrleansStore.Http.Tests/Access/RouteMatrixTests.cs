@@ -111,6 +111,7 @@ public sealed class RouteMatrixTests(SecuredStore store)
         ["abortRestores"] = new(Who.Admin),
         ["rescueSurvivors"] = new(Who.Admin) { IsBadRequest = true },
         ["getStatus"] = new(Monitors),
+        ["listSilos"] = new(Monitors),
         ["getVersion"] = new(Monitors),
         ["getTopology"] = new(Monitors),
         ["getOperation"] = new(Monitors, "/v1/operations/1"),
@@ -120,6 +121,8 @@ public sealed class RouteMatrixTests(SecuredStore store)
         ["getReady"] = new(Everyone),
         ["getOpenApi"] = new(Everyone),
         ["getRoot"] = new(Everyone),
+        ["openConsole"] = new(Everyone),
+        ["getConsoleFile"] = new(Everyone, "/console/"),
     };
 
     [Flags]

@@ -1,0 +1,27 @@
+using OrleansStore.Contract;
+using OrleansStore.Files.Silos;
+using OrleansStore.Http.Replies;
+using OrleansStore.Service.Availability;
+using OrleansStore.Service.Routing;
+
+namespace OrleansStore.Http.Administration;
+
+/// <summary>Shows the health and the traffic of every silo, so that a caller needs only one address. Wakes no bucket.</summary>
+internal static class SilosHandler
+{
+    public static async Task HandleAsync(Exchange exchange)
+    {
+        exchange.ReadQuery();
+        var reports = await exchange.AdministerAsync(new ListSilosRequest());
+        await Reply.LongJsonAsync(exchange, new SilosAnswer(exchange.Facade.Store.Datacenter, RequestTotals.BoundsMs, [.. reports.Select(ToEntry)]));
+    }
+
+    private static SiloEntry ToEntry(SiloReport report)
+    {
+        var readiness = new Readiness([.. report.Reasons]);
+        var links = report.Links.Select(static link => new SiloLinkEntry(link.Peer, StatusHandler.NameOf(link.State), link.Reason, link.RoundTripMs));
+        return new(
+            report.Datacenter, report.Silo, report.UptimeMs, readiness.IsReady, HealthHandler.ReasonsOf(readiness), [.. links], report.Reads, report.Writes,
+            report.Failed);
+    }
+}

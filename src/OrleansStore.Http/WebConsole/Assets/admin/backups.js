@@ -1,0 +1,140 @@
+import { call, get, segment } from '../api/http.js';
+import { ask, confirm } from '../ui/dialogs.js';
+import { h } from '../ui/dom.js';
+import { bytes, count, duration, number, time } from '../ui/format.js';
+import { field, input } from '../ui/forms.js';
+import { notice, toast } from '../ui/notices.js';
+import { badge, button, card, code, empty, facts, heading, meter, muted, region, rowButton, table } from '../ui/widgets.js';
+
+const POLL_MS = 2000;
+const MAX_OPERATIONS = 8;
+
+const noTarget = () => ['No target is set up. Start the servers with ', h('code', {}, '--backup-target NAME=file:DIR'), '.'];
+const ageOf = backup => `${duration(Math.max(0, Date.now() - Date.parse(backup.time)) / 1000)} ago`;
+const describeSchedule = ({ schedule }) => (schedule ? `every ${schedule.every}, keeps ${schedule.keep}` : 'no schedule');
+
+const ownOf = (target, backups) => backups.filter(backup => backup.target === target.name && backup.own);
+const failureOf = (target, backups) => target.error ?? target.lastError ?? ownOf(target, backups)[0]?.damage;
+
+/** Returns the findings for the overview. The silos do not report them, because they would have to read the targets. */
+export const findBackupProblems = ({ targets, backups }) => targets.filter(target => failureOf(target, backups)).map(target => ({
+  level: 'warning',
+  title: `Backups to ${target.name} are failing`,
+  detail: failureOf(target, backups),
+  advice: 'Check the target, and take a new backup under Backups.',
+}));
+
+/** Shows the newest usable backup of each target, for the overview. */
+export function drawBackupSummary({ targets, backups }) {
+  const drawTarget = target => {
+    const newest = ownOf(target, backups).find(backup => !backup.damage);
+    return h('div', {},
+      h('p.lead', {}, newest ? `Last one ${ageOf(newest)} ` : 'No backup ', failureOf(target, backups) && badge('critical', 'failing')),
+      h('p.muted', {}, `${target.name}: ${describeSchedule(target)}`),
+      newest && h('p.muted', {}, `${count(newest.records, 'record')}, ${bytes(newest.storedBytes)}`));
+  };
+  return h('div.stack', {}, targets.length > 0 ? targets.map(drawTarget) : [h('p.lead', {}, 'No backups'), h('p.muted', {}, noTarget())]);
+}
+
+function editSchedule({ name, schedule }) {
+  const [every, keep] = [schedule?.every ?? '1h', schedule?.keep ?? '24h,14d,8w'].map(value => input({ value, required: true }));
+  return ask({
+    title: `Schedule for ${name}`,
+    content: [field('Every', every, 'Such as 1h or 1d.'), field('Keep', keep, 'Such as 24h,14d,8w. Each run deletes the backups that this does not keep.')],
+    action: 'Save',
+    submit: () => call('PUT', `v1/backup-schedules/${segment(name)}`, { json: { every: every.value.trim(), keep: keep.value.trim() } }),
+  });
+}
+
+const removeSchedule = ({ name }) => confirm({
+  title: `Stop the schedule for ${name}?`,
+  text: 'The store takes no further backups to this target by itself. The existing ones stay.',
+  action: 'Stop',
+  submit: () => call('DELETE', `v1/backup-schedules/${segment(name)}`),
+});
+
+const remove = backup => confirm({
+  title: 'Delete this backup?',
+  text: ['The state of ', time(backup.time), ' can then no longer be restored from ', code(backup.id), '.'],
+  action: 'Delete',
+  submit: () => call('DELETE', `v1/backups/${segment(backup.id)}`, { query: { target: encodeURIComponent(backup.target) } }),
+});
+
+function stateOf(backup) {
+  return [
+    backup.damage ? badge('critical', 'damaged') : backup.verified ? badge('good', 'verified') : badge('unknown', 'not verified'),
+    backup.encrypted && badge('info', 'encrypted'), !backup.consistent && badge('warning', 'rescue'), !backup.own && badge('warning', 'other store'),
+  ];
+}
+
+function targetCard(target, backups, changing) {
+  const query = { target: encodeURIComponent(target.name) };
+  const verify = backup => call('POST', `v1/backups/${segment(backup.id)}/verify`, { query });
+  const buttonsOf = backup => [
+    rowButton('Verify', backup.id, changing(() => verify(backup), 'The check has begun.')),
+    backup.own && rowButton('Delete', backup.id, changing(() => remove(backup), 'The deletion has begun.'), 'danger'),
+  ];
+  const actions = [
+    target.schedule && button('Stop the schedule…', changing(() => removeSchedule(target), 'Stopped the schedule.'), { kind: 'small.danger' }),
+    button('Schedule…', changing(() => editSchedule(target), 'Saved the schedule.'), { kind: 'small' }),
+    button('Back up now', changing(() => call('POST', 'v1/backups', { query }), 'The backup has begun.'), { kind: 'small.primary' }),
+  ];
+  return card(target.name, actions,
+    h('div.stack', {},
+      facts([['Location', code(target.location)], ['Schedule', describeSchedule(target)], ['Next', target.nextDue && time(target.nextDue)]]),
+      [target.error, target.lastError].filter(Boolean).map(failure => notice('critical', failure))),
+    table([
+      ['Time', backup => time(backup.time)],
+      ['Id', backup => code(backup.id), 'wide'],
+      ['State', backup => [stateOf(backup), backup.damage && h('p.muted', {}, backup.damage)], 'main'],
+      ['Records', backup => number(backup.records), 'wide.number'],
+      ['Stored', backup => bytes(backup.storedBytes), 'wide.number'],
+      ['', buttonsOf, 'buttons'],
+    ], backups.filter(backup => backup.target === target.name), 'This target has no backup.'));
+}
+
+function progressOf({ state, step, records = 0, totalRecords, error, notes = [] }) {
+  return state === 'running'
+    ? h('div.space', {}, totalRecords > 0 && meter(records / totalRecords, 'Progress'), muted(`${step ?? 'starting'}, ${count(records, 'record')}`))
+    : error?.message ?? muted(notes.join(' '));
+}
+
+const OPERATIONS = [
+  ['Started', each => time(each.started), 'wide'],
+  ['Kind', each => each.kind],
+  ['State', each => badge({ succeeded: 'good', failed: 'critical' }[each.state] ?? 'info', each.state)],
+  ['Details', progressOf, 'main'],
+];
+
+export function backupsPage({ signal }) {
+  const changing = (action, message) => async () => {
+    if (await action()) {
+      toast(message);
+      await Promise.all([operations.refresh(), targets.refresh()]);
+    }
+  };
+  const targets = region(async () => {
+    const answer = await get('v1/backups', {}, signal);
+    return answer.targets.length === 0 ? h('section.card', {}, empty(noTarget())) : [
+      answer.targets.map(each => targetCard(each, answer.backups, changing)),
+      answer.more && muted('Only the newest backups of each target are shown.'),
+    ];
+  }, signal);
+
+  // Listing the backups reads their targets, so it is repeated only when an operation has ended.
+  let ended = null;
+  const operations = region(async () => {
+    const all = (await get('v1/backup-operations', {}, signal)).operations;
+    const now = all.filter(each => each.state !== 'running').map(each => each.id).join();
+    if (ended !== null && ended !== now) {
+      targets.refresh();
+    }
+
+    ended = now;
+    return table(OPERATIONS, all.slice(0, MAX_OPERATIONS), 'This process has run no operation.');
+  }, signal);
+  const timer = setInterval(() => document.hidden || ended === null || operations.refresh(), POLL_MS);
+  signal.addEventListener('abort', () => clearInterval(timer));
+  targets.element.classList.add('cards');
+  return [heading('Backups'), targets.element, card('Operations', muted('of this process'), operations.element)];
+}

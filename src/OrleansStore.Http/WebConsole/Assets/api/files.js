@@ -1,0 +1,55 @@
+import { call, commonHeaders, errorOf, get, inKeyspace, noResponse, orNull, refuseDots, send, urlOf } from './http.js';
+import { fromWire, toWire } from './names.js';
+
+const PAGE = 100;
+
+function pathOf(keyspace, name) {
+  // A browser would resolve the segments of a/../b.
+  const encoded = refuseDots(toWire(name));
+  return inKeyspace(keyspace, `files/${/(^|\/)\.{0,2}\/|\/\.{1,2}$/.test(encoded) ? encoded.replaceAll('/', '%2F') : encoded}`);
+}
+
+const conditionOf = former => (former ? { 'If-Match': `"${former.revision}"` } : { 'If-None-Match': '*' });
+
+export const urlOfFile = (keyspace, name, version) => urlOf(pathOf(keyspace, name), { version });
+
+export async function listFiles(keyspace, prefix, cursor, signal) {
+  const page = await get(inKeyspace(keyspace, 'files'), { prefix: toWire(prefix), delimiter: '/', limit: PAGE, cursor }, signal);
+  const folders = page.prefixes.map(folder => ({ name: fromWire(folder), isFolder: true }));
+  return { entries: [...folders, ...page.items.map(item => ({ ...item, name: fromWire(item.path) }))], next: page.next };
+}
+
+/** Returns the file info, or null. */
+export const describeFile = (keyspace, name, signal) => orNull(get(pathOf(keyspace, name), { info: true }, signal));
+
+/** Returns the response with a version of a file, or with its first bytes. */
+export const openFile = (keyspace, name, version, { length, signal } = {}) =>
+  send('GET', pathOf(keyspace, name), { query: { version }, headers: length && { Range: `bytes=0-${length - 1}` }, signal, timeout: null });
+
+export const deleteFile = (keyspace, name, revision) => call('DELETE', pathOf(keyspace, name), { headers: conditionOf({ revision }) });
+
+/** Replaces the bytes of a file if it still has the revision of `former`, or creates it if that is null. Its metadata, lease and expiry are kept. */
+export function writeFile(keyspace, name, former, { bytes, contentType }) {
+  const metadata = Object.entries(former?.metadata ?? {}).map(([key, value]) => [`meta.${key}`, encodeURIComponent(value)]);
+  const isPermanent = former && !former.lease && keyspace !== 'default';
+  const ttl = former?.expires ? `${Math.max(1, Date.parse(former.expires) - Date.now())}ms` : isPermanent ? 'never' : undefined;
+  const headers = { ...conditionOf(former), ...(contentType && { 'Content-Type': contentType }) };
+  return call('PUT', pathOf(keyspace, name), { query: { ...Object.fromEntries(metadata), lease: former?.lease, ttl }, headers, body: bytes });
+}
+
+/** Streams a local file to the store. It uses XMLHttpRequest, because fetch does not report progress. */
+export function uploadFile(keyspace, name, former, file, onProgress, signal) {
+  return new Promise((resolve, reject) => {
+    signal.throwIfAborted();
+    const request = new XMLHttpRequest();
+    request.open('PUT', urlOf(pathOf(keyspace, name)));
+    const headers = { ...commonHeaders(), ...conditionOf(former), 'Content-Type': file.type || 'application/octet-stream' };
+    Object.entries(headers).forEach(([header, value]) => request.setRequestHeader(header, value));
+    request.upload.onprogress = event => onProgress(event.loaded);
+    request.onload = () => (request.status < 300 ? resolve() : reject(errorOf(request.status, request.responseText)));
+    request.onerror = () => reject(noResponse('PUT'));
+    request.onabort = () => reject(signal.reason);
+    signal.addEventListener('abort', () => request.abort());
+    request.send(file);
+  });
+}

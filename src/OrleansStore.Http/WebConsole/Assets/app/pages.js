@@ -1,0 +1,22 @@
+import { accessPage } from '../admin/access.js';
+import { backupsPage } from '../admin/backups.js';
+import { datacentersPage } from '../admin/datacenters.js';
+import { keyspacesPage } from '../admin/keyspaces.js';
+import { filesPage } from '../data/files.js';
+import { keysPage } from '../data/keys.js';
+import { locksPage } from '../data/locks.js';
+import { watchPage } from '../data/watch.js';
+import { overviewPage } from '../overview/overview.js';
+
+/** The pages, in the order of the menu. `shortcut` is the key that follows g. */
+export const pages = [
+  { id: 'overview', title: 'Overview', icon: 'overview', shortcut: 'o', show: overviewPage },
+  { id: 'keys', title: 'Keys', icon: 'key', shortcut: 'k', show: keysPage, group: 'Data' },
+  { id: 'files', title: 'Files', icon: 'file', shortcut: 'f', show: filesPage },
+  { id: 'watch', title: 'Watch', icon: 'watch', shortcut: 'w', show: watchPage },
+  { id: 'locks', title: 'Locks and leases', icon: 'lock', shortcut: 'l', show: locksPage },
+  { id: 'keyspaces', title: 'Keyspaces', icon: 'keyspace', shortcut: 's', show: keyspacesPage, group: 'Administration' },
+  { id: 'datacenters', title: 'Datacenters', icon: 'datacenter', shortcut: 'd', show: datacentersPage },
+  { id: 'backups', title: 'Backups', icon: 'backup', shortcut: 'b', show: backupsPage },
+  { id: 'access', title: 'Access', icon: 'access', shortcut: 'a', show: accessPage },
+];

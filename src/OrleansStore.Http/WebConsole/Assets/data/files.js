@@ -1,0 +1,50 @@
+import { listFiles } from '../api/files.js';
+import { folderOf } from '../api/names.js';
+import { h } from '../ui/dom.js';
+import { bytes, time } from '../ui/format.js';
+import { button, heading } from '../ui/widgets.js';
+import { filePage } from './file.js';
+import { listing } from './listing.js';
+import { scopeOf } from './scope.js';
+import { uploadFiles } from './uploads.js';
+
+const FILES = {
+  page: 'files',
+  collection: 'files',
+  noun: 'file',
+  icon: 'file',
+  list: listFiles,
+  columns: [
+    ['Type', file => file.contentType, 'wide.clipped'],
+    ['Modified', file => time(file.modified), 'wide.number'],
+    ['Size', file => bytes(file.size), 'number'],
+  ],
+};
+
+export function filesPage(context) {
+  if (context.parameters.name) {
+    return filePage(context);
+  }
+
+  const [{ keyspace, prefix }, { signal }] = [scopeOf(context.parameters), context];
+  const files = listing(FILES, context);
+  const chooser = h('input', { type: 'file', multiple: true, hidden: true, onchange: () => upload([...chooser.files]) });
+
+  async function upload(chosen) {
+    chooser.value = '';
+    if (chosen.length > 0) {
+      await uploadFiles(keyspace, folderOf(prefix), chosen);
+      await files.refresh();
+    }
+  }
+
+  const onFiles = (type, action) => addEventListener(type, event => {
+    if (event.dataTransfer.types.includes('Files')) {
+      event.preventDefault();
+      action?.([...event.dataTransfer.files]);
+    }
+  }, { signal });
+  onFiles('dragover');
+  onFiles('drop', upload);
+  return [heading('Files', null, chooser, button('Upload…', () => chooser.click(), { kind: 'primary' })), ...files.elements];
+}

@@ -1,0 +1,85 @@
+import { folderOf, normalize } from '../api/names.js';
+import { deleteRecord, listRecords, readRecord, writeRecord } from '../api/records.js';
+import { confirm } from '../ui/dialogs.js';
+import { h } from '../ui/dom.js';
+import { bytes, time } from '../ui/format.js';
+import { field, input } from '../ui/forms.js';
+import { toast } from '../ui/notices.js';
+import { button, code, empty, facts, heading, hrefOf, region } from '../ui/widgets.js';
+import { saveBytes } from './downloads.js';
+import { editor } from './editor.js';
+import { listing } from './listing.js';
+import { breadcrumbs, scopeOf } from './scope.js';
+
+const TTL_HINT = 'Such as 30s, 10m, 7d or never.';
+
+const RECORDS = {
+  page: 'keys',
+  collection: 'kv',
+  noun: 'key',
+  icon: 'key',
+  list: listRecords,
+  columns: [
+    ['Type', item => item.contentType, 'wide.clipped'],
+    ['Expires', item => item.expires && time(item.expires), 'wide.number'],
+    ['Revision', item => item.revision, 'wide.number'],
+    ['Size', item => bytes(item.size), 'number'],
+  ],
+};
+
+function newRecordPage({ parameters, guard }) {
+  const { keyspace, prefix } = scopeOf(parameters);
+  const key = input({ value: folderOf(prefix), required: true, class: 'code' });
+  const target = {
+    before: field('Key', key, 'Write a byte that has no character as \\x00, and a backslash as \\\\.'),
+    ttlHint: TTL_HINT,
+    read: () => readRecord(keyspace, key.value),
+    write: (former, edits) => writeRecord(keyspace, key.value, former, edits),
+    done: () => { location.hash = hrefOf('keys', { keyspace, name: normalize(key.value) }); },
+  };
+  return [heading('New key', breadcrumbs('keys', keyspace, prefix)), h('section.card', {}, editor(null, target, guard))];
+}
+
+function recordPage({ parameters, signal, guard, reload }) {
+  const [{ keyspace }, name] = [scopeOf(parameters), normalize(parameters.name)];
+  const target = {
+    ttlHint: TTL_HINT,
+    read: () => readRecord(keyspace, name, signal),
+    write: (former, edits) => writeRecord(keyspace, name, former, edits),
+    done: reload,
+  };
+
+  async function remove({ revision }) {
+    const text = ['This deletes ', code(name), ` in keyspace ${keyspace}, if it still has revision ${revision}.`];
+    if (await confirm({ title: 'Delete this key?', text, action: 'Delete', submit: () => deleteRecord(keyspace, name, revision) })) {
+      toast('Deleted the key.');
+      guard(() => false);
+      location.hash = hrefOf('keys', { keyspace, prefix: folderOf(name) });
+    }
+  }
+
+  const draw = record => [
+    h('header', {},
+      facts([
+        ['Revision', record.revision], ['Size', bytes(record.bytes.length)], ['Bucket', record.bucket],
+        ['Expires', record.expires ? time(record.expires) : 'never'], ['Lease', record.lease && code(record.lease)], ['Flags', record.flags || null],
+      ]),
+      h('div.actions', {}, button('Download', () => saveBytes(record.bytes, name)), button('Delete…', () => remove(record), { kind: 'danger' }))),
+    editor(record, target, guard),
+  ];
+  const body = region(() => target.read().then(record => (record ? draw(record) : empty('This key does not exist.'))), signal);
+  return [heading(code(name), breadcrumbs('keys', keyspace, name)), h('section.card.details', {}, body.element)];
+}
+
+export function keysPage(context) {
+  if (context.parameters.name) {
+    return recordPage(context);
+  }
+
+  if (context.parameters.new) {
+    return newRecordPage(context);
+  }
+
+  const create = h('a.button.primary', { href: hrefOf('keys', { ...scopeOf(context.parameters), new: 'key' }) }, 'New key');
+  return [heading('Keys', null, create), ...listing(RECORDS, context).elements];
+}

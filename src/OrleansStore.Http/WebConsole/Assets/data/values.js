@@ -1,0 +1,35 @@
+// Converts between the bytes of a value and the text in an editor, without changing a byte.
+import { hexOf, textOf } from '../api/names.js';
+
+const HEX_COLUMNS = 16;
+
+/** Returns { text, newline } if a text area can hold the bytes, or else null. A text area turns every line ending into a line feed. */
+export function asText(bytes) {
+  const text = textOf(bytes);
+  const newline = text?.includes('\r') ? '\r\n' : '\n';
+  const lines = text?.split(newline);
+  return !lines || lines.some(line => /[^\P{Cc}\t]/u.test(line)) ? null : { text: lines.join('\n'), newline };
+}
+
+export const fromText = (text, newline) => new TextEncoder().encode(text.replaceAll('\n', newline));
+
+export const asHex = bytes => Array.from(bytes, (byte, i) => `${i === 0 ? '' : i % HEX_COLUMNS ? ' ' : '\n'}${hexOf(byte)}`).join('');
+
+export function fromHex(text) {
+  const digits = text.replace(/\s/g, '');
+  if (digits.length % 2 || /[^0-9a-f]/i.test(digits)) {
+    throw new Error('The value is not hexadecimal. Write each byte as two digits, such as 0A.');
+  }
+
+  return Uint8Array.from({ length: digits.length / 2 }, (_, i) => parseInt(digits.slice(2 * i, 2 * i + 2), 16));
+}
+
+/** Returns the start of a value for reading: as text if it is text, or else in hexadecimal. */
+export function excerpt(bytes, maxBytes) {
+  const isCut = bytes.length > maxBytes;
+
+  // The cut may fall into a character of up to four bytes.
+  const text = (isCut ? [0, 1, 2, 3] : [0]).map(less => textOf(bytes.subarray(0, maxBytes - less))).find(each => each !== null);
+  const isText = text !== undefined && !/[^\P{Cc}\t\r\n]/u.test(text);
+  return `${isText ? text : asHex(bytes.subarray(0, maxBytes))}${isCut ? '…' : ''}`;
+}

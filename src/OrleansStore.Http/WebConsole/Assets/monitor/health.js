@@ -1,0 +1,108 @@
+// Decides how healthy the store is from the reports of its silos. It does no IO.
+import { count, list } from '../ui/format.js';
+import { ADVICE } from './advice.js';
+
+const LEVELS = ['critical', 'warning', 'info'];
+
+// The links and the topology show these better.
+const SHOWN_ELSEWHERE = ['datacenter-unreachable', 'buckets-moving'];
+
+const STATES = {
+  ready: ['good', 'Ready'],
+  warned: ['warning', 'Warning'],
+  unready: ['critical', 'Not ready'],
+  silent: ['unknown', 'No report'],
+  down: ['critical', 'Unreachable'],
+};
+
+const adviceOf = reason => ADVICE.get(reason.code) ?? [reason.blocking ? 'critical' : 'warning', reason.code, null];
+
+/** Lists one link for each pair of datacenters. It is down if either end says so, and unknown if neither has reported. */
+function linksOf(names, silos) {
+  return names.flatMap((from, i) => names.slice(i + 1).map(to => {
+    const views = [[from, to], [to, from]].flatMap(([own, peer]) => silos.find(silo => silo.datacenter === own)?.links.find(link => link.peer === peer) ?? []);
+    const view = views.find(link => link.state !== 'up') ?? views[0];
+    return { from, to, state: view?.state ?? 'unknown', reason: view?.reason, roundTripMs: view?.roundTripMs };
+  }));
+}
+
+function stateOf(name, silos, links) {
+  const own = silos.filter(silo => silo.datacenter === name);
+  if (own.length === 0) {
+    return links.some(link => link.state === 'up' && (link.from === name || link.to === name)) ? 'silent' : 'down';
+  }
+
+  // Every silo reports the blocks of the whole store, so those warnings say nothing about its own datacenter.
+  const isOwn = reason => !SHOWN_ELSEWHERE.includes(reason.code) && !reason.code.startsWith('files-') && adviceOf(reason)[0] !== 'info';
+  return own.some(silo => !silo.ready) ? 'unready' : own.some(silo => silo.reasons.some(isOwn)) ? 'warned' : 'ready';
+}
+
+function findNetworkProblems(datacenters, links) {
+  const named = state => datacenters.filter(each => each.state === state).map(each => each.name);
+  const [down, silent] = [named('down'), named('silent')];
+  const broken = links.filter(link => ['down', 'refused'].includes(link.state) && !down.includes(link.from) && !down.includes(link.to));
+  return [
+    ...down.map(name => ({
+      level: 'warning',
+      title: `${name} is unreachable`,
+      detail: links.find(link => link.reason && (link.from === name || link.to === name))?.reason,
+      advice: 'Check its process and its network, and stop no other datacenter meanwhile. If its machine is lost, add a replacement under Datacenters.',
+    })),
+    ...broken.map(link => ({
+      level: 'warning',
+      title: `The link between ${link.from} and ${link.to} is ${link.state}`,
+      detail: link.reason,
+      advice: 'Check the network, the peer ports and the certificates. Requests take another route meanwhile.',
+    })),
+    ...silent.map(name => ({
+      level: 'warning',
+      title: `${name} sent no report`,
+      detail: 'It is connected to the store, but its warnings and its traffic are missing here.',
+      advice: 'It may be starting, overloaded, or run an older release. Check it with `ostore status` at its own address.',
+    })),
+  ];
+}
+
+function findReportedProblems(silos) {
+  const reasons = silos.flatMap(silo => silo.reasons.map(reason => ({ ...reason, datacenter: silo.datacenter })));
+  return [...Map.groupBy(reasons.filter(reason => !SHOWN_ELSEWHERE.includes(reason.code)), reason => reason.code).values()].map(group => {
+    const [level, title, advice] = adviceOf(group[0]);
+    return { level, title, advice, detail: group[0].detail, reporters: [...new Set(group.map(reason => reason.datacenter))] };
+  });
+}
+
+function findKeyspaceProblems(keyspaces = []) {
+  return keyspaces.filter(keyspace => keyspace.withoutMajority > 0).map(keyspace => ({
+    level: 'critical',
+    title: `Keyspace ${keyspace.name} has no majority`,
+    detail: `${keyspace.withoutMajority} of its ${count(keyspace.buckets, 'bucket')} cannot be read or written.`,
+    advice: `Bring back ${keyspace.unreachable.length ? list(keyspace.unreachable) : 'the unreachable datacenters'}.`,
+  }));
+}
+
+/** Returns { level, headline, findings, datacenters, links } for the responses of /v1/status and /v1/silos. The worst finding comes first. */
+export function assess(status, silos) {
+  const names = status.datacenters.map(each => each.name);
+  const links = linksOf(names, silos);
+  const datacenters = names.map(name => {
+    const state = stateOf(name, silos, links);
+    return { name, state, level: STATES[state][0], text: STATES[state][1] };
+  });
+  const findings = [...findNetworkProblems(datacenters, links), ...findReportedProblems(silos), ...findKeyspaceProblems(status.keyspaces)]
+    .sort((left, right) => LEVELS.indexOf(left.level) - LEVELS.indexOf(right.level));
+  const level = findings.length === 0 || findings[0].level === 'info' ? 'good' : findings[0].level;
+  const headline = { good: 'The store is healthy', warning: 'The store works, but needs attention', critical: 'The store needs action now' }[level];
+  return { level, headline, findings, datacenters, links };
+}
+
+/** Returns the health to show if this datacenter does not respond. What it reported before is no longer known to be true. */
+export function assessSilence(former, name, error) {
+  const finding = { level: 'critical', title: 'The console gets no data', detail: error.message, advice: 'It keeps trying. The store itself may be fine.' };
+  return {
+    level: 'unknown',
+    headline: `${error.status === 0 ? 'No connection to' : 'No report from'} ${name ?? 'this datacenter'}`,
+    findings: [finding],
+    datacenters: former?.datacenters.map(each => ({ ...each, state: 'silent', level: 'unknown', text: 'Unknown' })) ?? [],
+    links: former?.links.map(link => ({ ...link, state: 'unknown' })) ?? [],
+  };
+}
