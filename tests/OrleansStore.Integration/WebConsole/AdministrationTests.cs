@@ -1,0 +1,126 @@
+using System.Net;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace OrleansStore.Integration.WebConsole;
+
+[Collection(ConsoleTests.Name), Trait("Category", "Slow")]
+public sealed class AdministrationTests(ConsoleFixture console)
+{
+    [BrowserFact]
+    public async Task Keyspace_IsCreatedAndChanged_AndDeletedOnlyByName()
+    {
+        await using var tab = await console.OpenAsync("keyspaces");
+        await tab.ClickAsync("New keyspace…");
+        await tab.Field("Name").FillAsync("carts");
+        await tab.Field("Buckets").SelectOptionAsync("1");
+        await tab.Field("Default time to live").FillAsync("1h");
+        await tab.Field("Quota of records").FillAsync("lots");
+        await tab.AnswerAsync("Create");
+        await tab.SeeAsync("Quota of records must be a whole number");
+        await tab.Field("Quota of records").FillAsync("2 GiB");
+        await tab.AnswerAsync("Create");
+        await tab.ClickAsync("Edit carts");
+        await tab.Field("Quota of records").FillAsync("");
+        await tab.Field("History").FillAsync("2h");
+        await tab.AnswerAsync("Save");
+        await Expect(tab.Main.GetByText("Default time to live: 1h · History: 2h", new() { Exact = true })).ToBeVisibleAsync();
+
+        // An edit must not give a permanent record the default time to live.
+        await console.ChangeAsync("PUT", "/v1/keyspaces/carts/kv/a?ttl=never", "1");
+        await tab.GoAsync("keys");
+        await Expect(tab.Field("Keyspace")).ToContainTextAsync("carts");
+        await Expect(tab.Field("Keyspace")).ToHaveValueAsync("default");
+        await tab.Field("Keyspace").SelectOptionAsync("carts");
+        await tab.Link("a").ClickAsync();
+        await tab.ClickAsync("Save");
+        await tab.SeeAsync("Saved at revision");
+        Assert.DoesNotContain("OrleansStore-Expires", (await console.SendAsync("GET", "/v1/keyspaces/carts/kv/a")).Headers.Keys);
+
+        await tab.GoAsync("keyspaces");
+        await tab.ClickAsync("Delete carts");
+        await tab.AnswerAsync("Delete");
+        await tab.SeeAsync("The text is not carts.");
+        Assert.Equal(HttpStatusCode.OK, (await console.SendAsync("GET", "/v1/keyspaces/carts")).Status);
+        await tab.Field("Type carts to confirm").FillAsync("carts");
+        await tab.AnswerAsync("Delete");
+        await tab.SeeAsync("Deleted carts.");
+        Assert.Equal(HttpStatusCode.NotFound, (await console.SendAsync("GET", "/v1/keyspaces/carts")).Status);
+    }
+
+    [BrowserFact]
+    public async Task Datacenter_ChangesOnlyAfterADryRunAndAConfirmation()
+    {
+        await using var tab = await console.OpenAsync("datacenters");
+        await tab.ClickAsync("Drain dc3");
+        await Expect(tab.Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("dc3");
+        await Expect(tab.Page.Locator("dialog")).ToHaveCountAsync(0);
+
+        await tab.ClickAsync("Edit dc2");
+        await tab.Field("Region").FillAsync("europe");
+        await tab.AnswerAsync("Continue");
+        await tab.SeeAsync("The store will copy 0 replicas.");
+        Assert.DoesNotContain("europe", (await console.SendAsync("GET", "/v1/topology")).Body, StringComparison.Ordinal);
+        await tab.AnswerAsync("Change");
+        await Expect(tab.Main).ToContainTextAsync("europe");
+    }
+
+    [BrowserFact]
+    public async Task LockAndLease_AreListed_AndEndAfterAConfirmation()
+    {
+        const string Lock = "/v1/locks/jobs%2F%3Cb%3E%2Fkeep-alive";
+        await console.ChangeAsync("POST", Lock, """{"ttl":"1h","text":"<i>worker</i>"}""");
+        var lease = (await console.ChangeAsync("POST", "/v1/leases", """{"ttl":"1h"}"""))["lease"];
+        await console.ChangeAsync("PUT", $"/v1/kv/leased?lease={lease}", "1");
+        await using var tab = await console.OpenAsync("locks");
+        await tab.SeeAsync("<i>worker</i>");
+
+        await tab.ClickAsync("Release jobs/<b>/keep-alive");
+        await tab.AnswerAsync("Release");
+        await tab.SeeAsync("No lock is held.");
+        await tab.ClickAsync($"Revoke {lease}");
+        await tab.SeeAsync("now 1 key.");
+        await tab.AnswerAsync("Revoke");
+        await tab.SeeAsync("Revoked the lease.");
+        Assert.Equal(HttpStatusCode.NotFound, (await console.SendAsync("GET", $"/v1/leases/{lease}")).Status);
+    }
+
+    [BrowserFact]
+    public async Task Backup_IsTakenAndVerified_AndItsDamageReachesTheOverview()
+    {
+        await console.ChangeAsync("PUT", "/v1/kv/saved", "1");
+        await using var tab = await console.OpenAsync("backups");
+        await tab.ClickAsync("Back up now");
+        await Expect(tab.Field("Operations")).ToContainTextAsync("succeeded");
+        await tab.GoAsync("overview");
+        await Expect(tab.Field("Backups")).ToContainTextAsync("Last one");
+
+        Directory.Delete(Directory.GetDirectories(console.BackupFolder, "chunks", SearchOption.AllDirectories).Single(), recursive: true);
+        await tab.GoAsync("backups");
+        await tab.Main.GetByRole(AriaRole.Button, new() { Name = "Verify" }).ClickAsync();
+        await Expect(tab.Field("main")).ToContainTextAsync("damaged");
+        await tab.GoAsync("overview");
+        await tab.SeeAsync("Backups to main are failing");
+    }
+
+    [BrowserFact]
+    public async Task EveryPage_FitsAPhone_AndTheThemeIsKept()
+    {
+        await console.ChangeAsync("PUT", $"/v1/kv/{new string('w', 1024)}", "1");
+        await using var tab = await console.OpenAsync("overview");
+        await tab.Page.SetViewportSizeAsync(360, 740);
+        foreach (var link in await tab.Page.GetByLabel("Pages").GetByRole(AriaRole.Link).AllAsync())
+        {
+            await link.ClickAsync();
+            await Expect(tab.Main.Locator("h1")).ToHaveTextAsync(await link.InnerTextAsync());
+            await Expect(tab.Main).Not.ToContainTextAsync("Loading…");
+            Assert.Equal((tab.Page.Url, 360), (tab.Page.Url, await tab.Page.EvaluateAsync<int>("document.documentElement.scrollWidth")));
+        }
+
+        await Expect(tab.Page.Locator("body")).ToHaveCSSAsync("background-color", "rgb(244, 245, 247)");
+        await tab.ClickAsync("Theme: system");
+        await tab.Page.Keyboard.PressAsync("Enter");
+        await tab.Page.ReloadAsync();
+        await Expect(tab.Page.Locator("body")).ToHaveCSSAsync("background-color", "rgb(14, 17, 22)");
+    }
+}

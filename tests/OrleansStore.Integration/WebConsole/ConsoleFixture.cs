@@ -1,0 +1,94 @@
+using System.Buffers.Text;
+using System.Net;
+using System.Net.Http.Headers;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.Playwright;
+using OrleansStore.Grains.Tests.Harness;
+using OrleansStore.Integration.Harness;
+
+namespace OrleansStore.Integration.WebConsole;
+
+/// <summary>One browser, and one store of three Orleans processes with access control, for all tests of the console.</summary>
+public sealed class ConsoleFixture : IAsyncLifetime, IDisposable
+{
+    private readonly TestFolder _folder = new();
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+    private IPlaywright? _playwright;
+    private IBrowser? _browser;
+    private IBrowserContext? _administrator;
+
+    public string RootToken { get; } = "ost_" + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(32));
+
+    public string BackupFolder => _folder.Child("backups");
+
+    internal ProcessGroup Store { get; private set; } = null!;
+
+    public async Task InitializeAsync()
+    {
+        if (BrowserFactAttribute.SkipReason is not null)
+        {
+            return;
+        }
+
+        var tokenFile = _folder.Child("root-token");
+        await File.WriteAllTextAsync(tokenFile, $"sha256:{Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(RootToken)))}\n");
+        Store = await OrleansProcesses.StartAsync(_ => $"--buckets 4 --access on --root-token-file {tokenFile} --backup-target main=file:{BackupFolder}");
+        _playwright = await Playwright.CreateAsync();
+        _browser = await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = BrowserFactAttribute.Browser, Args = ["--disable-quic", "--disable-gpu"] });
+        Assertions.SetDefaultExpectTimeout(ConsoleTab.TimeoutMs);
+        _http.BaseAddress = Store.Clients[0].Address;
+        _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", RootToken);
+        await using var tab = await OpenLoggedOutAsync("access");
+        await tab.LogInAsync(await CreateUserAsync("alice", """{"rights":["admin"]}"""));
+        _administrator = tab.Page.Context;
+    }
+
+    public async Task DisposeAsync()
+    {
+        await (_browser?.CloseAsync() ?? Task.CompletedTask);
+        await (Store?.DisposeAsync() ?? default);
+    }
+
+    public void Dispose()
+    {
+        _playwright?.Dispose();
+        _http.Dispose();
+        _folder.Dispose();
+    }
+
+    /// <summary>Sends a request with the root token.</summary>
+    internal Task<Answer> SendAsync(string method, string path, string? body = null, params (string Name, string Value)[] headers) =>
+        Store.Clients[0].SendAsync(method, path, body, [("Authorization", $"Bearer {RootToken}"), .. headers]);
+
+    /// <summary>As <see cref="SendAsync"/>, for a request that must succeed.</summary>
+    internal async Task<Answer> ChangeAsync(string method, string path, string? body = null, params (string Name, string Value)[] headers)
+    {
+        var answer = await SendAsync(method, path, body, headers);
+        Assert.True(answer.Status < HttpStatusCode.Ambiguous, $"{method} {path}: {answer}");
+        return answer;
+    }
+
+    internal Task<byte[]> ReadBytesAsync(string path) => _http.GetByteArrayAsync(new Uri(path, UriKind.Relative));
+
+    /// <summary>Creates a user with a role of the same name, and returns a token.</summary>
+    internal async Task<string> CreateUserAsync(string name, string role)
+    {
+        await ChangeAsync("PUT", $"/v1/access/roles/{name}", role);
+        await ChangeAsync("PUT", $"/v1/access/users/{name}", $$"""{"roles":["{{name}}"]}""");
+        return (await ChangeAsync("POST", "/v1/access/credentials", $$"""{"user":"{{name}}"}"""))["token"];
+    }
+
+    /// <summary>Opens a page of the console in the profile of an administrator. Tests share it, so that the scripts stay cached.</summary>
+    internal Task<ConsoleTab> OpenAsync(string page, int datacenter = 0) => ConsoleTab.OpenAsync(_administrator!, Store.Clients[datacenter].Address, page);
+
+    /// <summary>Opens a page of the console in a new profile.</summary>
+    internal async Task<ConsoleTab> OpenLoggedOutAsync(string page) =>
+        await ConsoleTab.OpenAsync(await _browser!.NewContextAsync(), Store.Clients[0].Address, page);
+}
+
+[CollectionDefinition(Name)]
+public sealed class ConsoleTests : ICollectionFixture<ConsoleFixture>
+{
+    public const string Name = "Web console";
+}

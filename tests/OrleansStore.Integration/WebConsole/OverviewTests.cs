@@ -1,0 +1,63 @@
+using System.Text.RegularExpressions;
+using Microsoft.Playwright;
+using OrleansStore.Integration.Harness;
+using static Microsoft.Playwright.Assertions;
+
+namespace OrleansStore.Integration.WebConsole;
+
+[Collection(ConsoleTests.Name), Trait("Category", "Slow")]
+public sealed class OverviewTests(ConsoleFixture console)
+{
+    [BrowserFact]
+    public async Task Overview_ShowsTheTrafficAndTheLinksOfOtherDatacenters()
+    {
+        await using var tab = await console.OpenAsync("overview");
+        await tab.SeeAsync("3 of 3 datacenters ready, 3 of 3 links up.");
+        await tab.SeeAsync("The store is healthy");
+        await Expect(tab.Main.Locator("canvas")).ToHaveCountAsync(2);
+        await Expect(tab.Field("Disks").GetByRole(AriaRole.Meter)).ToHaveCountAsync(3);
+        Assert.Contains($"Web console: {console.Store.Clients[0].Address}console/", console.Store[0].Output, StringComparison.Ordinal);
+
+        await Until.TrueAsync("the writes through dc2 have a rate and a latency", async () =>
+        {
+            await console.Store.Clients[1].SendAsync("PUT", "/v1/kv/load", "1", ("Authorization", $"Bearer {console.RootToken}"));
+            return Regex.IsMatch(await tab.Main.TextContentAsync() ?? "", @"dc2Ready[1-9][\d.]* req/s.*Writes[1-9].*Write p50\d");
+        });
+        await tab.Main.Locator("canvas").First.HoverAsync();
+    }
+
+    [BrowserFact]
+    public async Task DeadDatacenters_AreNamedWithARemedy_AndRecoveryIsNoticed()
+    {
+        await using var tab = await console.OpenAsync("overview");
+        await using var dying = await console.OpenAsync("overview", datacenter: 2);
+        await dying.SeeAsync("The store is healthy");
+        try
+        {
+            await console.Store[2].KillAsync();
+            await tab.SeeAsync("dc3 is unreachable");
+            await tab.SeeAsync("2 of 3 datacenters ready, 1 of 3 links up.");
+            await tab.SeeAsync("stop no other datacenter");
+            await Expect(tab.Page).ToHaveTitleAsync("Needs attention · Overview · OrleansStore");
+            await dying.SeeAsync("No connection to dc3");
+            await Expect(dying.Link("dc1")).ToHaveAttributeAsync("href", $"{console.Store.Clients[0].Address}console/");
+
+            // Without a majority, an operator can still log in with the root token.
+            console.Store[1].Suspend();
+            await using var emergency = await console.OpenLoggedOutAsync("overview");
+            await emergency.LogInAsync(console.RootToken);
+            await emergency.SeeAsync("The store needs action now");
+            await emergency.SeeAsync("No majority");
+        }
+        finally
+        {
+            console.Store[1].Resume();
+            await console.Store[2].DisposeAsync();
+            console.Store.Start(2);
+            await console.Store.ReadyAsync();
+        }
+
+        await dying.SeeAsync("The store is healthy");
+        await tab.SeeAsync("The store is healthy");
+    }
+}
