@@ -17,6 +17,7 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
 
     // The pause after an attempt is at least as long as the hold, so writes run for most of the time.
     private const int MaxPauseInHolds = 4;
+    private const int RoundsPerHold = 3;
     private const int RoundTripsPerPause = 8;
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(3);
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(10);
@@ -52,8 +53,9 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
         (Cut? Cut, string? Obstacle) result = default;
         try
         {
-            await WakeUnsettledAsync(placement, mark, cancellationToken);
-            return result = await HoldAsync(placement, mark, cancellationToken);
+            var (all, awaited) = await ProbeAsync(placement, mark);
+            await WakeUnsettledAsync(placement, all, cancellationToken);
+            return result = await HoldAsync(placement, mark, awaited, cancellationToken);
         }
         finally
         {
@@ -64,13 +66,25 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
         }
     }
 
+    /// <summary>Queries the positions without a hold, and chooses the datacenters for which the rounds of the hold will wait.</summary>
+    /// <remarks>A datacenter that is far away, or whose database hangs, would use up the hold. It is left out if all buckets can do without it.</remarks>
+    private async Task<(PositionRound All, HashSet<DatacenterId> Awaited)> ProbeAsync(PlacementMap placement, CutMessage mark)
+    {
+        var since = router.Now;
+        var responses = await Task.WhenAll(silo.AnnounceAndQuery(mark).Select(async each => (each.From, Report: await each.Report, Took: router.Now - since)));
+        var all = responses.Where(static each => each.Report is not null).ToList();
+        var prompt = all.FindAll(each => each.From == silo.Local || each.Took * RoundsPerHold <= hold);
+        var round = new PositionRound(placement, prompt.Select(static each => (each.From, each.Report)));
+        var isEnough = placement.AllBuckets.All(bucket => round.Compare(bucket, LogIndex.None) != LogComparison.TooFewVoters);
+        return (new(placement, all.Select(static each => (each.From, each.Report))), [.. (isEnough ? prompt : all).Select(static each => each.From)]);
+    }
+
     /// <summary>
     /// Makes sure that each bucket with open entries has a leader that will commit them. A sleeping group would not, and no write should wait for an attempt
     /// that cannot succeed.
     /// </summary>
-    private async Task WakeUnsettledAsync(PlacementMap placement, CutMessage mark, CancellationToken cancellationToken)
+    private async Task WakeUnsettledAsync(PlacementMap placement, PositionRound round, CancellationToken cancellationToken)
     {
-        var round = await QueryAsync(placement, mark);
         List<BucketId> unsettled = [.. placement.AllBuckets.Where(bucket => round.Compare(bucket, round.CommitOf(bucket)) != LogComparison.Confirmed)];
         await Workers.ForEachAsync(unsettled, MaxWaking, WakeAsync, cancellationToken);
 
@@ -84,10 +98,11 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
         }
     }
 
-    private async Task<(Cut? Cut, string? Obstacle)> HoldAsync(PlacementMap placement, CutMessage mark, CancellationToken cancellationToken)
+    private async Task<(Cut? Cut, string? Obstacle)> HoldAsync(
+        PlacementMap placement, CutMessage mark, HashSet<DatacenterId> awaited, CancellationToken cancellationToken)
     {
         var since = router.Now;
-        var first = await QueryAsync(placement, mark with { Hold = hold });
+        var first = await QueryAsync(placement, mark with { Hold = hold }, awaited);
         var pause = ShortestPause + ((router.Now - since) / RoundTripsPerPause);
         while (true)
         {
@@ -98,7 +113,7 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
             }
 
             var time = router.Wall;
-            var second = await QueryAsync(placement, mark);
+            var second = await QueryAsync(placement, mark, awaited);
             if (FindUnconfirmed(placement, first, second) is not var (bucket, comparison))
             {
                 silo.Announce(mark with { Step = CutStep.Keep });
@@ -138,5 +153,9 @@ internal sealed class CutFinder(KeyspaceRouter router, BucketSilo silo, IRandomS
 
     private bool IsCurrent(PlacementMap placement) => router.Map.Topology.Epoch == placement.Topology.Epoch;
 
-    private async Task<PositionRound> QueryAsync(PlacementMap placement, CutMessage message) => new(placement, await silo.AnnounceAndQueryAsync(message));
+    private async Task<PositionRound> QueryAsync(PlacementMap placement, CutMessage message, HashSet<DatacenterId> awaited)
+    {
+        var responses = silo.AnnounceAndQuery(message).Where(each => awaited.Contains(each.From));
+        return new PositionRound(placement, await Task.WhenAll(responses.Select(static async each => (each.From, await each.Report))));
+    }
 }

@@ -14,14 +14,16 @@ internal sealed class PositionRound
     private readonly PlacementMap _placement;
     private readonly SortedList<ushort, PositionReport> _reports = [];
 
-    public PositionRound(PlacementMap placement, IEnumerable<KeyValuePair<DatacenterId, PositionReport>> reports)
+    public PositionRound(PlacementMap placement, IEnumerable<(DatacenterId From, PositionReport? Report)> reports)
     {
         _placement = placement;
-
-        // In another topology, the buckets may have other voters.
-        foreach (var (datacenter, report) in reports.Where(each => each.Value.Epoch == placement.Topology.Epoch))
+        foreach (var (datacenter, report) in reports)
         {
-            _reports.Add(datacenter.Value, report);
+            // In another topology, the buckets may have other voters.
+            if (report?.Epoch == placement.Topology.Epoch)
+            {
+                _reports.Add(datacenter.Value, report);
+            }
         }
     }
 

@@ -70,33 +70,28 @@ public sealed partial class BucketSilo
     }
 
     /// <summary>
-    /// As <see cref="Announce"/>, and returns the log positions of the datacenters that respond. Unlike those of <see cref="QueryPositionsAsync"/>, they are
-    /// never cached: each is read after this call began.
+    /// As <see cref="Announce"/>, and queries the log positions of the datacenters. Unlike those of <see cref="QueryPositionsAsync"/>, they are never cached:
+    /// each is read after this call began.
     /// </summary>
-    internal async Task<Dictionary<DatacenterId, PositionReport>> AnnounceAndQueryAsync(CutMessage message)
+    /// <returns>The responses. That of another datacenter is null if it does not arrive, and never faults.</returns>
+    internal List<(DatacenterId From, Task<PositionReport?> Report)> AnnounceAndQuery(CutMessage message)
     {
-        List<PositionQuery> queries = [];
+        List<(DatacenterId, Task<PositionReport?>)> responses = [];
         foreach (var peer in ListCutPeers())
         {
             var id = CallId.Create(_callTag, Interlocked.Increment(ref _lastCall));
-            queries.Add(_positionQueries[id] = new PositionQuery(peer, Now));
+            var query = _positionQueries[id] = new PositionQuery(peer, Now);
+            responses.Add((peer, query.Answer));
             if (_isStopping || !Messenger.TrySend(peer, message with { CorrelationId = id }))
             {
-                queries[^1].End();
+                query.End();
             }
         }
 
         AnnounceLocally(message);
-        var reports = new Dictionary<DatacenterId, PositionReport> { [Local] = await ReadPositionsAsync() };
-        foreach (var query in queries)
-        {
-            if (await query.Answer is { } report)
-            {
-                reports.Add(query.Peer, report);
-            }
-        }
+        return [(Local, ReadOwnAsync()), .. responses];
 
-        return reports;
+        async Task<PositionReport?> ReadOwnAsync() => await ReadPositionsAsync();
     }
 
     private IEnumerable<DatacenterId> ListCutPeers() => Placement.Topology.Datacenters

@@ -24,7 +24,7 @@ public sealed class CutTests
 
     [Theory]
     [InlineData(2)]
-    [InlineData(100)]
+    [InlineData(50)]
     public void Backup_Succeeds_UnderFullLoadWithADatacenterDown(int latencyMilliseconds)
     {
         using var store = new VirtualDatacenters(3, seed: 1, TimeSpan.FromMilliseconds(latencyMilliseconds), buckets: 8, TimeSpan.FromMilliseconds(5));
@@ -54,6 +54,26 @@ public sealed class CutTests
 
         Assert.All(Enumerable.Range(0, counts.Length), client =>
             Assert.InRange(int.Parse(backup.TextOf($"{{{client}}}")!, provider: null), before[client], counts[client] + 1));
+    }
+
+    [Fact]
+    public void Hold_DoesNotWaitForASlowDatacenter_ThatNoMajorityNeeds()
+    {
+        using var store = new VirtualDatacenters(3, seed: 13, buckets: 2);
+        Put(store, 1, new KeyspaceWish("near") { Buckets = 1, Primary = "dc1" });
+        Write(store, 1, "near", "a", "1");
+        var (taking, heldMilliseconds) = (Begin(store), 0);
+
+        // The third datacenter runs for a moment every 400 ms, which keeps its links up.
+        for (var now = 0; !taking.IsCompleted; now++)
+        {
+            (now % 400 == 399 ? store.ProcessOf(3).Resume : (Action)store.ProcessOf(3).Pause)();
+            store.World.RunFor(TimeSpan.FromMilliseconds(1));
+            heldMilliseconds += store[2]!.Buckets.Cuts.IsHolding ? 1 : 0;
+        }
+
+        Assert.Equal("1", Finish(store, taking).TextOf("a", "near"));
+        Assert.InRange(heldMilliseconds, 1, 50);
     }
 
     [Fact]

@@ -38,5 +38,5 @@ public sealed class PositionRoundTests
         new(isJoining: false, [new ReplicaPosition(Bucket, votes, new LogIndex(last), new LogIndex(commit))]) { Epoch = new Epoch(epoch) };
 
     private static PositionRound RoundOf(params PositionReport[] reports) =>
-        new(Placement, reports.Select(static (report, i) => KeyValuePair.Create(new DatacenterId((ushort)(i + 1)), report)));
+        new(Placement, reports.Select(static (report, i) => (new DatacenterId((ushort)(i + 1)), (PositionReport?)report)));
 }
