@@ -27,7 +27,7 @@ internal sealed class BackupRunner(KeyspaceRouter router, BucketSilo silo, IRand
 
     private readonly CutFinder _finder = new(router, silo, random, hold);
 
-    // A log index identifies a state only within one history. If all data folders are put back to an earlier time, the store uses the same indexes again,
+    // A log index identifies a state only within one history. If all data folders are restored from older copies, the store uses the same indexes again,
     // but with other processes. So a bucket counts as unchanged only if this process copied it. Zero until the first backup.
     private ulong _origin;
 

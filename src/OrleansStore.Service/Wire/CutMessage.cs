@@ -2,7 +2,7 @@ namespace OrleansStore.Service.Wire;
 
 /// <summary>A message from the runner of a backup to every silo of a datacenter.</summary>
 /// <param name="Cut">The random id of one attempt to find a cut.</param>
-/// <param name="Step">What the silos do.</param>
+/// <param name="Step">The action of the silos.</param>
 /// <param name="Began">The runner's wall time when the attempt began. Files that end later stay in the trash until the cut is released.</param>
 internal sealed record CutMessage(ulong Cut, CutStep Step, WallTime Began)
 {
