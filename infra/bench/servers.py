@@ -54,11 +54,12 @@ class Servers:
 class Store(Servers):
     """A store on the Orleans engine with one process for each datacenter. It uses the ports from port + 1 to port + 23. In a flag, {} is the datacenter's number."""
 
-    def __init__(self, name, server, port, flags, scheme="http", datacenters=3):
+    def __init__(self, name, server, port, flags, scheme="http", datacenters=3, first=1):
         numbers = range(1, datacenters + 1)
-        self.addresses = [f"{scheme}://127.0.0.1:{port + i}" for i in numbers]
+        started = numbers[first - 1:]  # The caller runs the datacenters before the first one.
+        self.addresses = [f"{scheme}://127.0.0.1:{port + i}" for i in started]
         self.address, self.headers, commands = self.addresses[0], [], []
-        for i in numbers:
+        for i in started:
             remotes = ",".join(f"dc{j}=127.0.0.1:{port + 20 + j}" for j in numbers if j != i)
             ports = ["--http", f"127.0.0.1:{port + i}", "--silo-port", f"{port + 10 + i}", "--gateway-port", f"{port + 20 + i}"]
             own = [*ports, *(["--remotes", remotes] if remotes else []), *(flag.format(i) for flag in flags)]
