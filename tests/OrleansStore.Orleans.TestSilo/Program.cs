@@ -12,7 +12,8 @@ using OrleansStore.Orleans;
 var port = int.Parse(args[1], CultureInfo.InvariantCulture);
 var builder = Host.CreateEmptyApplicationBuilder(null);
 builder.Logging.SetMinimumLevel(LogLevel.Warning).AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
-builder.Services.AddOrleansStore(store => Array.ForEach(args[2..], address => store.Endpoints.Add(new Uri(address))));
+builder.Services.AddOrleansStore(store => Array.ForEach(args[2..], address => store.Endpoints.Add(new Uri(address))))
+    .Configure(store => store.Timeout = TimeSpan.FromSeconds(30)); // A silo does not start after one timeout, and test machines can be slow.
 builder.UseOrleans(silo => silo
     .Configure<ClusterOptions>(cluster => cluster.ClusterId = cluster.ServiceId = args[0])
     .Configure<ClusterMembershipOptions>(membership => membership.ProbeTimeout = TimeSpan.FromSeconds(2))
