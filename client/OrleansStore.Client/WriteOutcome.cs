@@ -81,7 +81,7 @@ public abstract record WriteOutcome
         public long? Number => Results.FirstOrDefault(static result => result.Number is not null).Number;
 
         /// <summary>Whether the write changed anything; false if it had only guards, reads and deletes of missing records.</summary>
-        public bool HasChanged => Operations.AsSpan().ContainsAnyExcept(OperationOutcome.Missing, OperationOutcome.Read);
+        public bool HasChanged => !Operations.IsDefault && Operations.Any(static outcome => outcome is not (OperationOutcome.Missing or OperationOutcome.Read));
 
         /// <summary>Compares all members, the outcomes one by one.</summary>
         public bool Equals(Applied? other) =>

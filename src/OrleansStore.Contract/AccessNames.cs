@@ -63,9 +63,9 @@ internal static class AccessNames
     private static int Parse((string Name, int Bit)[] known, IReadOnlyList<string> names, string scope, string? pointer)
     {
         var bits = 0;
-        foreach (var (index, name) in names.Index())
+        for (var index = 0; index < names.Count; index++)
         {
-            var bit = Array.Find(known, each => each.Name == name).Bit;
+            var bit = Array.Find(known, each => each.Name == names[index]).Bit;
             bits |= bit != 0 || pointer is null
                 ? bit
                 : throw new MalformedJsonException(

@@ -56,7 +56,7 @@ internal ref struct StrictJson
         name = ReadText();
         _path.Add(known.Contains(name) ? name
             : known.IsEmpty ? Shorten(name).Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal)
-            : throw Error($"The member '{Shorten(name)}' is unknown. Use {string.Join(", ", known!)}."));
+            : throw Error($"The member '{Shorten(name)}' is unknown. Use {string.Join(", ", known.ToArray())}."));
         return seen.Add(name) ? Advance() : throw Error($"The member '{Shorten(name)}' is given twice.");
     }
 
