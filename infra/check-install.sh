@@ -4,13 +4,15 @@
 #   infra/check-install.sh [FEED]
 #
 # FEED is a folder that `dotnet pack` has filled. Without it, this script packs the clone first. It uses the ports 5101-5103, 5201-5203,
-# 5301-5303, 11111 and 30000 on loopback, because the examples do. Exit code: 0 if everything works, else 1.
+# 5301-5303, 5401-5403, 11111 and 30000 on loopback, because the examples do. Exit code: 0 if everything works, else 1.
 set -euo pipefail
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 root=$(cd "$(dirname "$0")/.." && pwd)
 work=$(mktemp -d)
 server=''
-stop() { [ -z "$server" ] || { kill "$server"; wait "$server"; }; server=''; }
+application=''
+stop_application() { [ -z "$application" ] || { kill "$application"; wait "$application" || true; }; application=''; }
+stop() { stop_application; [ -z "$server" ] || { kill "$server"; wait "$server"; }; server=''; }
 trap 'stop; rm -rf "$work"' EXIT
 fail() { echo "check-install.sh: $1" >&2; exit 1; }
 quietly() { "$@" >"$work/log" 2>&1 || { cat "$work/log" >&2; fail "this command failed: $*"; }; }
@@ -34,13 +36,52 @@ version_of() {
   esac
 }
 
-await_ready() { curl -sf --retry 120 --retry-delay 1 --retry-all-errors -o /dev/null http://127.0.0.1:5101/health/ready || fail 'the store did not become ready'; }
+await_url() { curl -sf --retry 120 --retry-delay 1 --retry-all-errors -o /dev/null "$1" || { tail -n 30 ./*.log >&2; fail "$1 did not respond"; }; }
+await_ready() { await_url http://127.0.0.1:5101/health/ready; }
+
+# Builds an example again as .NET 8 users do, with C# 12 and its own copy of the .NET 8 runtime.
+publish_for_net8() {
+  sed -i.net10 's|<TargetFramework>.*<|<TargetFramework>net8.0<|' "$1.Example/$1.Example.csproj"
+  quietly dotnet publish "$1.Example" --use-current-runtime --self-contained -o "net8/$1"
+  mv "$1.Example/$1.Example.csproj.net10" "$1.Example/$1.Example.csproj"
+}
+
+check_web_example() { # The example of OrleansStore.Extensions must run on port 5401.
+  await_url http://127.0.0.1:5401/health
+  rm -f cookies
+  expect 'visit 1, prices in EUR' curl -sf -c cookies http://127.0.0.1:5401/
+  expect 'visit 2, prices in EUR' curl -sf -b cookies http://127.0.0.1:5401/
+}
+
+run_web_example() {
+  ConnectionStrings__orleansstore=http://127.0.0.1:5101 "$@" --urls http://127.0.0.1:5401 >application.log 2>&1 &
+  application=$!
+  check_web_example
+  stop_application
+}
+
+# The app host of the README, with the example of OrleansStore.Extensions as its project. It has no template in the SDK.
+build_app_host() {
+  mkdir Web AppHost
+  cp OrleansStore.Extensions.Example/Program.cs Web/
+  cp OrleansStore.Extensions.Example/*.csproj Web/Web.csproj
+  example OrleansStore.Aspire.Hosting >AppHost/Program.cs
+  cat >AppHost/AppHost.csproj <<PROJECT
+<Project Sdk="Aspire.AppHost.Sdk/$(version_of Aspire.Hosting)">
+  <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings></PropertyGroup>
+  <ItemGroup><ProjectReference Include="../Web/Web.csproj" /></ItemGroup>
+</Project>
+PROJECT
+  echo '{"Urls": "http://127.0.0.1:5401"}' >Web/appsettings.json
+  quietly dotnet add AppHost package OrleansStore.Aspire.Hosting --version "$(version_of OrleansStore.Aspire.Hosting)" --no-restore
+  quietly dotnet build AppHost
+}
 
 if [ $# -gt 0 ]; then feed=$(cd "$1" && pwd); else feed=$work/feed; quietly dotnet pack "$root" -o "$feed"; fi
 ! curl -s -o /dev/null http://127.0.0.1:5101/ || fail 'port 5101 is in use; stop the store that runs there'
 mkdir "$work/user"
 cd "$work/user"
-export NUGET_PACKAGES=$work/cache PATH=$work/user/tools:$PATH
+export NUGET_PACKAGES=$work/cache PATH=$work/user/tools:$PATH XDG_DATA_HOME=$work/share
 unset OSTORE_ENDPOINTS
 
 echo '== tools'
@@ -60,7 +101,41 @@ build_example console OrleansStore.Client.Orleans Microsoft.Orleans.Client
 expect hello dotnet OrleansStore.Client.Orleans.Example/out/OrleansStore.Client.Orleans.Example.dll
 build_example console OrleansStore.Orleans Microsoft.Orleans.Server
 expect 'visits: 1' dotnet OrleansStore.Orleans.Example/out/OrleansStore.Orleans.Example.dll
+build_example console OrleansStore.DistributedLock
+expect 'the lock is taken' dotnet OrleansStore.DistributedLock.Example/out/OrleansStore.DistributedLock.Example.dll
+build_example console OrleansStore.Testing
+expect 'the session has expired' dotnet OrleansStore.Testing.Example/out/OrleansStore.Testing.Example.dll
+build_example web OrleansStore.Extensions
+settings='{"Billing": {"Currency": "EUR"}}'
+quietly ostore put config/billing "$settings"
+run_web_example dotnet OrleansStore.Extensions.Example/out/OrleansStore.Extensions.Example.dll
+
+echo '== .NET 8'
+for package in Client Client.Orleans Orleans DistributedLock Extensions; do publish_for_net8 OrleansStore.$package; done
+quietly net8/OrleansStore.Client/OrleansStore.Client.Example
+expect hello net8/OrleansStore.Client.Orleans/OrleansStore.Client.Orleans.Example
+expect 'visits: 2' net8/OrleansStore.Orleans/OrleansStore.Orleans.Example
+expect 'the lock is taken' net8/OrleansStore.DistributedLock/OrleansStore.DistributedLock.Example
+run_web_example net8/OrleansStore.Extensions/OrleansStore.Extensions.Example
 stop
+
+echo '== Aspire'
+build_app_host
+# The web application needs its settings when it starts, so they are written to the data folder of the resource first.
+ostore-server --datacenter dc1 --http 127.0.0.1:5101 --data AppHost/obj/orleansstore/orleansstore >server.log 2>&1 &
+server=$!
+await_ready
+quietly ostore put config/billing "$settings" --endpoints http://127.0.0.1:5101
+stop
+# No resource needs a container engine, so Aspire is kept from looking for that of this machine. It sends no telemetry and checks for no update.
+DOCKER_HOST=unix://$work/none.sock CONTAINER_HOST=unix://$work/none.sock ASPIRE_VERSION_CHECK_DISABLED=true ASPIRE_DASHBOARD_TELEMETRY_OPTOUT=true \
+  ASPIRE_ALLOW_UNSECURED_TRANSPORT=true ASPNETCORE_URLS=http://127.0.0.1:5402 ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL=http://127.0.0.1:5403 \
+  dotnet AppHost/bin/Debug/net10.0/AppHost.dll --DcpPublisher:WaitForResourceCleanup=true >application.log 2>&1 &
+application=$!
+check_web_example
+stop
+
+echo '== a store in your own process'
 rm -r data
 build_example console OrleansStore.Grains OrleansStore.Client.Orleans OrleansStore.Http
 expect hello dotnet OrleansStore.Grains.Example/out/OrleansStore.Grains.Example.dll
