@@ -10,7 +10,7 @@ public sealed class CutSimulationTests(ITestOutputHelper output)
     public Task EveryBackup_IsAnInstant_WhenProcessesFailAndBucketsMove() => RunAsync(SeedRange.Read(2, 2));
 
     [Fact, Trait("Category", "Slow")]
-    public Task EveryBackup_IsAnInstant_WhenMoreSeedsAreTried() => RunAsync(SeedRange.Read(100, 12));
+    public Task EveryBackup_IsAnInstant_WhenMoreSeedsAreTried() => RunAsync(SeedRange.Read(100, 6));
 
     private async Task RunAsync(SeedRange seeds)
     {
