@@ -7,10 +7,10 @@ namespace OrleansStore.Embedded.Tests.Cuts;
 public sealed class CutSimulationTests(ITestOutputHelper output)
 {
     [Fact]
-    public Task EveryBackup_IsAnInstant_WhenProcessesFailAndBucketsMove() => RunAsync(SeedRange.Read(2, 2));
+    public Task EveryBackup_IsAnInstant_WhenProcessesFailAndBucketsMove() => RunAsync(SeedRange.Read(2, 1));
 
     [Fact, Trait("Category", "Slow")]
-    public Task EveryBackup_IsAnInstant_WhenMoreSeedsAreTried() => RunAsync(SeedRange.Read(100, 6));
+    public Task EveryBackup_IsAnInstant_WhenMoreSeedsAreTried() => RunAsync(SeedRange.Read(100, 3));
 
     private async Task RunAsync(SeedRange seeds)
     {

@@ -56,6 +56,37 @@ public sealed class CutTests
             Assert.InRange(int.Parse(backup.TextOf($"{{{client}}}")!, provider: null), before[client], counts[client] + 1));
     }
 
+    // ScyllaDB 23104: snapshots of different nodes hold a later write without the earlier one.
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Backup_HoldsNoPointerWithoutItsData_WhenARoundReachesADatacenterLate(int lateRound)
+    {
+        using var store = new VirtualDatacenters(2, seed: 14, buckets: 1);
+        foreach (var (keyspace, number) in new[] { ("data", 1), ("pointer", 2) })
+        {
+            Put(store, 1, new KeyspaceWish(keyspace) { Buckets = 1, Policy = new KeyspacePolicy { Synchronous = [$"dc{number}"] } });
+            Write(store, number, keyspace, "a", "old");
+        }
+
+        // A hold of one tick postpones nothing.
+        var (taking, cuts) = (Begin(store, new TestBackups { Hold = new SiloOptions().Raft.TickInterval }), store[1]!.Buckets.Cuts);
+        for (var round = 1; round <= lateRound; round++)
+        {
+            var marks = cuts.Marks;
+            store.World.RunUntil(() => cuts.Marks != marks, TimeSpan.FromSeconds(5));
+        }
+
+        store.Network.Cut(Identities.Dc(1), Identities.Dc(2));
+        store.World.RunFor(TimeSpan.FromMilliseconds(5));
+        Write(store, 1, "data", "a", "new");
+        Write(store, 2, "pointer", "a", "new");
+        store.Network.Heal(Identities.Dc(1), Identities.Dc(2));
+
+        var backup = Finish(store, taking);
+        Assert.Equal(("new", "new"), (backup.TextOf("a", "data"), backup.TextOf("a", "pointer")));
+    }
+
     [Fact]
     public void Hold_DoesNotWaitForASlowDatacenter_ThatNoMajorityNeeds()
     {
