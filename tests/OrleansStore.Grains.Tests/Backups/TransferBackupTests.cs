@@ -76,7 +76,7 @@ public sealed class TransferBackupTests(ITestOutputHelper output) : IDisposable
     /// <summary>Takes a backup. If that fails, the next datacenter tries.</summary>
     private async Task<(string Id, string[] Receipts)> TakeAsync(ProcessGroup cluster, int runner, TransferLoad load)
     {
-        (Answer? Operation, string[] Receipts) last = default;
+        (Answer? Operation, string[] Receipts) last = (null, []);
         await Until.TrueAsync("a backup succeeds", async () =>
         {
             last.Receipts = load.Acknowledged;
