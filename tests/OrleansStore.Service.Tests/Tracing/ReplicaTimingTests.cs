@@ -2,6 +2,8 @@ using System.Diagnostics;
 using System.Security.Claims;
 using OrleansStore.Buckets.Replicas;
 using OrleansStore.Service.Engine;
+using OrleansStore.Service.Peers;
+using OrleansStore.Service.Replicas;
 using OrleansStore.Service.Tests.Replicas;
 using OrleansStore.Service.Tests.Routing;
 using OrleansStore.Service.Tests.Wire;
@@ -25,19 +27,42 @@ public sealed class ReplicaTimingTests
     {
         var lone = await LoneSilo.StartAsync(_time);
         await lone.FollowAsync();
-        var read = new ReadRequest(StoreKey.FromText("a"), ReadConsistency.Eventual, lone.Silo.Now + TimeSpan.FromSeconds(1));
-        var request = new ForwardedRequest(LoneSilo.Bucket, new Epoch(1), 7, read, new ClaimsPrincipal())
-        {
-            Trace = flags is { } given ? new ActivityContext(GoldenPayloads.Trace.TraceId, GoldenPayloads.Trace.SpanId, given) : null,
-        };
 
-        lone.Receive(Payloads.Encode(request, lone.Silo.Now));
+        lone.Receive(Payloads.Encode(Read(lone, flags), lone.Silo.Now));
 
         await lone.UntilAsync(() => lone.Sent.Exists(IsReply));
         var timings = ForwardedReplyCodec.Decode(lone.Sent.Single(IsReply)).Result.Timings;
         Assert.Equal(hasTimings ? "queue execute" : null, timings is null ? null : string.Join(' ', timings.Steps.Select(step => step.Name)));
+    });
 
-        static bool IsReply(byte[] payload) => PayloadHeader.Read(payload).Kind == WireKind.Reply;
+    [Fact]
+    public void Actor_ReturnsTheTimings_ToAnotherSilo() => _time.Run(async () =>
+    {
+        var lone = await LoneSilo.StartAsync(_time);
+        await lone.FollowAsync();
+
+        var reply = await lone.Silo.ExecuteAsync(LoneSilo.Bucket, Payloads.Encode(Read(lone, ReplicaTrace.ReturnsTimings), lone.Silo.Now), default);
+
+        Assert.Equal(2, ForwardedReplyCodec.Decode(reply).Result.Timings?.Steps.Length);
+    });
+
+    [Fact]
+    public void Relay_PassesTheContextOn_AndTheTimingsBack() => _time.Run(async () =>
+    {
+        var lone = await LoneSilo.StartAsync(_time);
+        var request = Read(lone, ReplicaTrace.ReturnsTimings | ActivityTraceFlags.Recorded) with { Destination = new DatacenterId(3) };
+
+        lone.Receive(Payloads.Encode(request, lone.Silo.Now));
+        await lone.UntilAsync(() => lone.Sent.Exists(IsRequest));
+        var relayed = ForwardedRequestCodec.Decode(lone.Sent.Single(IsRequest), lone.Silo.Now);
+        var answer = new CallResult(CallStatus.Answered, Refusals.NotLeader(request.Request)) { Timings = new(TimeSpan.FromMilliseconds(3), []) };
+        lone.Silo.OnPayload(request.Destination, LinkClass.Control, Payloads.Encode(new ForwardedReply(request.Bucket, new(1), relayed.CorrelationId, answer)));
+        await lone.UntilAsync(() => lone.Sent.Exists(IsReply));
+
+        Assert.Equal(request.Trace, relayed.Trace);
+        Assert.Equal(answer.Timings.Total, ForwardedReplyCodec.Decode(lone.Sent.Single(IsReply)).Result.Timings?.Total);
+
+        static bool IsRequest(byte[] payload) => PayloadHeader.Read(payload).Kind == WireKind.Request;
     });
 
     [Theory]
@@ -85,5 +110,16 @@ public sealed class ReplicaTimingTests
         }
 
         TimeSpan Time() => TimeSpan.FromMicroseconds(random.Next() >> random.Next(31));
+    }
+
+    private static bool IsReply(byte[] payload) => PayloadHeader.Read(payload).Kind == WireKind.Reply;
+
+    private static ForwardedRequest Read(LoneSilo lone, ActivityTraceFlags? flags)
+    {
+        var read = new ReadRequest(StoreKey.FromText("a"), ReadConsistency.Eventual, lone.Silo.Now + TimeSpan.FromSeconds(1));
+        return new ForwardedRequest(LoneSilo.Bucket, new Epoch(1), 7, read, new ClaimsPrincipal())
+        {
+            Trace = flags is { } given ? new ActivityContext(GoldenPayloads.Trace.TraceId, GoldenPayloads.Trace.SpanId, given, isRemote: true) : null,
+        };
     }
 }
