@@ -51,6 +51,7 @@ public sealed class StoreBackups
     /// <param name="cancellationToken">Cancels the call, but not the operation.</param>
     /// <exception cref="StoreException">
     /// <see cref="ErrorCode.PreconditionFailed"/>: a keyspace exists, or the store's clock is behind the backup.
+    /// <see cref="ErrorCode.OutcomeUnknown"/>: the response was lost, so the restore may be running.
     /// </exception>
     public ValueTask<StoreOperation> RestoreAsync(string id, RestoreOptions? options = null, CancellationToken cancellationToken = default) =>
         RunAsync(BackupCalls.Restore(id, options ?? new RestoreOptions()), cancellationToken);

@@ -42,7 +42,7 @@ internal static class BackupRoutes
             .With(target).Returns(204, "The target has no schedule.");
 
         api.Post("/v1/restores", "restoreBackup", RestoreHandler.RestoreAsync, "Starts a restore, or continues one that was interrupted.")
-            .Body(typeof(RestoreBody)).StartsOperation().Fails(NotFound, KeyspaceNotFound, PreconditionFailed, NotUpgraded, BackupDamaged);
+            .Body(typeof(RestoreBody)).StartsOperation().Fails(NotFound, PreconditionFailed, NotUpgraded, BackupDamaged);
         api.Delete("/v1/restores", "abortRestores", RestoreHandler.AbortAsync, "Starts to give up all unfinished restores.").StartsOperation();
         api.Post("/v1/backups/rescue", "rescueSurvivors", RestoreHandler.RescueAsync, "Starts to save what is left of a store that has lost its majority.")
             .With(Target, new("fill-from", "The id of a backup for the buckets that have no survivor."))

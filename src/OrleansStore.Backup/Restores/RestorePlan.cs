@@ -51,7 +51,7 @@ internal static class RestorePlan
         return sources.Count > 0
             ? [.. sources.Select(source => PlanKeyspace(spec, source, topology)).OrderByDescending(static each => each.IsDefault)]
             : throw new StoreException(
-                ErrorCode.KeyspaceNotFound,
+                ErrorCode.NotFound,
                 $"The backup {spec.Backup} has no keyspace '{spec.Keyspace}'. It has: {string.Join(", ", manifest.Summary.Keyspaces)}.");
     }
 

@@ -6,7 +6,7 @@ internal enum RestoreAction : uint
     /// <summary>Closes an empty bucket, advances its revision, and forgets earlier requests.</summary>
     Begin = 1,
 
-    /// <summary>Adds the records of a <see cref="RecordBatch"/> that the bucket does not have yet.</summary>
+    /// <summary>Adds the records of a <see cref="RecordBatch"/>. A file that the bucket already has stays as it is.</summary>
     Load = 2,
 
     /// <summary>Tests whether a file is loaded.</summary>

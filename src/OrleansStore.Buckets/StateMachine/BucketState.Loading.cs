@@ -63,8 +63,9 @@ public sealed partial class BucketState
             return RestoreOutcome.Invalid;
         }
 
-        // The upload of a file that is skipped here expires, and its blocks are collected.
-        records.RemoveAll(record => record.ExpiresAt <= AppliedTime || _records.Find(ByKey.Of(record.Item)) is not null);
+        // A repeated record replaces itself, but a repeated file has other blocks. If it is skipped here, its upload expires and they are collected.
+        records.RemoveAll(record =>
+            record.ExpiresAt <= AppliedTime || (record.Namespace == NamespaceId.Files && _records.Find(ByKey.Of(record.Item)) is not null));
         var uploads = records.Select(RestoreRules.UploadOf).OfType<StoreKey>().ToList();
         if (!uploads.TrueForAll(upload => Records.TryGet(upload, out _)))
         {

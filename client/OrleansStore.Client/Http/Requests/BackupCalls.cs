@@ -34,10 +34,7 @@ internal static class BackupCalls
     {
         ArgumentException.ThrowIfNullOrEmpty(id);
         var body = new RestoreBody(id, options.Target, options.Keyspace, options.NewName, options.Replace, options.WithCredentials, options.DefaultPlacement);
-        return new(new("restore", HttpMethod.Post, "/v1/restores", ContractJson.Write(body)) { Statuses = [HttpStatusCode.Accepted] }, ReadOperation)
-        {
-            IsRepeatable = false,
-        };
+        return new RestoreCall(ContractJson.Write(body)) { IsRepeatable = false };
     }
 
     public static JsonCall<StoreOperation> AbortRestores() => Start("abort-restores", HttpMethod.Delete, "/v1/restores");
@@ -75,6 +72,16 @@ internal static class BackupCalls
     private static string Address(string path, params (string Name, string? Value)[] query) =>
         $"{path}?{string.Join('&', query.Where(each => each.Value is not null).Select(each => $"{each.Name}={Uri.EscapeDataString(each.Value!)}"))}"
             .TrimEnd('?');
+
+    private sealed class RestoreCall(byte[] body)
+        : JsonCall<StoreOperation>(new("restore", HttpMethod.Post, "/v1/restores", body) { Statuses = [HttpStatusCode.Accepted] }, ReadOperation)
+    {
+        public override bool PrefersLongAttempts => true;
+
+        public override StoreOperation GiveUp(bool mayBeUnderWay, StoreException fault) => throw (mayBeUnderWay
+            ? new StoreException(ErrorCode.OutcomeUnknown, $"The restore may or may not have begun: {fault.Message}", innerException: fault)
+            : fault);
+    }
 
     /// <summary>Only one process knows an operation, so the call goes on to other endpoints, or through a load balancer again, until it finds it.</summary>
     private sealed class PollCall(string id)
