@@ -1,6 +1,6 @@
 namespace OrleansStore.Contract;
 
-/// <summary>What to restore.</summary>
+/// <summary>The backup and the options of a restore.</summary>
 /// <param name="Backup">The id of the backup, which may be that of another store.</param>
 /// <param name="Target">The name of its target. By default, all targets are searched.</param>
 /// <param name="Keyspace">The only keyspace to restore. By default, all keyspaces, users and roles are restored.</param>

@@ -13,7 +13,7 @@ namespace OrleansStore.Backup.Restores;
 /// <remarks>infra/docs/design/restore.md explains the order of the steps.</remarks>
 /// <param name="router">The router of the default keyspace.</param>
 /// <param name="reader">The backup.</param>
-/// <param name="spec">What to restore.</param>
+/// <param name="spec">The options.</param>
 internal sealed class RestoreRun(KeyspaceRouter router, BackupReader reader, RestoreSpec spec)
 {
     private const int MaxFilesInNotes = 20;

@@ -2,7 +2,7 @@ using OrleansStore.Archive.Manifests;
 
 namespace OrleansStore.Backup.Restores;
 
-/// <summary>What an administrator asks to restore.</summary>
+/// <summary>The backup and the options of a restore.</summary>
 /// <param name="Backup">The backup.</param>
 internal sealed record RestoreSpec(BackupId Backup)
 {

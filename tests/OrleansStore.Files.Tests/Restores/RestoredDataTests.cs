@@ -10,7 +10,7 @@ using static OrleansStore.Files.Tests.Restores.RestoreCalls;
 
 namespace OrleansStore.Files.Tests.Restores;
 
-/// <summary>What callers find after a restore.</summary>
+/// <summary>The state of a store after a restore.</summary>
 [Trait("Category", "Simulation")]
 public sealed class RestoredDataTests : IDisposable
 {
