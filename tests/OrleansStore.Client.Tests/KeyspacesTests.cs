@@ -49,7 +49,8 @@ public sealed class KeyspacesTests(RealStore real) : IDisposable
         {
             while (await events.MoveNextAsync())
             {
-                Assert.Equal(WatchEventKind.Progress, events.Current.Kind);
+                // The watched replica may apply the put only after the watch has begun.
+                Assert.All(events.Current.Changes?.Changes ?? [], change => Assert.Equal(ChangeKind.Put, change.Kind));
             }
         });
         Assert.Equal(ErrorCode.KeyspaceNotFound, failure.Code);

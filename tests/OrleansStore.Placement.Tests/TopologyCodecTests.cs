@@ -110,10 +110,10 @@ public sealed class TopologyCodecTests
     public void Decode_RefusesSectionsItDoesNotKnow()
     {
         var bytes = GoldenTopology.Encode();
-        bytes = [.. bytes[..^6], 1, 0, 9, 0, 1, 0, 0, 0, 7, .. bytes[^4..]];
+        bytes = [.. bytes[..^6], 1, 0, 99, 0, 1, 0, 0, 0, 7, .. bytes[^4..]];
         Seal(bytes);
 
-        Assert.Contains("section 9", Assert.Throws<CorruptionException>(() => Topology.Decode(bytes)).Message, StringComparison.Ordinal);
+        Assert.Contains("section 99", Assert.Throws<CorruptionException>(() => Topology.Decode(bytes)).Message, StringComparison.Ordinal);
     }
 
     // Whatever the bytes, sealed or not: a topology or CorruptionException, nothing else, and what was read is what was written.
