@@ -50,7 +50,7 @@ public sealed class KeyspacesTests(RealStore real) : IDisposable
             while (await events.MoveNextAsync())
             {
                 // The watched replica may apply the put only after the watch has begun.
-                Assert.All(events.Current.Changes?.Changes ?? [], change => Assert.Equal(ChangeKind.Put, change.Kind));
+                Assert.All(events.Current.Changes?.Changes ?? [], change => Assert.Equal(RecordChangeKind.Put, change.Kind));
             }
         });
         Assert.Equal(ErrorCode.KeyspaceNotFound, failure.Code);
