@@ -49,7 +49,7 @@ public sealed partial class ReadmeTests(RealStore real)
             var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
             await process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(10));
 
-            Assert.True(process.ExitCode == 0, $"{await errors}\n{await output}");
+            Assert.True(process.ExitCode == 0, $"The errors end with:\n{End(await errors)}\nThe output ends with:\n{End(await output)}");
             return await output;
         }
         finally
@@ -60,6 +60,8 @@ public sealed partial class ReadmeTests(RealStore real)
             }
         }
     }
+
+    private static string End(string text) => string.Join('\n', text.Split('\n').TakeLast(10));
 
     [LinuxFact, Trait("Category", "Long")]
     public async Task TestingPage_VerifiesAsItSays()
