@@ -32,6 +32,27 @@ public readonly struct KeyRange : IEquatable<KeyRange>
     /// <summary>Whether the range was made for one key and holds no other.</summary>
     public bool IsOneKey => !Start.IsEmpty && End.Length == Start.Length + 1 && End.Span[^1] == 0 && End.Span[..^1].SequenceEqual(Start.Span);
 
+    /// <summary>The longest prefix that all keys of the range have.</summary>
+    internal ReadOnlyMemory<byte> CommonPrefix
+    {
+        get
+        {
+            var start = Start.Span;
+            var end = End.Span;
+            var length = start.CommonPrefixLength(end);
+
+            // The end is exclusive, so all keys of ["a/", "a0") begin with "a/". No byte is above 0xFF, so such bytes of the start are common too.
+            var endsAtSuccessor = end.Length == length + 1 && start.Length > length && end[length] == start[length] + 1;
+            if (endsAtSuccessor || end.IsEmpty)
+            {
+                length += endsAtSuccessor ? 1 : 0;
+                length = start[length..].IndexOfAnyExcept((byte)0xFF) is >= 0 and var other ? length + other : start.Length;
+            }
+
+            return Start[..Math.Min(length, StoreLimits.MaxKeyBytes)];
+        }
+    }
+
     /// <summary>The range that holds one key.</summary>
     /// <exception cref="ArgumentException">The key is the default value.</exception>
     public static KeyRange Of(StoreKey key)

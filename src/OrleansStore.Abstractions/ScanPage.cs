@@ -17,4 +17,7 @@ public sealed record ScanPage(ReadStatus Status, ImmutableArray<StoreRecord> Rec
 
     /// <summary>The suggested delay before a retry, counted from the response; null if there is no suggestion.</summary>
     public TimeSpan? RetryAfter { get; init; }
+
+    /// <summary>The totals if <see cref="ScanRequest.IncludeTotals"/> was set and a replica has served the request; otherwise null.</summary>
+    internal PageTotals? Totals { get; init; }
 }

@@ -92,6 +92,9 @@ public sealed class ScanRequest
     /// <summary>The point in time to read at; by default the present. Reads of the past require <see cref="ReadConsistency.Linearizable"/>.</summary>
     public ReadMoment Moment { get; init; }
 
+    /// <summary>Whether the page of a bucket carries <see cref="PageTotals"/>. It needs feature level 3.</summary>
+    internal bool IncludeTotals { get; init; }
+
     /// <summary>
     /// Keys that are equal up to the first delimiter after <see cref="Prefix"/> form a group, which a page shows as one of its records. Empty for no groups.
     /// It has at most <see cref="StoreLimits.MaxKeyBytes"/> bytes, and needs feature level 3.
@@ -114,5 +117,10 @@ public sealed class ScanRequest
     internal ReadOnlyMemory<byte> StartOf(ReadOnlyMemory<byte> key) => GroupOf(key) is { IsEmpty: false } group ? group : key;
 
     private ScanRequest With(ReadConsistency consistency, ReadMoment moment) =>
-        new(Namespace, Prefix, Start, End, Limit, MaxBytes, IncludeValues, consistency) { Moment = moment, Delimiter = Delimiter };
+        new(Namespace, Prefix, Start, End, Limit, MaxBytes, IncludeValues, consistency)
+        {
+            Moment = moment,
+            Delimiter = Delimiter,
+            IncludeTotals = IncludeTotals,
+        };
 }

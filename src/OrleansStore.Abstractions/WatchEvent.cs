@@ -21,4 +21,13 @@ public sealed record WatchEvent(WatchEventKind Kind)
 
     /// <summary>A description of why the watch ends; null if it continues.</summary>
     public string? Detail { get; init; }
+
+    /// <summary>
+    /// In a watch from a revision: the current revision of the bucket in the opening event and in an end that directly follows it, and the revision up to
+    /// which everything was delivered in changes and progress events.
+    /// </summary>
+    internal Revision Revision { get; init; }
+
+    /// <summary>Whether a progress event answers <see cref="WatchProgress.Request"/>.</summary>
+    internal bool IsRequested { get; init; }
 }

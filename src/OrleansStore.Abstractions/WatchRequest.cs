@@ -17,6 +17,14 @@ public sealed record WatchRequest
     /// <summary>The token to resume after; null to start from now.</summary>
     public string? From { get; init; }
 
+    /// <summary>The first revision to deliver, which may be in the future; <see cref="Revision.None"/> to start from now.</summary>
+    /// <remarks>
+    /// A revision belongs to one bucket, so the keys must share a partition key, or the keyspace must have one bucket. It needs feature level 3, cannot be
+    /// combined with <see cref="Initial"/>, and is ignored if <see cref="From"/> is set. If the history no longer has the revision, the watch ends with
+    /// <see cref="WatchEventKind.Compacted"/> before any change.
+    /// </remarks>
+    public Revision FromRevision { get; init; }
+
     /// <summary>Whether the existing records are delivered first. It is ignored if <see cref="From"/> is set.</summary>
     public bool Initial { get; init; }
 
@@ -32,6 +40,9 @@ public sealed record WatchRequest
     /// has resumed; it is <see cref="WatchEventKind.Progress"/> unless the initial records start again.
     /// </remarks>
     public bool ReportOutages { get; init; }
+
+    /// <summary>Controls the progress events of a watch of one bucket. Without <see cref="FromRevision"/>, it starts after the leader's revision.</summary>
+    internal WatchProgress? Progress { get; init; }
 
     /// <summary>Watches one key.</summary>
     /// <exception cref="ArgumentException">The key is the default value.</exception>

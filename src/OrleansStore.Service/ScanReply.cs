@@ -27,4 +27,7 @@ public sealed record ScanReply(ReadStatus Status, ImmutableArray<StoreRecord> Re
 
     /// <summary>The history that a scan with <see cref="ReadMoment.AllowsGaps"/> could not read; null if it read all of it.</summary>
     public HistoryGap? Gap { get; init; }
+
+    /// <summary>The totals of a scan of one bucket that has requested them.</summary>
+    internal PageTotals? Totals { get; init; }
 }

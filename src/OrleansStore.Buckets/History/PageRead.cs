@@ -11,4 +11,7 @@ public readonly record struct PageRead(ReadStatus Status, Revision Revision, Rea
 {
     /// <summary>With <see cref="ReadStatus.Compacted"/>, the oldest moment that is available.</summary>
     public (Revision Revision, WallTime Time) Oldest { get; init; }
+
+    /// <summary>The totals; null unless the request asked for them.</summary>
+    internal PageTotals? Totals { get; init; }
 }

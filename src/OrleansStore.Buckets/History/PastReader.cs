@@ -2,12 +2,13 @@ using OrleansStore.Buckets.Records;
 
 namespace OrleansStore.Buckets.History;
 
-/// <summary>Reads records as of an earlier moment. Records that have changed since are taken from the history.</summary>
+/// <summary>Reads a page of records as of any moment. Records that have changed since are taken from the history.</summary>
 /// <param name="records">The current records.</param>
 /// <param name="history">The changes up to now.</param>
 /// <param name="revision">The revision of the state.</param>
 /// <param name="appliedTime">The time of the state.</param>
-internal readonly struct PastReader(RecordReader records, HistoryView history, Revision revision, WallTime appliedTime)
+/// <param name="mark">The compaction mark of the state. It limits reads at a revision, but not reads at a time.</param>
+internal readonly struct PastReader(RecordReader records, HistoryView history, Revision revision, WallTime appliedTime, Revision mark)
 {
     /// <summary>The special moment that selects all deletions in the history, however far back it reaches.</summary>
     public static ReadMoment AllKnownDeletions => ReadMoment.DeletedSince(WallTime.Zero);
@@ -19,26 +20,41 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
     {
         if (request.Moment.Revision > revision)
         {
-            return new PageRead(ReadStatus.NotReached, revision, null);
+            return new PageRead(ReadStatus.NotReached, revision, null) { Totals = request.IncludeTotals ? Totals(0) : null };
         }
 
         var range = KeyRange.Of(request.Namespace, request.Prefix, request.Start, request.End);
+        if (request.Moment.IsNow)
+        {
+            var next = records.Scan(request, page);
+            return new PageRead(ReadStatus.Found, revision, next) { Totals = request.IncludeTotals ? Totals(records.CountIn(range)) : null };
+        }
+
         var start = request.Moment == AllKnownDeletions ? FindOldest(range).Revision : FindRevision(request.Moment);
         if (start is not { } moment || RecordsAsOf.After(records, history, moment, range) is not { } past)
         {
-            return new PageRead(ReadStatus.Compacted, revision, null) { Oldest = FindOldest(range) };
+            var oldest = FindOldest(range);
+            oldest.Revision = request.Moment.Time is null && mark > oldest.Revision ? mark : oldest.Revision;
+            return new PageRead(ReadStatus.Compacted, revision, null) { Oldest = oldest, Totals = request.IncludeTotals ? Totals(0) : null };
         }
 
         var shown = request.Moment.ShowsDeleted ? past.Deleted() : past.Range(request);
-        return new PageRead(ReadStatus.Found, moment, PageCollector.Collect(shown, request, page));
+        return new PageRead(ReadStatus.Found, moment, PageCollector.Collect(shown, request, page))
+        {
+            Totals = !request.IncludeTotals ? null : Totals(request.Moment.ShowsDeleted ? shown.Count() : past.CountIn(range)),
+        };
     }
+
+    private PageTotals Totals(int count) => new(count, revision, history.Compacted, mark);
 
     /// <summary>Returns the revision that was current at a moment, or null if the history no longer covers it.</summary>
     private Revision? FindRevision(ReadMoment moment)
     {
         if (moment.Time is not { } time)
         {
-            return moment.Revision < history.Compacted || WasSkipped(moment.Revision) ? null : moment.Revision;
+            // A lifted revision has no change of its own, but it becomes the mark and can be read.
+            var wanted = moment.Revision;
+            return wanted < history.Compacted || wanted < mark || (wanted != mark && WasSkipped(wanted)) ? null : wanted;
         }
 
         // The time of the last compacted change is unknown, except that it is not after the first retained change.

@@ -80,6 +80,10 @@ internal sealed class RecordsAsOf
         _records.Range(request, _changed.Count == 0 ? null : record => _changed.ContainsKey(KeyOf(record))),
         _changed.OrderBy(static change => change.Key).Select(static change => change.Value.First.Previous).Where(static record => record.IsValid));
 
+    /// <summary>Counts the records of a range. This view must come from <see cref="After"/> for that range.</summary>
+    public int CountIn(KeyRange range) => _records.CountIn(range)
+        + _changed.Values.Sum(static change => (change.First.Previous.IsValid ? 1 : 0) - (change.Last.Kind == ChangeKind.Put ? 1 : 0));
+
     /// <summary>The records that were deleted since and are not there now, in key order, each as it was when it was deleted.</summary>
     public IEnumerable<PackedRecord> Deleted() =>
         _changed.Where(static change => change.Value.Last.Kind == ChangeKind.Delete).OrderBy(static change => change.Key)

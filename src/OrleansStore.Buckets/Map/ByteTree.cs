@@ -187,6 +187,7 @@ internal sealed partial class ByteTree<TKey>
             CopiedNodes++;
         }
 
+        branch.ResetCount();
         return branch;
     }
 

@@ -13,6 +13,9 @@ internal sealed class TreeBranch : TreeNode
     private TreeNode[] _children;
     private SortedSlots<WholeItem> _separators;
 
+    // The cached result of CountItems, or 0. Several threads may count a shared node at once, but such a node never changes, so they store the same number.
+    private int _itemCount;
+
     private TreeBranch(long era, TreeNode[] children, SortedSlots<WholeItem> separators)
         : base(era)
     {
@@ -38,6 +41,23 @@ internal sealed class TreeBranch : TreeNode
     public TreeBranch Copy(long era) => new(era, Children.ToArray(), _separators.Copy());
 
     public ref TreeNode Child(int index) => ref _children[index];
+
+    public override int CountItems() => _itemCount > 0 ? _itemCount : _itemCount = CountItemsBefore(ChildCount);
+
+    /// <summary>The number of items below the children that precede <paramref name="index"/>.</summary>
+    public int CountItemsBefore(int index)
+    {
+        var count = 0;
+        foreach (var child in _children.AsSpan(0, index))
+        {
+            count += child.CountItems();
+        }
+
+        return count;
+    }
+
+    /// <summary>Discards the cached count. Every write calls this on each branch of its path.</summary>
+    public void ResetCount() => _itemCount = 0;
 
     /// <summary>The child whose range holds the key.</summary>
     public int IndexOf(ReadOnlySpan<byte> key)

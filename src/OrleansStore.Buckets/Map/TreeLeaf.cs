@@ -6,4 +6,6 @@ internal sealed class TreeLeaf<TKey>(long era, SortedSlots<TKey> slots) : TreeNo
 {
     /// <summary>A field, not a property: the slots are a mutable struct that is changed in place.</summary>
     public SortedSlots<TKey> Slots = slots;
+
+    public override int CountItems() => Slots.Count;
 }

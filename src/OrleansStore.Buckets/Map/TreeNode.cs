@@ -8,4 +8,7 @@ internal abstract class TreeNode(long era)
     /// them.
     /// </summary>
     public long Era { get; } = era;
+
+    /// <summary>The number of items in this node and all nodes below it.</summary>
+    public abstract int CountItems();
 }

@@ -31,6 +31,20 @@ internal readonly struct TreeView<TKey>
         return found ? slots[index] : null;
     }
 
+    /// <summary>Counts the items whose key is below <paramref name="key"/>. It visits one path, and the branches that changed since the last count.</summary>
+    public int CountBelow(ReadOnlySpan<byte> key)
+    {
+        var (node, count) = (_root, 0);
+        while (node is TreeBranch branch)
+        {
+            var index = branch.IndexOf(key);
+            count += branch.CountItemsBefore(index);
+            node = branch.Child(index);
+        }
+
+        return count + ((TreeLeaf<TKey>)node).Slots.Search(key, out _);
+    }
+
     /// <summary>The item with the lowest key; null if there is none.</summary>
     public byte[]? First()
     {

@@ -7,6 +7,8 @@ namespace OrleansStore.Buckets.Records;
 /// </summary>
 public readonly struct RecordReader
 {
+    private static readonly byte[] AboveAllKeys = [.. Enumerable.Repeat(byte.MaxValue, StoreLimits.MaxKeyBytes + 1)];
+
     private readonly TreeView<ByKey> _records;
 
     internal RecordReader(TreeView<ByKey> records) => _records = records;
@@ -63,6 +65,10 @@ public readonly struct RecordReader
         }
     }
 
+    /// <summary>Counts the records of a range in logarithmic time.</summary>
+    internal int CountIn(KeyRange range) =>
+        range.IsEmpty ? 0 : CountBelow(range.Namespace, range.End.IsEmpty ? AboveAllKeys : range.End.Span) - CountBelow(range.Namespace, range.Start.Span);
+
     /// <summary>Returns the records of all namespaces that follow a key, or all records for null.</summary>
     internal IEnumerable<PackedRecord> After(StoreKey? key)
     {
@@ -106,6 +112,13 @@ public readonly struct RecordReader
         {
             yield return new PackedRecord(cursor.Current);
         }
+    }
+
+    private int CountBelow(NamespaceId space, ReadOnlySpan<byte> key)
+    {
+        Span<byte> mapKey = stackalloc byte[PackedRecord.NamespaceBytes + key.Length];
+        PackedRecord.WriteMapKey(mapKey, space, key);
+        return _records.CountBelow(mapKey);
     }
 
     private static byte[] MapKeyOf(StoreKey key)

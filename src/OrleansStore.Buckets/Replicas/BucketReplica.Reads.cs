@@ -201,7 +201,8 @@ public sealed partial class BucketReplica
         var page = new List<PackedRecord>();
         var shown = state.ReadPage(scan, page);
         ImmutableArray<StoreRecord> records = [.. page.Select(record => PageCollector.Show(record, scan))];
-        Effects.Replies.Add(new BucketReply(token, Page: new ScanPage(shown.Status, records, shown.Next, shown.Revision, _applied) { Oldest = shown.Oldest }));
+        Effects.Replies.Add(new BucketReply(
+            token, Page: new ScanPage(shown.Status, records, shown.Next, shown.Revision, _applied) { Oldest = shown.Oldest, Totals = shown.Totals }));
     }
 
     /// <summary>Whether the read covers keys of a prepared transaction that may already have been reported as committed.</summary>

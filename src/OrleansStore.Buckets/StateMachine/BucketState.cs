@@ -180,9 +180,7 @@ public sealed partial class BucketState
     {
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(page);
-        return request.Moment.IsNow
-            ? new PageRead(ReadStatus.Found, Revision, Records.Scan(request, page))
-            : new PastReader(Records, _history.Current, Revision, AppliedTime).Read(request, page);
+        return new PastReader(Records, _history.Current, Revision, AppliedTime, Revision.None).Read(request, page);
     }
 
     private void PassTime(WallTime stamp)

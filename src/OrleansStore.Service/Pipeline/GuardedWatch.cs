@@ -11,8 +11,11 @@ internal sealed class GuardedWatch(KeyspaceRouter router, AccessGate gate, Watch
 
     public override void RequireEntry(AccessCheck access) => access.Client();
 
-    public override void RequireAccess(AccessCheck access) =>
-        access.Records(StoreAction.Watch, request.Range.Namespace, request.Prefix, request.Range.Start, request.Range.End);
+    public override void RequireAccess(AccessCheck access)
+    {
+        var range = request.Range;
+        access.Records(StoreAction.Watch, range.Namespace, request.Prefix.IsEmpty ? range.CommonPrefix : request.Prefix, range.Start, range.End);
+    }
 
     /// <summary>Opens the watch. A refusal that has to wait for a newer table is thrown by the first step of the enumeration, and all others at once.</summary>
     public IAsyncEnumerable<WatchEvent> Open(CancellationToken cancellationToken)
@@ -39,6 +42,11 @@ internal sealed class GuardedWatch(KeyspaceRouter router, AccessGate gate, Watch
             await router.RequireFilesAsync(cancellationToken);
         }
 
+        if (RevisionWatch.Handles(request))
+        {
+            await RevisionWatch.ValidateAsync(router, request, cancellationToken);
+        }
+
         await gate.AuthorizeAsync(this, context, cancellationToken);
         gate.Audit.ReportUse(this, context);
         if (context.Principal is not InternalPrincipal)
@@ -46,7 +54,9 @@ internal sealed class GuardedWatch(KeyspaceRouter router, AccessGate gate, Watch
             router.RequireOpen();
         }
 
-        return router.WatchAsync(request, cancellationToken);
+        return RevisionWatch.Handles(request)
+            ? RevisionWatch.RunAsync(router, request, context, cancellationToken)
+            : router.WatchAsync(request, cancellationToken);
     }
 
     private async IAsyncEnumerable<WatchEvent> RunAsync(

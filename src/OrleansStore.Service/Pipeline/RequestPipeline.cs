@@ -21,7 +21,7 @@ internal sealed class RequestPipeline(KeyspaceRouter router, IAccessPolicy polic
     public IAsyncEnumerable<WatchEvent> StreamAsync(WatchRequest request, RequestContext context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return new GuardedWatch(router, Gate, request, context).Open(cancellationToken);
+        return new GuardedWatch(router, Gate, RevisionToken.Resolve(request), context).Open(cancellationToken);
     }
 
     /// <summary>Continues the trace of a front, or that of an application which calls the store in its own process.</summary>

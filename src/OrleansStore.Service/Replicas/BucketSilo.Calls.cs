@@ -182,7 +182,7 @@ public sealed partial class BucketSilo
         CutRequest => FilesLevel,
         WriteRequest write when TransactionCodec.NeedsLevel3(write.Transaction) => FilesLevel,
         PartRequest { Command: PrepareCommand prepare } when TransactionCodec.NeedsLevel3(prepare.Part.Transaction) => FilesLevel,
-        QueryRequest { Transaction.UsesFiles: true } or PageRequest { Scan.Delimiter.IsEmpty: false } => FilesLevel,
+        QueryRequest { Transaction.UsesFiles: true } or PageRequest { Scan: { Delimiter.IsEmpty: false } or { IncludeTotals: true } } => FilesLevel,
         WriteRequest or PartRequest or QueryRequest when NeedsCoordination(request) => CoordinationLevel,
         { After.Value: > 0 } => CoordinationLevel,
         HistoryRequest or PageRequest { Scan.Moment.IsNow: false } => HistoryLevel,

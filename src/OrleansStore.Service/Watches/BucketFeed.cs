@@ -18,8 +18,13 @@ internal sealed class BucketFeed(BucketId bucket)
 
     private readonly Lock _gate = new();
     private readonly Dictionary<Revision, RevisionChanges> _recent = [];
-    private readonly Dictionary<StoreKey, HashSet<WatchCursor>> _ofKeys = [];
-    private readonly Dictionary<KeyRange, HashSet<WatchCursor>> _ofRanges = [];
+    private readonly CursorIndex _cursors = new();
+
+    // Reused by Add.
+    private readonly HashSet<HashSet<WatchCursor>> _concerned = [];
+
+    // Watches that owe a progress event for a revision that the feed has not reached.
+    private readonly Dictionary<Watch, Revision> _awaiting = [];
 
     // Invariant: _recent holds exactly the revisions in (_before, Through].
     private Revision _before;
@@ -85,7 +90,7 @@ internal sealed class BucketFeed(BucketId bucket)
     {
         lock (_gate)
         {
-            Find(cursor.Watch.Range, isNew: true)!.Add(cursor);
+            _cursors.Add(cursor);
             cursor.Next = cursor.Next == Revision.None ? Through.Next : cursor.Next;
             if (cursor.Next <= Through)
             {
@@ -99,15 +104,22 @@ internal sealed class BucketFeed(BucketId bucket)
     {
         lock (_gate)
         {
-            if (Find(cursor.Watch.Range, isNew: false) is not { } cursors || !cursors.Remove(cursor))
+            _cursors.Remove(cursor);
+            _awaiting.Remove(cursor.Watch);
+        }
+    }
+
+    /// <summary>Returns whether the feed has reached a revision. If not, it wakes the watch when it has.</summary>
+    public bool HasReached(Revision revision, Watch watch)
+    {
+        lock (_gate)
+        {
+            if (Through < revision)
             {
-                return;
+                _awaiting[watch] = revision;
             }
 
-            if (cursors.Count == 0)
-            {
-                _ = cursor.Watch.Range.IsOneKey ? _ofKeys.Remove(KeyOf(cursor.Watch.Range)) : _ofRanges.Remove(cursor.Watch.Range);
-            }
+            return Through >= revision;
         }
     }
 
@@ -130,6 +142,14 @@ internal sealed class BucketFeed(BucketId bucket)
             }
 
             Skip(answer.Through);
+            foreach (var (watch, revision) in _awaiting)
+            {
+                if (revision <= Through)
+                {
+                    _awaiting.Remove(watch);
+                    watch.WakeForProgress();
+                }
+            }
 
             // Update this last, because a proof must cover only revisions that the watches can already read.
             Applied = answer.Applied > Applied ? answer.Applied : Applied;
@@ -233,27 +253,6 @@ internal sealed class BucketFeed(BucketId bucket)
         }
     }
 
-    private static StoreKey KeyOf(KeyRange range) => new(range.Namespace, range.Start);
-
-    private HashSet<WatchCursor>? Find(KeyRange range, bool isNew)
-    {
-        var found = range.IsOneKey ? _ofKeys.GetValueOrDefault(KeyOf(range)) : _ofRanges.GetValueOrDefault(range);
-        if (found is null && isNew)
-        {
-            found = [];
-            if (range.IsOneKey)
-            {
-                _ofKeys.Add(KeyOf(range), found);
-            }
-            else
-            {
-                _ofRanges.Add(range, found);
-            }
-        }
-
-        return found;
-    }
-
     /// <summary>Skips to a later revision. Watches must read the gap from the history of the replica, and end as compacted if it is gone.</summary>
     private void Skip(Revision through)
     {
@@ -266,7 +265,7 @@ internal sealed class BucketFeed(BucketId bucket)
         var missed = Through.Next;
         _recent.Clear();
         (_changes, _bytes, _before, Through) = (0, 0, through, through);
-        foreach (var cursor in _ofKeys.Values.Concat(_ofRanges.Values).SelectMany(static cursors => cursors))
+        foreach (var cursor in _cursors.All)
         {
             // A watch without a pending notification has seen all earlier revisions.
             cursor.Next = cursor.IsCalled || cursor.Next > missed ? cursor.Next : missed;
@@ -292,25 +291,13 @@ internal sealed class BucketFeed(BucketId bucket)
             _bytes -= oldest.CountBytes();
         }
 
-        foreach (var change in revision.Changes)
+        _cursors.Find(revision, _concerned);
+        foreach (var cursors in _concerned)
         {
-            if (_ofKeys.TryGetValue(change.Key, out var cursors))
-            {
-                Call(cursors, revision.Revision);
-            }
+            Call(cursors, revision.Revision);
         }
 
-        foreach (var (range, cursors) in _ofRanges)
-        {
-            foreach (var change in revision.Changes)
-            {
-                if (range.Contains(change.Key))
-                {
-                    Call(cursors, revision.Revision);
-                    break;
-                }
-            }
-        }
+        _concerned.Clear();
     }
 
     private static void Call(HashSet<WatchCursor> cursors, Revision revision)

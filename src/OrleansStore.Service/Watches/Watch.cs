@@ -39,6 +39,12 @@ internal sealed class Watch
     /// <summary>Whether tokens hold a time; see <see cref="ResumePoint.Time"/>.</summary>
     public required Func<bool> UsesTimedTokens { get; init; }
 
+    /// <summary>For a watch from a revision, the revision before it. The bucket may not have reached it.</summary>
+    public Revision StartsAfter { get; set; }
+
+    /// <summary>In a watch of one bucket, the latest revision of the bucket up to which everything was delivered at the last <see cref="Advance"/>.</summary>
+    public Revision Position => _delivered[0] > StartsAfter ? _delivered[0] : new Revision(Math.Min(StartsAfter.Value, Feeds[0].Through.Value));
+
     /// <summary>The error that takes the place of <see cref="End"/> if no datacenter can resume the watch.</summary>
     public StoreException? Failure { get; private set; }
 
@@ -87,11 +93,15 @@ internal sealed class Watch
     /// <summary>Requests a progress event if the position has changed. Most watches are idle and are not woken.</summary>
     public void CallForProgress()
     {
-        if (!HasMoved())
+        if (HasMoved())
         {
-            return;
+            WakeForProgress();
         }
+    }
 
+    /// <summary>Wakes the consumer, so that it checks whether a progress event is due.</summary>
+    public void WakeForProgress()
+    {
         lock (_gate)
         {
             _isProgressDue = true;
@@ -151,7 +161,7 @@ internal sealed class Watch
     /// <returns>Whether any bucket has advanced since the last token.</returns>
     public bool Advance(out string token)
     {
-        var hasMoved = false;
+        var (hasMoved, isAhead) = (false, Feeds[0].Through < StartsAfter);
         for (var i = 0; i < _delivered.Length; i++)
         {
             var position = Feeds[i].PositionOf(Cursors[i]);
@@ -160,7 +170,8 @@ internal sealed class Watch
             NoteTime(Feeds[i].LatestTime);
         }
 
-        token = EncodeToken();
+        // An ordinary token that is ahead of its bucket would look like one from before a restore.
+        token = isAhead ? RevisionToken.Of(StartsAfter.Next) : EncodeToken();
         return hasMoved;
     }
 

@@ -81,7 +81,14 @@ internal sealed class WatchHub(IWatchedBuckets buckets) : IChangeSource, IDispos
                 yield break;
             }
 
-            var reader = new WatchReader(watch, buckets, request.IncludeValues);
+            if (request is { From: null, FromRevision.Value: > 0 and var first })
+            {
+                watch.StartsAfter = new Revision(first - 1);
+                positions = [watch.StartsAfter];
+            }
+
+            using var schedule = request.Progress is { } progress ? new ProgressSchedule(progress, watch, buckets.Time) : null;
+            var reader = new WatchReader(watch, buckets, request.IncludeValues) { Schedule = schedule };
             await foreach (var reported in reader.ReadAsync(positions, request.Initial, cancellationToken))
             {
                 var next = request.IncludePrevious ? await new PreviousRecords(buckets).CompleteAsync(reported, cancellationToken) : reported;

@@ -18,6 +18,9 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
     private MonotonicTime _advancedAt;
     private bool _isListing;
 
+    /// <summary>Replaces the usual progress events; null to send one whenever the hub asks and the position has changed.</summary>
+    public ProgressSchedule? Schedule { get; init; }
+
     /// <summary>Reads until the watch ends.</summary>
     /// <param name="positions">The last delivered revision of each bucket; null to watch from now on.</param>
     /// <param name="isInitial">Whether to list the existing records first. Ignored if positions are given.</param>
@@ -52,8 +55,12 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
 
         while (true)
         {
+            // Take the requests before the changes, so that the answer covers every revision that the feed had at the time of a request.
+            var isCalled = watch.TakeProgressCall();
+            var isRequested = Schedule?.TakeRequest() == true;
             await foreach (var reported in ReadCalledAsync(cancellationToken))
             {
+                Schedule?.NoteDelivery();
                 yield return reported;
                 if (IsLast(reported))
                 {
@@ -61,7 +68,17 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
                 }
             }
 
-            if (watch.TakeProgressCall() && watch.Advance(out var token))
+            if (isRequested)
+            {
+                yield return new WatchEvent(WatchEventKind.Progress) { Token = Advance(), Revision = watch.Position, IsRequested = true };
+            }
+
+            if (Schedule?.TakeIdleInterval() == true)
+            {
+                yield return new WatchEvent(WatchEventKind.Progress) { Token = Advance(), Revision = watch.Position };
+            }
+
+            if (Schedule is null && isCalled && watch.Advance(out var token))
             {
                 yield return new WatchEvent(WatchEventKind.Progress) { Token = token };
             }
@@ -151,6 +168,7 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
         {
             Bucket = feed.Bucket,
             Oldest = answer.Oldest,
+            Revision = answer.Through,
             Detail =
                 "Changes were missed, because they are no longer in the history. It keeps ten minutes by default, and less under heavy writes. " +
                 "Read the records again, for example with initial=true, and watch from there.",
@@ -174,6 +192,7 @@ internal sealed partial class WatchReader(Watch watch, IWatchedBuckets buckets, 
             token = watch.RecordDelivery(cursor.Index, found.Revision);
         }
 
-        return new WatchEvent(WatchEventKind.Change) { Token = token, Bucket = feed.Bucket, Changes = found.Reduce(includeValues, includePrevious: false) };
+        var changes = found.Reduce(includeValues, includePrevious: false);
+        return new WatchEvent(WatchEventKind.Change) { Token = token, Bucket = feed.Bucket, Changes = changes, Revision = found.Revision };
     }
 }

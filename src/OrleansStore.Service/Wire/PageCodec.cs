@@ -8,6 +8,7 @@ namespace OrleansStore.Service.Wire;
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
 /// page   status 1 | revision v | applied index v | advice (ResultCodec)
+///        | only if bit 7 of the status is set, on request: count v, current revision v, last dropped revision v, compaction mark v
 ///        | Compacted: first known revision v, its time 8, Unix milliseconds
 ///        | Found: count v (0..1,000), records (RecordCodec) | length of next v (0 for none, ..1,025), bytes
 /// </code>
@@ -15,6 +16,8 @@ namespace OrleansStore.Service.Wire;
 /// </remarks>
 internal static class PageCodec
 {
+    private const byte WithTotals = 128;
+
     public static void Write(ref WireWriter writer, ScanPage page)
     {
         var isServed = page.Status == ReadStatus.Found;
@@ -22,10 +25,18 @@ internal static class PageCodec
         Invariant.Check(isServed || (page.Records.IsEmpty && page.Next is null), $"{page.Status} with {page.Records.Length} records");
         Invariant.Check(page.Records.Length <= ScanRequest.MaxLimit, $"a page with {page.Records.Length} records");
         Invariant.Check(page.Next is not { IsEmpty: true }, "nothing starts at the empty key");
-        writer.Byte((byte)page.Status);
+        writer.Byte((byte)((byte)page.Status | (page.Totals is null ? 0 : WithTotals)));
         writer.Varint(page.Revision.Value);
         writer.Varint(page.AppliedIndex.Value);
         ResultCodec.WriteAdvice(ref writer, page.RetryAfter);
+        if (page.Totals is { } totals)
+        {
+            writer.Varint((ulong)totals.Count);
+            writer.Varint(totals.Current.Value);
+            writer.Varint(totals.Dropped.Value);
+            writer.Varint(totals.Mark.Value);
+        }
+
         if (page.Status == ReadStatus.Compacted)
         {
             writer.Varint(page.Oldest.Revision.Value);
@@ -52,16 +63,24 @@ internal static class PageCodec
 
     public static ScanPage Read(ref WireReader reader)
     {
-        var status = (ReadStatus)reader.Enum("page status", (byte)ReadStatus.NotReached);
+        var first = reader.Byte("page status");
+        var status = (ReadStatus)(first & ~WithTotals);
+        reader.Require(status != 0, "page status", first);
+        if (status > ReadStatus.NotReached)
+        {
+            throw new UnknownPayloadException($"The page status {first} is not known to this version.");
+        }
+
         var revision = new Revision(reader.Varint("revision"));
         var applied = new LogIndex(reader.Varint("applied index"));
         var advice = ResultCodec.ReadAdvice(ref reader);
+        PageTotals? totals = (first & WithTotals) == 0 ? null : ReadTotals(ref reader);
         if (status != ReadStatus.Found)
         {
             var oldest = status == ReadStatus.Compacted
                 ? (new Revision(reader.Varint("oldest revision")), reader.Time("oldest time", allowZero: true))
                 : default;
-            return new ScanPage(status, [], null, revision, applied) { RetryAfter = advice, Oldest = oldest };
+            return new ScanPage(status, [], null, revision, applied) { RetryAfter = advice, Oldest = oldest, Totals = totals };
         }
 
         var records = ReadRecords(ref reader);
@@ -70,8 +89,14 @@ internal static class PageCodec
         // Without the explicit type, null would convert to an array and then to an empty memory.
         var next = bytes.IsEmpty ? default(ReadOnlyMemory<byte>?) : bytes;
         reader.Require(IsNext(next, records.IsEmpty ? null : records[^1]), "next", (uint)bytes.Length);
-        return new ScanPage(status, records, next, revision, applied) { RetryAfter = advice };
+        return new ScanPage(status, records, next, revision, applied) { RetryAfter = advice, Totals = totals };
     }
+
+    private static PageTotals ReadTotals(ref WireReader reader) => new(
+        (long)reader.Varint("count", 0, int.MaxValue),
+        new Revision(reader.Varint("current revision")),
+        new Revision(reader.Varint("dropped revision")),
+        new Revision(reader.Varint("compaction mark")));
 
     private static ImmutableArray<StoreRecord> ReadRecords(ref WireReader reader)
     {

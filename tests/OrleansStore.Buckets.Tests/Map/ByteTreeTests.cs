@@ -54,6 +54,11 @@ public sealed class ByteTreeTests
 
             Assert.Equal(expected.Count, tree.Count);
             Assert.Same(expected.GetValueOrDefault(key), tree.Find(key));
+            if (i % 37 == 0)
+            {
+                Assert.Equal(expected.Keys.Count(other => other.AsSpan().SequenceCompareTo(key) < 0), tree.Current.CountBelow(key));
+            }
+
             if (random.Chance(1))
             {
                 views.Add((tree.View(), [.. expected.Values]));
@@ -66,6 +71,7 @@ public sealed class ByteTreeTests
         {
             AssertItems(items, view);
             AssertShape(view.Root);
+            Assert.Equal(items.Length, view.Root.CountItems());
             AssertSeek(items, view, NextKey(random, shape, random.Below(steps)));
         }
     }

@@ -29,7 +29,7 @@ public sealed class RightsMatrixTests : IDisposable
 
     private static readonly Dictionary<string, string> Allowed = new (string Callers, string Requests)[]
     {
-        (Read, "Get ScanPage"),
+        (Read, "Get ScanPage ReadRange WaitForChange"),
         (Write, "Commit DeletePrefix"),
         ("writer locker owner admin", "GetOutcome"),
         (Lock, "AcquireLock KeepLock GetLock ReleaseLock ListLocks"),
@@ -47,6 +47,7 @@ public sealed class RightsMatrixTests : IDisposable
     // A value for each type of parameter that the constructor of a request has.
     private static readonly object[] Arguments =
     [
+        KeyRange.Of(NamespaceId.Default, Key.Bytes), ImmutableArray.Create(KeyRange.Of(Key)), new Revision(1),
         Key, Token, "unused", 1, 1U, false, TimeSpan.FromSeconds(30), TimeProvider.System, ReadConsistency.Linearizable, default(RequestIdentity),
         RequestId.ForKey("id"), Transaction.Of(Operation.Put(Key, default)), new ScanRequest(NamespaceId.Default, Key.Bytes), AccessMode.On,
         new PrefixDeletion(NamespaceId.Default, Key.Bytes), new LeaseId(7), ImmutableArray.Create(new LeaseId(7)), Key.Bytes, new AccessRole("unused"),
@@ -92,6 +93,7 @@ public sealed class RightsMatrixTests : IDisposable
         }
 
         Check("watch", Read, caller => Open(caller, WatchRequest.ForKey(Key)));
+        Check("watch from a revision", Read, caller => Open(caller, WatchRequest.ForKey(Key) with { FromRevision = new Revision(1) }));
         Check("dry run", Write, caller => Execute(caller, new DeletePrefixRequest(new(NamespaceId.Default, Key.Bytes) { IsDryRun = true })));
         Check("fenced deletion", "owner admin", caller => Execute(caller, new DeletePrefixRequest(new(NamespaceId.Default, Key.Bytes) { Lock = Token })));
         AssertNoFailures();

@@ -26,6 +26,7 @@ public sealed class PipelineTests
         RequestId.ForKey("id"), RouterFixture.Put(Key), new ScanRequest(NamespaceId.Default, Key.Bytes), new PrefixDeletion(NamespaceId.Default, Key.Bytes),
         new LeaseId(7), ImmutableArray.Create(new LeaseId(7)), ReadOnlyMemory<byte>.Empty, new KeyspaceWish("orders"),
         new DatacenterChange(DatacenterChangeKind.Drain, "dc2"),
+        KeyRange.Of(Key), ImmutableArray.Create(KeyRange.Of(Key)), new Revision(1),
     ];
 
     public static TheoryData<string> RequestTypes => [.. typeof(StoreRouter).Assembly.GetTypes()
@@ -134,6 +135,20 @@ public sealed class PipelineTests
 
         var access = Assert.Single(authorizer.Checks);
         Assert.Equal((StoreAction.Write, LockToken.KeyOf(Key)), (access.Action, new StoreKey(access.Namespace, access.Key)));
+    }
+
+    [Fact]
+    public void Authorizer_SeesTheBoundsAndTheCommonPrefixOfARange()
+    {
+        var authorizer = new DenyingAuthorizer();
+        using var fixture = new RouterFixture(authorizer: authorizer);
+        var range = new KeyRange(NamespaceId.Default, "{p}app/c"u8.ToArray(), "{p}app0"u8.ToArray());
+
+        Assert.Throws<StoreException>(() => Run(fixture, new ReadRangeRequest(range)));
+
+        var access = Assert.Single(authorizer.Checks);
+        Assert.Equal("{p}app/"u8.ToArray(), access.Key.ToArray());
+        Assert.Equal(range, access.Range);
     }
 
     private static bool IsRequest(Type type) => !type.IsAbstract && ResultTypeOf(type) is not null;

@@ -36,5 +36,22 @@ public sealed class KeyRangeTests
         Assert.Equal(range, KeyRange.Of(StoreKey.FromText("a")));
     }
 
+    [Fact]
+    public void CommonPrefix_IsTheLongestPrefixWhoseRangeContainsTheRange()
+    {
+        byte[] alphabet = [0, 1, 2, 0xFE, 0xFF];
+        List<byte[]> bounds = [[]];
+        for (var i = 0; bounds[i].Length < 3; i++)
+        {
+            bounds.AddRange(alphabet.Select(last => (byte[])[.. bounds[i], last]));
+        }
+
+        foreach (var range in bounds.SelectMany(start => bounds.Select(end => new KeyRange(default, start, end))).Where(static range => !range.IsEmpty))
+        {
+            var longest = Enumerable.Range(0, range.Start.Length + 1).Last(length => KeyRange.Of(default, range.Start[..length], range.Start, range.End) == range);
+            Assert.Equal(longest, range.CommonPrefix.Length);
+        }
+    }
+
     private static byte[] Bytes(string text) => System.Text.Encoding.UTF8.GetBytes(text);
 }

@@ -212,6 +212,9 @@ internal static class RandomForwards
         {
             RetryAfter = Advice(random),
             Oldest = status == ReadStatus.Compacted ? (new Revision(random.Number()), Time(random, 0)) : default,
+            Totals = random.Chance(50)
+                ? new PageTotals((long)random.Number(0, int.MaxValue), new(random.Number()), new(random.Number()), new(random.Number()))
+                : null,
         };
     }
 
@@ -253,6 +256,7 @@ internal static class RandomForwards
         random.Chance(50),
         Consistency(random))
     {
+        IncludeTotals = random.Chance(50),
         Moment = random.Below(5) switch
         {
             0 => ReadMoment.At(new Revision(random.Number(min: 1))),

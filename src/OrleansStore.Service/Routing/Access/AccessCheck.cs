@@ -68,7 +68,7 @@ internal readonly ref struct AccessCheck
     {
         // A watch of names shows no more than a list of the files does.
         space = space == NamespaceId.Files && action == StoreAction.Watch ? NamespaceId.Default : space;
-        Consult(AccessScope.Records, action, space, prefix);
+        Consult(AccessScope.Records, action, space, prefix, KeyRange.Of(space, prefix, start, end));
         if (space == NamespaceId.System)
         {
             DenySystem(KeyRange.Of(space, prefix, start, end));
@@ -82,6 +82,9 @@ internal readonly ref struct AccessCheck
             In(action == StoreAction.Watch ? _keyspace with { IsServedInGrace = false } : _keyspace).Range(RightFor(action), prefix, start, end);
         }
     }
+
+    /// <summary>Requires a right for all keys of a range. The application's policy sees their common prefix.</summary>
+    public void Records(StoreAction action, KeyRange range) => Records(action, range.Namespace, range.CommonPrefix, range.Start, range.End);
 
     /// <summary>Requires for the path of a file the right that the key with the same bytes needs. The application's policy sees that key.</summary>
     public void File(StoreAction action, StoreKey name) => Record(action, new StoreKey(NamespaceId.Default, name.Bytes));
@@ -297,9 +300,9 @@ internal readonly ref struct AccessCheck
 
     /// <summary>Lets the application's policy decide on an access.</summary>
     /// <exception cref="StoreException">The policy refuses it.</exception>
-    public void Consult(AccessScope scope, StoreAction action, NamespaceId space, ReadOnlyMemory<byte> key)
+    public void Consult(AccessScope scope, StoreAction action, NamespaceId space, ReadOnlyMemory<byte> key, KeyRange? range = null)
     {
-        if (_decision.Policy?.Allows(_decision.Principal, scope, new AccessRequest(action, space, key) { Keyspace = _keyspace.Id }) ?? true)
+        if (_decision.Policy?.Allows(_decision.Principal, scope, new AccessRequest(action, space, key) { Keyspace = _keyspace.Id, Range = range }) ?? true)
         {
             return;
         }

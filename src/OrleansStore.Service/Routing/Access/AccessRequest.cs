@@ -8,4 +8,7 @@ public readonly record struct AccessRequest(StoreAction Action, NamespaceId Name
 {
     /// <summary>The keyspace.</summary>
     public KeyspaceId Keyspace { get; init; }
+
+    /// <summary>The exact keys of an access to a range of records, all of which begin with <see cref="Key"/>; null for other accesses.</summary>
+    public KeyRange? Range { get; init; }
 }

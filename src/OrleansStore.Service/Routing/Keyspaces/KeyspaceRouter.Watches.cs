@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Scans;
 
@@ -15,9 +16,28 @@ internal sealed partial class KeyspaceRouter
             throw new StoreException(ErrorCode.Unavailable, "This store does not support watches.");
         }
 
-        var events = WithReadinessAsync(changes.WatchAsync(request, BucketsOf(_map, request), cancellationToken), cancellationToken);
+        var events = WithReadinessAsync(changes.WatchAsync(request, BucketsOf(_map, request.Range), cancellationToken), cancellationToken);
         return request.IncludePrevious ? WithPreviousAsync(events, request.IncludeValues, cancellationToken) : events;
     }
+
+    /// <summary>Returns the bucket of a range for which <see cref="RequireRevisionsAsync"/> has completed.</summary>
+    public BucketId BucketOf(KeyRange range) => BucketsOf(_map, range)[0];
+
+    /// <summary>Completes if requests can name revisions of a range: its keys share a bucket, and the store is at feature level 3.</summary>
+    /// <exception cref="StoreException"><see cref="ErrorCode.CrossBucket"/> or <see cref="ErrorCode.NotUpgraded"/>.</exception>
+    public ValueTask RequireRevisionsAsync(KeyRange range, CancellationToken cancellationToken) => BucketsOf(_map, range).Length > 1
+        ? throw new StoreException(
+            ErrorCode.CrossBucket,
+            "A revision belongs to one bucket, but these keys are spread over all buckets. " +
+            "Name a partition key in braces, such as {cart-7}/, or use a keyspace with one bucket.")
+        : RequireLevel3Async("Reading or watching a range by revision", cancellationToken);
+
+    /// <summary>Completes if the store is at feature level 3.</summary>
+    /// <param name="subject">The action that needs the level, as the start of a sentence.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="StoreException"><see cref="ErrorCode.NotUpgraded"/>.</exception>
+    public ValueTask RequireLevel3Async(string subject, CancellationToken cancellationToken) =>
+        _client.FeatureFloor >= FeatureLevels.Restore ? default : LevelGate.RequireAsync(_status, _time, subject, cancellationToken);
 
     /// <summary>Adds to the end of an unavailable watch why this datacenter is not ready, for example because it was removed.</summary>
     private async IAsyncEnumerable<WatchEvent> WithReadinessAsync(
@@ -56,7 +76,7 @@ internal sealed partial class KeyspaceRouter
         }
     }
 
-    private static ImmutableArray<BucketId> BucketsOf(PlacementMap map, WatchRequest request) => request.Range.IsOneKey
-        ? [map.BucketOf(request.Range.Namespace, request.Range.Start.Span)]
-        : ScanRun.BucketsOf(map, new ScanRequest(request.Range.Namespace, request.Prefix));
+    private static ImmutableArray<BucketId> BucketsOf(PlacementMap map, KeyRange range) => range.IsOneKey
+        ? [map.BucketOf(range.Namespace, range.Start.Span)]
+        : ScanRun.BucketsOf(map, new ScanRequest(range.Namespace, range.CommonPrefix));
 }

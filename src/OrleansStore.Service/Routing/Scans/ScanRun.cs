@@ -28,7 +28,7 @@ internal sealed class ScanRun(
     /// <exception cref="OperationCanceledException">The caller gave up.</exception>
     public async ValueTask<ScanReply> RunAsync()
     {
-        if (IsEmptyRange(request))
+        if (IsEmptyRange(request) && !request.IncludeTotals)
         {
             return new ScanReply(ReadStatus.Found, [], null);
         }
@@ -46,7 +46,13 @@ internal sealed class ScanRun(
         if (buckets.Length == 1)
         {
             var page = await ReadAsync(buckets[0], request);
-            return new ScanReply(page.Status, page.Records, page.Next) { RetryAfter = page.RetryAfter, Revision = page.Revision, Oldest = page.Oldest };
+            return new ScanReply(page.Status, page.Records, page.Next)
+            {
+                RetryAfter = page.RetryAfter,
+                Revision = page.Revision,
+                Oldest = page.Oldest,
+                Totals = page.Totals,
+            };
         }
 
         var selection = new ScanSelection(request, buckets);
