@@ -95,7 +95,7 @@ internal static class PageCodec
     private static PageTotals ReadTotals(ref WireReader reader) => new(
         (long)reader.Varint("count", 0, int.MaxValue),
         new Revision(reader.Varint("current revision")),
-        new Revision(reader.Varint("dropped revision")),
+        new Revision(reader.Varint("dropped revision", 0, ulong.MaxValue - 1)),
         new Revision(reader.Varint("compaction mark")));
 
     private static ImmutableArray<StoreRecord> ReadRecords(ref WireReader reader)

@@ -23,7 +23,8 @@ public sealed class RangeReadTests : IDisposable
         for (var round = 0; round < 40; round++)
         {
             var changed = Enumerable.Range(0, 60).Select(_ => NextKey()).Distinct().ToList();
-            var revision = _store.Commit(changed.Select(key => keys.Remove(key) || !keys.Add(key) ? Operation.Delete(StoreKey.FromText(key)) : PutOf(key, "v")));
+            var revision = _store.Commit(changed.Select(key => keys.Contains(key) ? Operation.Delete(StoreKey.FromText(key)) : PutOf(key, "v")));
+            keys.SymmetricExceptWith(changed);
             past[revision] = [.. keys];
         }
 

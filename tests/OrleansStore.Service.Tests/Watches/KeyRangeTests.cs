@@ -48,7 +48,8 @@ public sealed class KeyRangeTests
 
         foreach (var range in bounds.SelectMany(start => bounds.Select(end => new KeyRange(default, start, end))).Where(static range => !range.IsEmpty))
         {
-            var longest = Enumerable.Range(0, range.Start.Length + 1).Last(length => KeyRange.Of(default, range.Start[..length], range.Start, range.End) == range);
+            var longest = Enumerable.Range(0, range.Start.Length + 1)
+                .Last(length => KeyRange.Of(default, range.Start[..length], range.Start, range.End) == range);
             Assert.Equal(longest, range.CommonPrefix.Length);
         }
     }

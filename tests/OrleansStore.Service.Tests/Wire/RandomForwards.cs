@@ -213,7 +213,7 @@ internal static class RandomForwards
             RetryAfter = Advice(random),
             Oldest = status == ReadStatus.Compacted ? (new Revision(random.Number()), Time(random, 0)) : default,
             Totals = random.Chance(50)
-                ? new PageTotals((long)random.Number(0, int.MaxValue), new(random.Number()), new(random.Number()), new(random.Number()))
+                ? new PageTotals((long)random.Number(0, int.MaxValue), new(random.Number()), new(random.Number(max: long.MaxValue)), new(random.Number()))
                 : null,
         };
     }
