@@ -14,6 +14,9 @@ internal sealed class KeepAliveLoop
     // A keep-alive may be sent early by up to a tenth of the interval, so that it can be batched with others.
     private const int SlotsPerRenewal = 10;
 
+    /// <summary>A longer time to live is treated as this long, because timers cannot wait for more than 49 days.</summary>
+    internal static readonly TimeSpan MaxCountedTime = TimeSpan.FromDays(30);
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     private readonly TimeProvider _clock;
@@ -38,7 +41,7 @@ internal sealed class KeepAliveLoop
         Func<TimeSpan, CancellationToken, ValueTask<bool>> keep,
         Func<Task>? afterLoss = null)
     {
-        (_clock, _timeToLive, _keep, _afterLoss) = (clock, timeToLive, keep, afterLoss);
+        (_clock, _timeToLive, _keep, _afterLoss) = (clock, timeToLive < MaxCountedTime ? timeToLive : MaxCountedTime, keep, afterLoss);
         _confirmedAt = sentAt;
         _lost = new CancellationTokenSource(Left(sentAt), clock);
     }

@@ -5,7 +5,7 @@ namespace OrleansStore;
 
 /// <summary>The state of a lease.</summary>
 /// <remarks>
-/// The value of a lease's record is only its time to live. A read of <see cref="LeaseId.StateKey"/> returns this layout:
+/// The value of a lease's record begins with its time to live. A read of <see cref="LeaseId.StateKey"/> returns this layout:
 /// <code>
 /// little-endian
 /// time to live 8, milliseconds | time left 8, milliseconds, -1 if unknown | key count 4 | per key: namespace 4 | length 2 | bytes
@@ -48,6 +48,9 @@ public sealed record LeaseState(TimeSpan TimeToLive, int KeyCount, ImmutableArra
     public static bool IsValue(ReadOnlySpan<byte> value) =>
         value.Length == sizeof(long) && BinaryPrimitives.ReadInt64LittleEndian(value) is var milliseconds
         && milliseconds >= (long)StoreLimits.MinLeaseTimeToLive.TotalMilliseconds && milliseconds <= (long)StoreLimits.MaxLeaseTimeToLive.TotalMilliseconds;
+
+    /// <summary>Whether the valid value of a lease's record is unknown below feature level 3: that of a local lease, or of one that exceeds a day.</summary>
+    internal static bool NeedsLevel3(ReadOnlySpan<byte> value) => value.Length != sizeof(long) || TimeToLiveOf(value) > TimeSpan.FromDays(1);
 
     /// <summary>Creates the response to a read of <see cref="LeaseId.KeepAliveKeyOf"/>.</summary>
     /// <param name="key">The key that was read.</param>

@@ -85,6 +85,10 @@ public sealed class Transaction
     /// <summary>Whether it grants or revokes a lease, or puts a record with a lease.</summary>
     public bool UsesLeases { get; }
 
+    /// <summary>Whether it grants a local lease or one that exceeds a day, and so needs feature level 3.</summary>
+    internal bool GrantsLevel3Lease => UsesLeases
+        && AllOperations.Any(static step => step.Kind == OperationKind.Put && LeaseId.IsLease(step.Key) && LeaseState.NeedsLevel3(step.Value.Span));
+
     /// <summary>Whether it uses features that the first releases do not support.</summary>
     public bool NeedsCoordination => UsesLocks || UsesLeases || IsExtended || UsesFiles;
 
@@ -152,7 +156,8 @@ public sealed class Transaction
             var isLease = isOwn && rest.IsEmpty;
             if (isLease
                 && (operation.Kind == OperationKind.Increment
-                    || (operation.Kind == OperationKind.Put && (operation.Owner is not null || !LeaseState.IsValue(operation.Value.Span)))))
+                    || (operation.Kind == OperationKind.Put
+                        && (operation.Owner is not null || !(LeaseState.IsValue(operation.Value.Span) || LocalLease.Read(operation.Value.Span) is not null)))))
             {
                 throw new ArgumentException("The record of a lease must contain its time to live, and cannot have an owner.", nameof(operations));
             }

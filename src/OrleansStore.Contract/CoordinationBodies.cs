@@ -28,7 +28,7 @@ internal sealed record HeldLockAnswer(StoreKey Name, LockToken Lock, Revision Fe
 internal sealed record LockStateAnswer(StoreKey Name, Revision Holder, byte[] Value, WallTime Since, TimeSpan Ttl, int Holders, int Waiters);
 
 /// <summary>A request for a lease.</summary>
-/// <param name="Ttl">How long the lease outlives its last keep-alive: from 1s to 24h.</param>
+/// <param name="Ttl">How long the lease outlives its last keep-alive: from 1s to 36500d.</param>
 internal sealed record GrantLeaseBody(TimeSpan Ttl);
 
 /// <summary>A lease.</summary>

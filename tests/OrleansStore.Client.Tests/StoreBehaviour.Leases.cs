@@ -8,6 +8,19 @@ public abstract partial class StoreBehaviour
 {
     private static readonly TimeSpan LeaseTime = TimeSpan.FromSeconds(30);
 
+    // Timers cannot wait for more than 49 days.
+    [ContractFact]
+    public async Task Lease_CanLastAHundredYears()
+    {
+        await using var lease = await Store.GrantLeaseAsync(StoreLimits.MaxLeaseTimeToLive);
+
+        Assert.True(await Store.KeepLeaseAsync(lease.Id));
+        var state = await Store.FindLeaseAsync(lease.Id);
+        Assert.Equal((TimeSpan.FromDays(36_500), 36_500), (state!.TimeToLive, (int)Math.Round(state.Remaining!.Value.TotalDays)));
+        Assert.False(lease.Lost.IsCancellationRequested);
+        Assert.True(await lease.EndAsync());
+    }
+
     // Keys without a partition key lie in many buckets.
     [ContractFact]
     public async Task Lease_TakesItsRecordsAlong_InWhateverBucketsTheyAre()

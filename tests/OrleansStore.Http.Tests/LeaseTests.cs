@@ -90,7 +90,7 @@ public sealed class LeaseTests : IAsyncLifetime
     [InlineData("POST", "/v1/leases", "")]
     [InlineData("POST", "/v1/leases", "{}")]
     [InlineData("POST", "/v1/leases", """{"ttl":"999ms"}""")]
-    [InlineData("POST", "/v1/leases", """{"ttl":"25h"}""")]
+    [InlineData("POST", "/v1/leases", """{"ttl":"36501d"}""")]
     [InlineData("POST", "/v1/leases", """{"ttl":30}""")]
     [InlineData("POST", "/v1/leases", """{"ttl":"30s","id":"1"}""")]
     [InlineData("POST", "/v1/leases?ttl=30s", """{"ttl":"30s"}""")]

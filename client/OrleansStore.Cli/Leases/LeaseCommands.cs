@@ -16,7 +16,7 @@ internal sealed class LeaseCommands : CommandGroup
 
     private readonly Argument<string> _lease = new("lease") { Description = "The id of the lease, as printed by `ostore lease grant`." };
     private readonly DefaultedOption<TimeSpan> _timeToLive = DurationOption.Create(
-        "--ttl", "How long the lease lasts after its last keep-alive.",
+        "--ttl", "How long the lease lasts after its last keep-alive, from 1s to 36500d.",
         TimeSpan.FromMinutes(1), StoreLimits.MinLeaseTimeToLive, StoreLimits.MaxLeaseTimeToLive);
 
     private readonly Option<bool> _once = NewOption.Flag("--once", "Send one keep-alive and exit.");
@@ -73,7 +73,7 @@ internal sealed class LeaseCommands : CommandGroup
         for (var renewedAt = time.GetTimestamp(); ;)
         {
             var sentAt = time.GetTimestamp();
-            var interval = timeToLive / KeepAlivesPerTimeToLive;
+            var interval = (timeToLive < KeepAliveLoop.MaxCountedTime ? timeToLive : KeepAliveLoop.MaxCountedTime) / KeepAlivesPerTimeToLive;
             try
             {
                 renewedAt = await source.KeepLeaseAsync(lease, timeout, cancellationToken) ? sentAt : throw Ended(lease);

@@ -147,7 +147,8 @@ public static class TransactionCodec
 
     /// <summary>Whether the transaction belongs to files or has an increment with an expiry. Both need feature level 3.</summary>
     internal static bool NeedsLevel3(Transaction transaction) =>
-        transaction.UsesFiles || RestoreStep.IsStep(transaction) || (transaction.IsExtended && transaction.AllOperations.Any(IsExpiringIncrement));
+        transaction.UsesFiles || transaction.GrantsLevel3Lease || RestoreStep.IsStep(transaction)
+        || (transaction.IsExtended && transaction.AllOperations.Any(IsExpiringIncrement));
 
     private static bool IsExpiringIncrement(Operation operation) => operation is { Kind: OperationKind.Increment, Expiry.Kind: not ExpiryKind.Never };
 

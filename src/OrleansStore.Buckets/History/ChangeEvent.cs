@@ -16,6 +16,9 @@ public readonly record struct ChangeEvent(ChangeKind Kind, PackedRecord Record, 
     /// </summary>
     public PackedRecord Previous { get; init; }
 
+    /// <summary>Whether the change took no revision and is not in the history. See <see cref="SilentRecords"/>.</summary>
+    internal bool IsSilent { get; init; }
+
     /// <summary>Whether there was a record before and <see cref="Previous"/> does not have it.</summary>
     internal bool LacksPrevious => !Previous.IsValid && (Kind != ChangeKind.Put || Record.Version > 1);
 

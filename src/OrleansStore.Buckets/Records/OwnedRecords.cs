@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Immutable;
 using OrleansStore.Buckets.Map;
 using OrleansStore.Diagnostics;
 
@@ -7,20 +8,22 @@ namespace OrleansStore.Buckets.Records;
 /// <summary>The records that belong to leases and intents, by owner.</summary>
 internal sealed class OwnedRecords
 {
-    private readonly Dictionary<RecordOwner, int> _counts = [];
     private readonly ByteTree<ByOwner> _records = new();
+
+    // Immutable, so that a fork costs nothing however many owners there are.
+    private ImmutableDictionary<RecordOwner, int> _counts = ImmutableDictionary<RecordOwner, int>.Empty;
 
     public OwnedRecords()
     {
     }
 
-    private OwnedRecords(OwnedRecords other) => (_counts, _records) = (new Dictionary<RecordOwner, int>(other._counts), other._records.Fork());
+    private OwnedRecords(OwnedRecords other) => (_counts, _records) = (other._counts, other._records.Fork());
 
     public long CopiedNodes => _records.CopiedNodes;
 
     public OwnedRecords Fork() => new(this);
 
-    public int CountOf(RecordOwner owner) => _counts.GetValueOrDefault(owner);
+    public int CountOf(RecordOwner owner) => _counts.TryGetValue(owner, out var count) ? count : 0;
 
     /// <summary>The records of an owner; valid until the next change.</summary>
     public IEnumerable<PackedRecord> Of(RecordOwner owner)
@@ -40,7 +43,7 @@ internal sealed class OwnedRecords
         if (record.Owner is { } owner)
         {
             _records.Put(record.Item);
-            _counts[owner] = _counts.GetValueOrDefault(owner) + 1;
+            _counts = _counts.SetItem(owner, CountOf(owner) + 1);
         }
     }
 
@@ -53,9 +56,6 @@ internal sealed class OwnedRecords
 
         var removed = _records.Remove(ByOwner.Of(record.Item));
         Invariant.Check(ReferenceEquals(removed, record.Item), "a record with an owner is in the index");
-        if (--_counts[owner] == 0)
-        {
-            _counts.Remove(owner);
-        }
+        _counts = _counts[owner] is > 1 and var count ? _counts.SetItem(owner, count - 1) : _counts.Remove(owner);
     }
 }

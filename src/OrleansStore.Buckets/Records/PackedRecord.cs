@@ -213,6 +213,16 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
     /// <summary>Renumbers a record that was just parsed. No table or reader may hold it yet.</summary>
     internal void SetModifyRevision(Revision revision) => BinaryPrimitives.WriteUInt64LittleEndian(_bytes.AsSpan(ModifyOffset), revision.Value);
 
+    /// <summary>Returns the next version of a record that has an owner. It has no owner, and is otherwise the same.</summary>
+    internal PackedRecord WithoutOwner(Revision modify)
+    {
+        byte[] bytes = [.. _bytes.AsSpan(0, HeaderBytes), .. _bytes.AsSpan(HeaderBytes + OwnerBytes)];
+        bytes[OptionsOffset] ^= OwnerOption;
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(ModifyOffset), modify.Value);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(VersionOffset), Version + 1);
+        return new PackedRecord(bytes);
+    }
+
     /// <summary>Packs the tombstone of a key.</summary>
     /// <param name="mapKey">The namespace and key, encoded as in a packed record.</param>
     /// <param name="removed">The revision that removed the record.</param>

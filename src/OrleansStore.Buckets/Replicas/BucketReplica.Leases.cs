@@ -24,8 +24,8 @@ public sealed partial class BucketReplica
     // The leases whose expiry the next flush proposes, with the index among the proposals and the time at which half of the time to live is over.
     private readonly List<(StoreKey Lease, int Place, MonotonicTime Half)> _unproposedLeaseEnds = [];
 
-    // The log index of each expiry that is not applied yet. A keep-alive earlier in the log does not cancel it.
-    private readonly Dictionary<StoreKey, LogIndex> _leaseEndsUnderWay = [];
+    // The log index of each expiry that is not applied yet, and the half of its time to live. A keep-alive earlier in the log does not cancel it.
+    private readonly Dictionary<StoreKey, (LogIndex Index, MonotonicTime Half)> _leaseEndsUnderWay = [];
 
     // Leases that this leader took over without a written end. It writes their ends at once, because its term may be shorter than half of their time.
     private readonly Queue<StoreKey> _inheritedLeases = new();
@@ -69,14 +69,16 @@ public sealed partial class BucketReplica
 
         if (change.Kind == ChangeKind.Put)
         {
-            if (!(_leaseEndsUnderWay.TryGetValue(key, out var end) && _applied < end))
+            if (!(_leaseEndsUnderWay.TryGetValue(key, out var end) && _applied < end.Index))
             {
                 ExtendLease(new PackedLease(change.Record));
             }
         }
         else
         {
+            // An expiry that is still under way will fail its guard. It must not keep the next lease with this id from getting a deadline.
             _leaseDeadlines.Remove(key);
+            _leaseEndsUnderWay.Remove(key);
         }
     }
 
@@ -132,7 +134,7 @@ public sealed partial class BucketReplica
         }
 
         var takeBack = new Transaction(
-            [.. ending.Select(static lease => Guard.Exists(lease.Key))], [.. ending.Select(static lease => Operation.Put(lease.Key, lease.Record.Value))]);
+            [.. ending.Select(static lease => lease.Lives)], [.. ending.Select(static lease => Operation.Put(lease.Key, lease.Record.Value))]);
         Enqueue(token, read, new TransactionCommand(ReadBucketTime(), default, takeBack));
         return false;
     }
@@ -146,11 +148,16 @@ public sealed partial class BucketReplica
         }
 
         var lease = new PackedLease(record);
-        var left = _leaseDeadlines.EndOf(id.Key) is { } half
+        var left = (_leaseDeadlines.EndOf(id.Key) ?? (lease.EndsAt is null ? HalfOfProposedEnd(id.Key) : null)) is { } half
             ? half - _time.Now + (lease.TimeToLive / 2)
             : lease.EndsAt - ReadBucketTime() - _options.MaxClockDifference;
         return left < TimeSpan.Zero ? TimeSpan.Zero : left;
     }
+
+    private MonotonicTime? HalfOfProposedEnd(StoreKey key) =>
+        _unproposedLeaseEnds.FindIndex(end => end.Lease == key) is >= 0 and var index ? _unproposedLeaseEnds[index].Half
+        : _leaseEndsUnderWay.TryGetValue(key, out var proposed) ? proposed.Half
+        : null;
 
     /// <summary>Writes the ends of inherited leases and of those that were silent for half of their time. Before the bucket sleeps, it writes all.</summary>
     private void WriteLeaseEnds(bool isBeforeSleep)
@@ -179,7 +186,7 @@ public sealed partial class BucketReplica
         {
             var left = half - _time.Now + (new PackedLease(record).TimeToLive / 2);
             var end = Operation.Put(key, record.Value, expiry: Expiry.At(ReadBucketTime() + left + _options.MaxClockDifference));
-            var command = new TransactionCommand(ReadBucketTime(), default, Transaction.Of(end, Guard.Exists(key)));
+            var command = new TransactionCommand(ReadBucketTime(), default, Transaction.Of(end, new PackedLease(record).Lives));
             _unproposedLeaseEnds.Add((key, _unproposed.Count, half));
             _unproposed.Add((new PendingProposal(0, null, Term.None), CommandCodec.Encode(command)));
         }
@@ -195,7 +202,7 @@ public sealed partial class BucketReplica
 
         foreach (var (key, end) in _leaseEndsUnderWay)
         {
-            if (end <= _applied)
+            if (end.Index <= _applied)
             {
                 _leaseEndsUnderWay.Remove(key);
             }
@@ -205,7 +212,7 @@ public sealed partial class BucketReplica
         {
             if (result.Status == ProposeStatus.Appended)
             {
-                _leaseEndsUnderWay[key] = result.FirstEntry.Index + (ulong)place;
+                _leaseEndsUnderWay[key] = (result.FirstEntry.Index + (ulong)place, half);
             }
             else if (_lockTerm != Term.None)
             {

@@ -56,6 +56,8 @@ public sealed partial class BucketState
             return null;
         }
 
+        // The records that describe a local lease are put together with it.
+        RecordOwner? granted = null;
         foreach (var operation in operations)
         {
             if (operation.Kind != OperationKind.Put)
@@ -65,19 +67,19 @@ public sealed partial class BucketState
 
             if (operation.Owner is { Kind: RecordOwnerKind.Lease } owner)
             {
-                if (!TryGetLease(new LeaseId(owner.Id), out _))
+                if (owner != granted && FindAttachObstacle(new LeaseId(owner.Id), operation.Key) is { } obstacle)
                 {
-                    return WriteStatus.LeaseEnded;
-                }
-
-                if (_records.Owned.CountOf(owner) >= StoreLimits.MaxLeaseRecords && !(Records.TryGet(operation.Key, out var present) && present.Owner == owner))
-                {
-                    return WriteStatus.LeaseLimit;
+                    return obstacle;
                 }
             }
-            else if (LeaseCount >= StoreLimits.MaxLeases && LeaseId.IsLease(operation.Key) && !Records.TryGet(operation.Key, out _))
+            else if (LeaseId.TryRead(operation.Key, out var lease, out var rest) && rest.IsEmpty)
             {
-                return WriteStatus.LeaseLimit;
+                if (FindGrantObstacle(operation) is { } obstacle)
+                {
+                    return obstacle;
+                }
+
+                granted = LocalLease.Read(operation.Value.Span) is null ? granted : lease.Owner;
             }
             else if (ErrandCount >= StoreLimits.MaxErrands && LeaseId.IsBucket(operation.Key, out _, out _))
             {
@@ -86,6 +88,41 @@ public sealed partial class BucketState
         }
 
         return null;
+    }
+
+    /// <summary>Returns the reason a key cannot be attached to a lease, or null if it can.</summary>
+    private WriteStatus? FindAttachObstacle(LeaseId lease, StoreKey key)
+    {
+        if (!TryGetLease(lease, out var record))
+        {
+            return WriteStatus.LeaseEnded;
+        }
+
+        var limit = LocalLease.Read(record.Value.Span) is null ? StoreLimits.MaxLeaseRecords : LocalLease.MaxRecords;
+        return _records.Owned.CountOf(lease.Owner) >= limit && !(Records.TryGet(key, out var present) && present.Owner == lease.Owner)
+            ? WriteStatus.LeaseLimit
+            : null;
+    }
+
+    /// <summary>Returns the reason the record of a lease cannot be put, or null if it can.</summary>
+    private WriteStatus? FindGrantObstacle(Operation put) =>
+        LeaseCount >= (LocalLease.Read(put.Value.Span) is null ? StoreLimits.MaxLeases : LocalLease.MaxLeases) && !Records.TryGet(put.Key, out _)
+            ? WriteStatus.LeaseLimit
+            : null;
+
+    /// <summary>Removes a record that is due. The end of a local lease shares its revision with no other change, so no key has two events in it.</summary>
+    private void Expire(PackedRecord due)
+    {
+        if (due.Namespace == NamespaceId.System && LocalLease.Read(due.Value.Span) is not null && LeaseId.IsLease(new StoreKey(due.Namespace, due.Key)))
+        {
+            CloseRevision();
+            RemoveRecord(due, ChangeKind.Expired);
+            CloseRevision();
+        }
+        else
+        {
+            RemoveRecord(due, ChangeKind.Expired);
+        }
     }
 
     /// <summary>
@@ -115,11 +152,11 @@ public sealed partial class BucketState
         }
         else if (LeaseReference.TryRead(key.Bytes.Span, out var lease))
         {
-            RemoveOwned(lease);
+            EndOwned(lease, terms: null);
         }
         else if (LeaseId.TryRead(key, out lease, out var rest) && rest.IsEmpty)
         {
-            RemoveOwned(lease);
+            EndOwned(lease, LocalLease.Read(removed.Value.Span));
             foreach (var note in Records.Range(lease.BucketsPrefix).ToArray())
             {
                 RemoveRecord(note, ChangeKind.Expired);
@@ -129,11 +166,29 @@ public sealed partial class BucketState
         }
     }
 
-    private void RemoveOwned(LeaseId lease)
+    /// <summary>Deletes or releases the records of a lease that has ended.</summary>
+    /// <param name="lease">The lease.</param>
+    /// <param name="terms">Its terms if it is a local lease.</param>
+    private void EndOwned(LeaseId lease, LocalLease? terms)
     {
         foreach (var record in _records.Owned.Of(lease.Owner).ToArray())
         {
-            RemoveRecord(record, ChangeKind.Expired);
+            var isDefault = record.Namespace == NamespaceId.Default;
+            if (isDefault && terms is { End: LeaseEnd.Release })
+            {
+                var released = record.WithoutOwner(BeginChange());
+                _records.Put(released);
+                AddEvent(ChangeKind.Put, released, record);
+            }
+            else
+            {
+                RemoveRecord(record, ChangeKind.Expired);
+            }
+
+            if (isDefault && terms is { LockDelay: { Ticks: > 0 } delay })
+            {
+                PutRecord(Operation.Put(LockDelay.KeyOf(new StoreKey(record.Namespace, record.Key)), default, expiry: Expiry.After(delay)));
+            }
         }
     }
 }

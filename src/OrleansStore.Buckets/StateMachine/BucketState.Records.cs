@@ -97,7 +97,8 @@ public sealed partial class BucketState
     private OperationOutcome PutRecord(Operation put)
     {
         var replaces = Records.TryGet(put.Key, out var previous);
-        var revision = BeginChange();
+        var isSilent = IsSilent(put.Key, put.Value.Span);
+        var revision = isSilent ? Revision : BeginChange();
         if (FeatureLevel >= FeatureLevels.Restore && RevisionAdvance.IsAdvance(put.Key))
         {
             // Records that expired with this command keep the revision before the gap.
@@ -108,10 +109,10 @@ public sealed partial class BucketState
             put,
             create: replaces ? previous.CreateRevision : revision,
             modify: revision,
-            version: replaces ? previous.Version + 1 : 1,
+            version: replaces && !isSilent ? previous.Version + 1 : 1,
             ExpiryOf(put).EndsAt(AppliedTime));
         _records.Put(record);
-        AddEvent(ChangeKind.Put, record, previous);
+        AddEvent(ChangeKind.Put, record, previous, isSilent);
         FollowPut(put.Key, replaces);
         MoveToTrash(previous, put);
         return replaces ? OperationOutcome.Replaced : OperationOutcome.Created;
@@ -132,7 +133,8 @@ public sealed partial class BucketState
     {
         var mapKey = ByKey.Of(record.Item);
         _records.Remove(mapKey);
-        AddEvent(kind, PackedRecord.PackTombstone(mapKey, BeginChange()), record);
+        var isSilent = IsSilent(new StoreKey(record.Namespace, record.Key), record.Value.Span);
+        AddEvent(kind, PackedRecord.PackTombstone(mapKey, isSilent ? Revision : BeginChange()), record, isSilent);
         FollowRemoval(record);
         MoveToTrash(record, step);
     }
@@ -145,14 +147,22 @@ public sealed partial class BucketState
         }
     }
 
-    /// <summary>Raises the revision, once per command: expirations and operations of a command share it.</summary>
+    // A record needs a revision of at least 1, so the first change of a bucket is never silent.
+    private bool IsSilent(StoreKey key, ReadOnlySpan<byte> value) =>
+        FeatureLevel >= FeatureLevels.Restore && Revision != Revision.None && SilentRecords.Include(key, value);
+
+    /// <summary>Raises the revision for the first change. Expirations and operations of a command share it, until <see cref="CloseRevision"/>.</summary>
     private Revision BeginChange()
     {
-        if (_eventCount == 0)
+        if (!_isRevisionOpen)
         {
             Revision = Revision.Next;
+            _isRevisionOpen = true;
         }
 
         return Revision;
     }
+
+    /// <summary>Makes the next change take a new revision.</summary>
+    private void CloseRevision() => _isRevisionOpen = false;
 }

@@ -25,6 +25,9 @@ public sealed partial class BucketState
     private int _eventCount;
     private bool _isApplying;
 
+    // Whether the next change shares the current revision.
+    private bool _isRevisionOpen;
+
     private BucketState(BucketLimits limits)
         : this(limits, new RecordTable(), new SessionTable(limits), new KeyTable(limits), new PartTable(limits))
     {
@@ -190,7 +193,7 @@ public sealed partial class BucketState
         // Records removed together with a lease also count towards the limit.
         while (_eventCount < Limits.MaxExpirationsPerCommand && TryGetDue(out var due))
         {
-            RemoveRecord(due, ChangeKind.Expired);
+            Expire(due);
         }
 
         _sessions.EndIdle(AppliedTime);
@@ -229,14 +232,18 @@ public sealed partial class BucketState
         }
     }
 
-    private void AddEvent(ChangeKind kind, PackedRecord record, PackedRecord previous = default)
+    private void AddEvent(ChangeKind kind, PackedRecord record, PackedRecord previous = default, bool isSilent = false)
     {
         if (_eventCount == _events.Length)
         {
             Array.Resize(ref _events, 2 * _eventCount);
         }
 
-        _events[_eventCount++] = new ChangeEvent(kind, record, AppliedTime) { Previous = FeatureLevel >= FeatureLevels.Coordination ? previous : default };
+        _events[_eventCount++] = new ChangeEvent(kind, record, AppliedTime)
+        {
+            Previous = FeatureLevel >= FeatureLevels.Coordination ? previous : default,
+            IsSilent = isSilent,
+        };
     }
 
     private void ClearEvents()
@@ -244,6 +251,7 @@ public sealed partial class BucketState
         // Events of the last command would keep its values alive.
         _events.AsSpan(0, _eventCount).Clear();
         _eventCount = 0;
+        CloseRevision();
     }
 
     private void AppendToHistory()
@@ -257,7 +265,10 @@ public sealed partial class BucketState
 
         foreach (ref readonly var change in _events.AsSpan(0, _eventCount))
         {
-            _history.Append(change);
+            if (!change.IsSilent)
+            {
+                _history.Append(change);
+            }
         }
 
         _history.Trim(MaxHistoryEvents, MaxHistoryBytes);

@@ -40,7 +40,7 @@ internal static class LeaseHandler
         var reply = await exchange.CoordinateAsync(new GetLeaseRequest(lease), isWrite: false);
         await (reply.Value is { } state
             ? Reply.JsonAsync(exchange, new LeaseStateAnswer(
-                lease, state.TimeToLive, state.Remaining?.TotalSeconds, state.KeyCount,
+                lease, Shown(state.TimeToLive), state.Remaining?.TotalSeconds, state.KeyCount,
                 [.. state.Keys.Where(static key => key.Namespace == NamespaceId.Default)]))
             : exchange.RefuseAsync(reply, Ended));
     }
@@ -57,5 +57,8 @@ internal static class LeaseHandler
     /// <param name="lease">The lease.</param>
     /// <param name="timeToLive">The renewed time to live; zero if the lease has ended, null if its state is unknown.</param>
     public static KeptLeaseAnswer ToAnswer(LeaseId lease, TimeSpan? timeToLive) =>
-        new(lease, timeToLive > TimeSpan.Zero ? timeToLive : null, timeToLive?.TotalSeconds);
+        new(lease, timeToLive > TimeSpan.Zero ? Shown(timeToLive.Value) : null, timeToLive?.TotalSeconds);
+
+    /// <summary>Limits a time to live to the longest duration that clients parse. A lease of etcd or Consul can be longer.</summary>
+    public static TimeSpan Shown(TimeSpan timeToLive) => timeToLive < StoreLimits.MaxLeaseTimeToLive ? timeToLive : StoreLimits.MaxLeaseTimeToLive;
 }

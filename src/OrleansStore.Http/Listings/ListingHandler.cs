@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
 using OrleansStore.Contract;
+using OrleansStore.Http.Leases;
 using OrleansStore.Http.Locks;
 using OrleansStore.Http.Problems;
 using OrleansStore.Http.Replies;
@@ -28,7 +29,7 @@ internal static class ListingHandler
         var query = exchange.ReadQuery("limit", "cursor");
         var (limit, position) = (ReadLimit(query[0]), ReadCursor(query[1], ListLeasesRequest.IsPosition));
         var page = await exchange.ExecuteAsync(new ListLeasesRequest(position, limit), isWrite: false);
-        await AnswerAsync(exchange, page, static lease => new LeaseAnswer(lease.Id, lease.TimeToLive));
+        await AnswerAsync(exchange, page, static lease => new LeaseAnswer(lease.Id, LeaseHandler.Shown(lease.TimeToLive)));
     }
 
     private static Task AnswerAsync<T, TAnswer>(Exchange exchange, CoordinationPage<T> page, Func<T, TAnswer> toAnswer) => page.Status == ReadStatus.Found

@@ -58,6 +58,11 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
             await router.RequireFilesAsync(cancellationToken);
         }
 
+        if (transaction.GrantsLevel3Lease)
+        {
+            await router.RequireLevel3Async("A lease of more than one day, of etcd or of Consul", cancellationToken);
+        }
+
         _plan = await router.PlanWriteAsync(transaction, cancellationToken);
     }
 

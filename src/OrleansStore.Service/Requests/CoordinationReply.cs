@@ -15,6 +15,9 @@ internal sealed record CoordinationReply<T>(CoordinationStatus Status, BucketId 
     /// <summary>The result of the deciding step if it was a read.</summary>
     public ReadResult? Read { get; init; }
 
+    /// <summary>The revision of the bucket at the deciding step.</summary>
+    public Revision Revision => Write?.Revision ?? Read?.Revision ?? Revision.None;
+
     /// <summary>The fencing token of the current holder, if the status is <see cref="CoordinationStatus.Busy"/> and it could be read in time.</summary>
     public Revision? Holder { get; init; }
 }

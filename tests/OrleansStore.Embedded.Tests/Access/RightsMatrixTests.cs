@@ -35,6 +35,7 @@ public sealed class RightsMatrixTests : IDisposable
         (Lock, "AcquireLock KeepLock GetLock ReleaseLock ListLocks"),
         ("owner admin", "BreakLock"),
         (Lease, "GrantLease KeepLease KeepLeases GetLease RevokeLease ListLeases"),
+        (Lease, "GrantLocalLease"),
         (Monitor, "Status StopAdvice Version Topology ListKeyspaces KeyspaceUsage BucketStatus EncryptionStatus"),
         (Operate, "FinalizeUpgrade ChangeDatacenter PutKeyspace DeleteKeyspace AdvanceRevisions BucketSnapshot BucketTransfer RotateDataKey"),
         (Admin, "ListUsers GetUser PutUser ChangeUserRoles DeleteUser ListRoles GetRole PutRole GrantRights RevokeRights DeleteRole"),
@@ -52,7 +53,7 @@ public sealed class RightsMatrixTests : IDisposable
         RequestId.ForKey("id"), Transaction.Of(Operation.Put(Key, default)), new ScanRequest(NamespaceId.Default, Key.Bytes), AccessMode.On,
         new PrefixDeletion(NamespaceId.Default, Key.Bytes), new LeaseId(7), ImmutableArray.Create(new LeaseId(7)), Key.Bytes, new AccessRole("unused"),
         new KeyspaceWish("missing") { MustExist = true }, new DatacenterChange(DatacenterChangeKind.Drain, "dc9"), ImmutableArray<string>.Empty,
-        new CredentialSpec("unused"),
+        new CredentialSpec("unused"), new LocalLease(TimeSpan.FromSeconds(30)),
     ];
 
     private readonly GuardedStore _store = new();

@@ -27,6 +27,7 @@ public sealed class PipelineTests
         new LeaseId(7), ImmutableArray.Create(new LeaseId(7)), ReadOnlyMemory<byte>.Empty, new KeyspaceWish("orders"),
         new DatacenterChange(DatacenterChangeKind.Drain, "dc2"),
         KeyRange.Of(Key), ImmutableArray.Create(KeyRange.Of(Key)), new Revision(1),
+        new LocalLease(TimeSpan.FromSeconds(30)),
     ];
 
     public static TheoryData<string> RequestTypes => [.. typeof(StoreRouter).Assembly.GetTypes()

@@ -43,7 +43,12 @@ internal readonly ref struct AccessCheck
     public void Record(StoreAction action, StoreKey key)
     {
         Consult(AccessScope.Records, action, key.Namespace, key.Bytes);
-        if (key.Namespace == NamespaceId.System)
+        if (action == StoreAction.Read && LockDelay.IsKey(key))
+        {
+            // The record is empty, and only a caller that knows the delayed key can name it.
+            RequireTable();
+        }
+        else if (key.Namespace == NamespaceId.System)
         {
             DenySystem(KeyRange.Of(key));
         }

@@ -87,13 +87,27 @@ internal sealed partial class KeyspaceRouter
     }
 
     /// <summary>Registers the write's bucket with the lease's owning bucket, which then sends it an outbox message about the lease.</summary>
-    private ValueTask<WriteResult> RegisterBucketAsync(LeaseId lease, PendingWrite write)
+    /// <returns>Applied if the lease exists, PreconditionFailed if it does not, or why the owning bucket did not answer.</returns>
+    private async ValueTask<WriteResult> RegisterBucketAsync(LeaseId lease, PendingWrite write)
     {
         var map = _map;
-        var registration = Transaction.Of(Operation.Put(lease.KeyOf(write.Plan.Bucket), default), Guard.Exists(lease.Key));
-        return _caller.CallAsync(
-            PlanFor(map, OwnerOf(map, lease), ReadConsistency.Linearizable), new WriteTracker(registration, default(RequestIdentity), _options), write.Context,
-            write.Clock);
+        var plan = PlanFor(map, OwnerOf(map, lease), ReadConsistency.Linearizable);
+        if (plan.Bucket != write.Plan.Bucket)
+        {
+            var registration = Transaction.Of(Operation.Put(lease.KeyOf(write.Plan.Bucket), default), Guard.Exists(lease.Key));
+            return await _caller.CallAsync(plan, new WriteTracker(registration, default(RequestIdentity), _options), write.Context, write.Clock);
+        }
+
+        // The owning bucket needs no reference. The message that deletes one could arrive after the id is used again, and end the next lease.
+        var found = await _caller.CallAsync(plan, new ReadTracker(lease.Key, ReadConsistency.Linearizable, _options), write.Context, write.Clock);
+        var status = found.Status switch
+        {
+            ReadStatus.Found => WriteStatus.Applied,
+            ReadStatus.NotFound => WriteStatus.PreconditionFailed,
+            ReadStatus.Throttled => WriteStatus.Throttled,
+            _ => WriteStatus.Unavailable,
+        };
+        return new WriteResult(status, found.Revision) { RetryAfter = found.RetryAfter };
     }
 
     private static BucketId OwnerOf(PlacementMap map, LeaseId lease) => map.BucketOf(NamespaceId.System, lease.Key.Bytes.Span);

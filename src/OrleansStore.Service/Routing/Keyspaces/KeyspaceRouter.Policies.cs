@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using OrleansStore.Buckets.Records;
 using OrleansStore.Buckets.StateMachine;
 using OrleansStore.Placement;
 using OrleansStore.Service.Routing.Access;
@@ -16,9 +17,6 @@ internal sealed partial class KeyspaceRouter
     private const int StatisticsParallelism = 64;
 
     private static readonly TimeSpan StatisticsTimeout = TimeSpan.FromSeconds(5);
-
-    // Each router stores its request rate under this prefix, followed by its datacenter, a slash and a random number.
-    private static readonly byte[] CallersPrefix = [.. "c{callers}"u8];
 
     private readonly RequestQuota _requestQuota = new();
     private readonly CallerCensus _callers = new();
@@ -169,7 +167,7 @@ internal sealed partial class KeyspaceRouter
     /// <summary>Publishes this router's rate, and sums the rates of all routers. Returns zeros if the bucket does not respond.</summary>
     private async Task<(long Here, long Everywhere)> ExchangeRatesAsync(long rate)
     {
-        byte[] local = [.. CallersPrefix, .. Encoding.ASCII.GetBytes($"{_client.Local}/")];
+        byte[] local = [.. SilentRecords.CallersPrefix.Span, .. Encoding.ASCII.GetBytes($"{_client.Local}/")];
         var key = new StoreKey(NamespaceId.System, (byte[])[.. local, .. Encoding.ASCII.GetBytes($"{_censusId ??= _random.NextUInt64():x}")]);
         var value = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(value, rate);
@@ -178,7 +176,8 @@ internal sealed partial class KeyspaceRouter
 
         var context = new RequestContext(StatisticsTimeout, InternalPrincipal.Store);
         using var clock = StartClock(_client.Now, context, CancellationToken.None);
-        var page = await ReadPageAsync(_map, bucket, new ScanRequest(NamespaceId.System, CallersPrefix, limit: ScanRequest.MaxLimit), context, clock);
+        var rates = new ScanRequest(NamespaceId.System, SilentRecords.CallersPrefix, limit: ScanRequest.MaxLimit);
+        var page = await ReadPageAsync(_map, bucket, rates, context, clock);
         return (page.Records.Where(record => record.Key.Bytes.Span.StartsWith(local)).Sum(RateOf), page.Records.Sum(RateOf));
 
         static long RateOf(StoreRecord record) => BinaryPrimitives.ReadInt64LittleEndian(record.Value.Span);

@@ -1,0 +1,11 @@
+namespace OrleansStore;
+
+/// <summary>What happens to the records of a <see cref="LocalLease"/> when it ends. The values are stored: append only, 0 is never valid.</summary>
+internal enum LeaseEnd : byte
+{
+    /// <summary>The records are deleted.</summary>
+    Delete = 1,
+
+    /// <summary>Records of the default namespace stay, without an owner. The others are deleted.</summary>
+    Release = 2,
+}
