@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
@@ -10,8 +11,8 @@ using Microsoft.Extensions.Logging;
 using OrleansStore.Http;
 using OrleansStore.Http.Hosting;
 using OrleansStore.Http.Listening;
-using OrleansStore.S3;
 using OrleansStore.Service;
+using OrleansStore.Service.Fronts;
 using OrleansStore.Service.Replicas;
 using OrleansStore.Silo.Engines;
 using OrleansStore.Silo.Limits;
@@ -24,20 +25,26 @@ internal sealed class DatacenterHost : IAsyncDisposable
 {
     private readonly IDatacenterEngine _engine;
     private readonly WebApplication _application;
-    private readonly WebApplication? _s3;
+    private readonly List<(Front Front, WebApplication Application)> _fronts;
     private readonly ServerTls? _tls;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _announcing;
 
     private DatacenterHost(
-        IDatacenterEngine engine, WebApplication application, WebApplication? s3, ServerTls? tls, DatacenterSettings settings, TimeProvider time)
+        IDatacenterEngine engine,
+        WebApplication application,
+        List<(Front Front, WebApplication Application)> fronts,
+        ServerTls? tls,
+        DatacenterSettings settings,
+        TimeProvider time)
     {
         _engine = engine;
         _application = application;
-        _s3 = s3;
+        _fronts = fronts;
         _tls = tls;
         var address = AddressAnnouncement.Choose(settings.PublicHttp, settings.Http.Address, Address);
-        _announcing = AddressAnnouncement.RunAsync(Store, address, time, _stopping.Token);
+        _announcing = Task.WhenAll(
+            [AddressAnnouncement.RunAsync(Store, address, time, _stopping.Token), .. fronts.Select(each => AnnounceAsync(each, settings.PublicHttp, time))]);
     }
 
     /// <summary>The name of the datacenter.</summary>
@@ -49,8 +56,8 @@ internal sealed class DatacenterHost : IAsyncDisposable
     /// <summary>The HTTP address. If port 0 was requested, it contains the assigned port.</summary>
     public string Address => _application.Urls.First();
 
-    /// <summary>The address of the S3 front; null if there is none.</summary>
-    public string? S3Address => _s3?.Urls.First();
+    /// <summary>The addresses of its other fronts.</summary>
+    public IEnumerable<(string Protocol, string Address)> FrontAddresses => _fronts.Select(static each => (each.Front.Protocol, each.Application.Urls.First()));
 
     /// <summary>The activity of its buckets in this process.</summary>
     public BucketActivity Activity => _engine.Activity;
@@ -58,7 +65,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
     /// <summary>Fails if the datacenter cannot continue.</summary>
     public Task Completion => _engine.Completion;
 
-    /// <summary>Opens the data folder, the peer port, the HTTP port and the S3 port, in this order. The store forms in the background.</summary>
+    /// <summary>Opens the data folder, the peer port, the HTTP port and the ports of the fronts, in this order. The store forms in the background.</summary>
     /// <param name="settings">The settings of this datacenter.</param>
     /// <param name="shutdown">How long requests may take to finish once the application stops.</param>
     /// <param name="callers">The resource limits for clients; shared by all datacenters, not owned.</param>
@@ -86,28 +93,29 @@ internal sealed class DatacenterHost : IAsyncDisposable
     {
         var engine = await EngineStart.RunAsync(settings, callers, loggers, time);
         var application = Build(server => server.Listen(settings.Http, endpoint => tls?.Protect(endpoint)), shutdown, callers, loggers);
-        WebApplication? s3 = null;
+        List<(Front Front, WebApplication Application)> fronts = [];
         try
         {
             application.MapOrleansStore(engine.Store, callers.Facade with { Engine = settings.EngineName }, time);
             await application.StartAsync();
-            if (settings.S3 is { } front)
+            foreach (var front in Fronts.Of(settings, engine.Store, tls, callers.Facade, time))
             {
-                s3 = Build(server => server.ListenForS3(front.Address, tls), shutdown, callers, loggers);
-                s3.MapS3(engine.Store, new S3Options(front.RootKey, callers.Facade), time);
-                await s3.StartAsync();
+                var server = Build(front.Listen, shutdown, callers, loggers, front.AddServices);
+                fronts.Add((front, server));
+                front.Map(server);
+                await server.StartAsync();
             }
 
-            return new DatacenterHost(engine, application, s3, tls, settings, time);
+            return new DatacenterHost(engine, application, fronts, tls, settings, time);
         }
         catch (Exception exception)
         {
-            await (s3?.DisposeAsync() ?? default);
+            await DisposeAsync(fronts);
             await application.DisposeAsync();
             await engine.DisposeAsync();
             if (exception is IOException or SocketException)
             {
-                var port = s3 is null ? $"HTTP on {settings.Http}" : $"S3 on {settings.S3!.Address}";
+                var port = fronts is [.., var (last, _)] ? $"{last.Name} on {last.Address}" : $"HTTP on {settings.Http}";
                 throw new IOException($"{settings.Datacenter} cannot listen for {port}: {exception.Message}", exception);
             }
 
@@ -116,13 +124,13 @@ internal sealed class DatacenterHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// Closes the HTTP and S3 ports and finishes the requests in flight. From now on, the datacenter does not report that another one is safe to stop.
+    /// Closes the ports of clients and finishes the requests in flight. From now on, the datacenter does not report that another one is safe to stop.
     /// </summary>
     public async Task StopRequestsAsync()
     {
         await _stopping.CancelAsync();
         _engine.Store.PrepareToStop();
-        await Task.WhenAll(_application.StopAsync(), _s3?.StopAsync() ?? Task.CompletedTask);
+        await Task.WhenAll([_application.StopAsync(), .. _fronts.Select(static each => each.Application.StopAsync())]);
     }
 
     /// <summary>Stops the engine gracefully: transfers leadership to other datacenters and finishes their pending requests.</summary>
@@ -134,16 +142,40 @@ internal sealed class DatacenterHost : IAsyncDisposable
     {
         await _stopping.CancelAsync();
         await _announcing;
-        await (_s3?.DisposeAsync() ?? default);
+        await DisposeAsync(_fronts);
         await _application.DisposeAsync();
         await _engine.DisposeAsync();
         _tls?.Dispose();
         _stopping.Dispose();
     }
 
-    private static WebApplication Build(Action<KestrelServerOptions> listen, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers)
+    private static async Task DisposeAsync(List<(Front Front, WebApplication Application)> fronts)
+    {
+        foreach (var (_, application) in fronts)
+        {
+            await application.DisposeAsync();
+        }
+    }
+
+    /// <summary>Announces the address of a front. It has the host of the public HTTP address, if there is one, because certificates name that.</summary>
+    private Task AnnounceAsync((Front Front, WebApplication Application) served, Uri? publicHttp, TimeProvider time)
+    {
+        var (front, bound) = (served.Front, served.Application.Urls.First());
+        if (front.Keyspace is null)
+        {
+            return Task.CompletedTask;
+        }
+
+        var named = publicHttp is null || IPAddress.IsLoopback(front.Address.Address) ? null : new UriBuilder(bound) { Host = publicHttp.Host }.Uri;
+        var address = AddressAnnouncement.Choose(named, front.Address.Address, bound);
+        return AddressAnnouncement.RunAsync(Store, address, new FrontAddresses(Store, front.Protocol, front.Keyspace).AnnounceAsync, time, _stopping.Token);
+    }
+
+    private static WebApplication Build(
+        Action<KestrelServerOptions> listen, TimeSpan shutdown, CallerLimits callers, ILoggerFactory loggers, Action<IServiceCollection>? addServices = null)
     {
         var builder = StoreHttpServer.CreateBuilder(loggers);
+        addServices?.Invoke(builder.Services);
         builder.WebHost.ConfigureKestrel(server =>
         {
             server.ConfigureOrleansStore(callers.Http);

@@ -51,9 +51,9 @@ internal sealed partial class ReadyAnnouncer(TextWriter output, ILoggerFactory l
         }
 
         _announced[host] = true;
-        if (host.S3Address is { } s3)
+        foreach (var (protocol, front) in host.FrontAddresses)
         {
-            await output.WriteLineAsync($"s3: {host.Name} {s3}");
+            await output.WriteLineAsync($"{protocol}: {host.Name} {front}");
         }
 
         var seconds = time.GetElapsedTime(_start).TotalSeconds;

@@ -1,4 +1,3 @@
-using System.Net;
 using OrleansStore.Placement;
 using OrleansStore.S3.Authentication;
 
@@ -12,26 +11,8 @@ internal static class S3Binder
     /// <summary>Gives each datacenter an S3 front if <c>--s3</c> is set. They listen on adjacent ports.</summary>
     public static List<DatacenterSettings> Bind(RawSettings raw, List<DatacenterSettings> datacenters)
     {
-        var (first, key) = (new ValueReader(raw).Address(SettingDefinitions.S3), ReadKey(raw));
-        if (first is null)
-        {
-            return datacenters;
-        }
-
-        var last = first.Port + datacenters.Count - 1;
-        if (last > IPEndPoint.MaxPort)
-        {
-            raw.Errors.Add($"{raw.Find(SettingDefinitions.S3)} names the first of {datacenters.Count} ports, but the highest port is {IPEndPoint.MaxPort}.");
-            return datacenters;
-        }
-
-        if (first.Port > 0 && datacenters.Find(each => each.Http.Address.Equals(first.Address) && each.Http.Port >= first.Port && each.Http.Port <= last)
-            is { } other)
-        {
-            raw.Errors.Add($"{raw.Find(SettingDefinitions.S3)} needs the port {other.Http.Port}, on which {other.Datacenter} serves HTTP.");
-        }
-
-        return [.. datacenters.Select((each, i) => each with { S3 = new(new IPEndPoint(first.Address, first.Port == 0 ? 0 : first.Port + i), key) })];
+        var key = ReadKey(raw);
+        return FrontPorts.Bind(raw, SettingDefinitions.S3, datacenters, (each, address) => each with { S3 = new(address, key) });
     }
 
     // The messages name only the source of the value, because it contains the secret.

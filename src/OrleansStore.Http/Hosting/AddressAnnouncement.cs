@@ -7,6 +7,7 @@ namespace OrleansStore.Http.Hosting;
 internal static class AddressAnnouncement
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReadinessInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
     /// Returns the address to announce: the public one if it is set, else the bound one. Null if that is a wildcard, which no client can call.
@@ -15,13 +16,18 @@ internal static class AddressAnnouncement
         publicAddress ?? (listening.Equals(IPAddress.Any) || listening.Equals(IPAddress.IPv6Any) ? null : new Uri(bound));
 
     /// <summary>Announces the address until the store has accepted it or <paramref name="stopping"/> is set.</summary>
-    public static async Task RunAsync(IStoreService store, Uri? address, TimeProvider time, CancellationToken stopping)
+    public static Task RunAsync(IStoreService store, Uri? address, TimeProvider time, CancellationToken stopping) =>
+        RunAsync(store, address, store.AnnounceAsync, time, stopping);
+
+    /// <summary>As the other overload, for the address of another front.</summary>
+    public static async Task RunAsync(
+        IStoreService store, Uri? address, Func<Uri, CancellationToken, ValueTask<bool>> announce, TimeProvider time, CancellationToken stopping)
     {
         try
         {
-            while (address is not null && (store.NotReadyReason is not null || !await store.AnnounceAsync(address, stopping)))
+            while (address is not null && (store.NotReadyReason is not null || !await announce(address, stopping)))
             {
-                await Task.Delay(RetryDelay, time, stopping);
+                await Task.Delay(store.NotReadyReason is null ? RetryDelay : ReadinessInterval, time, stopping);
             }
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)

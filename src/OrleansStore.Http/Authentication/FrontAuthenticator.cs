@@ -1,0 +1,68 @@
+using System.Diagnostics.Metrics;
+using Microsoft.AspNetCore.Http;
+using OrleansStore.Http.Listening;
+using OrleansStore.Service;
+using OrleansStore.Service.Access;
+using OrleansStore.Service.Requests;
+
+namespace OrleansStore.Http.Authentication;
+
+/// <summary>Finds the caller for a front whose protocol carries a token in its own way. The mode decides what a caller with a bad credential may do.</summary>
+/// <remarks>A bad token never falls back to the client certificate, as in <see cref="RequestAuthenticator"/>. Safe for concurrent use.</remarks>
+internal sealed class FrontAuthenticator : IDisposable
+{
+    private readonly AccessControl _access;
+    private readonly FailureLimiter _limiter;
+    private readonly CertificateLogins _certificates;
+    private readonly Counter<long> _failures;
+
+    /// <param name="store">The store; not owned.</param>
+    /// <param name="limits">The limit on failed authentications.</param>
+    /// <param name="protocol">The name of the front in metrics.</param>
+    /// <param name="meter">The meter of the front; not owned.</param>
+    /// <param name="time">The clock.</param>
+    public FrontAuthenticator(IStoreService store, HttpFacadeOptions limits, string protocol, Meter meter, TimeProvider time)
+    {
+        _access = store.FindAccessControl() ?? throw new ArgumentException("A front needs a store with access control.", nameof(store));
+        _limiter = new FailureLimiter(limits.MaxAuthenticationFailures, time);
+        _certificates = new CertificateLogins(_access.Authenticator, time);
+        _failures = meter.CreateCounter<long>($"orleansstore.{protocol}.authentication.failures", "{request}", "Requests whose credential was not accepted.");
+    }
+
+    public AccessMode Mode => _access.Mode;
+
+    /// <summary>Returns the caller of the token, else that of the client certificate, else the anonymous user.</summary>
+    /// <param name="http">The request.</param>
+    /// <param name="token">Its token; null or empty if it has none.</param>
+    /// <exception cref="StoreException"><see cref="ErrorCode.Throttled"/>: the mode is on, and the address has sent too many bad credentials.</exception>
+    public ValueTask<Caller> AuthenticateAsync(HttpContext http, string? token)
+    {
+        var certificate = string.IsNullOrEmpty(token) ? http.Features.Get<PresentedCertificate>() : null;
+        return certificate is null && string.IsNullOrEmpty(token) ? new(_access.Authenticator.Anonymous) : IdentifyAsync(http, token, certificate);
+    }
+
+    public void Dispose() => _limiter.Dispose();
+
+    private async ValueTask<Caller> IdentifyAsync(HttpContext http, string? token, PresentedCertificate? certificate)
+    {
+        var isLimited = _limiter.IsLimited(http.Connection.RemoteIpAddress);
+        var lookup = isLimited ? TableLookup.NoWait : TableLookup.Wait;
+        var caller = certificate is null
+            ? await _access.Authenticator.AuthenticateTokenAsync(token, lookup, http.RequestAborted)
+            : await _certificates.AuthenticateAsync(certificate, lookup, http.RequestAborted);
+
+        // A credential that the table could not confirm may be valid, so it is not counted.
+        if (caller.Kind != CallerKind.Rejected)
+        {
+            return caller;
+        }
+
+        _failures.Add(1);
+
+        // Without the wait, a valid credential may have been too new. Its caller must get an error that it retries.
+        return (!_limiter.TryCount(http.Connection.RemoteIpAddress) || isLimited) && _access.Mode == AccessMode.On
+            ? throw new StoreException(
+                ErrorCode.Throttled, $"{caller.Rejection} Too many bad credentials came from this address, so wait before a retry.", isTransient: true)
+            : caller;
+    }
+}
