@@ -12,6 +12,9 @@ public readonly record struct NamespaceId(uint Value)
     /// <summary>The namespace of the store's own records: locks, leases and intents.</summary>
     public static readonly NamespaceId System = new(1);
 
+    /// <summary>The records that the etcd and Consul fronts and service discovery keep for themselves. Other callers cannot use them.</summary>
+    internal static readonly NamespaceId Fronts = new(0x9F11E5A0);
+
     /// <summary>The names of files. A key is a path, and its value is described by <see cref="FileRecordLayout"/>.</summary>
     /// <remarks>
     /// Earlier releases let grain callers use any number, so the two namespaces of files have numbers that no program is likely to have chosen.

@@ -35,6 +35,15 @@ public sealed record StoreRecord
     /// <summary>Opaque bits that a put stores with the record. The store does not interpret them.</summary>
     public uint Flags { get; init; }
 
+    /// <summary>The high half of <see cref="WideFlags"/>. Only an ordered transaction writes it.</summary>
+    internal uint UpperFlags { get; init; }
+
+    /// <summary>The 64-bit flags that Consul clients see. <see cref="Flags"/> is their low half.</summary>
+    internal ulong WideFlags => ((ulong)UpperFlags << 32) | Flags;
+
+    /// <summary>How often the record has been given a new lease by a put with <see cref="PutOptions.CountNewLease"/>.</summary>
+    internal ulong LockIndex { get; init; }
+
     /// <summary>Decodes the value as UTF-8. Invalid bytes become U+FFFD.</summary>
     public string GetText() => Encoding.UTF8.GetString(Value.Span);
 }

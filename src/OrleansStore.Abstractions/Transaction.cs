@@ -73,6 +73,19 @@ public sealed class Transaction
         Operations = operations;
     }
 
+    /// <summary>
+    /// Wraps an ordered transaction, so that it is routed, forwarded and deduplicated like any other. <see cref="AllOperations"/> lists its puts for quotas.
+    /// </summary>
+    internal Transaction(OrderedTransaction ordered)
+    {
+        (Ordered, IsExtended, IsReadOnly) = (ordered, true, ordered.IsReadOnly);
+        (Guards, Operations, Otherwise) = ([], [], []);
+        AllOperations = ordered.AllSteps is [{ Write: { } only }] ? [only] : [.. ordered.AllSteps.Select(static step => step.Write).OfType<Operation>()];
+    }
+
+    /// <summary>The ordered transaction that takes the place of guards and operations; null for none.</summary>
+    internal OrderedTransaction? Ordered { get; }
+
     /// <summary>The conditions, in the order in which they are tried.</summary>
     public ImmutableArray<Guard> Guards { get; }
 

@@ -44,6 +44,9 @@ public sealed record WriteResult(WriteStatus Status, Revision Revision)
     /// </summary>
     public WallTime? ExpiresAt { get; init; }
 
+    /// <summary>The results of the steps of an ordered transaction that was applied or whose steps failed; otherwise null.</summary>
+    internal OrderedResult? Ordered { get; init; }
+
     /// <summary>Compares all members, the outcomes one by one.</summary>
     public bool Equals(WriteResult? other) =>
         other is not null &&
@@ -56,6 +59,7 @@ public sealed record WriteResult(WriteStatus Status, Revision Revision)
         RetryAfter == other.RetryAfter &&
         Memory == other.Memory &&
         ExpiresAt == other.ExpiresAt &&
+        Ordered == other.Ordered &&
         Operations.AsSpan().SequenceEqual(other.Operations.AsSpan()) &&
         Steps.AsSpan().SequenceEqual(other.Steps.AsSpan());
 

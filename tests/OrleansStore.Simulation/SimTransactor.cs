@@ -80,6 +80,9 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
                 case 4:
                     await ReadSharedAsync(store, timeout);
                     break;
+                case 5 when Cluster.Edition >= SimEdition.Current && Next(2) == 0:
+                    await SwapInOrderAsync(store, timeout);
+                    break;
                 default:
                     await ChangeSharedAsync(store, timeout);
                     break;
@@ -154,6 +157,27 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
         Cluster.Reached($"wide transaction {status}");
     }
 
+    /// <summary>Replaces a shared value with an ordered transaction, which must respect the locks of transactions over several buckets.</summary>
+    private async Task SwapInOrderAsync(StoreRouter store, TimeSpan timeout)
+    {
+        var key = StoreKey.FromText($"shared-{Next(SharedKeyCount)}");
+        var mark = NextMark();
+        var swap = new SimOrderedSwap(key, _lastSeen.GetValueOrDefault(key), SimMarks.ToValue(mark));
+        var operation = Cluster.Checks.WideHistory.BeginWrite(number, swap.Equivalent, Cluster.World.Time);
+        var (status, result) = await WriteForResultAsync(store, swap.Equivalent, mark, timeout, swap);
+        if (result is not null && status != WriteStatus.OutcomeUnknown)
+        {
+            Cluster.Checks.WideHistory.EndWrite(operation, result with { Revision = Revision.None, FailedGuard = null }, Cluster.World.Time);
+        }
+
+        if (status == WriteStatus.Applied)
+        {
+            _lastSeen[key] = SimMarks.ToValue(mark);
+        }
+
+        Cluster.Reached($"ordered transaction {status}");
+    }
+
     private async Task ReadSharedAsync(StoreRouter store, TimeSpan timeout)
     {
         var key = StoreKey.FromText($"shared-{Next(SharedKeyCount)}");
@@ -174,12 +198,13 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
     private async Task<WriteStatus> WriteAsync(StoreRouter store, Transaction transaction, ulong mark, TimeSpan timeout) =>
         (await WriteForResultAsync(store, transaction, mark, timeout)).Status;
 
-    private async Task<(WriteStatus Status, WriteResult? Result)> WriteForResultAsync(StoreRouter store, Transaction transaction, ulong mark, TimeSpan timeout)
+    private async Task<(WriteStatus Status, WriteResult? Result)> WriteForResultAsync(
+        StoreRouter store, Transaction transaction, ulong mark, TimeSpan timeout, SimOrderedSwap? swap = null)
     {
         // Under a key of the caller's own another router may be given a copy, while the first is still at work.
         var identity = Next(2) == 0 ? new RequestIdentity(RequestId.ForKey($"transactor-{number}-{_lastMark}")) : default;
         var patience = identity == default || Next(2) == 0 ? timeout : TimeSpan.FromMilliseconds(50 + Next(400));
-        var reply = await CallAsync(store, transaction, identity, timeout, patience);
+        var reply = await CallAsync(store, transaction, identity, timeout, patience, swap);
         if (reply is not { Result.Status: not WriteStatus.OutcomeUnknown } && identity != default && AnyStore() is { } other)
         {
             if (Cluster.Edition >= SimEdition.Keyspaces && Next(2) == 0)
@@ -189,7 +214,7 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
             }
 
             Cluster.Reached("wide transaction sent again");
-            reply = await CallAsync(other, transaction, identity, timeout);
+            reply = await CallAsync(other, transaction, identity, timeout, swap: swap);
             if (reply is { Result.Status: not (WriteStatus.Applied or WriteStatus.NotFound or WriteStatus.PreconditionFailed or WriteStatus.NeverApplied) })
             {
                 // That this copy has changed nothing says nothing of the first.
@@ -231,9 +256,10 @@ internal sealed class SimTransactor(SimCluster cluster, int number) : SimUser(cl
     }
 
     private async Task<StoreReply<WriteResult>?> CallAsync(
-        StoreRouter store, Transaction transaction, RequestIdentity identity, TimeSpan timeout, TimeSpan? patience = null)
+        StoreRouter store, Transaction transaction, RequestIdentity identity, TimeSpan timeout, TimeSpan? patience = null, SimOrderedSwap? swap = null)
     {
-        var call = store.WriteAsync(transaction, identity, new RequestContext(timeout, Principal), CancellationToken.None).AsTask();
+        var context = new RequestContext(timeout, Principal);
+        var call = swap?.SendAsync(store, identity, context) ?? store.WriteAsync(transaction, identity, context, CancellationToken.None).AsTask();
         return await Task.WhenAny(call, Cluster.World.Delay((patience ?? timeout) + Grace, Scheduler).AsTask()) == call ? await call : null;
     }
 }

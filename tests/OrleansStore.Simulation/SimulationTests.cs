@@ -29,6 +29,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         "topology changed", "datacenter drained", "all buckets moved",
         "read of all accounts Applied", "transfer Applied", "wide count Applied", "wide transaction Applied", "wide transaction PreconditionFailed",
         "wide transaction sent again", "wide outcome Applied", "wide outcome NeverApplied",
+        "ordered transaction Applied", "ordered transaction PreconditionFailed",
         "keyspace created", "keyspace deleted", "put in a keyspace Applied", "read in a keyspace", "watch ended with its keyspace",
         "policy changed", "asynchronous datacenter", "replica without records", "transaction over keyspaces Applied",
     ];

@@ -89,7 +89,7 @@ internal sealed class TxnCommand : CliCommand
         return report.Applied(applied, details, steps.SelectMany(static step => step.ToLines()).Append(WriteReport.WithRevision(summary, applied)));
     }
 
-    private sealed record Step(StoreKey Key, string Outcome, StepOutcome Result)
+    private sealed record Step(StoreKey Key, string Outcome, Client.StepOutcome Result)
     {
         public IEnumerable<string> ToLines() => Result.Items.Select(static item => $"  {KeyText.Show(item.Key)} = {TerminalText.Plain(item.GetText())}")
             .Prepend($"{Outcome} {KeyText.Show(Key)}{(Result.Number is { } number ? $": {number}" : "")}");

@@ -9,7 +9,9 @@ namespace OrleansStore.Archive.Chunks;
 /// A chunk is a sequence of records. Each number is an unsigned LEB128, and each string of bytes follows its length:
 /// <code>
 /// namespace, key, content type, create revision, modify revision, version, expiry in Unix milliseconds + 1 (0 for none), flags, value
-/// 0, or 1 and a blob: the run's seconds, store prefix and sequence, then number, hash, plain length, stored length, checksum
+/// options: bit 0 a blob follows, bit 1 an extension follows
+/// extension: upper flags, lock index
+/// blob: the run's seconds, store prefix and sequence, then number, hash, plain length, stored length, checksum
 /// </code>
 /// </remarks>
 /// <param name="boundarySeed">Varies the boundaries.</param>
@@ -20,6 +22,9 @@ internal sealed class ChunkBuilder(ulong boundarySeed) : IDisposable
 
     /// <summary>A chunk ends with the record that reaches this size.</summary>
     public const int FullBytes = 1024 * 1024;
+
+    public const ulong WithBlob = 1;
+    public const ulong WithExtension = 2;
 
     // Covers all numbers, the content type and a blob reference.
     private const int MaxOverheadBytes = 1024;
@@ -56,7 +61,14 @@ internal sealed class ChunkBuilder(ulong boundarySeed) : IDisposable
         Write(record.ExpiresAt is { } expiry ? (ulong)expiry.UnixMilliseconds + 1 : 0);
         Write(record.Flags);
         Write(record.Value.Span);
-        Write(blob is null ? 0UL : 1UL);
+        var isExtended = record.UpperFlags != 0 || record.LockIndex != 0;
+        Write((blob is null ? 0 : WithBlob) | (isExtended ? WithExtension : 0));
+        if (isExtended)
+        {
+            Write(record.UpperFlags);
+            Write(record.LockIndex);
+        }
+
         if (blob is not null)
         {
             Write(blob.Object);

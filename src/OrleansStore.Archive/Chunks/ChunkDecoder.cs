@@ -47,6 +47,8 @@ internal sealed class ChunkDecoder
         var expiry = (long)ReadNumber(WallTime.MaxUnixMilliseconds + 1);
         var flags = (uint)ReadNumber(uint.MaxValue);
         var value = ReadBytes(ObjectReference.MaxBytes);
+        var options = ReadNumber(ChunkBuilder.WithBlob | ChunkBuilder.WithExtension);
+        var isExtended = (options & ChunkBuilder.WithExtension) != 0;
         var record = new StoreRecord
         {
             Key = key.IsEmpty ? throw Malformed() : new StoreKey(namespaceId, key),
@@ -58,8 +60,10 @@ internal sealed class ChunkDecoder
             Version = version,
             ExpiresAt = expiry == 0 ? null : new WallTime(expiry - 1),
             Flags = flags,
+            UpperFlags = isExtended ? (uint)ReadNumber(uint.MaxValue) : 0,
+            LockIndex = isExtended ? ReadNumber() : 0,
         };
-        return new BackupRecord(record, ReadNumber(1) == 0 ? null : ReadBlob());
+        return new BackupRecord(record, (options & ChunkBuilder.WithBlob) == 0 ? null : ReadBlob());
     }
 
     private BlobReference ReadBlob()

@@ -15,7 +15,7 @@ namespace OrleansStore.Buckets.Commands;
 /// SettleOutcome      identity, answered up to = 0 | 0, or 1 and first sent 8, Unix milliseconds
 /// AdvanceTime        nothing
 /// RaiseFeatureLevel  level 2
-/// ExtendedTransaction  as Transaction
+/// ExtendedTransaction, OrderedTransaction  as Transaction
 /// Prepare            part (PartCodec)
 /// Resolve            verdict 1 | id (PartCodec) | count of finished ones 1 (0..250) | their ids
 /// SetPolicy          epoch 8 | default time to live 8, milliseconds | history age 8, milliseconds | history bytes 8
@@ -100,7 +100,7 @@ public static class CommandCodec
 
         var kind = (CommandKind)reader.ReadByte("kind");
         reader.Require(kind != default, "kind", 0);
-        if (kind > CommandKind.SetStateless)
+        if (kind > CommandKind.OrderedTransaction)
         {
             throw new UnknownCommandException($"This release does not support commands of kind {(byte)kind}.");
         }
@@ -110,7 +110,7 @@ public static class CommandCodec
             var stamp = reader.ReadWallTime("stamp");
             BucketCommand command = kind switch
             {
-                CommandKind.Transaction or CommandKind.ExtendedTransaction => ReadTransaction(ref reader, bytes, stamp),
+                CommandKind.Transaction or CommandKind.ExtendedTransaction or CommandKind.OrderedTransaction => ReadTransaction(ref reader, bytes, stamp),
                 CommandKind.SettleOutcome => ReadSettle(ref reader, stamp),
                 CommandKind.AdvanceTime => new AdvanceTimeCommand(stamp),
                 CommandKind.Prepare => new PrepareCommand(stamp, PartCodec.Read(ref reader, bytes)),

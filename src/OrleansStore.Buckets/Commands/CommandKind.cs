@@ -32,4 +32,7 @@ public enum CommandKind : byte
 
     /// <summary>Replaces the <see cref="StateMachine.StatelessMembers"/>. From feature level 2 on.</summary>
     SetStateless = 9,
+
+    /// <summary>Performs steps in order, each on the result of the previous one: <see cref="TransactionCommand"/>. From feature level 3 on.</summary>
+    OrderedTransaction = 10,
 }

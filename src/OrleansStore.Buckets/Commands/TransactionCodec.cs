@@ -12,6 +12,7 @@ namespace OrleansStore.Buckets.Commands;
 /// transaction   guard count 1 (0..128) | operation count 1 (0..128) | guards | operations
 /// extended      255 | guard count 1 | operation count 1 | second branch 1: 0 for none, else its operation count + 1
 ///               | guards | operations | operations of the second branch
+/// ordered       254 | steps (OrderedTransactionCodec)
 /// key           namespace 4 | length 2 (1..1,024) | bytes
 /// guard         kind 1 | key | RevisionIn, RevisionNotIn: count 1 (1..128), revisions 8 each
 ///                            | ValueEquals: length 4, bytes
@@ -32,6 +33,7 @@ public static class TransactionCodec
 
     // No transaction has so many guards.
     private const byte ExtendedFlag = 255;
+    private const byte OrderedFlag = 254;
 
     // The kind of an increment with an expiry. Release 0.2 refuses it as unknown.
     private const byte ExpiringIncrement = 0x80 | (byte)OperationKind.Increment;
@@ -43,6 +45,11 @@ public static class TransactionCodec
     public static int Measure(Transaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);
+        if (transaction.Ordered is { } ordered)
+        {
+            return 1 + OrderedTransactionCodec.Measure(ordered);
+        }
+
         var bytes = transaction.IsExtended ? 4 : 2;
         foreach (var guard in transaction.Guards)
         {
@@ -58,9 +65,7 @@ public static class TransactionCodec
 
         foreach (var operation in transaction.AllOperations)
         {
-            bytes += 1 + KeyOverheadBytes + operation.Key.Bytes.Length
-                + (operation.Kind is OperationKind.Put or OperationKind.Lock ? MeasurePut(operation) : StepCodec.Measure(operation))
-                + (IsExpiringIncrement(operation) ? 1 + sizeof(long) : 0);
+            bytes += MeasureOperation(operation);
         }
 
         return bytes;
@@ -81,6 +86,14 @@ public static class TransactionCodec
     {
         ArgumentNullException.ThrowIfNull(transaction);
         var writer = new SpanWriter(destination);
+        if (transaction.Ordered is { } ordered)
+        {
+            writer.Write(OrderedFlag);
+            OrderedTransactionCodec.Write(ref writer, ordered);
+            writer.Finish();
+            return;
+        }
+
         if (transaction.IsExtended)
         {
             writer.Write(ExtendedFlag);
@@ -118,6 +131,13 @@ public static class TransactionCodec
         {
             var reader = new SpanReader(bytes.Span, Subject);
             var guardCount = reader.ReadByte("guard count");
+            if (guardCount == OrderedFlag)
+            {
+                var ordered = OrderedTransactionCodec.Read(ref reader, bytes);
+                reader.RequireEnd();
+                return new Transaction(ordered);
+            }
+
             var isExtended = guardCount == ExtendedFlag;
             guardCount = isExtended ? reader.ReadByte("guard count") : guardCount;
             var operationCount = reader.ReadByte("operation count");
@@ -145,10 +165,14 @@ public static class TransactionCodec
         }
     }
 
-    /// <summary>Whether the transaction belongs to files or has an increment with an expiry. Both need feature level 3.</summary>
+    /// <summary>Whether the transaction is ordered, belongs to files or has an increment with an expiry. All need feature level 3.</summary>
     internal static bool NeedsLevel3(Transaction transaction) =>
-        transaction.UsesFiles || transaction.GrantsLevel3Lease || RestoreStep.IsStep(transaction)
+        transaction.Ordered is not null || transaction.UsesFiles || transaction.GrantsLevel3Lease || RestoreStep.IsStep(transaction)
         || (transaction.IsExtended && transaction.AllOperations.Any(IsExpiringIncrement));
+
+    internal static int MeasureOperation(Operation operation) => 1 + KeyOverheadBytes + operation.Key.Bytes.Length
+        + (operation.Kind is OperationKind.Put or OperationKind.Lock ? MeasurePut(operation) : StepCodec.Measure(operation))
+        + (IsExpiringIncrement(operation) ? 1 + sizeof(long) : 0);
 
     private static bool IsExpiringIncrement(Operation operation) => operation is { Kind: OperationKind.Increment, Expiry.Kind: not ExpiryKind.Never };
 
@@ -193,7 +217,7 @@ public static class TransactionCodec
         }
     }
 
-    private static void WriteOperation(ref SpanWriter writer, Operation operation)
+    internal static void WriteOperation(ref SpanWriter writer, Operation operation)
     {
         writer.Write(IsExpiringIncrement(operation) ? ExpiringIncrement : (byte)((byte)operation.Kind | (operation.HandsOver ? HandsOverFlag : 0)));
         WriteKey(ref writer, operation.Key);
@@ -249,7 +273,7 @@ public static class TransactionCodec
         return new StoreKey(namespaceId, TakeMemory(ref reader, bytes, length, "key"));
     }
 
-    private static ReadOnlyMemory<byte> TakeMemory(ref SpanReader reader, ReadOnlyMemory<byte> bytes, int count, string field)
+    internal static ReadOnlyMemory<byte> TakeMemory(ref SpanReader reader, ReadOnlyMemory<byte> bytes, int count, string field)
     {
         var start = reader.Offset;
         _ = reader.Take(count, field);
@@ -293,7 +317,7 @@ public static class TransactionCodec
         return revisions;
     }
 
-    private static Operation ReadOperation(ref SpanReader reader, ReadOnlyMemory<byte> bytes)
+    internal static Operation ReadOperation(ref SpanReader reader, ReadOnlyMemory<byte> bytes)
     {
         var kind = (OperationKind)reader.ReadByte("operation kind");
         reader.Require(kind != default, "operation kind", 0);

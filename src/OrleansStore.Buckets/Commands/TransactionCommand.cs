@@ -38,6 +38,8 @@ public sealed class TransactionCommand : BucketCommand
     private static CommandKind KindOf(Transaction transaction)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        return transaction.IsExtended ? CommandKind.ExtendedTransaction : CommandKind.Transaction;
+        return transaction.Ordered is not null ? CommandKind.OrderedTransaction
+            : transaction.IsExtended ? CommandKind.ExtendedTransaction
+            : CommandKind.Transaction;
     }
 }

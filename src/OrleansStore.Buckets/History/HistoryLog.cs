@@ -64,6 +64,15 @@ internal sealed class HistoryLog
         }
     }
 
+    /// <summary>Drops the oldest revisions until the bounds hold, but none that was made at or after a time.</summary>
+    public void Trim(int maxEvents, long maxBytes, WallTime sparedFrom)
+    {
+        while ((Count > maxEvents || Bytes > maxBytes) && _first[_offset].Time < sparedFrom)
+        {
+            DropRevision();
+        }
+    }
+
     /// <summary>
     /// Drops the revisions older than a time, except the newest of them. That one is needed to read the state from that time until the next change.
     /// </summary>

@@ -12,6 +12,22 @@ internal readonly struct HistoryView(HistoryChunk first, int offset, int count, 
 
     public HistoryCursor Start() => new(_first, _offset, Count);
 
+    /// <summary>Returns the time of a revision, or null if it has no event here.</summary>
+    public WallTime? FindTime(Revision revision)
+    {
+        var cursor = Start();
+        cursor.SkipChunksBelow(revision);
+        while (cursor.MoveNext() && cursor.Current.Revision <= revision)
+        {
+            if (cursor.Current.Revision == revision)
+            {
+                return cursor.Current.Time;
+            }
+        }
+
+        return null;
+    }
+
     /// <summary>Collects the events from a revision on, whole revisions only.</summary>
     public HistoryPage Read(Revision from, int maxEvents, List<ChangeEvent> page)
     {

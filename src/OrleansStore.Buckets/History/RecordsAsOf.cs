@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using OrleansStore.Buckets.Records;
+using OrleansStore.Diagnostics;
 
 namespace OrleansStore.Buckets.History;
 
@@ -13,6 +14,9 @@ internal sealed class RecordsAsOf
 
     /// <summary>Creates a view of the current records.</summary>
     public RecordsAsOf(RecordReader records) => _records = records;
+
+    /// <summary>The number of changes since the moment, in any range. It measures the work of creating this view.</summary>
+    public int SearchedChanges { get; private set; }
 
     /// <summary>Returns the records as they were after a command's expirations and before its own changes.</summary>
     /// <param name="records">The current records.</param>
@@ -43,6 +47,48 @@ internal sealed class RecordsAsOf
         var past = revision < history.Compacted ? null : Collect(records, history, revision.Next, change => range.Contains(change.StoreKey));
         return past?._changed.Values.Any(static change => change.First.LacksPrevious || change.Last.LacksPrevious) == true ? null : past;
     }
+
+    /// <summary>Returns the records as of a revision while a command may be in progress. <see cref="Find"/> and <see cref="Of"/> can be used on them.</summary>
+    /// <param name="records">The current records.</param>
+    /// <param name="history">The changes before the command.</param>
+    /// <param name="revision">The revision, which must not exceed the current one.</param>
+    /// <param name="range">The keys that will be read; null for any.</param>
+    /// <param name="latest">The changes of the command so far.</param>
+    /// <returns>Null if the history no longer covers that revision.</returns>
+    public static RecordsAsOf? At(RecordReader records, HistoryView history, Revision revision, KeyRange? range, ReadOnlySpan<ChangeEvent> latest)
+    {
+        if (revision < history.Compacted)
+        {
+            return null;
+        }
+
+        var past = Collect(records, history, revision.Next, IsWanted);
+        foreach (ref readonly var change in latest)
+        {
+            if (change.Revision > revision && IsWanted(change))
+            {
+                past.Add(change);
+            }
+        }
+
+        return past._changed.Values.Any(static change => change.First.LacksPrevious) ? null : past;
+
+        bool IsWanted(ChangeEvent change) => range?.Contains(change.StoreKey) ?? true;
+    }
+
+    /// <summary>Returns the record of a key in a view that lacks no earlier record. It is not valid if the key had none.</summary>
+    public PackedRecord Find(StoreKey key)
+    {
+        var isKnown = TryGet(key, out var record);
+        Invariant.Check(isKnown, "the history has the earlier record");
+        return record;
+    }
+
+    /// <summary>Returns the records of a range, in key order, in a view that lacks no earlier record.</summary>
+    public IEnumerable<PackedRecord> Of(KeyRange range) =>
+        range.IsOneKey ? Find(new StoreKey(range.Namespace, range.Start)) is { IsValid: true } record ? [record] : []
+        : range.IsEmpty ? []
+        : Range(range)!;
 
     /// <summary>Finds a record.</summary>
     /// <param name="key">The key.</param>
@@ -97,6 +143,7 @@ internal sealed class RecordsAsOf
         while (cursor.MoveNext())
         {
             var change = cursor.Current;
+            past.SearchedChanges += change.Revision >= from ? 1 : 0;
             if (change.Revision >= from && isWanted(change))
             {
                 past.Add(change);
@@ -112,7 +159,8 @@ internal sealed class RecordsAsOf
         known = (exists ? known.First : change, change);
     }
 
-    private static IEnumerable<PackedRecord> Merge(IEnumerable<PackedRecord> unchanged, IEnumerable<PackedRecord> previous)
+    /// <summary>Merges two sequences that are in key order and have no key in common.</summary>
+    public static IEnumerable<PackedRecord> Merge(IEnumerable<PackedRecord> unchanged, IEnumerable<PackedRecord> previous)
     {
         using var rest = previous.GetEnumerator();
         var hasMore = rest.MoveNext();

@@ -12,19 +12,22 @@ namespace OrleansStore.Buckets.Identity;
 ///                                | PreconditionFailed: index of the failed guard 1
 ///                                | OutOfRange, NotANumber: index of the failed step 1
 ///                                | NeverApplied, LockLost, LockHeld, LeaseLimit: nothing
+/// ordered  status 1, Applied or PreconditionFailed, plus 64 | revision 8 | OrderedAnswerCodec
 /// </code>
 /// 128 is added to the status if the second branch of the transaction ran. The results of read steps are not stored; a retry reads them again.
 /// </remarks>
 internal static class AnswerCodec
 {
     /// <summary>The maximum size of an encoded result, in bytes.</summary>
-    public const int MaxBytes = HeaderBytes + 1 + (StoreLimits.MaxOperations * (1 + sizeof(long)));
+    public const int MaxBytes = HeaderBytes + OrderedAnswerCodec.MaxBytes;
 
     private const int HeaderBytes = 9;
     private const byte ElseBranchFlag = 128;
+    private const byte OrderedFlag = 64;
 
     public static int Measure(WriteResult answer) => HeaderBytes + answer.Status switch
     {
+        _ when answer.Ordered is { } ordered => OrderedAnswerCodec.Measure(ordered),
         WriteStatus.PreconditionFailed or WriteStatus.OutOfRange or WriteStatus.NotANumber => 1,
         WriteStatus.NeverApplied or WriteStatus.LockLost or WriteStatus.LockHeld or WriteStatus.LeaseLimit => 0,
         _ => 1 + answer.Operations.Length + (sizeof(long)
@@ -34,10 +37,13 @@ internal static class AnswerCodec
     public static void Write(WriteResult answer, Span<byte> destination)
     {
         var writer = new SpanWriter(destination);
-        writer.Write((byte)((byte)answer.Status | (answer.Succeeded ? 0 : ElseBranchFlag)));
+        writer.Write((byte)((byte)answer.Status | (answer.Succeeded ? 0 : ElseBranchFlag) | (answer.Ordered is null ? 0 : OrderedFlag)));
         writer.Write(answer.Revision.Value);
         switch (answer.Status)
         {
+            case var _ when answer.Ordered is { } ordered:
+                OrderedAnswerCodec.Write(ref writer, ordered);
+                break;
             case WriteStatus.PreconditionFailed:
                 writer.Write((byte)answer.FailedGuard!.Value);
                 break;
@@ -58,6 +64,11 @@ internal static class AnswerCodec
     public static WriteResult Read(ref SpanReader reader)
     {
         var mark = reader.ReadByte("status");
+        if ((WriteStatus)(mark ^ OrderedFlag) is var ofOrdered and (WriteStatus.Applied or WriteStatus.PreconditionFailed))
+        {
+            return ReadOrdered(ref reader, ofOrdered);
+        }
+
         var status = (WriteStatus)(mark & ~ElseBranchFlag);
         var isDecided = status is WriteStatus.Applied or WriteStatus.NotFound or WriteStatus.PreconditionFailed or WriteStatus.NeverApplied
             or WriteStatus.OutOfRange or WriteStatus.NotANumber
@@ -83,6 +94,17 @@ internal static class AnswerCodec
                 break;
         }
 
+        reader.RequireEnd();
+        return answer;
+    }
+
+    private static WriteResult ReadOrdered(ref SpanReader reader, WriteStatus status)
+    {
+        var answer = new WriteResult(status, new Revision(reader.ReadUInt64("revision")))
+        {
+            FailedGuard = status == WriteStatus.PreconditionFailed ? 0 : null,
+            Ordered = OrderedAnswerCodec.Read(ref reader),
+        };
         reader.RequireEnd();
         return answer;
     }

@@ -34,6 +34,12 @@ internal sealed class KeyLocks
             return false;
         }
 
+        if (transaction.Ordered is { } ordered)
+        {
+            // The records of a lease can have any key, so the end of a lease waits for all locks.
+            return ordered.EndsLeases || ordered.ListRanges().Any(use => use.IsChanged ? AreLocked(use.Range) : AreWritten(use.Range));
+        }
+
         foreach (var guard in transaction.Guards)
         {
             if (guard.Kind == GuardKind.CompareRange ? AreWritten(guard.Key) : IsWritten(guard.Key))
@@ -84,18 +90,10 @@ internal sealed class KeyLocks
         _ => IsLocked(operation.Key),
     };
 
-    private bool AreLocked(StoreKey prefix)
-    {
-        foreach (var key in _keys.Keys)
-        {
-            if (IsIn(prefix, key))
-            {
-                return true;
-            }
-        }
+    private bool AreLocked(StoreKey prefix) => AreLocked(KeyRange.Of(prefix.Namespace, prefix.Bytes));
 
-        return _ranges.Exists(range => IsIn(range, prefix) || IsIn(prefix, range));
-    }
+    private bool AreLocked(KeyRange range) => _keys.Keys.Any(range.Contains)
+        || _ranges.Exists(prefix => prefix.Namespace == range.Namespace && !KeyRange.Of(prefix.Namespace, prefix.Bytes, range.Start, range.End).IsEmpty);
 
     private static bool IsIn(StoreKey prefix, StoreKey key) => key.Namespace == prefix.Namespace && key.Bytes.Span.StartsWith(prefix.Bytes.Span);
 

@@ -17,22 +17,26 @@ namespace OrleansStore.Buckets.Records;
 ///      8     8  modify revision, at least 1; of a tombstone the revision that removed the record
 ///     16     8  version, from 1; 0 in a tombstone
 ///     24     4  flags of the put
-///     28     1  options: bit 0 expiry present, bit 1 owner present, others 0
+///     28     1  options: bit 0 expiry present, bit 1 owner present, bit 2 extension present, others 0
 ///     29     1  content type length c, 0 to 255
 ///     30     2  key length k, 1 to 1,024
 ///     32    17  owner, if present: kind, 16 bytes id
 ///      .     8  expiry, if present: Unix milliseconds, big-endian so that expiry, namespace and key are one ordered byte string
 ///      .     4  namespace, big-endian so that namespace and key are one ordered byte string
 ///      .     k  key
+///      .    12  extension, if present: upper flags 4, lock index 8, not both 0
 ///      .     c  content type, printable ASCII
 ///      .     *  value: all the rest
 /// </code>
 /// </remarks>
 public readonly struct PackedRecord : IEquatable<PackedRecord>
 {
-    /// <summary>The most bytes a packed record can have.</summary>
+    /// <summary>The most bytes a packed record can have below feature level 3.</summary>
     public const int MaxBytes = HeaderBytes + OwnerBytes + ExpiryBytes + NamespaceBytes + StoreLimits.MaxKeyBytes + StoreLimits.MaxContentTypeBytes
         + StoreLimits.MaxValueBytes;
+
+    /// <summary>The most bytes a packed record with an extension can have.</summary>
+    internal const int MaxExtendedBytes = MaxBytes + RecordExtension.Bytes;
 
     internal const int ExpiryBytes = 8;
     internal const int NamespaceBytes = 4;
@@ -40,6 +44,7 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
     internal const int OwnerBytes = 17;
     private const byte ExpiryOption = 1;
     private const byte OwnerOption = 2;
+    private const byte ExtensionOption = 4;
     private const int ModifyOffset = 8;
     private const int VersionOffset = 16;
     private const int FlagsOffset = 24;
@@ -99,10 +104,21 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
 
     internal byte[] Item => _bytes;
 
+    /// <summary>The lease that the record belongs to; null for none, and for the default value of the struct.</summary>
+    internal LeaseId? Lease => IsValid && Owner is { Kind: RecordOwnerKind.Lease } owner ? new LeaseId(owner.Id) : null;
+
+    internal RecordExtension Extension => !HasExtension ? default : new(
+        BinaryPrimitives.ReadUInt32LittleEndian(_bytes.AsSpan(ExtensionOffset)),
+        BinaryPrimitives.ReadUInt64LittleEndian(_bytes.AsSpan(ExtensionOffset + sizeof(uint))));
+
     /// <summary>Whether this record is an entry in the wait queue of a lock.</summary>
     internal bool IsLockEntry => Namespace == NamespaceId.System && LockToken.TryGetName(Key.Span, out _);
 
-    private int ContentTypeOffset => NamespaceOffset(_bytes) + NamespaceBytes + KeyLength(_bytes);
+    private bool HasExtension => (_bytes[OptionsOffset] & ExtensionOption) != 0;
+
+    private int ExtensionOffset => NamespaceOffset(_bytes) + NamespaceBytes + KeyLength(_bytes);
+
+    private int ContentTypeOffset => ExtensionOffset + (HasExtension ? RecordExtension.Bytes : 0);
 
     private int ValueOffset => ContentTypeOffset + _bytes[ContentTypeLengthOffset];
 
@@ -117,12 +133,13 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
         var version = reader.ReadUInt64("version");
         _ = reader.ReadUInt32("flags");
         var options = reader.ReadByte("options");
-        reader.Require((options & ~(ExpiryOption | OwnerOption)) == 0, "options", options);
+        reader.Require((options & ~(ExpiryOption | OwnerOption | ExtensionOption)) == 0, "options", options);
         var contentTypeLength = reader.ReadByte("content type length");
         var keyLength = reader.ReadUInt16("key length");
         reader.Require(keyLength is > 0 and <= StoreLimits.MaxKeyBytes, "key length", keyLength);
         ParseOptional(ref reader, options);
         _ = reader.Take(NamespaceBytes + keyLength, "key");
+        reader.Require((options & ExtensionOption) == 0 || reader.Take(RecordExtension.Bytes, "extension").ContainsAnyExcept((byte)0), "extension", 0);
         var contentType = reader.Take(contentTypeLength, "content type");
         reader.Require(!contentType.ContainsAnyExceptInRange((byte)' ', (byte)'~'), "content type", contentTypeLength);
         reader.Require(reader.Remaining <= StoreLimits.MaxValueBytes, "value length", reader.Remaining);
@@ -152,6 +169,8 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
         ExpiresAt = VisibleExpiry,
         Owner = Owner,
         Flags = Flags,
+        UpperFlags = Extension.UpperFlags,
+        LockIndex = Extension.LockIndex,
     };
 
     /// <summary>The value that lists and watches show. It leaves out the bytes of an inline file.</summary>
@@ -178,10 +197,10 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
     public override int GetHashCode() => unchecked((int)XxHash64.HashToUInt64(_bytes));
 
     /// <summary>Packs a record.</summary>
-    internal static PackedRecord Pack(Operation put, Revision create, Revision modify, ulong version, WallTime? expiresAt)
+    internal static PackedRecord Pack(Operation put, Revision create, Revision modify, ulong version, WallTime? expiresAt, RecordExtension extension = default)
     {
-        var options = (byte)((expiresAt is null ? 0 : ExpiryOption) | (put.Owner is null ? 0 : OwnerOption));
-        var optional = (expiresAt is null ? 0 : ExpiryBytes) + (put.Owner is null ? 0 : OwnerBytes);
+        var options = (byte)((expiresAt is null ? 0 : ExpiryOption) | (put.Owner is null ? 0 : OwnerOption) | (extension == default ? 0 : ExtensionOption));
+        var optional = (expiresAt is null ? 0 : ExpiryBytes) + (put.Owner is null ? 0 : OwnerBytes) + (extension == default ? 0 : RecordExtension.Bytes);
         var key = put.Key.Bytes.Span;
         var bytes = new byte[HeaderBytes + optional + NamespaceBytes + key.Length + put.ContentType.Length + put.Value.Length];
         var writer = new SpanWriter(bytes);
@@ -204,6 +223,12 @@ public readonly struct PackedRecord : IEquatable<PackedRecord>
         }
 
         WriteMapKey(writer.Next(NamespaceBytes + key.Length), put.Key.Namespace, key);
+        if (extension != default)
+        {
+            writer.Write(extension.UpperFlags);
+            writer.Write(extension.LockIndex);
+        }
+
         Encoding.ASCII.GetBytes(put.ContentType, writer.Next(put.ContentType.Length));
         writer.Write(put.Value.Span);
         writer.Finish();

@@ -24,6 +24,9 @@ internal struct SystemRecordCounts
     /// <summary>The content of the record that describes the latest restore. Every request consults it, so it is kept decoded.</summary>
     public RestoreState Restore { get; private set; }
 
+    /// <summary>The content of <see cref="CompactionMarkRecord"/>; <see cref="Revision.None"/> if there is no such record.</summary>
+    public Revision CompactionMark { get; private set; }
+
     /// <summary>Counts a record that was added or removed.</summary>
     /// <param name="record">The record.</param>
     /// <param name="change">1 or -1.</param>
@@ -52,6 +55,10 @@ internal struct SystemRecordCounts
         else if (RestoreState.Of(record) is { } restore)
         {
             Restore = change > 0 ? restore : default;
+        }
+        else if (CompactionMarkRecord.Read(record) is { } mark)
+        {
+            CompactionMark = change > 0 ? mark : default;
         }
     }
 }

@@ -26,7 +26,7 @@ internal sealed class RecordBatch
         {
             while (reader.Remaining > 0)
             {
-                records.Add(PackedRecord.Parse(reader.Take(reader.ReadLength("record length", 1, PackedRecord.MaxBytes), "record").ToArray()));
+                records.Add(PackedRecord.Parse(reader.Take(reader.ReadLength("record length", 1, PackedRecord.MaxExtendedBytes), "record").ToArray()));
             }
         }
         catch (CorruptionException)
@@ -41,7 +41,8 @@ internal sealed class RecordBatch
     public void Add(StoreRecord record)
     {
         var put = Operation.Put(record.Key, record.Value, record.ContentType, owner: record.Owner, flags: record.Flags);
-        var packed = PackedRecord.Pack(put, record.CreateRevision, record.ModifyRevision, record.Version, record.ExpiresAt).Bytes.Span;
+        var extension = new RecordExtension(record.UpperFlags, record.LockIndex);
+        var packed = PackedRecord.Pack(put, record.CreateRevision, record.ModifyRevision, record.Version, record.ExpiresAt, extension).Bytes.Span;
         BinaryPrimitives.WriteInt32LittleEndian(_bytes.GetSpan(sizeof(int)), packed.Length);
         _bytes.Advance(sizeof(int));
         _bytes.Write(packed);

@@ -12,7 +12,8 @@ internal static class RestoreRules
     public static bool IsRestored(NamespaceId space) => space != NamespaceId.System && space != NamespaceId.Contents;
 
     public static bool UsesRestoredRecords(Transaction transaction) =>
-        transaction.Guards.Any(static guard => IsRestored(guard.Key.Namespace)) || transaction.AllOperations.Any(static step => IsRestored(step.Key.Namespace));
+        transaction.Ordered is not null || transaction.Guards.Any(static guard => IsRestored(guard.Key.Namespace))
+        || transaction.AllOperations.Any(static step => IsRestored(step.Key.Namespace));
 
     /// <summary>Whether a bucket that is at a revision can take a record and stay consistent.</summary>
     public static bool CanLoad(PackedRecord record, Revision revision) =>

@@ -161,7 +161,7 @@ public sealed class StateDecoder
         var reader = new SpanReader(bytes, Subject);
         var max = _section switch
         {
-            StateSection.Records or StateSection.History => PackedRecord.MaxBytes,
+            StateSection.Records or StateSection.History => PackedRecord.MaxExtendedBytes,
             StateSection.Sessions => SessionItem.TotalBytes,
             StateSection.Parts => PartItem.MaxBytes,
             StateSection.Settings => CommandCodec.MaxOverheadBytes + SetLogOnlyReplicasCommand.MaxBodyBytes,

@@ -34,7 +34,7 @@ public sealed partial class BucketState
     {
         if (transaction.IsExtended)
         {
-            return RunExtended(transaction);
+            return transaction.Ordered is { } ordered ? RunOrdered(ordered) : RunExtended(transaction);
         }
 
         if (FindRejection(transaction) is { } rejection)

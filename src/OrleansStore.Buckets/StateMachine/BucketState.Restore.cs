@@ -33,7 +33,9 @@ public sealed partial class BucketState
     {
         Require(!record.IsTombstone, "the records contain a tombstone");
         Require(record.ModifyRevision <= Revision, "a record is newer than the revision");
-        Require(record.Version <= record.ModifyRevision.Value, "the version of a record is above its revision");
+
+        // An ordered transaction can put a record and release it from its lease in one revision.
+        Require(record.Version <= record.ModifyRevision.Value || FeatureLevel >= FeatureLevels.Restore, "the version of a record is above its revision");
         _records.Put(record);
     }
 
@@ -102,7 +104,7 @@ public sealed partial class BucketState
     {
         _restored = [];
         Require(lastEvent == Revision, "the history does not reach the revision");
-        Require(_history.Count <= MaxHistoryEvents && _history.Bytes <= MaxHistoryBytes, "the history is longer than allowed");
+        Require(_history.Count <= HardMaxHistoryEvents && _history.Bytes <= HardMaxHistoryBytes, "the history is longer than allowed");
     }
 
     private static void Require(bool condition, string otherwise)

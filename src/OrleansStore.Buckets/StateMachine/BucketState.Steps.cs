@@ -133,6 +133,11 @@ public sealed partial class BucketState
     /// <summary>Adds the read results to the remembered result of an earlier attempt, by reading the state as it was before that transaction.</summary>
     private WriteResult ReadAgain(Transaction transaction, WriteResult answer)
     {
+        if (transaction.Ordered is { } ordered && answer.Ordered is { } remembered)
+        {
+            return ReplayOrdered(ordered, answer, remembered);
+        }
+
         var operations = answer.Succeeded ? transaction.Operations : transaction.Otherwise;
         if (answer.Steps.IsEmpty || answer.Operations.Length != operations.Length)
         {

@@ -183,7 +183,7 @@ public sealed partial class BucketState
     {
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(page);
-        return new PastReader(Records, _history.Current, Revision, AppliedTime, Revision.None).Read(request, page);
+        return new PastReader(Records, _history.Current, Revision, AppliedTime, CompactionMark).Read(request, page);
     }
 
     private void PassTime(WallTime stamp)
@@ -271,7 +271,8 @@ public sealed partial class BucketState
             }
         }
 
-        _history.Trim(MaxHistoryEvents, MaxHistoryBytes);
+        _history.Trim(MaxHistoryEvents, MaxHistoryBytes, sparedFrom: AppliedTime + -SparedHistoryAge);
+        _history.Trim(HardMaxHistoryEvents, HardMaxHistoryBytes);
         if (FeatureLevel >= FeatureLevels.Coordination)
         {
             _history.TrimBefore(AppliedTime + -MaxHistoryAge);

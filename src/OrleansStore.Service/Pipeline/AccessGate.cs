@@ -21,7 +21,7 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
     /// <returns>The context, with the time that is left.</returns>
     /// <exception cref="StoreException">The request is refused.</exception>
     public ValueTask<RequestContext> EnterAsync(GuardedRequest request, RequestContext context, CancellationToken cancellationToken) =>
-        Control.Mode == AccessMode.On && Decide(request, context.Principal, isEntry: true, consulted: null) is { } denial
+        Control.Mode == AccessMode.On && Decide(request, context, isEntry: true, consulted: null) is { } denial
             ? SettleAsync(request, context, denial, isEntry: true, cancellationToken)
             : new(context);
 
@@ -29,7 +29,7 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
     /// <returns>The context, with the time that is left.</returns>
     /// <exception cref="StoreException">The request is refused.</exception>
     public ValueTask<RequestContext> AuthorizeAsync(GuardedRequest request, RequestContext context, CancellationToken cancellationToken) =>
-        Decide(request, context.Principal, isEntry: false, policy) is { } denial
+        Decide(request, context, isEntry: false, policy) is { } denial
             ? SettleAsync(request, context, denial, isEntry: false, cancellationToken)
             : new(context);
 
@@ -49,20 +49,20 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
     }
 
     /// <summary>Checks a request by the table at hand, without reporting anything or consulting the policy.</summary>
-    public Denial? FindDenial(GuardedRequest request, ClaimsPrincipal principal) => Decide(request, principal, isEntry: false, consulted: null);
+    public Denial? FindDenial(GuardedRequest request, in RequestContext context) => Decide(request, context, isEntry: false, consulted: null);
 
     /// <summary>Refreshes the table if that may lift a denial, and returns the denial that remains.</summary>
     public ValueTask<Denial?> ConfirmAsync(GuardedRequest request, RequestContext context, Denial denial, CancellationToken cancellationToken) =>
         ConfirmAsync(request, context, denial, isEntry: false, cancellationToken);
 
-    private Denial? Decide(GuardedRequest request, ClaimsPrincipal principal, bool isEntry, IAccessPolicy? consulted)
+    private Denial? Decide(GuardedRequest request, in RequestContext context, bool isEntry, IAccessPolicy? consulted)
     {
-        if (principal is InternalPrincipal)
+        if (context.Principal is InternalPrincipal)
         {
             return null;
         }
 
-        var decision = new AccessDecision(Control, principal, consulted);
+        var decision = new AccessDecision(Control, context.Principal, consulted) { UsesFrontRecords = context.UsesFrontRecords };
         var check = new AccessCheck(ref decision, router.CheckedKeyspace);
         if (isEntry)
         {
@@ -117,7 +117,7 @@ internal sealed class AccessGate(KeyspaceRouter router, IAccessPolicy policy)
             }
         }
 
-        return Decide(request, context.Principal, isEntry, consulted: null);
+        return Decide(request, context, isEntry, consulted: null);
     }
 
     /// <summary>Returns how long a denial waits for a newer table. Another datacenter may have granted the right a moment ago.</summary>

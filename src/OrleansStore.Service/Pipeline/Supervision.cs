@@ -23,7 +23,7 @@ internal sealed class Supervision : IDisposable
     public Supervision(AccessGate gate, GuardedRequest request, RequestContext context, CancellationToken cancellationToken)
     {
         (_gate, _request, _context) = (gate, request, context);
-        _isReported = gate.Control.Mode == AccessMode.Audit && gate.FindDenial(request, context.Principal) is not null;
+        _isReported = gate.Control.Mode == AccessMode.Audit && gate.FindDenial(request, context) is not null;
         _caller = cancellationToken.UnsafeRegister(static end => ((CancellationTokenSource)end!).Cancel(), _end);
 
         // Not awaited: a check has its own timeout, and the next one repeats a check that failed.
@@ -38,7 +38,7 @@ internal sealed class Supervision : IDisposable
 
     /// <summary>Checks the request now. It completes synchronously if the request is still allowed.</summary>
     public Task CheckAsync() =>
-        Refusal is not null || (_isReported && _gate.Control.Mode != AccessMode.On) || _gate.FindDenial(_request, _context.Principal) is not { } denial
+        Refusal is not null || (_isReported && _gate.Control.Mode != AccessMode.On) || _gate.FindDenial(_request, _context) is not { } denial
             ? Task.CompletedTask
             : SettleAsync(denial);
 

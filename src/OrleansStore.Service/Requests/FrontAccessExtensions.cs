@@ -24,7 +24,7 @@ internal static class FrontAccessExtensions
 
     /// <summary>Whether the caller may see monitoring data. Nothing is reported.</summary>
     public static bool MayMonitor(this IStoreService store, ClaimsPrincipal principal) =>
-        GateOf(store)?.FindDenial(Monitoring, principal) is not { IsEnforced: true };
+        GateOf(store)?.FindDenial(Monitoring, new RequestContext(TimeSpan.Zero, principal)) is not { IsEnforced: true };
 
     /// <summary>Requires the right <c>monitor</c> for data that the front serves itself.</summary>
     public static async ValueTask RequireMonitorAsync(this IStoreService store, string operation, RequestContext context, CancellationToken cancellationToken)

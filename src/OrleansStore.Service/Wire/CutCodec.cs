@@ -128,7 +128,7 @@ internal static class CutCodec
         HasMore = ReadFlag(ref reader),
         Prepared = ReadList(ref reader, static (ref each) => (ReadPart(ref each), ReadList(ref each, ReadParticipant))),
         Votes = ReadList(ref reader, ReadFlag),
-        Records = ReadList(ref reader, static (ref each) => PackedRecord.Parse(each.Counted("record", 1, PackedRecord.MaxBytes).ToArray())),
+        Records = ReadList(ref reader, static (ref each) => PackedRecord.Parse(each.Counted("record", 1, PackedRecord.MaxExtendedBytes).ToArray())),
         Log = ReadFlag(ref reader) ? ReadLog(ref reader) : null,
     };
 

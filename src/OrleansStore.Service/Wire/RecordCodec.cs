@@ -8,9 +8,10 @@ namespace OrleansStore.Service.Wire;
 /// <code>
 /// little-endian; v = varint (PayloadHeader)
 /// key      namespace v (32 bits) | length v (1..1,024), bytes
-/// record   key | options 1: bit 0 the value follows, bit 1 expiry follows, bit 2 owner follows, others 0
+/// record   key | options 1: bit 0 the value follows, bit 1 expiry follows, bit 2 owner follows, bit 3 extension follows, others 0
 ///          | create revision v, at least 1 | modify revision v, not less | version v, at least 1 | flags v (32 bits)
 ///          | content type: length v (0..255), printable ASCII | value length v | [value] | [expiry 8, Unix milliseconds, above 0] | [owner kind 1, id 16]
+///          | [upper flags v (32 bits), lock index v; not both 0]
 /// </code>
 /// An empty value is always marked as present. A value that the reader did not request is omitted, and its length is above 0.
 /// This format differs from the packed form in the Buckets project, which is sortable but requires the value.
@@ -20,6 +21,7 @@ internal static class RecordCodec
     private const byte WithValue = 1;
     private const byte WithExpiry = 2;
     private const byte WithOwner = 4;
+    private const byte WithExtension = 8;
 
     public static void WriteKey(ref WireWriter writer, StoreKey key)
     {
@@ -42,7 +44,9 @@ internal static class RecordCodec
         Invariant.Check(hasValue || record.Value.IsEmpty, $"a value of {record.ValueBytes} bytes has {record.Value.Length}");
         Invariant.Check(record.CreateRevision != Revision.None && record.Version != 0, "a record was made by a put");
         WriteKey(ref writer, record.Key);
-        writer.Byte((byte)((hasValue ? WithValue : 0) | (record.ExpiresAt is null ? 0 : WithExpiry) | (record.Owner is null ? 0 : WithOwner)));
+        var isExtended = record.UpperFlags != 0 || record.LockIndex != 0;
+        writer.Byte((byte)((hasValue ? WithValue : 0) | (record.ExpiresAt is null ? 0 : WithExpiry) | (record.Owner is null ? 0 : WithOwner)
+            | (isExtended ? WithExtension : 0)));
         writer.Varint(record.CreateRevision.Value);
         writer.Varint(record.ModifyRevision.Value);
         writer.Varint(record.Version);
@@ -60,12 +64,18 @@ internal static class RecordCodec
             writer.Byte((byte)owner.Kind);
             writer.Fixed128(owner.Id);
         }
+
+        if (isExtended)
+        {
+            writer.Varint(record.UpperFlags);
+            writer.Varint(record.LockIndex);
+        }
     }
 
     public static StoreRecord Read(ref WireReader reader)
     {
         var key = ReadKey(ref reader);
-        var options = reader.Options("record options", WithValue | WithExpiry | WithOwner);
+        var options = reader.Options("record options", WithValue | WithExpiry | WithOwner | WithExtension);
         var create = reader.Varint("create revision", 1, ulong.MaxValue);
         var modify = reader.Varint("modify revision", create, ulong.MaxValue);
         var version = reader.Varint("version", 1, ulong.MaxValue);
@@ -75,6 +85,10 @@ internal static class RecordCodec
         var valueBytes = reader.Count("value length", hasValue ? 0 : 1, StoreLimits.MaxValueBytes);
         var value = hasValue ? reader.TakeMemory(valueBytes, "value") : default;
         WallTime? expiry = (options & WithExpiry) != 0 ? reader.Time("expiry", allowZero: false) : null;
+        RecordOwner? owner = (options & WithOwner) != 0 ? ReadOwner(ref reader) : null;
+        var isExtended = (options & WithExtension) != 0;
+        var upperFlags = isExtended ? (uint)reader.Varint("upper flags", 0, uint.MaxValue) : 0;
+        var lockIndex = isExtended ? reader.Varint("lock index", upperFlags == 0 ? 1u : 0, ulong.MaxValue) : 0;
         return new StoreRecord
         {
             Key = key,
@@ -85,8 +99,10 @@ internal static class RecordCodec
             ModifyRevision = new Revision(modify),
             Version = version,
             ExpiresAt = expiry,
-            Owner = (options & WithOwner) != 0 ? ReadOwner(ref reader) : null,
+            Owner = owner,
             Flags = flags,
+            UpperFlags = upperFlags,
+            LockIndex = lockIndex,
         };
     }
 

@@ -15,6 +15,7 @@ namespace OrleansStore.Service.Wire;
 ///           | OutOfRange, NotANumber: index of the failed step 1 (0..127)
 ///           | MemoryFull: used v | limit v; only to peers of feature level 2 or later
 ///           256 is added to the count of outcomes if the second branch of the transaction was performed
+/// ordered   status 1, Applied or PreconditionFailed, plus 128 | revision v | durable copies v | advice | OrderedResultCodec
 /// step      options 1: bit 0 a number follows, bit 1 there was more, bit 2 the result is compacted, others 0 | [number 8] | count v (0..1,000),
 ///             records (RecordCodec)
 /// outcome   status 1 | Applied, Rejected: write, of a status that fits
@@ -25,6 +26,7 @@ namespace OrleansStore.Service.Wire;
 internal static class ResultCodec
 {
     private const uint OtherwiseMark = 256;
+    private const byte OrderedMark = 128;
 
     public static void Write(ref WireWriter writer, WriteResult result)
     {
@@ -37,10 +39,16 @@ internal static class ResultCodec
             $"{result.Status} with failed step {result.FailedStep}");
         Invariant.Check(hasOutcomes || result.Operations.IsEmpty, $"{result.Status} with {result.Operations.Length} outcomes");
         Invariant.Check(result.DurableCopies is >= 0 and <= ushort.MaxValue, $"{result.DurableCopies} durable copies");
-        writer.Byte((byte)result.Status);
+        writer.Byte((byte)((byte)result.Status | (result.Ordered is null ? 0 : OrderedMark)));
         writer.Varint(result.Revision.Value);
         writer.Varint((uint)result.DurableCopies);
         WriteAdvice(ref writer, result.RetryAfter);
+        if (result.Ordered is { } ordered)
+        {
+            OrderedResultCodec.Write(ref writer, ordered);
+            return;
+        }
+
         if (result.FailedGuard is { } guard)
         {
             writer.Byte((byte)guard);
@@ -76,12 +84,15 @@ internal static class ResultCodec
 
     public static WriteResult ReadWrite(ref WireReader reader)
     {
-        var status = (WriteStatus)reader.Enum("write status", (byte)WriteStatus.KeyspaceDeleting);
+        var isOrdered = reader.Rest is [var mark, ..] && (WriteStatus)(mark ^ OrderedMark) is WriteStatus.Applied or WriteStatus.PreconditionFailed;
+        var status = (WriteStatus)(isOrdered ? reader.Byte("write status") ^ OrderedMark : reader.Enum("write status", (byte)WriteStatus.KeyspaceDeleting));
         var revision = new Revision(reader.Varint("revision"));
         var copies = reader.Count("durable copies", 0, ushort.MaxValue);
         var result = new WriteResult(status, revision) { DurableCopies = copies, RetryAfter = ReadAdvice(ref reader) };
         switch (status)
         {
+            case var _ when isOrdered:
+                return result with { FailedGuard = status == WriteStatus.PreconditionFailed ? 0 : null, Ordered = OrderedResultCodec.Read(ref reader) };
             case WriteStatus.PreconditionFailed:
                 var guard = reader.Byte("failed guard");
                 reader.Require(guard < StoreLimits.MaxGuards, "failed guard", guard);

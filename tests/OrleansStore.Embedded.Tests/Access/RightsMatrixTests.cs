@@ -30,7 +30,7 @@ public sealed class RightsMatrixTests : IDisposable
     private static readonly Dictionary<string, string> Allowed = new (string Callers, string Requests)[]
     {
         (Read, "Get ScanPage ReadRange WaitForChange"),
-        (Write, "Commit DeletePrefix"),
+        (Write, "Commit Ordered DeletePrefix"),
         ("writer locker owner admin", "GetOutcome"),
         (Lock, "AcquireLock KeepLock GetLock ReleaseLock ListLocks"),
         ("owner admin", "BreakLock"),
@@ -53,7 +53,7 @@ public sealed class RightsMatrixTests : IDisposable
         RequestId.ForKey("id"), Transaction.Of(Operation.Put(Key, default)), new ScanRequest(NamespaceId.Default, Key.Bytes), AccessMode.On,
         new PrefixDeletion(NamespaceId.Default, Key.Bytes), new LeaseId(7), ImmutableArray.Create(new LeaseId(7)), Key.Bytes, new AccessRole("unused"),
         new KeyspaceWish("missing") { MustExist = true }, new DatacenterChange(DatacenterChangeKind.Drain, "dc9"), ImmutableArray<string>.Empty,
-        new CredentialSpec("unused"), new LocalLease(TimeSpan.FromSeconds(30)),
+        new CredentialSpec("unused"), new LocalLease(TimeSpan.FromSeconds(30)), new OrderedTransaction([OrderedStep.Put(Key, default)]),
     ];
 
     private readonly GuardedStore _store = new();

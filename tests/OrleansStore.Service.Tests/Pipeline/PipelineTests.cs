@@ -25,7 +25,7 @@ public sealed class PipelineTests
         Key, Token, "default", 1, 1U, true, TimeSpan.FromSeconds(30), TimeProvider.System, ReadConsistency.Linearizable, default(RequestIdentity),
         RequestId.ForKey("id"), RouterFixture.Put(Key), new ScanRequest(NamespaceId.Default, Key.Bytes), new PrefixDeletion(NamespaceId.Default, Key.Bytes),
         new LeaseId(7), ImmutableArray.Create(new LeaseId(7)), ReadOnlyMemory<byte>.Empty, new KeyspaceWish("orders"),
-        new DatacenterChange(DatacenterChangeKind.Drain, "dc2"),
+        new DatacenterChange(DatacenterChangeKind.Drain, "dc2"), new OrderedTransaction([OrderedStep.Put(Key, default)]),
         KeyRange.Of(Key), ImmutableArray.Create(KeyRange.Of(Key)), new Revision(1),
         new LocalLease(TimeSpan.FromSeconds(30)),
     ];

@@ -133,6 +133,8 @@ internal static class RandomForwards
             ExpiresAt = random.Chance(30) ? Time(random, 1) : null,
             Owner = Owner(random),
             Flags = (uint)random.Number(max: uint.MaxValue),
+            UpperFlags = random.Chance(20) ? (uint)random.Number(max: uint.MaxValue) : 0,
+            LockIndex = random.Chance(20) ? random.Number() : 0,
         };
     }
 
@@ -142,6 +144,20 @@ internal static class RandomForwards
     private static WriteResult Write(WireRandom random, params ReadOnlySpan<WriteStatus> statuses)
     {
         var status = statuses.IsEmpty ? random.Pick(Enum.GetValues<WriteStatus>()) : random.Pick(statuses);
+        if (status is WriteStatus.Applied or WriteStatus.PreconditionFailed && random.Chance(30))
+        {
+            return new WriteResult(status, new Revision(random.Number()))
+            {
+                FailedGuard = status == WriteStatus.Applied ? null : 0,
+                Ordered = new OrderedResult(OrderedSteps(random, depth: 0))
+                {
+                    HasChanged = random.Chance(50),
+                    LacksRecords = random.Chance(50),
+                    CompactionMark = new Revision(random.Number()),
+                },
+            };
+        }
+
         var outcomes = new OperationOutcome[status is WriteStatus.Applied or WriteStatus.NotFound ? random.Pick(0, 1, 5, StoreLimits.MaxOperations) : 0];
         foreach (ref var outcome in outcomes.AsSpan())
         {
@@ -163,6 +179,16 @@ internal static class RandomForwards
                 : null,
         };
     }
+
+    private static ImmutableArray<OrderedStepResult> OrderedSteps(WireRandom random, int depth) =>
+        [.. Enumerable.Range(0, random.Below(4 - depth)).Select(_ => new OrderedStepResult(random.Pick(Enum.GetValues<StepOutcome>()))
+        {
+            Count = (long)random.Number(max: int.MaxValue),
+            HasMore = random.Chance(50),
+            SeesChanges = random.Chance(50),
+            Records = [.. Enumerable.Range(0, random.Below(3)).Select(_ => Record(random, Key(random), random.Chance(50)))],
+            Steps = OrderedSteps(random, depth + 1),
+        })];
 
     private static StepResult Step(WireRandom random, OperationOutcome outcome) => outcome switch
     {

@@ -73,7 +73,11 @@ internal static class WireText
         ? "none"
         : $"{w.Status} {w.Revision} guard {w.FailedGuard} [{string.Join(' ', w.Operations)}] copies {w.DurableCopies} retry {w.RetryAfter} " +
             $"{w.Succeeded} step {w.FailedStep} [" + string.Join(' ', w.Steps.Select(step =>
-                $"{step.Number} {step.HasMore} {step.IsCompacted} {string.Join(' ', step.Records.Select(Of))}")) + "]";
+                $"{step.Number} {step.HasMore} {step.IsCompacted} {string.Join(' ', step.Records.Select(Of))}")) + "]"
+            + (w.Ordered is { } o ? $" {o.HasChanged} {o.LacksRecords} {o.CompactionMark} {string.Join(' ', o.Steps.Select(Of))}" : "");
+
+    private static string Of(OrderedStepResult s) =>
+        $"{s.Outcome} {s.Count} {s.HasMore} {s.SeesChanges} [{string.Join(' ', s.Records.Select(Of))}] [{string.Join(' ', s.Steps.Select(Of))}]";
 
     private static string Of(CutAnswer? c) => c is null
         ? "none"
@@ -96,5 +100,5 @@ internal static class WireText
     private static string Of(StoreRecord? r) => r is null
         ? "none"
         : $"{r.Key} = {Of(r.Value)} of {r.ValueBytes} '{r.ContentType}' {r.CreateRevision} {r.ModifyRevision} {r.Version} until {r.ExpiresAt} of {r.Owner} "
-            + $"flags {r.Flags}";
+            + $"flags {r.WideFlags} lock {r.LockIndex}";
 }

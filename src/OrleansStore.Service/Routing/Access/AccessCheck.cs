@@ -56,6 +56,10 @@ internal readonly ref struct AccessCheck
         {
             FileRecords();
         }
+        else if (key.Namespace == NamespaceId.Fronts)
+        {
+            FrontRecords(action);
+        }
         else if (action != StoreAction.SettleOutcome || !IsChecking || !Rights.Covers(KeyRights.Lock, key.Bytes.Span))
         {
             // The outcome of a request for a lock is found by the name of the lock.
@@ -81,6 +85,10 @@ internal readonly ref struct AccessCheck
         else if (space.BelongsToFiles)
         {
             FileRecords();
+        }
+        else if (space == NamespaceId.Fronts)
+        {
+            FrontRecords(action);
         }
         else
         {
@@ -234,6 +242,15 @@ internal readonly ref struct AccessCheck
         }
     }
 
+    /// <summary>Requires some right in the keyspace, as suits a request that reveals only its revision.</summary>
+    public void InKeyspace()
+    {
+        if (RequireTable())
+        {
+            Enter(_keyspace.Name);
+        }
+    }
+
     /// <summary>Requires that the caller may learn whether a keyspace exists, and why a request to it is invalid.</summary>
     public void Enter(string keyspace)
     {
@@ -332,6 +349,21 @@ internal readonly ref struct AccessCheck
         }
 
         return IsChecking;
+    }
+
+    // These keys are not those that rules name, so any right of the matching kind is enough. A front checks finer rights itself.
+    private void FrontRecords(StoreAction action)
+    {
+        if (!_decision.UsesFrontRecords)
+        {
+            const string Message = "Only the etcd and Consul fronts and service discovery can use the records of this namespace. Use their APIs.";
+            _decision.Deny(new Denial(_decision.Caller, ErrorCode.Forbidden, Message) { IsEnforced = true });
+        }
+        else if (RequireTable() && RightFor(action) is var right && !(right == KeyRights.Read ? Rights.MayEnter : Rights.MayGrantLeases))
+        {
+            var name = AccessTexts.Of(right);
+            Deny($"the right {name} on some prefix in keyspace '{AccessTexts.OfKeyspace(_keyspace.Name)}'", name);
+        }
     }
 
     private void Store(StoreRights right, string name, TableFreshness tolerated)

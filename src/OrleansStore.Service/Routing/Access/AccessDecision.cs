@@ -19,6 +19,9 @@ internal struct AccessDecision(AccessControl control, ClaimsPrincipal principal,
     /// <summary>The mode, read once so that all checks of the request agree.</summary>
     public AccessMode Mode { get; } = control.Mode;
 
+    /// <inheritdoc cref="RequestContext.UsesFrontRecords"/>
+    public bool UsesFrontRecords { get; init; }
+
     public readonly ClaimsPrincipal Principal => principal;
 
     public readonly IAccessPolicy? Policy => policy;

@@ -15,6 +15,22 @@ internal sealed partial class KeyspaceRouter
     public ValueTask<WritePlan> PlanWriteAsync(Transaction transaction, CancellationToken cancellationToken) =>
         transaction.UsesLocks || transaction.NamesKeyspaces ? PlanWithKeyspacesAsync(transaction, cancellationToken) : new(PlanInKeyspace(transaction));
 
+    /// <summary>Finds the bucket of an ordered transaction.</summary>
+    /// <exception cref="StoreException">The store is below feature level 3, or the transaction uses several buckets.</exception>
+    public async ValueTask<WritePlan> PlanOrderedAsync(OrderedTransaction transaction, CancellationToken cancellationToken)
+    {
+        await RequireLevel3Async("An ordered transaction", cancellationToken);
+        return new WritePlan(this, new Transaction(transaction), OrderedPlacement.BucketOf(_map, transaction), split: null, keyspaces: null);
+    }
+
+    /// <summary>Performs a read-only transaction in one bucket as a linearizable read, without the log.</summary>
+    public async ValueTask<StoreReply<WriteResult>> QueryAsync(WritePlan plan, RequestContext context, CancellationToken cancellationToken)
+    {
+        using var clock = StartClock(_client.Now, context, cancellationToken);
+        var tracker = new QueryTracker(plan.Transaction, since: null, _options);
+        return new(plan.Bucket, RequestId.None, await _caller.CallAsync(PlanFor(_map, plan.Bucket, ReadConsistency.Linearizable), tracker, context, clock));
+    }
+
     /// <remarks>
     /// Cancellation does not end the current attempt of a transaction over several buckets. Otherwise its keys would stay locked until the buckets presume
     /// this router dead.

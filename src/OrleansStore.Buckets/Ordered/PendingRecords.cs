@@ -1,0 +1,66 @@
+using OrleansStore.Buckets.History;
+using OrleansStore.Buckets.Records;
+
+namespace OrleansStore.Buckets.Ordered;
+
+/// <summary>The records as the steps of an ordered transaction see them: the state before it, overlaid with the changes of earlier steps.</summary>
+/// <param name="before">The state before the transaction. It must have every earlier record.</param>
+internal sealed class PendingRecords(RecordsAsOf before)
+{
+    private readonly List<PendingChange> _changes = new(1);
+
+    // The position of the last change of each key among the first _indexed changes. It is built on demand, because most transactions have one step.
+    private SortedDictionary<StoreKey, int>? _latest;
+    private int _indexed;
+
+    /// <summary>The changes in order. A key has more than one only if it is deleted in between.</summary>
+    public List<PendingChange> Changes => _changes;
+
+    /// <summary>Returns the record of a key. It is not valid if there is none.</summary>
+    public PackedRecord Find(StoreKey key) => FindChange(key) is { } position ? _changes[position].Record : before.Find(key);
+
+    /// <summary>Returns the records of a range in key order. Enumerate them before the next change.</summary>
+    public IEnumerable<PackedRecord> Range(KeyRange range)
+    {
+        if (range.IsOneKey)
+        {
+            return Find(new StoreKey(range.Namespace, range.Start)) is { IsValid: true } record ? [record] : [];
+        }
+
+        if (Index() is not { } latest)
+        {
+            return before.Of(range);
+        }
+
+        return RecordsAsOf.Merge(
+            before.Of(range).Where(record => !latest.ContainsKey(new StoreKey(record.Namespace, record.Key))),
+            latest.Where(change => range.Contains(change.Key)).Select(change => _changes[change.Value].Record).Where(static record => record.IsValid));
+    }
+
+    /// <summary>Adds a put. If an earlier step has put the key, the new record takes the place of that one, so that watchers see one event.</summary>
+    public void Put(StoreKey key, PackedRecord record, PackedRecord previous)
+    {
+        if (previous.IsValid && FindChange(key) is { } position)
+        {
+            _changes[position] = _changes[position] with { Record = record };
+        }
+        else
+        {
+            _changes.Add(new PendingChange(record, previous));
+        }
+    }
+
+    public void Delete(PackedRecord record) => _changes.Add(new PendingChange(default, record));
+
+    private int? FindChange(StoreKey key) => Index() is { } latest && latest.TryGetValue(key, out var position) ? position : null;
+
+    private SortedDictionary<StoreKey, int>? Index()
+    {
+        for (; _indexed < _changes.Count; _indexed++)
+        {
+            (_latest ??= [])[_changes[_indexed].Key] = _indexed;
+        }
+
+        return _latest;
+    }
+}
