@@ -16,8 +16,10 @@ internal sealed class BucketCopier(BlockReader blocks, bool withCredentials)
     public async Task CopyAsync(Func<StoreKey?, IAsyncEnumerable<StoreRecord>> records, BucketWriter writer, CancellationToken cancellationToken)
     {
         var (unused, hasReadAhead) = (new UnusedBlocks(), false);
-        await foreach (var record in records(null))
+        var released = new ReleasedRecords(records);
+        await foreach (var listed in records(null))
         {
+            var record = await released.AfterExpiryAsync(listed);
             if (record.Key.Namespace == NamespaceId.Files)
             {
                 unused.Observe(record);
