@@ -108,6 +108,13 @@ internal sealed partial class SimChecks
                 continue;
             }
 
+            if (change.Record.Owner is null && KeyOf(change).GetText().StartsWith(SimLeaseOwner.LocalPrefix, StringComparison.Ordinal))
+            {
+                // The end of a lease has released the record. It keeps the mark of the request that put it.
+                _cluster.Reached("record released");
+                continue;
+            }
+
             if (change.Record.ValueBytes < sizeof(ulong))
             {
                 // Counters only: every transaction that counts has put its mark before.

@@ -1,5 +1,6 @@
 using OrleansStore.Service;
 using OrleansStore.Service.Routing;
+using OrleansStore.Verification;
 
 namespace OrleansStore.Simulation;
 
@@ -12,6 +13,9 @@ internal sealed class SimLeaseOwner(SimCluster cluster, int number) : SimUser(cl
     /// <summary>Longer than any lease is told to live: what is left of one after that will never go.</summary>
     public static readonly TimeSpan MaxTimeToLive = TimeSpan.FromSeconds(5);
 
+    /// <summary>The prefix of the keys that local leases own.</summary>
+    public const string LocalPrefix = "local-";
+
     // What is left of the time to live for clocks that do not run alike: they are 4 % apart at most.
     private const double Trust = 0.9;
     private const int KeyCount = 16;
@@ -20,6 +24,9 @@ internal sealed class SimLeaseOwner(SimCluster cluster, int number) : SimUser(cl
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
     private ulong _lastMark;
+
+    // The id that the local leases of this owner share. It changes only if a revoke may still arrive.
+    private long _localNumber = (number + 1L) << 32;
 
     private TimeSpan Now => Cluster.World.Time;
 
@@ -33,6 +40,11 @@ internal sealed class SimLeaseOwner(SimCluster cluster, int number) : SimUser(cl
             if (!IsStopped)
             {
                 IsBusy = true;
+                if (Cluster.Edition >= SimEdition.Current && Next(2) == 0)
+                {
+                    await OwnLocalLeasesAsync();
+                }
+
                 await OwnAsync(
                     new LeaseId(new UInt128((ulong)number + 1, ++_lastMark)),
                     TimeSpan.FromMilliseconds(1_000 + Next((int)MaxTimeToLive.TotalMilliseconds - 1_000)));
@@ -85,6 +97,53 @@ internal sealed class SimLeaseOwner(SimCluster cluster, int number) : SimUser(cl
         else
         {
             Cluster.Reached("lease of a dead client");
+        }
+    }
+
+    /// <summary>Grants local leases under one id in quick succession. Nothing that is left of one of them may end the next one early.</summary>
+    private async Task OwnLocalLeasesAsync()
+    {
+        for (var rounds = 1 + Next(3); rounds > 0 && !IsStopped; rounds--)
+        {
+            var lease = LocalLease.IdOf(_localNumber);
+            var terms = new LocalLease(TimeSpan.FromSeconds(1 + Next(3)), Next(2) == 0 ? LeaseEnd.Delete : LeaseEnd.Release, TimeSpan.FromSeconds(Next(2)));
+            var sentAt = Now;
+            if (await WriteAsync(Transaction.Of(terms.Grant(lease, ++_lastMark), Guard.NotExists(lease.Key))) is not { Status: WriteStatus.Applied })
+            {
+                return;
+            }
+
+            var key = Enumerable.Range(0, int.MaxValue).Select(index => StoreKey.FromText($"{LocalPrefix}{number}-{index}"))
+                .First(each => Cluster.BucketOf(each) == Cluster.BucketOf(lease.Key));
+            await WriteAsync(Transaction.Of(Operation.Put(key, SimMarks.ToValue(((ulong)(0xC000 + number) << 32) | ++_lastMark), owner: lease.Owner)));
+            await KeepLocalLeaseAsync(lease, terms.TimeToLive, sentAt);
+            if (Next(4) == 0)
+            {
+                return;
+            }
+
+            var isSettled = await WriteAsync(Transaction.Of(Operation.Delete(lease.Key))) is { Status: WriteStatus.Applied or WriteStatus.NotFound };
+            _localNumber += isSettled ? 0 : 1;
+        }
+    }
+
+    private async Task KeepLocalLeaseAsync(LeaseId lease, TimeSpan timeToLive, TimeSpan confirmedAt)
+    {
+        for (var steps = Next(4); steps > 0; steps--)
+        {
+            // The pause is often longer than half of the time to live, so the leader writes the end and must take it back.
+            await Cluster.World.Delay(Cluster.World.Milliseconds((int)(timeToLive.TotalMilliseconds * Trust)), Scheduler);
+            var sentAt = Now;
+            var isAlive = await AskAsync(lease.KeepAliveKey);
+            if (isAlive == true)
+            {
+                confirmedAt = sentAt;
+                Cluster.Reached("local lease kept");
+            }
+            else if (isAlive == false && Cluster.Faults.ClocksAgree && Now < confirmedAt + (timeToLive * Trust))
+            {
+                Cluster.Checks.Report(new Violation(VerifiedProperty.Leases, $"the local lease {lease}, confirmed at {confirmedAt}, ended before {Now}"));
+            }
         }
     }
 

@@ -24,7 +24,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         "quorum without the others", "disks full everywhere",
         "replaced in turn", "quorum with room", "lock held", "lock of a dead holder", "protected put Applied", "protected put LockLost", "past Found",
         "past compared", "deletion by prefix Applied",
-        "lease over", "lease of a dead client", "leased put Applied", "leased put LeaseEnded", "lease described",
+        "lease over", "lease of a dead client", "leased put Applied", "leased put LeaseEnded", "lease described", "local lease kept", "record released",
         "abandoned under leader changes", "waiter cancelled before its turn",
         "topology changed", "datacenter drained", "all buckets moved",
         "read of all accounts Applied", "transfer Applied", "wide count Applied", "wide transaction Applied", "wide transaction PreconditionFailed",
