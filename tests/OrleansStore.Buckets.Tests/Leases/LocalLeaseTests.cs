@@ -97,6 +97,20 @@ public sealed class LocalLeaseTests
             (record.Owner, record.Flags, record.Version, record.CreateRevision, _state.ValueOf("a"), record.ToRecord().ContentType, record.ExpiresAt));
     }
 
+    [Fact]
+    public void RecordThatIsReleasedAndPutAtOneRevision_SurvivesASnapshot()
+    {
+        for (var round = 0; round < 3; round++)
+        {
+            Grant(One, Minute with { End = LeaseEnd.Release });
+            Attach(One, "a");
+            _state.Write(0, new Transaction([], [Operation.Delete(One.Key), Make.Put("a", "2")]));
+        }
+
+        Assert.True(Reload().Records.TryGet(Make.Key("a"), out var record));
+        Assert.Equal((9ul, 7ul), (record.Version, record.ModifyRevision.Value));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
