@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace OrleansStore;
 
-/// <summary>The system record that exists for a while after the <see cref="LocalLease"/> of a key has ended. Consul's acquire requires it to be missing.</summary>
+/// <summary>The system record that exists for a while after the local lease of a key has ended. Consul's acquire requires it to be missing.</summary>
 /// <remarks>Its key is <c>'D' 1 | SHA-256 of the key 32</c>, because the key itself may already have the maximum length.</remarks>
 internal static class LockDelay
 {

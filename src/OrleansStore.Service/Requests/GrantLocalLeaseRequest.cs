@@ -7,7 +7,7 @@ using OrleansStore.Service.Routing.Keyspaces;
 
 namespace OrleansStore.Service.Requests;
 
-/// <summary>Creates a <see cref="LocalLease"/> in a keyspace with one bucket. The status is <see cref="CoordinationStatus.Busy"/> if the id is in use.</summary>
+/// <summary>Creates a local lease in a keyspace with one bucket. The status is <see cref="CoordinationStatus.Busy"/> if the id is in use.</summary>
 internal sealed class GrantLocalLeaseRequest(LocalLease terms) : CompositeRequest<CoordinationReply<LeaseId>>
 {
     private (LeaseId Lease, Transaction Write)? _grant;
