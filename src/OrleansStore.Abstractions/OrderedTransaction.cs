@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace OrleansStore;
 
 /// <summary>An atomic request for one bucket, whose steps run in order and see the changes of earlier steps. It needs feature level 3. Immutable.</summary>
-/// <remarks>All changes share one revision. If a step fails, the remaining steps are still tried so that all failures are reported, and nothing changes.</remarks>
+/// <remarks>All changes share one revision. If a step fails, nothing changes. The remaining steps are still tried, to report all failures.</remarks>
 internal sealed class OrderedTransaction
 {
     /// <summary>The maximum number of steps in all branches together.</summary>
@@ -21,7 +21,7 @@ internal sealed class OrderedTransaction
     /// <summary>The size that a returned record counts for in addition to its key, content type and value.</summary>
     public const int ResultRecordOverheadBytes = 96;
 
-    /// <summary>The maximum number of records that all steps and conditions examine together. It bounds the time that a replica spends on one command.</summary>
+    /// <summary>The maximum number of records that all steps and conditions examine together. It bounds the work of one command.</summary>
     public const int MaxVisitedRecords = 10_000_000;
 
     private int _conditionCount;

@@ -23,7 +23,7 @@ public readonly record struct RequestContext(TimeSpan Timeout, ClaimsPrincipal P
     /// <summary>The network address of the caller, for the audit log; null if the front knows none.</summary>
     internal IPAddress? Address { get; init; }
 
-    /// <summary>Whether the request may use <see cref="NamespaceId.Fronts"/>. Only the code of a front sets it, for keys that the front has built itself.</summary>
+    /// <summary>Whether the request may use <see cref="NamespaceId.Fronts"/>. Only a front sets it, for keys that it has built itself.</summary>
     internal bool UsesFrontRecords { get; init; }
 
     /// <summary>The current step of the request; null if it is not traced.</summary>

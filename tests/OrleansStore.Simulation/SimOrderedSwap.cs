@@ -11,7 +11,8 @@ namespace OrleansStore.Simulation;
 internal sealed class SimOrderedSwap(StoreKey key, ReadOnlyMemory<byte>? expected, byte[] value)
 {
     /// <summary>The ordinary transaction with the same effect, for the checkers.</summary>
-    public Transaction Equivalent { get; } = Transaction.Of(Operation.Put(key, value), expected is { } old ? Guard.ValueEquals(key, old) : Guard.NotExists(key));
+    public Transaction Equivalent { get; } =
+        Transaction.Of(Operation.Put(key, value), expected is { } old ? Guard.ValueEquals(key, old) : Guard.NotExists(key));
 
     /// <summary>Sends the ordered transaction, and returns the result that <see cref="Equivalent"/> would have.</summary>
     public async Task<StoreReply<WriteResult>> SendAsync(StoreRouter store, RequestIdentity identity, RequestContext context)

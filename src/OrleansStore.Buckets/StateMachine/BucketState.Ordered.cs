@@ -9,7 +9,7 @@ namespace OrleansStore.Buckets.StateMachine;
 /// <content>Applies the changes that an <see cref="OrderedRun"/> has decided.</content>
 public sealed partial class BucketState : IOrderedBucket
 {
-    /// <summary>The revision below which reads of the past fail, although the history may still have it. <see cref="Revision.None"/> if there is none.</summary>
+    /// <summary>The revision below which reads of the past fail even if the history has it. <see cref="Revision.None"/> if there is none.</summary>
     internal Revision CompactionMark => _records.Own.CompactionMark;
 
     Revision IOrderedBucket.CompactionMark => CompactionMark;
@@ -96,7 +96,7 @@ public sealed partial class BucketState : IOrderedBucket
         }
     }
 
-    /// <summary>Adds the returned records to the remembered result of an earlier attempt, by running the steps again on the state before that attempt.</summary>
+    /// <summary>Adds the records to the remembered result of an earlier attempt, by running the steps again on the state before that attempt.</summary>
     private WriteResult ReplayOrdered(OrderedTransaction transaction, WriteResult answer, OrderedResult remembered)
     {
         var result = remembered with { CompactionMark = CompactionMark, LacksRecords = false };

@@ -98,7 +98,8 @@ internal sealed class OrderedReference
                 _ended.AddRange(found.Select(static record => new LeaseId(record.Owner!.Value.Id)));
                 return new(StepOutcome.Done) { Count = found.Count };
             case OrderedStepKind.Compact:
-                return new(step.Revision.Value <= Mark ? StepOutcome.Compacted : step.Revision.Value > Revision ? StepOutcome.FutureRevision : StepOutcome.Done);
+                var target = step.Revision.Value;
+                return new(target <= Mark ? StepOutcome.Compacted : target > Revision ? StepOutcome.FutureRevision : StepOutcome.Done);
             default:
                 return new(StepOutcome.Done);
         }

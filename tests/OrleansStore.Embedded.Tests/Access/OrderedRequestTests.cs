@@ -64,7 +64,8 @@ public sealed class OrderedRequestTests
         store.Execute(store.Anonymous, Of(PutTo("b")));
         store.RunFor(1);
 
-        Assert.Equal((9000UL, 9000UL, false), (lifted.Revision.Value, store.Execute(store.Anonymous, Of()).Result.Ordered!.CompactionMark.Value, end.IsCompleted));
+        var mark = store.Execute(store.Anonymous, Of()).Result.Ordered!.CompactionMark;
+        Assert.Equal((9000UL, 9000UL, false), (lifted.Revision.Value, mark.Value, end.IsCompleted));
         Assert.Equal(9001UL, events.SelectMany(static each => each.Changes?.Changes ?? []).Last().Revision.Value);
     }
 
