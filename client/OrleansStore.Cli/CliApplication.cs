@@ -113,6 +113,7 @@ internal static class CliApplication
             new UndeleteCommand(runner),
             new IncrCommand(runner),
             new ScanCommand(runner),
+            new CountCommand(runner),
             new WatchCommand(runner),
             new TxnCommand(runner),
             new OutcomeCommand(runner),

@@ -14,7 +14,7 @@ public readonly record struct StepOutcome
         init => _items = value;
     }
 
-    /// <summary>The result of an increment, or the number of records counted; null for other steps.</summary>
+    /// <summary>The result of an increment, or the number of records counted or deleted; null for other steps.</summary>
     public long? Number { get; init; }
 
     /// <summary>Whether more records remain because the limit of the step or of the response was reached.</summary>

@@ -13,6 +13,8 @@ public sealed record StoreItem(StoreKey Key, Revision Revision, ReadOnlyMemory<b
     /// <summary>The content type of a record that was put without one.</summary>
     public const string DefaultContentType = "application/octet-stream";
 
+    private readonly uint _upperFlags;
+
     /// <summary>When the record expires; null if it has no expiry.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
@@ -21,6 +23,13 @@ public sealed record StoreItem(StoreKey Key, Revision Revision, ReadOnlyMemory<b
 
     /// <summary>The flags that the record was written with. The store does not interpret them.</summary>
     public uint Flags { get; init; }
+
+    /// <summary>The 64-bit flags of a Consul record. Only scans and transactions over HTTP return the upper half.</summary>
+    internal ulong WideFlags
+    {
+        get => ((ulong)_upperFlags << 32) | Flags;
+        init => (_upperFlags, Flags) = ((uint)(value >> 32), unchecked((uint)value));
+    }
 
     /// <summary>Decodes the value as UTF-8. Invalid bytes become U+FFFD.</summary>
     public string GetText() => Encoding.UTF8.GetString(Value.Span);

@@ -80,8 +80,10 @@ public abstract record WriteOutcome
         /// <summary>The result of the first increment or count; null if there was none.</summary>
         public long? Number => Results.FirstOrDefault(static result => result.Number is not null).Number;
 
-        /// <summary>Whether the write changed anything; false if it had only guards, reads and deletes of missing records.</summary>
-        public bool HasChanged => !Operations.IsDefault && Operations.Any(static outcome => outcome is not (OperationOutcome.Missing or OperationOutcome.Read));
+        /// <summary>Whether the write changed anything; false if it had only guards, reads and deletes that found no record.</summary>
+        public bool HasChanged => !Operations.IsDefault && Operations.Where((outcome, i) => outcome == OperationOutcome.RangeDeleted
+            ? Results.ElementAtOrDefault(i).Number != 0
+            : outcome is not (OperationOutcome.Missing or OperationOutcome.Read)).Any();
 
         /// <summary>Compares all members, the outcomes one by one.</summary>
         public bool Equals(Applied? other) =>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace OrleansStore;
 
@@ -13,6 +14,9 @@ public sealed partial class Guard
 
     /// <summary>The operand of a numeric comparison; 0 for other kinds of guard.</summary>
     public ulong Number { get; private init; }
+
+    /// <summary>The keys of a guard that was created for a <see cref="KeyRange"/>; null for a key or a prefix. <see cref="Key"/> is then its start.</summary>
+    public KeyRange? Range { get; private set; }
 
     /// <summary>Creates a guard that compares a numeric field of the key's record with a number. The fields of a missing record are 0.</summary>
     /// <param name="key">The key.</param>
@@ -102,8 +106,33 @@ public sealed partial class Guard
     public static Guard CompareRangeLease(StoreKey prefix, CompareOperator op, LeaseId? lease) =>
         new(GuardKind.CompareRange, prefix, [], BytesOf(op, lease)) { Field = CompareField.Lease, Operator = op };
 
+    /// <summary>As <see cref="CompareRange(StoreKey, CompareField, CompareOperator, ulong)"/>, for the records between two keys.</summary>
+    /// <remarks><see cref="Transaction"/> describes what a transaction with such a range can contain.</remarks>
+    /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
+    [OverloadResolutionPriority(-2)]
+    public static Guard CompareRange(KeyRange range, CompareField field, CompareOperator op, ulong number) =>
+        CompareRange(range.FirstKey, field, op, number).Over(range);
+
+    /// <summary>As <see cref="CompareRange(StoreKey, CompareOperator, ReadOnlyMemory{byte})"/>, for the records between two keys.</summary>
+    /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
+    [OverloadResolutionPriority(-2)]
+    public static Guard CompareRange(KeyRange range, CompareOperator op, ReadOnlyMemory<byte> value) => CompareRange(range.FirstKey, op, value).Over(range);
+
+    /// <summary>As <see cref="CompareRangeLease(StoreKey, CompareOperator, LeaseId?)"/>, for the records between two keys.</summary>
+    /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
+    [OverloadResolutionPriority(-2)]
+    public static Guard CompareRangeLease(KeyRange range, CompareOperator op, LeaseId? lease) => CompareRangeLease(range.FirstKey, op, lease).Over(range);
+
     /// <summary>The operand of a <see cref="CompareField.Lease"/> comparison; null for no lease and for other kinds of guard.</summary>
     public LeaseId? Lease => Field == CompareField.Lease && !Value.IsEmpty ? new LeaseId(BinaryPrimitives.ReadUInt128BigEndian(Value.Span)) : null;
+
+    /// <summary>Returns a copy of a comparison of a range that covers other keys.</summary>
+    internal Guard Over(KeyRange range)
+    {
+        var moved = (Guard)MemberwiseClone();
+        (moved.Key, moved.Range) = (range.FirstKey, range);
+        return moved;
+    }
 
     private static byte[] BytesOf(CompareOperator op, LeaseId? lease)
     {

@@ -22,7 +22,7 @@ public sealed partial class Guard
     public GuardKind Kind { get; }
 
     /// <summary>The key that the condition tests.</summary>
-    public StoreKey Key { get; }
+    public StoreKey Key { get; private set; }
 
     /// <summary>The revisions of <see cref="GuardKind.RevisionIn"/> and <see cref="GuardKind.RevisionNotIn"/>; empty for other kinds.</summary>
     public ImmutableArray<Revision> Revisions { get; }

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace OrleansStore;
 
 /// <summary>The keys of one namespace in <c>[Start, End)</c>, in the order of their bytes.</summary>
@@ -31,6 +33,9 @@ public readonly struct KeyRange : IEquatable<KeyRange>
 
     /// <summary>Whether the range was made for one key and holds no other.</summary>
     public bool IsOneKey => !Start.IsEmpty && End.Length == Start.Length + 1 && End.Span[^1] == 0 && End.Span[..^1].SequenceEqual(Start.Span);
+
+    /// <summary>A key that stands for the range where one is needed: its start, cut to the length of a key, or else the lowest key.</summary>
+    internal StoreKey FirstKey => new(Namespace, Start.IsEmpty ? new byte[1] : Start[..Math.Min(Start.Length, StoreLimits.MaxKeyBytes)]);
 
     /// <summary>The longest prefix that all keys of the range have.</summary>
     internal ReadOnlyMemory<byte> CommonPrefix
@@ -76,6 +81,14 @@ public readonly struct KeyRange : IEquatable<KeyRange>
         var last = end.IsEmpty || (afterPrefix.Length > 0 && afterPrefix.AsSpan().SequenceCompareTo(end.Span) < 0) ? afterPrefix : end;
         return new KeyRange(namespaceId, first, last);
     }
+
+    /// <summary>The range of the keys that begin with the UTF-8 bytes of a text. An empty text gives all keys.</summary>
+    /// <exception cref="ArgumentException">The text is longer than a key can be.</exception>
+    public static KeyRange OfPrefix(string prefix) => Of(NamespaceId.Default, Encoding.UTF8.GetBytes(prefix));
+
+    /// <summary>The range <c>[start, end)</c> of the UTF-8 bytes of two texts. An empty text means no bound.</summary>
+    /// <exception cref="ArgumentException">A text is longer than a key can be.</exception>
+    public static KeyRange Between(string start, string end) => new(NamespaceId.Default, Encoding.UTF8.GetBytes(start), Encoding.UTF8.GetBytes(end));
 
     /// <summary>Whether both have the same bounds.</summary>
     public static bool operator ==(KeyRange left, KeyRange right) => left.Equals(right);

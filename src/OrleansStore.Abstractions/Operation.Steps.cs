@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace OrleansStore;
 
 /// <content>Steps that read, and steps that compute.</content>
@@ -23,6 +25,9 @@ public sealed partial class Operation
     /// range that is only counted, and for other kinds.
     /// </summary>
     public int Limit { get; private init; }
+
+    /// <summary>The keys of a step that was created for a <see cref="KeyRange"/>; null for a key or a prefix. <see cref="Key"/> is then its start.</summary>
+    public KeyRange? Range { get; private set; }
 
     /// <summary>Reads a record as it is before the transaction changes anything.</summary>
     /// <exception cref="ArgumentException"><paramref name="key"/> is the default value.</exception>
@@ -63,6 +68,23 @@ public sealed partial class Operation
             : new Operation(OperationKind.DeleteRange, prefix) { Limit = limit };
     }
 
+    /// <summary>Reads the first records between two keys, as they are before the transaction changes anything.</summary>
+    /// <param name="range">The keys. <see cref="Transaction"/> describes what a transaction with such a range can contain.</param>
+    /// <param name="limit">The maximum number of records, in [1, <see cref="ScanRequest.MaxLimit"/>].</param>
+    /// <exception cref="ArgumentException">A parameter is out of its range.</exception>
+    [OverloadResolutionPriority(-2)]
+    public static Operation GetRange(KeyRange range, int limit = 100) => GetRange(range.FirstKey, limit).Over(range);
+
+    /// <summary>Counts the records between two keys before the transaction changes anything.</summary>
+    /// <param name="range">As for <see cref="GetRange(KeyRange, int)"/>.</param>
+    [OverloadResolutionPriority(-2)]
+    public static Operation CountRange(KeyRange range) => CountRange(range.FirstKey).Over(range);
+
+    /// <summary>Removes all records between two keys, however many there are. Later operations of the transaction may put keys of the range again.</summary>
+    /// <param name="range">As for <see cref="GetRange(KeyRange, int)"/>.</param>
+    [OverloadResolutionPriority(-2)]
+    public static Operation DeleteRange(KeyRange range) => new Operation(OperationKind.DeleteRange, range.FirstKey).Over(range);
+
     /// <summary>
     /// Adds to the number that a record holds as decimal text. A missing record counts as 0. The record keeps its content type, expiry and owner.
     /// </summary>
@@ -90,4 +112,12 @@ public sealed partial class Operation
     public Operation WithInitialExpiry(Expiry expiry) => Kind == OperationKind.Increment
         ? new Operation(Kind, Key) { By = By, Min = Min, Max = Max, Keyspace = Keyspace, Expiry = expiry }
         : throw new InvalidOperationException($"Only an increment has an initial expiry, but this operation is a {Kind}.");
+
+    /// <summary>Returns a copy of a read or deletion of a range that covers other keys.</summary>
+    internal Operation Over(KeyRange range)
+    {
+        var moved = WithKey(range.FirstKey);
+        moved.Range = range;
+        return moved;
+    }
 }

@@ -33,7 +33,13 @@ public sealed partial class Operation
     public RecordOwner? Owner { get; private init; }
 
     /// <summary>Opaque bits that a put stores with the record. The store does not interpret them.</summary>
-    public uint Flags { get; private init; }
+    public uint Flags { get; private set; }
+
+    /// <summary>The upper half of <see cref="WideFlags"/>.</summary>
+    internal uint UpperFlags { get; private set; }
+
+    /// <summary>The 64-bit flags of a Consul record. <see cref="Flags"/> is their lower half.</summary>
+    internal ulong WideFlags => ((ulong)UpperFlags << 32) | Flags;
 
     /// <summary>Creates or replaces a record.</summary>
     /// <param name="key">The key.</param>
@@ -116,6 +122,14 @@ public sealed partial class Operation
         var marked = (Operation)MemberwiseClone();
         marked.HandsOver = true;
         return marked;
+    }
+
+    /// <summary>Returns a copy of a put with 64-bit flags. Above 32 bits, its transaction has the limits of one with a <see cref="KeyRange"/>.</summary>
+    internal Operation WithWideFlags(ulong flags)
+    {
+        var flagged = Kind == OperationKind.Put ? WithKey(Key) : throw new InvalidOperationException($"Only a put has flags, but this operation is a {Kind}.");
+        (flagged.UpperFlags, flagged.Flags) = ((uint)(flags >> 32), unchecked((uint)flags));
+        return flagged;
     }
 
     /// <summary>Returns a copy for another key. The caller ensures that the key suits the kind of operation.</summary>

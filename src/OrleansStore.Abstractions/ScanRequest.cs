@@ -109,6 +109,12 @@ public sealed class ScanRequest
         }
     }
 
+    /// <summary>Returns the request that counts the records of this range. Over several buckets, the reply has only the sum of their counts.</summary>
+    /// <exception cref="ArgumentException">The request is for deleted or uncommitted records.</exception>
+    internal ScanRequest ToCount() => Moment.ShowsDeleted || Consistency == ReadConsistency.Uncommitted
+        ? throw new ArgumentException("Deleted and uncommitted records cannot be counted. Scan them instead.")
+        : new(Namespace, Prefix, Start, End, limit: 1, includeValues: false, consistency: Consistency) { Moment = Moment, IncludeTotals = true };
+
     /// <summary>Returns the common prefix of the group of a key in the range, with the delimiter at its end; empty if the key is in no group.</summary>
     internal ReadOnlyMemory<byte> GroupOf(ReadOnlyMemory<byte> key) =>
         !Delimiter.IsEmpty && key.Span[Prefix.Length..].IndexOf(Delimiter.Span) is >= 0 and var at ? key[..(Prefix.Length + at + Delimiter.Length)] : default;

@@ -6,7 +6,11 @@ namespace OrleansStore;
 /// An atomic request. If all guards hold, all operations are applied at one revision. Otherwise nothing is applied, or the operations of
 /// <see cref="Otherwise"/> are. A transaction with that second branch must have all its keys in one bucket.
 /// </summary>
-/// <remarks>Put, delete, compare-and-set and put-if-absent are its short forms. Guards and reads see the state before the operations. Immutable.</remarks>
+/// <remarks>
+/// <para>Put, delete, compare-and-set and put-if-absent are its short forms. Guards and reads see the state before the operations. Immutable.</para>
+/// <para>A transaction with a <see cref="KeyRange"/> in a guard or an operation needs feature level 3. All its keys, ranges and leases must share a bucket, and
+/// it cannot have increments, locks, files or keys of other keyspaces.</para>
+/// </remarks>
 public sealed class Transaction
 {
     /// <summary>Creates a transaction.</summary>
@@ -64,9 +68,17 @@ public sealed class Transaction
                 nameof(operations));
         }
 
-        if (AllOperations.Length > 1 && AllOperations.Any(static operation => operation.Kind == OperationKind.DeleteRange))
+        if (AllOperations.Length > 1 && AllOperations.Any(static operation => operation is { Kind: OperationKind.DeleteRange, Range: null }))
         {
             throw new ArgumentException("A range deletion must be the only operation of its transaction.", nameof(operations));
+        }
+
+        NeedsOrdering = IsExtended
+            && (guards.Any(static guard => guard.Range is not null) || AllOperations.Any(static step => step.Range is not null || step.UpperFlags != 0));
+        if (NeedsOrdering && (UsesLocks || UsesFiles || NamesKeyspaces || !AllOperations.All(SuitsRanges)))
+        {
+            throw new ArgumentException(
+                "A transaction that has a range with bounds, deletes a range or has wide flags cannot have increments, locks, files or other keyspaces.");
         }
 
         Guards = guards;
@@ -108,6 +120,9 @@ public sealed class Transaction
     /// <summary>Whether it has a key, guard or mark that belongs to files, and so needs feature level 3.</summary>
     internal bool UsesFiles { get; }
 
+    /// <summary>Whether it has a <see cref="KeyRange"/> or wide flags. A bucket executes those only in an ordered transaction.</summary>
+    internal bool NeedsOrdering { get; }
+
     /// <summary>The operations to apply if a guard fails; empty if there are none.</summary>
     public ImmutableArray<Operation> Otherwise { get; }
 
@@ -131,6 +146,9 @@ public sealed class Transaction
     /// <summary>Creates a transaction of one operation and the guards it depends on.</summary>
     /// <exception cref="ArgumentException">As for the constructor.</exception>
     public static Transaction Of(Operation operation, params ReadOnlySpan<Guard> guards) => new([.. guards], [operation]);
+
+    private static bool SuitsRanges(Operation operation) => operation is
+        { IsRead: true } or { Range: not null } or { Kind: OperationKind.Put or OperationKind.Delete, Owner: null or { Kind: RecordOwnerKind.Lease } };
 
     private static bool CheckLocks(ImmutableArray<Guard> guards, ImmutableArray<Operation> operations)
     {
@@ -202,7 +220,7 @@ public sealed class Transaction
 
         foreach (var operation in operations)
         {
-            if (operation.IsRead || operation.Kind is OperationKind.Increment or OperationKind.DeleteRange)
+            if (operation.IsRead || operation.Kind is OperationKind.Increment or OperationKind.DeleteRange || operation.UpperFlags != 0)
             {
                 return true;
             }
@@ -285,7 +303,7 @@ public sealed class Transaction
         var count = 0;
         foreach (var operation in operations)
         {
-            if (!operation.IsRead)
+            if (operation is { IsRead: false, Range: null })
             {
                 keys[count++] = (operation.Key, operation.Keyspace);
             }

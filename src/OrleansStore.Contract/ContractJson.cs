@@ -98,7 +98,7 @@ internal static class ContractJson
 [JsonSerializable(typeof(GrantLeaseBody)), JsonSerializable(typeof(LeaseStateAnswer)), JsonSerializable(typeof(PageAnswer<LeaseAnswer>))]
 [JsonSerializable(typeof(KeepAlivesBody)), JsonSerializable(typeof(KeptLeasesAnswer))]
 [JsonSerializable(typeof(TransactionBody)), JsonSerializable(typeof(TransactionAnswer)), JsonSerializable(typeof(PrefixDeletionAnswer))]
-[JsonSerializable(typeof(OutcomeQueryBody)), JsonSerializable(typeof(OutcomeAnswer))]
+[JsonSerializable(typeof(OutcomeQueryBody)), JsonSerializable(typeof(OutcomeAnswer)), JsonSerializable(typeof(CountAnswer))]
 [JsonSerializable(typeof(FileWriteAnswer)), JsonSerializable(typeof(FileListAnswer)), JsonSerializable(typeof(FileBlocksAnswer))]
 [JsonSerializable(typeof(FileChangeEntry)), JsonSerializable(typeof(UploadBody)), JsonSerializable(typeof(CommitUploadBody))]
 [JsonSerializable(typeof(PageAnswer<UploadAnswer>))]

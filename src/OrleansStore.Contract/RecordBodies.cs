@@ -31,6 +31,11 @@ internal sealed record ScanAnswer(
     IReadOnlyList<ScanEntry> Items, string? Next, Revision? Revision = null, int? LostBuckets = null, int? IncompleteBuckets = null,
     WallTime? CompleteSince = null);
 
+/// <summary>The number of records in a range.</summary>
+/// <param name="Count">The number.</param>
+/// <param name="Revision">The revision at which they were counted, if all keys of the range share a bucket.</param>
+internal sealed record CountAnswer(long Count, Revision? Revision = null);
+
 /// <summary>A record in a scan.</summary>
 /// <param name="Key">Its key, percent-encoded.</param>
 /// <param name="Revision">The revision of its last change.</param>
@@ -40,8 +45,10 @@ internal sealed record ScanAnswer(
 /// <param name="Expires">When it expires.</param>
 /// <param name="Lease">The lease that it is attached to.</param>
 /// <param name="Flags">The number that the application stored with it, unless that is 0.</param>
+/// <param name="WideFlags">The 64-bit flags of a Consul record, if they do not fit into <c>flags</c>.</param>
 internal sealed record ScanEntry(
-    StoreKey Key, Revision Revision, int Size, string ContentType, byte[]? Value = null, WallTime? Expires = null, LeaseId? Lease = null, uint? Flags = null);
+    StoreKey Key, Revision Revision, int Size, string ContentType, byte[]? Value = null, WallTime? Expires = null, LeaseId? Lease = null, uint? Flags = null,
+    ulong? WideFlags = null);
 
 /// <summary>The result of a long poll.</summary>
 /// <param name="Events">The changes; empty if the wait timed out.</param>
@@ -97,4 +104,7 @@ internal record WatchedRecordEntry
 
     /// <summary>The number that the application stored with it, unless that is 0.</summary>
     public uint? Flags { get; init; }
+
+    /// <summary>The 64-bit flags of a Consul record, if they do not fit into <c>flags</c>.</summary>
+    public ulong? WideFlags { get; init; }
 }

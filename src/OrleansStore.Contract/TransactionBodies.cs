@@ -22,7 +22,7 @@ internal sealed record TransactionBody(
 internal sealed record GuardBody(
     StoreKey Key, Revision? Revision = null, bool? Exists = null, byte[]? Value = null, string? Text = null, string? Keyspace = null);
 
-/// <summary>Compares one field of a key, or of every key with a prefix.</summary>
+/// <summary>Compares one field of a key, or of every key with a prefix or in a range.</summary>
 /// <param name="Key">The key, percent-encoded.</param>
 /// <param name="Prefix">The prefix, in place of <c>key</c>.</param>
 /// <param name="CreateRevision">Compares the revision at which the record was created.</param>
@@ -36,9 +36,12 @@ internal sealed record GuardBody(
 /// <param name="Op">The operator: <c>=</c> (the default), <c>!=</c>, <c>&lt;</c> or <c>&gt;</c>.</param>
 /// <param name="Keyspace">The keyspace of the key, if it is not that of the request.</param>
 /// <param name="File">The path of a file, in place of <c>key</c>. Its <c>version</c> is its revision, and its bytes cannot be compared.</param>
+/// <param name="Start">The first key of a range, in place of <c>key</c>. With <c>prefix</c>, it narrows that.</param>
+/// <param name="End">The end of a range, exclusive. With <c>prefix</c>, it narrows that.</param>
 internal sealed record CompareBody(
     StoreKey? Key = null, StoreKey? Prefix = null, Revision? CreateRevision = null, Revision? Revision = null, ulong? Version = null, byte[]? Value = null,
-    string? Text = null, bool? Exists = null, int? Count = null, LeaseId? Lease = null, string? Op = null, string? Keyspace = null, string? File = null);
+    string? Text = null, bool? Exists = null, int? Count = null, LeaseId? Lease = null, string? Op = null, string? Keyspace = null, string? File = null,
+    StoreKey? Start = null, StoreKey? End = null);
 
 /// <summary>One operation of a transaction. It has exactly one member.</summary>
 internal sealed record StepBody(
@@ -55,22 +58,30 @@ internal sealed record StepBody(
 /// <param name="Lease">The lease to attach the record to.</param>
 /// <param name="Flags">A number that the application stores with the record.</param>
 /// <param name="Keyspace">The keyspace of the key, if it is not that of the request.</param>
+/// <param name="WideFlags">The 64-bit flags of a Consul record, in place of <c>flags</c>.</param>
 internal sealed record PutBody(
     StoreKey Key, byte[]? Value = null, string? Text = null, string? ContentType = null, string? Ttl = null, WallTime? Expires = null, LeaseId? Lease = null,
-    uint? Flags = null, string? Keyspace = null);
+    uint? Flags = null, string? Keyspace = null, ulong? WideFlags = null);
 
-/// <summary>Deletes a record.</summary>
+/// <summary>Deletes a record, or all records with a prefix or in a range.</summary>
 /// <param name="Key">The key, percent-encoded.</param>
 /// <param name="Keyspace">The keyspace of the key, if it is not that of the request.</param>
-internal sealed record DeleteBody(StoreKey Key, string? Keyspace = null);
+/// <param name="Prefix">The prefix, in place of <c>key</c>.</param>
+/// <param name="Start">The first key of a range, in place of <c>key</c>. With <c>prefix</c>, it narrows that.</param>
+/// <param name="End">The end of a range, exclusive. With <c>prefix</c>, it narrows that.</param>
+internal sealed record DeleteBody(StoreKey? Key = null, string? Keyspace = null, StoreKey? Prefix = null, StoreKey? Start = null, StoreKey? End = null);
 
-/// <summary>Reads a record, or the records with a prefix.</summary>
+/// <summary>Reads a record, or the records with a prefix or in a range.</summary>
 /// <param name="Key">The key, percent-encoded.</param>
 /// <param name="Prefix">The prefix, in place of <c>key</c>.</param>
 /// <param name="Limit">The most records to read for a prefix: from 1 to 1,000, and 100 by default.</param>
 /// <param name="Count">Whether to count the records with the prefix instead of reading them.</param>
 /// <param name="Keyspace">The keyspace of the key, if it is not that of the request.</param>
-internal sealed record GetBody(StoreKey? Key = null, StoreKey? Prefix = null, int? Limit = null, bool? Count = null, string? Keyspace = null);
+/// <param name="Start">The first key of a range, in place of <c>key</c>. With <c>prefix</c>, it narrows that.</param>
+/// <param name="End">The end of a range, exclusive. With <c>prefix</c>, it narrows that.</param>
+internal sealed record GetBody(
+    StoreKey? Key = null, StoreKey? Prefix = null, int? Limit = null, bool? Count = null, string? Keyspace = null, StoreKey? Start = null,
+    StoreKey? End = null);
 
 /// <summary>Adds to the number in a record.</summary>
 /// <param name="Key">The key, percent-encoded.</param>

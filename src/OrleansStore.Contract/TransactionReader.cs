@@ -26,7 +26,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
     private static readonly string[] DeleteNames = ContractJson.NamesOf<DeleteBody>();
     private static readonly string[] GetNames = ContractJson.NamesOf<GetBody>();
     private static readonly string[] IncrementNames = ContractJson.NamesOf<IncrementBody>();
-    private static readonly string[] ComparedNames = [.. CompareNames.Except(["key", "prefix", "op", "keyspace", "file"])];
+    private static readonly string[] ComparedNames = [.. CompareNames.Except(["key", "prefix", "start", "end", "op", "keyspace", "file"])];
 
     private readonly List<Guard> _locks = [];
     private readonly List<Guard> _guards = [];
@@ -66,11 +66,22 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
             : null;
 
         // Locks are checked first. A lost lock has its own error, so it needs no index among the guards.
-        var transaction = mistake is null
-            ? new Transaction([.. _locks, .. _guards], operations, otherwise, StoreLimits.MaxValueBytes)
-            : throw json.Error(mistake);
+        var transaction = mistake is null ? Create(json, [.. _locks, .. _guards], operations, otherwise) : throw json.Error(mistake);
         var hasOperations = !seen.Contains("if") && !transaction.IsExtended;
         return new ParsedTransaction(transaction, [.. new int[_locks.Count], .. _places], hasOperations, !hasOperations || !seen.Contains("guards"));
+    }
+
+    private static Transaction Create(in StrictJson json, ImmutableArray<Guard> guards, ImmutableArray<Operation> then, ImmutableArray<Operation> otherwise)
+    {
+        try
+        {
+            return new Transaction(guards, then, otherwise, StoreLimits.MaxValueBytes);
+        }
+        catch (ArgumentException mistake)
+        {
+            // The reader has checked each element, but not which kinds can be combined.
+            throw json.Error(mistake.Message);
+        }
     }
 
     private void ReadConditions(ref StrictJson json, string name)
@@ -85,7 +96,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
             }
 
             var members = ReadMembers(ref json, name == "if" ? CompareNames : GuardNames);
-            foreach (var guard in name == "if" ? [ToCompare(json, members)] : ToGuards(json, members))
+            foreach (var guard in name == "if" ? [Bound(ToCompare(json, members), members)] : ToGuards(json, members))
             {
                 _guards.Add(_guards.Count < StoreLimits.MaxGuards
                     ? guard.In(members.Keyspace)
@@ -109,7 +120,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
             while (json.TryReadName(seen, StepNames, out var name))
             {
                 operation = operation is null ? ReadOperation(ref json, name) : throw json.Error(OneOperation);
-                if ((!operation.IsRead && !changed.Add((operation.Key, operation.Keyspace)))
+                if ((operation is { IsRead: false, Range: null } && !changed.Add((operation.Key, operation.Keyspace)))
                     || (name == "moveFile" && !changed.Add((new StoreKey(NamespaceId.Files, operation.Value), null))))
                 {
                     throw json.Error(
@@ -139,21 +150,23 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
         {
             "put" => Operation.Put(
                 key, members.Value ?? throw json.Error("The value is missing. Give it as base64 in 'value', or as plain text in 'text'."),
-                members.ContentType, members.Expiry ?? Expiry.Never, members.Lease?.Owner, members.Flags),
-            "delete" => Operation.Delete(key),
+                members.ContentType, members.Expiry ?? Expiry.Never, members.Lease?.Owner).WithWideFlags(members.Flags ?? 0),
+            "delete" => members.IsPrefix ? Operation.DeleteRange(members.Range ?? KeyRange.Of(key.Namespace, key.Bytes)) : Operation.Delete(key),
             "get" => (members.IsPrefix, members.Limit, members.Counts) switch
             {
                 (false, null, null) => Operation.Get(key),
                 (true, null, true) => Operation.CountRange(key),
                 (true, var limit, not true) => Operation.GetRange(key, limit ?? DefaultLimit),
-                _ => throw json.Error("'limit' and 'count' need a prefix, and cannot be combined."),
+                _ => throw json.Error("'limit' and 'count' need a prefix or a range, and cannot be combined."),
             },
             _ => members.Min <= members.Max
                 ? Operation.Increment(key, members.By, members.Min, members.Max).WithInitialExpiry(members.Expiry ?? Expiry.Never)
                 : throw json.Error("'min' is above 'max'."),
         };
-        return operation.In(members.Keyspace);
+        return (members.Range is { } range ? operation.Over(range) : operation).In(members.Keyspace);
     }
+
+    private static Guard Bound(Guard guard, in Members members) => members.Range is { } range ? guard.Over(range) : guard;
 
     private static Guard[] ToGuards(in StrictJson json, in Members members)
     {
@@ -187,7 +200,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
             "value" or "text" => isPrefix ? Guard.CompareRange(key, op, members.Value) : Guard.Compare(key, op, members.Value),
             "exists" when isPrefix => Guard.CompareRange(key, CompareField.Count, mustExist ? CompareOperator.Greater : CompareOperator.Equal, 0),
             "exists" => mustExist ? Guard.Exists(key) : Guard.NotExists(key),
-            "count" => isPrefix ? Guard.CompareRange(key, CompareField.Count, op, number) : throw json.Error("'count' needs a prefix."),
+            "count" => isPrefix ? Guard.CompareRange(key, CompareField.Count, op, number) : throw json.Error("'count' needs a prefix or a range."),
             "createRevision" => CompareNumber(CompareField.CreateRevision),
             "revision" => CompareNumber(CompareField.Revision),
             _ => CompareNumber(CompareField.Version),
@@ -210,6 +223,15 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
             members = ReadMember(json, name, members);
         }
 
+        if (!members.Start.IsDefault || !members.End.IsDefault)
+        {
+            var range = members.Key.IsDefault || members.IsPrefix
+                ? KeyRange.Of(NamespaceId.Default, members.Key.Bytes, members.Start.Bytes, members.End.Bytes)
+                : throw json.Error("'start' and 'end' take the place of 'key' or 'file'. They can only be combined with 'prefix'.");
+            Count(json, range.End.Length);
+            return members with { Key = range.FirstKey, IsPrefix = true, Range = range };
+        }
+
         return members.Key.IsDefault ? throw json.Error(names.Contains("prefix") ? "The key or prefix is missing." : "The key is missing.") : members;
     }
 
@@ -220,6 +242,8 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
             : "Give either 'key' or 'prefix', not both."),
         "file" => members with { Key = FileLimits.KeyOf(json.ReadText(FileText.ParsePath)) },
         "key" or "prefix" => members with { Key = json.ReadText(parseKey), IsPrefix = name == "prefix" },
+        "start" => members with { Start = json.ReadText(parseKey) },
+        "end" => members with { End = json.ReadText(parseKey) },
         "value" or "text" when members.Value is not null => throw json.Error("The value is given twice. Give either 'value' or 'text'."),
         "value" => members with { Value = CheckValue(json, json.ReadBytes()) },
         "text" => members with { Value = CheckValue(json, Encoding.UTF8.GetBytes(json.ReadText())) },
@@ -231,7 +255,8 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
             : throw json.Error("The time must be after 1970-01-01T00:00:00Z."),
         "lease" when members.Compared == name && json.TokenType == JsonTokenType.Null => members,
         "lease" => members with { Lease = json.ReadText(ValueText.ParseLease) },
-        "flags" => members with { Flags = (uint)json.ReadNumber(max: uint.MaxValue) },
+        "flags" or "wideFlags" when members.Flags is not null => throw json.Error("The flags are given twice. Give either 'flags' or 'wideFlags'."),
+        "flags" or "wideFlags" => members with { Flags = json.ReadNumber(max: name == "flags" ? uint.MaxValue : ulong.MaxValue) },
         "exists" => members with { Exists = json.ReadBoolean() },
         "count" when members.Compared == name => members with { Number = json.ReadNumber(max: (ulong)StoreLimits.MaxRangeRecords) },
         "count" => members with { Counts = json.ReadBoolean() },
@@ -270,6 +295,7 @@ internal sealed class TransactionReader(int maxValueBytes, Func<string, StoreKey
 
     /// <summary>The members of one condition or operation. <c>Compared</c> is the name of the field that a compare tests.</summary>
     private record struct Members(
-        StoreKey Key, bool IsPrefix, string? Keyspace, byte[]? Value, string? ContentType, Expiry? Expiry, LeaseId? Lease, uint Flags, string? Compared,
-        CompareOperator Operator, ulong? Number, bool? Exists, int? Limit, bool? Counts, long By, long Min, long Max);
+        StoreKey Key, bool IsPrefix, string? Keyspace, byte[]? Value, string? ContentType, Expiry? Expiry, LeaseId? Lease, ulong? Flags, string? Compared,
+        CompareOperator Operator, ulong? Number, bool? Exists, int? Limit, bool? Counts, long By, long Min, long Max, StoreKey Start, StoreKey End,
+        KeyRange? Range);
 }

@@ -61,7 +61,7 @@ internal static class TransactionWriter
     private static void WriteGuard(Utf8JsonWriter json, Guard guard, bool isExtended)
     {
         json.WriteStartObject();
-        WriteKey(json, guard.Key, guard.Kind == GuardKind.CompareRange, guard.Keyspace);
+        WriteKey(json, guard.Key, guard.Kind == GuardKind.CompareRange, guard.Range, guard.Keyspace);
         var isCompare = guard.Kind is GuardKind.Compare or GuardKind.CompareRange;
         switch (guard.Kind)
         {
@@ -107,9 +107,8 @@ internal static class TransactionWriter
         }
 
         json.WriteStartObject();
-        json.WriteStartObject(
-            step.Kind switch { OperationKind.Put => "put"u8, OperationKind.Delete => "delete"u8, OperationKind.Increment => "increment"u8, _ => "get"u8 });
-        WriteKey(json, step.Key, step.Kind == OperationKind.GetRange, step.Keyspace);
+        json.WriteStartObject(step.IsRead ? "get"u8 : step.IsDeletion ? "delete"u8 : step.Kind == OperationKind.Increment ? "increment"u8 : "put"u8);
+        WriteKey(json, step.Key, step.Kind == OperationKind.GetRange, step.Range, step.Keyspace);
         switch (step.Kind)
         {
             case OperationKind.Put:
@@ -139,9 +138,9 @@ internal static class TransactionWriter
         WriteIfAny(json, "contentType"u8, put.ContentType.Length > 0 ? put.ContentType : null);
         WriteExpiry(json, put.Expiry);
         WriteIfAny(json, "lease"u8, put.Owner is { } lease ? new LeaseId(lease.Id).ToString() : null);
-        if (put.Flags != 0)
+        if (put.WideFlags != 0)
         {
-            json.WriteNumber("flags"u8, put.Flags);
+            json.WriteNumber(put.UpperFlags == 0 ? "flags"u8 : "wideFlags"u8, put.WideFlags);
         }
     }
 
@@ -151,9 +150,11 @@ internal static class TransactionWriter
         WriteIfAny(json, "expires"u8, expiry.Kind == ExpiryKind.At ? new WallTime(expiry.Milliseconds).ToString() : null);
     }
 
-    private static void WriteKey(Utf8JsonWriter json, StoreKey key, bool isPrefix, string? keyspace)
+    private static void WriteKey(Utf8JsonWriter json, StoreKey key, bool isPrefix, KeyRange? range, string? keyspace)
     {
-        json.WriteString(isPrefix ? "prefix"u8 : key.Namespace == NamespaceId.Files ? "file"u8 : "key"u8, PercentEncoding.Encode(key.Bytes.Span));
+        var name = range is not null ? "start"u8 : isPrefix ? "prefix"u8 : key.Namespace == NamespaceId.Files ? "file"u8 : "key"u8;
+        json.WriteString(name, PercentEncoding.Encode(range is { Start.IsEmpty: false } from ? from.Start.Span : key.Bytes.Span));
+        WriteIfAny(json, "end"u8, range is { End.IsEmpty: false } until ? PercentEncoding.Encode(until.End.Span) : null);
         WriteIfAny(json, "keyspace"u8, keyspace);
     }
 

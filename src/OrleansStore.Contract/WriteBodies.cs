@@ -21,9 +21,10 @@ internal sealed record TransactionAnswer(
 /// <param name="Items">For any other get: the records.</param>
 /// <param name="More">Whether the get has more records than <c>items</c> shows.</param>
 /// <param name="Compacted">Whether the transaction was a repetition, and the store no longer has the records that the get read.</param>
+/// <param name="Deleted">For the deletion of a range: the number of records that it removed.</param>
 internal sealed record StepEntry(
     OperationOutcome? Outcome = null, long? Value = null, long? Count = null, IReadOnlyList<RecordEntry>? Items = null, bool More = false,
-    bool Compacted = false);
+    bool Compacted = false, long? Deleted = null);
 
 /// <summary>A record that a transaction read.</summary>
 /// <param name="Key">Its key, percent-encoded.</param>
@@ -36,9 +37,10 @@ internal sealed record StepEntry(
 /// <param name="Expires">When it expires.</param>
 /// <param name="Lease">The lease that it is attached to.</param>
 /// <param name="Flags">The number that the application stored with it.</param>
+/// <param name="WideFlags">The 64-bit flags of a Consul record, if they do not fit into <c>flags</c>.</param>
 internal sealed record RecordEntry(
     StoreKey Key, Revision Revision, int Size, string ContentType, Revision CreateRevision, ulong Version, byte[] Value, WallTime? Expires = null,
-    LeaseId? Lease = null, uint? Flags = null);
+    LeaseId? Lease = null, uint? Flags = null, ulong? WideFlags = null);
 
 /// <summary>The progress of deleting the records with a prefix.</summary>
 /// <param name="Deleted">How many records this request deleted, or would delete in a dry run.</param>

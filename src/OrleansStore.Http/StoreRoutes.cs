@@ -76,9 +76,15 @@ internal static class StoreRoutes
             .With(Prefix, Flag("dry-run", "Only counts the records."), Number("expect", "Deletes nothing unless there are this many records.", 0))
             .With([Cursor, Key64, HeldLocks, .. Preconditions, .. Idempotency, BucketHeader, PositionHeader])
             .Returns<PrefixDeletionAnswer>().Returns(204, "With `key64`: deleted.").Fails(NotFound, CountDiffers);
+        api.Get("/v1/count", "count", CountHandler.HandleAsync, "Counts the records of a range without reading them.")
+            .WithDescription("Each bucket is counted at one instant, but the buckets are not counted at the same instant unless `at` is given.")
+            .With([Prefix, Start, End, .. ReadOptions.Where(static option => option.In == ApiLocation.Query), PositionHeader])
+            .With(new ApiParameter("at", "Counts the records at this time.", Schema: "'type':'string','format':'date-time'"))
+            .Returns<CountAnswer>();
         api.Map([HttpMethods.Get], "/v1/watch", "watch", new WatchHandler(stopping).HandleAsync, "Streams the changes of a key or a range.")
             .WithDescription("Changes of a bucket come in order and exactly once. A watch that cannot continue ends with an event that says why.")
             .With(new("key", "One key, percent-encoded, in place of a range."), Prefix, Start, End, new("from", "Resumes after the event with this token."))
+            .With(Number("revision", "Starts with the changes of this revision, which may be in the future. All keys must share a bucket.", 1))
             .With(Flag("initial", "Lists the existing records first."), Flag("values", "Includes the values.", byDefault: true))
             .With(Flag("previous", "Includes the record before each change."), new("wait", "Returns one page, after waiting up to this long: at most `60s`."))
             .With(Flag("files", "Watches files. A change then has `type`, `path` and `revision`, and describes the `file` and the `previous` one."))

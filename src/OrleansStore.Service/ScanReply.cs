@@ -28,6 +28,9 @@ public sealed record ScanReply(ReadStatus Status, ImmutableArray<StoreRecord> Re
     /// <summary>The history that a scan with <see cref="ReadMoment.AllowsGaps"/> could not read; null if it read all of it.</summary>
     public HistoryGap? Gap { get; init; }
 
-    /// <summary>The totals of a scan of one bucket that has requested them.</summary>
+    /// <summary>The totals, if they were requested. Over several buckets, only the count is set.</summary>
     internal PageTotals? Totals { get; init; }
+
+    /// <summary>The revision of a count if its keys share a bucket, even one that was never written; otherwise null.</summary>
+    internal Revision? CountedAt { get; init; }
 }

@@ -10,7 +10,7 @@ namespace OrleansStore.Cli.Records;
 /// </summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(ItemOutput)), JsonSerializable(typeof(WriteOutput)), JsonSerializable(typeof(OutcomeOutput))]
-[JsonSerializable(typeof(PrefixOutput)), JsonSerializable(typeof(WatchOutput))]
+[JsonSerializable(typeof(PrefixOutput)), JsonSerializable(typeof(WatchOutput)), JsonSerializable(typeof(CountOutput))]
 internal sealed partial class RecordJson : JsonSerializerContext;
 
 internal sealed record ItemOutput(
@@ -68,3 +68,6 @@ internal sealed record ChangeOutput(
     string? Expires,
     string? Lease,
     ChangeOutput? Previous = null);
+
+/// <summary>The number of records in a range, and its revision if the keys share a bucket.</summary>
+internal sealed record CountOutput(long Count, ulong? Revision);

@@ -13,13 +13,7 @@ internal sealed class ScanCommand : CliCommand
     private readonly Option<bool> _values = NewOption.Flag("--values", "Also print the start of each value. JSON output has the whole value, in base64.");
     private readonly Option<bool> _keysOnly = NewOption.Flag("--keys-only", "Print only the keys, one per line. Unprintable bytes are percent-encoded.");
     private readonly Option<bool> _isBase64 = NewOption.Flag("--key-base64", "Read the prefix, --start and --end as base64 or base64url.");
-    private readonly Option<DateTimeOffset?> _at = TimeOption.Create("--at", "List the records as they were at this time. The history must reach back to it.");
-    private readonly Option<TimeSpan?> _maxStale = FreshnessOptions.CreateMaxStale();
-    private readonly DefaultedOption<ReadConsistency> _consistency = ChoiceOf<ReadConsistency>.Option(
-        "--consistency",
-        "How fresh the records must be. With eventual, the nearest datacenter serves the scan, even without a majority. "
-            + "With uncommitted, it also includes writes that may never have been committed.",
-        ReadConsistency.Linearizable);
+    private readonly ReadStateOptions _state;
 
     public ScanCommand(CommandRunner runner)
         : base(
@@ -33,7 +27,8 @@ internal sealed class ScanCommand : CliCommand
     {
         Aliases.Add("ls");
         _range = new RangeOptions(this, takesPrefix: true);
-        this.AddAll(_limit, _values, _keysOnly, _isBase64, _at, _consistency, _maxStale);
+        this.AddAll(_limit, _values, _keysOnly, _isBase64);
+        _state = new ReadStateOptions(this);
     }
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
@@ -45,18 +40,7 @@ internal sealed class ScanCommand : CliCommand
             throw new UsageException("Give only one of --values and --keys-only.");
         }
 
-        var (consistency, maxStaleness) = (_consistency.Read(arguments), arguments.GetValue(_maxStale));
-        if (maxStaleness is not null && arguments.Has(_consistency) && consistency != ReadConsistency.Bounded)
-        {
-            throw new UsageException("--max-stale can only be used with --consistency bounded.");
-        }
-
-        var range = _range.Read(arguments, arguments.GetValue(_isBase64)) with
-        {
-            Consistency = maxStaleness is null ? consistency : ReadConsistency.Bounded,
-            MaxStaleness = maxStaleness,
-            At = arguments.GetValue(_at),
-        };
+        var range = _state.Read(arguments, _range.Read(arguments, arguments.GetValue(_isBase64)));
         var listing = new RecordListing(withValues, keysOnly, arguments.GetValue(_limit));
         await listing.WriteAsync(session, range, cancellationToken);
         if (listing.LostBuckets == 0)

@@ -2,11 +2,11 @@ using System.CommandLine;
 using OrleansStore.Cli.Commands;
 using OrleansStore.Cli.Inputs;
 using OrleansStore.Cli.Keys;
-using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Rendering;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Cli.Transactions;
 using OrleansStore.Client;
+using WireNames = OrleansStore.Contract.WireNames;
 
 namespace OrleansStore.Cli.Records;
 
@@ -23,7 +23,7 @@ internal sealed class TxnCommand : CliCommand
         The file has this form, with percent-encoded keys and base64 values:
           {"guards": [{"key": "a", "revision": 4}], "then": [{"put": {"key": "a", "text": "new"}}, {"delete": {"key": "b"}}]}
         A guard tests "revision", "exists" or "value". A put has "value" or "text", and optionally "contentType" and either "ttl" or "expires".
-        The file can also use "if", "else", gets and increments, as in the HTTP API.
+        The file can also use "if", "else", gets, increments and ranges with "start" and "end", as in the HTTP API.
         """;
 
     private readonly Argument<string?> _file = new("file")
@@ -43,6 +43,7 @@ internal sealed class TxnCommand : CliCommand
             "ostore txn --if-absent '{alice}sent' --put '{alice}sent=1' --put '{alice}last=bob'",
             "ostore txn --if-value alice=100 --if-value bob=20 --put alice=90 --put bob=30",
             "ostore txn --if-revision '{alice}sent=4' --put '{alice}sent=2' --delete '{alice}draft'",
+            "ostore txn --delete-prefix '{cart-7}/' --put '{cart-7}/piano=1'",
             "ostore txn transaction.json --idempotency-key move-17",
             "ostore txn - --output json < transaction.json")
     {
@@ -74,14 +75,13 @@ internal sealed class TxnCommand : CliCommand
     private static ExitCode ReportApplied(CliSession session, WriteReport report, Transaction transaction, WriteOutcome.Applied applied)
     {
         var steps = (applied.Succeeded ? transaction.Operations : transaction.Otherwise)
-            .Select((operation, i) =>
-                new Step(operation.Key, ChoiceOf<OperationOutcome>.WordOf(applied.Operations[i]), applied.Results.IsEmpty ? default : applied.Results[i]))
+            .Select((operation, i) => new Step(operation, WireNames.Of(applied.Operations[i]), applied.Results.IsEmpty ? default : applied.Results[i]))
             .ToList();
-        foreach (var (key, _, result) in steps.Where(static step => step.Result.HasMore || step.Result.IsCompacted))
+        foreach (var (operation, _, result) in steps.Where(static step => step.Result.HasMore || step.Result.IsCompacted))
         {
             session.Notify(result.HasMore
-                ? $"ostore: The get of {KeyText.Show(key)} is incomplete: it stopped after {result.Items.Length} records. Raise its limit, or use scan."
-                : $"ostore: The result of the get of {KeyText.Show(key)} is missing: the transaction was repeated, and the store no longer has it.");
+                ? $"ostore: The get of {NameOf(operation)} is incomplete: it stopped after {result.Items.Length} records. Raise its limit, or use scan."
+                : $"ostore: The result of the get of {NameOf(operation)} is missing: the transaction was repeated, and the store no longer has it.");
         }
 
         var summary = !applied.Succeeded ? "a guard does not hold: committed the else branch" : steps.Count > 0 ? "committed" : "all guards hold";
@@ -89,13 +89,15 @@ internal sealed class TxnCommand : CliCommand
         return report.Applied(applied, details, steps.SelectMany(static step => step.ToLines()).Append(WriteReport.WithRevision(summary, applied)));
     }
 
-    private sealed record Step(StoreKey Key, string Outcome, Client.StepOutcome Result)
+    private static string NameOf(Operation operation) => ParsedTransaction.Show(operation.Key, operation.Range);
+
+    private sealed record Step(Operation Operation, string Outcome, Client.StepOutcome Result)
     {
         public IEnumerable<string> ToLines() => Result.Items.Select(static item => $"  {KeyText.Show(item.Key)} = {TerminalText.Plain(item.GetText())}")
-            .Prepend($"{Outcome} {KeyText.Show(Key)}{(Result.Number is { } number ? $": {number}" : "")}");
+            .Prepend($"{Outcome} {NameOf(Operation)}{(Result.Number is { } number ? $": {number}" : "")}");
 
         public StepOutput ToOutput() => new(
-            KeyText.Encode(Key),
+            KeyText.Encode(Operation.Key),
             Outcome,
             Result.Number,
             Result.HasMore ? true : null,

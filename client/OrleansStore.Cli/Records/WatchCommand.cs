@@ -17,6 +17,9 @@ internal sealed class WatchCommand : CliCommand
     private readonly Option<bool> _initial = NewOption.Flag("--initial", "Print the existing records first.");
     private readonly Option<bool> _previous = NewOption.Flag("--previous", "Also print the record as it was before each change.");
     private readonly Option<string?> _from = NewOption.Text("--from", "TOKEN", "Resume an earlier watch after the event with this \"token\" in its JSON.");
+    private readonly Option<ulong?> _revision = NewOption.Number<ulong>(
+        "--revision", "REVISION", "Start with the changes of this revision. The keys must share a {partition key}, or the keyspace must have one bucket.");
+
     private readonly Option<int?> _count = CountOption.CreateOptional("--count", "Stop after this many changes. Default: no limit.", 1, int.MaxValue);
 
     public WatchCommand(CommandRunner runner)
@@ -27,16 +30,24 @@ internal sealed class WatchCommand : CliCommand
             "ostore watch greeting",
             "ostore watch --prefix orders/ --initial",
             "ostore watch --prefix orders/ --output json",
+            "ostore watch --prefix '{cart-7}/' --revision 42",
             "ostore watch greeting --count 1")
     {
         _key = new KeyArgument(this, isOptional: true);
-        this.AddAll(_prefix, _initial, _previous, _from, _count);
+        this.AddAll(_prefix, _initial, _previous, _from, _revision, _count);
     }
 
     protected override async Task<ExitCode> RunAsync(CliSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
+        var first = RevisionOption.Read(arguments, _revision);
+        if (first is not null)
+        {
+            arguments.Refuse("with --revision, which already says where the watch starts", _initial, _from);
+        }
+
         var request = ReadRange(arguments) with
         {
+            FromRevision = first ?? Revision.None,
             Initial = arguments.GetValue(_initial),
             IncludePrevious = arguments.GetValue(_previous),
             From = arguments.GetValue(_from)

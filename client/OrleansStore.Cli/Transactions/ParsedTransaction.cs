@@ -11,6 +11,11 @@ internal sealed record ParsedTransaction(Transaction Transaction, ImmutableArray
     /// <summary>The key of the first operation, or else of the first guard. Messages use it to identify the transaction.</summary>
     public StoreKey Key => Transaction.Operations.Length > 0 ? Transaction.Operations[0].Key : Transaction.Guards[0].Key;
 
+    /// <summary>Names the key, the prefix or the range of a guard or an operation.</summary>
+    public static string Show(StoreKey key, KeyRange? range) =>
+        range is not { } keys || (!keys.Start.IsEmpty && keys == KeyRange.Of(keys.Namespace, keys.Start)) ? KeyText.Show(key)
+        : $"[{ShowBound(keys.Start)}, {ShowBound(keys.End)})";
+
     /// <summary>Returns a sentence that names the failed guard.</summary>
     /// <param name="index">The index among the guards of <see cref="Transaction"/>, or null if the store did not report it.</param>
     public string Describe(int? index)
@@ -31,6 +36,8 @@ internal sealed record ParsedTransaction(Transaction Transaction, ImmutableArray
             GuardKind.Compare or GuardKind.CompareRange => "satisfies the comparison",
             _ => "has the given value",
         };
-        return $"Guard {Places[failed]} does not hold. It requires that {KeyText.Show(guard.Key)} {requirement}.";
+        return $"Guard {Places[failed]} does not hold. It requires that {Show(guard.Key, guard.Range)} {requirement}.";
     }
+
+    private static string ShowBound(ReadOnlyMemory<byte> bound) => bound.IsEmpty ? "" : KeyText.Show(new StoreKey(NamespaceId.Default, bound));
 }

@@ -14,6 +14,7 @@ internal sealed class TransactionOptions
     private readonly Option<string[]> _value = Create("--if-value", "KEY=TEXT", "Only if this key has this value, as UTF-8.");
     private readonly Option<string[]> _put = Create("--put", "KEY=TEXT", "Put this value, as UTF-8. Write = in a key as %3D.");
     private readonly Option<string[]> _delete = Create("--delete", "KEY", "Delete this key.");
+    private readonly Option<string[]> _deletePrefix = Create("--delete-prefix", "KEY", "Delete all keys with this prefix, before the puts.");
 
     public TransactionOptions(Command command)
     {
@@ -23,7 +24,7 @@ internal sealed class TransactionOptions
         }
     }
 
-    private IEnumerable<Option<string[]>> All => [_exists, _absent, _revision, _value, _put, _delete];
+    private IEnumerable<Option<string[]>> All => [_exists, _absent, _revision, _value, _put, _delete, _deletePrefix];
 
     /// <summary>Whether any of them is given.</summary>
     public bool AreGiven(ParseResult arguments) => All.Any(option => Values(arguments, option).Length > 0);
@@ -41,6 +42,7 @@ internal sealed class TransactionOptions
         ];
         Operation[] operations =
         [
+            .. Values(arguments, _deletePrefix).Select(text => Operation.DeleteRange(KeyRange.Of(NamespaceId.Default, KeyText.Parse(text).Bytes))),
             .. Values(arguments, _put).Select(text => Pair(_put, text)).Select(pair => Operation.Put(pair.Key, Encoding.UTF8.GetBytes(pair.Text))),
             .. Values(arguments, _delete).Select(text => Operation.Delete(KeyText.Parse(text))),
         ];

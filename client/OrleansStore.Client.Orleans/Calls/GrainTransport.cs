@@ -1,5 +1,7 @@
 using OrleansStore.Client.Deletions;
 using OrleansStore.Client.Pipeline;
+using OrleansStore.Grains.Abstractions;
+using OrleansStore.Grains.Abstractions.Requests;
 
 namespace OrleansStore.Client.Orleans.Calls;
 
@@ -22,6 +24,7 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
             get.Return<T>(store.InKeyspace(keyspace).GetOutcomeAsync(get.Key, get.Id, get.Options! with { Keyspace = null }, cancellationToken)),
         Request.GetOutcome get => get.Return<T>(GetOutcomeAsync(get, cancellationToken)),
         Request.DeletePrefix delete => delete.Return<T>(DeletePrefixAsync(delete, cancellationToken)),
+        Request.Count count => count.Return<T>(CountAsync(count.Options, cancellationToken)),
         _ => _coordination.ExecuteAsync(request, cancellationToken),
     };
 
@@ -32,6 +35,20 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
         Request.Watch watch => (IAsyncEnumerable<T>)new GrainWatch(client.Routers, client.Retries, watch.Target).RunAsync(cancellationToken),
         _ => _coordination.StreamAsync(request, cancellationToken),
     };
+
+    private static ScanRequest ScanOf(ScanOptions options, ReadOnlyMemory<byte> start) => new(
+        NamespaceId.Default, options.Prefix, start, options.End, options.PageSize, includeValues: options.IncludeValues, consistency: options.Consistency)
+    {
+        Moment = options.Moment,
+    };
+
+    private ValueTask<RecordCount> CountAsync(ScanOptions options, CancellationToken cancellationToken) => client.RunAsync(
+        new CountRecords(
+            ScanOf(options, options.Start),
+            RouterClient.TermsOf(options.Consistency, options.MaxStaleness, options.Seen) ?? new ReadTerms { Consistency = options.Consistency }),
+        static (router, count, time) => router.ExecuteAsync(count, time),
+        static (count, answer) => Verdicts.OfPage(count.Scan, answer.Page, new RecordCount(answer.Count, answer.Revision)),
+        options.Timeout, options.Seen, cancellationToken: cancellationToken);
 
     private ValueTask<StoreItem?> GetAsync(Request.Get request, CancellationToken cancellationToken) => client.RunAsync(
         (request.Key, Options: request.Options ?? ReadOptions.Default),
@@ -68,12 +85,7 @@ internal sealed class GrainTransport(IForwardingStore store, RouterClient client
     private async ValueTask<(IReadOnlyList<StoreItem> Items, ReadOnlyMemory<byte>? Next)> ReadPageAsync(
         ScanOptions options, ReadOnlyMemory<byte> start, CancellationToken cancellationToken)
     {
-        var scan = new ScanRequest(
-            NamespaceId.Default, options.Prefix, start, options.End, options.PageSize, includeValues: options.IncludeValues, consistency: options.Consistency)
-        {
-            Moment = options.Moment,
-        };
-        var page = await client.ReadPageAsync(scan, options, options.MaxStaleness, cancellationToken);
+        var page = await client.ReadPageAsync(ScanOf(options, start), options, options.MaxStaleness, cancellationToken);
         if (page.IncompleteBuckets > 0)
         {
             options.OnHistoryGap?.Invoke(new HistoryGap(page.IncompleteBuckets, page.OldestTime));

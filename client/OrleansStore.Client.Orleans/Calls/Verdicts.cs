@@ -16,14 +16,16 @@ internal static class Verdicts
         _ => NotServed<StoreItem?>(result.Status == ReadStatus.Throttled, result.RetryAfter),
     };
 
-    public static Attempt<ScanAnswer> OfPage(ScanRequest request, ScanAnswer page) => page.Status switch
+    public static Attempt<ScanAnswer> OfPage(ScanRequest request, ScanAnswer page) => OfPage(request, page, page);
+
+    public static Attempt<T> OfPage<T>(ScanRequest request, ScanAnswer page, T result) => page.Status switch
     {
-        ReadStatus.Found => Attempt<ScanAnswer>.Answered(page),
-        ReadStatus.Compacted => Refused<ScanAnswer>(
+        ReadStatus.Found => Attempt<T>.Answered(result),
+        ReadStatus.Compacted => Refused<T>(
             ErrorCode.Compacted,
             $"The history reaches back only to {(request.Moment.Time is null ? $"revision {page.OldestRevision}" : $"{page.OldestTime}")}."),
-        ReadStatus.NotReached => Refused<ScanAnswer>(ErrorCode.BadRequest, "The bucket has not reached the requested revision yet."),
-        _ => NotServed<ScanAnswer>(page.Status == ReadStatus.Throttled, page.RetryAfter),
+        ReadStatus.NotReached => Refused<T>(ErrorCode.BadRequest, "The bucket has not reached the requested revision yet."),
+        _ => NotServed<T>(page.Status == ReadStatus.Throttled, page.RetryAfter),
     };
 
     public static Attempt<OutcomeResult> OfOutcome(OutcomeResult result) => result.Status switch
@@ -60,7 +62,7 @@ internal static class Verdicts
     /// <summary>Classifies a status that does not map to a write outcome.</summary>
     public static Attempt<T> OfFailedWrite<T>(WriteStatus status, TimeSpan? retryAfter) => status switch
     {
-        WriteStatus.RangeTooLarge => Refused<T>(ErrorCode.RangeTooLarge, "A compared or counted range has too many records. Nothing was changed."),
+        WriteStatus.RangeTooLarge => Refused<T>(ErrorCode.RangeTooLarge, "A range that is compared, counted or read is too large. Nothing was changed."),
         WriteStatus.NotANumber => Refused<T>(ErrorCode.NotANumber, "The record to increment does not contain a number. Nothing was changed."),
         WriteStatus.LockLost => Refused<T>(ErrorCode.LockLost, "The lock that protects the write is lost. Nothing was changed."),
         WriteStatus.LockHeld => Refused<T>(ErrorCode.LockHeld, "Another caller holds the lock."),

@@ -27,6 +27,7 @@ internal sealed class HttpTransport(IForwardingStore store, CallEnvironment envi
         Request.GetOutcome get => get.Return<T>(
             environment.RunAsync(RecordCalls.GetOutcome(HttpLimits.Check(get.Key), get.Id, get.Options?.FirstSentTime), get.Options, cancellationToken)),
         Request.DeletePrefix delete => delete.Return<T>(DeletePrefixAsync(delete, cancellationToken)),
+        Request.Count count => count.Return<T>(environment.RunAsync(ScanCall.Count(count.Options), count.Options, cancellationToken)),
         Request.TakeLock take => take.Return<T>(TakeLockAsync(take, cancellationToken)),
         Request.KeepLock keep => keep.Return<T>(environment.KeepAliveAsync(LockCalls.Keep(keep.Token), keep.Timeout, cancellationToken)),
         Request.ReleaseLock release => release.Return<T>(ReleaseLockAsync(release, cancellationToken)),

@@ -20,6 +20,7 @@ internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) :
         Request.GetOutcome get => get.Return<T>(Next.ExecuteAsync(get with { Key = space.Qualify(get.Key) }, cancellationToken)),
         Request.DeletePrefix delete =>
             delete.Return<T>(Next.ExecuteAsync(delete with { Prefix = Bound(delete.Prefix, StoreLimits.MaxKeyBytes) }, cancellationToken)),
+        Request.Count count => count.Return<T>(Next.ExecuteAsync(new Request.Count(Qualify(count.Options)), cancellationToken)),
         Request.TakeLock take => take.Return<T>(Next.ExecuteAsync(take with { Name = space.Qualify(take.Name) }, cancellationToken)),
         Request.FindLock find => find.Return<T>(Next.ExecuteAsync(find with { Name = space.Qualify(find.Name) }, cancellationToken)),
         Request.FindLease find => find.Return<T>(FindLeaseAsync(find, cancellationToken)),
@@ -63,15 +64,9 @@ internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) :
 
     private async IAsyncEnumerable<StoreItem> ScanOwnAsync(ScanOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var qualified = options with
+        await foreach (var item in Next.StreamAsync(new Request.Scan(Qualify(options)), cancellationToken).ConfigureAwait(options.HasCallback))
         {
-            Prefix = Bound(options.Prefix, StoreLimits.MaxKeyBytes),
-            Start = options.Start.IsEmpty ? default : Bound(options.Start, StoreLimits.MaxKeyBytes + 1),
-            End = options.End.IsEmpty ? default : Bound(options.End, StoreLimits.MaxKeyBytes + 1),
-        };
-        await foreach (var item in Next.StreamAsync(new Request.Scan(qualified), cancellationToken).ConfigureAwait(options.HasCallback))
-        {
-            // A key equal to the prefix is outside the namespace, whose keys have at least one more byte.
+            // An application's own store may ignore the start.
             if (item.Key.Bytes.Length > space.Prefix.Length)
             {
                 yield return item with { Key = space.Strip(item.Key) };
@@ -90,6 +85,7 @@ internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) :
         qualified = qualified with
         {
             From = request.From,
+            FromRevision = request.FromRevision,
             Initial = request.Initial,
             IncludeValues = request.IncludeValues,
             IncludePrevious = request.IncludePrevious,
@@ -125,8 +121,26 @@ internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) :
     private StepOutcome Strip(StepOutcome result) =>
         result.Items.IsEmpty ? result : result with { Items = [.. result.Items.Select(item => item with { Key = space.Strip(item.Key) })] };
 
+    private ScanOptions Qualify(ScanOptions options) => options with
+    {
+        Prefix = Bound(options.Prefix, StoreLimits.MaxKeyBytes),
+        Start = StartAt(options.Start),
+        End = options.End.IsEmpty ? default : Bound(options.End, StoreLimits.MaxKeyBytes + 1),
+    };
+
+    private KeyRange Qualify(KeyRange range) =>
+        KeyRange.Of(range.Namespace, space.Prefix, StartAt(range.Start), range.End.IsEmpty ? default : Bound(range.End, StoreLimits.MaxKeyBytes + 1));
+
+    // A key equal to the prefix is outside the namespace, whose keys have at least one more byte.
+    private byte[] StartAt(ReadOnlyMemory<byte> start) => start.IsEmpty ? space.Join([0]) : Bound(start, StoreLimits.MaxKeyBytes + 1);
+
     private Guard Qualify(Guard guard)
     {
+        if (guard.Range is { } range)
+        {
+            return guard.Over(Qualify(range));
+        }
+
         if (guard.Kind == GuardKind.HoldsLock)
         {
             // The token already contains the full name of the lock.
@@ -153,6 +167,7 @@ internal sealed class NamespaceInterceptor(IStore store, StoreNamespace space) :
 
     private Operation Qualify(Operation operation) => operation.Kind == OperationKind.Lock
         ? throw new ArgumentException($"An operation of kind {operation.Kind} cannot be used in a namespace.", nameof(operation))
+        : operation.Range is { } range ? operation.Over(Qualify(range))
         : operation.Key.Namespace.BelongsToFiles ? Qualify(operation.ToStep()).ToOperation()
         : operation.WithKey(space.Qualify(operation.Key)).In(null);
 

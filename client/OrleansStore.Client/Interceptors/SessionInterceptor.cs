@@ -23,6 +23,7 @@ internal sealed class SessionInterceptor(IStore store, StorePosition position) :
             get.Return<T>(Next.ExecuteAsync(get with { Options = (get.Options ?? new()) with { Seen = position } }, cancellationToken)),
         Request.DeletePrefix delete =>
             delete.Return<T>(Next.ExecuteAsync(delete with { Options = delete.Options with { Seen = position } }, cancellationToken)),
+        Request.Count count => count.Return<T>(Next.ExecuteAsync(new Request.Count(Track(count.Options)), cancellationToken)),
         Request.TakeLock take => take.Return<T>(TakeLockAsync(take, cancellationToken)),
         Request.KeepLock keep => keep.Return<T>(KeepLockAsync(keep, cancellationToken)),
         Request.ReleaseLock release => release.Return<T>(ReleaseLockAsync(release, cancellationToken)),

@@ -13,6 +13,7 @@ internal sealed class CustomStoreTransport(IStore store) : ITransport
         Request.Commit commit => commit.Return<T>(store.CommitAsync(commit.Transaction, commit.Options, cancellationToken)),
         Request.GetOutcome get => get.Return<T>(store.GetOutcomeAsync(get.Key, get.Id, get.Options, cancellationToken)),
         Request.DeletePrefix delete => delete.Return<T>(store.DeletePrefixAsync(delete.Prefix, delete.Options, cancellationToken)),
+        Request.Count count => count.Return<T>(CountAsync(count.Options, cancellationToken)),
         Request.TakeLock take => take.Return<T>(Locks.TakeLockAsync(take.Name, take.Options, take.Waits, take.Timeout, cancellationToken)),
         Request.KeepLock keep => keep.Return<T>(Locks.KeepLockAsync(keep.Token, keep.Timeout, cancellationToken)),
         Request.ReleaseLock release => release.Return<T>(Locks.ReleaseLockAsync(release.Token, release.Timeout, cancellationToken)),
@@ -34,4 +35,16 @@ internal sealed class CustomStoreTransport(IStore store) : ITransport
         Request.ListLeases => (IAsyncEnumerable<T>)Leases.ScanLeasesAsync(cancellationToken),
         _ => throw new NotSupportedException($"{store.GetType().Name} does not support the request {request.GetType().Name}."),
     };
+
+    // IStore has no method that counts.
+    private async ValueTask<RecordCount> CountAsync(ScanOptions options, CancellationToken cancellationToken)
+    {
+        var count = 0L;
+        await foreach (var _ in store.ScanAsync(options with { IncludeValues = false }, cancellationToken).ConfigureAwait(false))
+        {
+            count++;
+        }
+
+        return new RecordCount(count, options.Revision);
+    }
 }

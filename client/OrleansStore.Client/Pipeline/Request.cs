@@ -30,9 +30,18 @@ internal static class Request
 
     public sealed record Scan(ScanOptions Options) : StreamRequest<StoreItem>;
 
+    public sealed record Count(ScanOptions Options) : UnaryRequest<RecordCount>
+    {
+        public ScanOptions Options { get; } = Options.OnlyDeleted || Options.Consistency == ReadConsistency.Uncommitted
+            ? throw new ArgumentException("Deleted and uncommitted records cannot be counted. Scan them instead.")
+            : Options;
+    }
+
     public sealed record Watch(WatchRequest Target) : StreamRequest<WatchEvent>
     {
-        public WatchRequest Target { get; } = Arguments.NotNull(Target, "request");
+        public WatchRequest Target { get; } = Arguments.NotNull(Target, "request") is { Initial: true, FromRevision.Value: > 0 }
+            ? throw new ArgumentException("A watch either starts at a revision or lists the current records first. Set only one of the two.")
+            : Target;
     }
 
     // Locks

@@ -41,7 +41,7 @@ internal readonly struct PastReader(RecordReader records, HistoryView history, R
         var shown = request.Moment.ShowsDeleted ? past.Deleted() : past.Range(request);
         return new PageRead(ReadStatus.Found, moment, PageCollector.Collect(shown, request, page))
         {
-            Totals = !request.IncludeTotals ? null : Totals(request.Moment.ShowsDeleted ? shown.Count() : past.CountIn(range)),
+            Totals = request.IncludeTotals ? Totals(past.CountIn(range)) : null,
         };
     }
 

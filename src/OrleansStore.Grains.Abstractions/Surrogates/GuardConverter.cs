@@ -6,6 +6,9 @@ namespace OrleansStore.Grains.Abstractions.Surrogates;
 [RegisterConverter]
 internal sealed class GuardConverter : IConverter<Guard, GuardSurrogate>
 {
+    // The kind of a comparison with bounds. A silo of release 0.2 refuses it, where it would otherwise take the start for a prefix.
+    private const GuardKind BoundedCompare = (GuardKind)(0x80 | (int)GuardKind.CompareRange);
+
     public Guard ConvertFromSurrogate(in GuardSurrogate surrogate) =>
         surrogate.Kind switch
         {
@@ -21,18 +24,22 @@ internal sealed class GuardConverter : IConverter<Guard, GuardSurrogate>
             GuardKind.CompareRange when surrogate.Field == CompareField.Value => Guard.CompareRange(surrogate.Key, surrogate.Operator, surrogate.Value),
             GuardKind.CompareRange when surrogate.Field == CompareField.Lease => Guard.CompareRangeLease(surrogate.Key, surrogate.Operator, LeaseOf(surrogate)),
             GuardKind.CompareRange => Guard.CompareRange(surrogate.Key, surrogate.Field, surrogate.Operator, surrogate.Number),
+            BoundedCompare => ConvertFromSurrogate(surrogate with { Kind = GuardKind.CompareRange })
+                .Over(new KeyRange(surrogate.Key.Namespace, surrogate.Start, surrogate.End)),
             _ => throw new CorruptionException($"a message has a guard of kind {(byte)surrogate.Kind}"),
         };
 
     public GuardSurrogate ConvertToSurrogate(in Guard value) => new()
     {
-        Kind = value.Kind,
+        Kind = value.Range is null ? value.Kind : BoundedCompare,
         Key = value.Key,
         Revisions = [.. value.Revisions.Select(static revision => revision.Value)],
         Value = value.Value.AsArray(),
         Field = value.Field,
         Operator = value.Operator,
         Number = value.Number,
+        Start = value.Range?.Start.AsArray(),
+        End = value.Range?.End.AsArray(),
     };
 
     private static LeaseId? LeaseOf(in GuardSurrogate surrogate) =>

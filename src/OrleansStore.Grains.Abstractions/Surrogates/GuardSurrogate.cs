@@ -24,4 +24,10 @@ internal struct GuardSurrogate
 
     [Id(6)]
     public ulong Number;
+
+    [Id(7)]
+    public byte[]? Start;
+
+    [Id(8)]
+    public byte[]? End;
 }

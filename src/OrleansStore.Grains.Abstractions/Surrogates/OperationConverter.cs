@@ -7,6 +7,10 @@ internal sealed class OperationConverter : IConverter<Operation, OperationSurrog
     // The kind of an increment with an expiry. A silo of release 0.2 refuses it, where it would otherwise ignore the expiry.
     private const OperationKind ExpiringIncrement = (OperationKind)(0x80 | (int)OperationKind.Increment);
 
+    // The kinds of steps with bounds. A silo of release 0.2 refuses them, where it would otherwise take the start for a prefix.
+    private const OperationKind BoundedGet = (OperationKind)(0x80 | (int)OperationKind.GetRange);
+    private const OperationKind BoundedDelete = (OperationKind)(0x80 | (int)OperationKind.DeleteRange);
+
     public Operation ConvertFromSurrogate(in OperationSurrogate surrogate) =>
         surrogate.Kind switch
         {
@@ -16,6 +20,8 @@ internal sealed class OperationConverter : IConverter<Operation, OperationSurrog
             OperationKind.Get => Operation.Get(surrogate.Key),
             OperationKind.GetRange => surrogate.Limit == 0 ? Operation.CountRange(surrogate.Key) : Operation.GetRange(surrogate.Key, surrogate.Limit),
             OperationKind.DeleteRange => Operation.DeleteRange(surrogate.Key, surrogate.Limit),
+            BoundedGet => surrogate.Limit == 0 ? Operation.CountRange(RangeOf(surrogate)) : Operation.GetRange(RangeOf(surrogate), surrogate.Limit),
+            BoundedDelete => Operation.DeleteRange(RangeOf(surrogate)),
             OperationKind.Increment or ExpiringIncrement =>
                 Operation.Increment(surrogate.Key, surrogate.By, surrogate.Min, surrogate.Max).WithInitialExpiry(ExpiryOf(surrogate)),
             _ => throw new CorruptionException($"a message has an operation of kind {(byte)surrogate.Kind}"),
@@ -23,7 +29,13 @@ internal sealed class OperationConverter : IConverter<Operation, OperationSurrog
 
     public OperationSurrogate ConvertToSurrogate(in Operation value) => new()
     {
-        Kind = value is { Kind: OperationKind.Increment, Expiry.Kind: not ExpiryKind.Never } ? ExpiringIncrement : value.Kind,
+        Kind = value switch
+        {
+            { Kind: OperationKind.Increment, Expiry.Kind: not ExpiryKind.Never } => ExpiringIncrement,
+            { UpperFlags: > 0 } => throw new ArgumentException("Wide flags can only be written over HTTP.", nameof(value)),
+            { Range: not null } => value.IsRead ? BoundedGet : BoundedDelete,
+            _ => value.Kind,
+        },
         Key = value.Key,
         Value = value.Value.AsArray(),
         ContentType = value.ContentType,
@@ -36,7 +48,11 @@ internal sealed class OperationConverter : IConverter<Operation, OperationSurrog
         By = value.By,
         Min = value.Min,
         Max = value.Max,
+        Start = value.Range?.Start.AsArray(),
+        End = value.Range?.End.AsArray(),
     };
+
+    private static KeyRange RangeOf(in OperationSurrogate surrogate) => new(surrogate.Key.Namespace, surrogate.Start, surrogate.End);
 
     private static Expiry ExpiryOf(in OperationSurrogate surrogate) => surrogate.Expiry switch
     {

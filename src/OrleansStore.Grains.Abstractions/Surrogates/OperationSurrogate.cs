@@ -42,4 +42,10 @@ internal struct OperationSurrogate
 
     [Id(12)]
     public long Max;
+
+    [Id(13)]
+    public byte[]? Start;
+
+    [Id(14)]
+    public byte[]? End;
 }

@@ -19,7 +19,7 @@ internal sealed class WatchRequestConverter : IConverter<WatchRequest, WatchRequ
         Prefix = value.Prefix.AsArray(),
         Start = value.Range.Start.AsArray(),
         End = value.Range.End.AsArray(),
-        From = value.From,
+        From = RevisionToken.StartOf(value),
         Initial = value.Initial,
         IncludeValues = value.IncludeValues,
         IncludePrevious = value.IncludePrevious,

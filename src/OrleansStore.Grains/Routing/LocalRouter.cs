@@ -149,6 +149,7 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
     {
         return envelope switch
         {
+            CountRecords count => await RunAsync(new ScanPageRequest(count.Scan.ToCount()), timeout, count.Terms, CountOf, new CountedRecords(NoPage)),
             AcquireLock acquire => await WriteStepAsync(
                 new AcquireLockRequest(KeyspaceName, acquire.Name, acquire.TimeToLive, acquire.Identity, TimeProvider.System)
                 {
@@ -236,6 +237,9 @@ internal sealed class LocalRouter(StoreEngine engine, string? keyspace, GrainCre
         "grain call", ActivityKind.Server, StoreActivities.ParentOf(TraceParent.Current), engine.Store.Datacenter, isExplained: false, TimeProvider.System);
 
     private static StoreReply<T> WithoutBucket<T>(T result) => new(default, RequestId.None, result);
+
+    private static StoreReply<CountedRecords> CountOf(ScanReply reply) =>
+        WithoutBucket(new CountedRecords(PageOf(reply with { Records = [] }).Result, reply.Totals?.Count ?? 0, reply.CountedAt));
 
     // A scan answer cannot report a gap, so a page with lost buckets counts as not served.
     private static StoreReply<ScanAnswer> PageOf(ScanReply reply) => WithoutBucket(reply.LostBuckets > 0 ? NoPage : new ScanAnswer

@@ -36,6 +36,11 @@ internal static class JsonText
         {
             writer.WriteNumber("flags"u8, record.Flags);
         }
+
+        if (record.WideFlags > uint.MaxValue)
+        {
+            writer.WriteNumber("wideFlags"u8, record.WideFlags);
+        }
     }
 
     /// <summary>Writes the members that every response to a write contains.</summary>

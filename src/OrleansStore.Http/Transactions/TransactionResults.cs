@@ -72,7 +72,8 @@ internal static class TransactionResults
 
         if (step.Number is { } number)
         {
-            stream.Writer.WriteNumber(outcome == OperationOutcome.Incremented ? "value"u8 : "count"u8, number);
+            stream.Writer.WriteNumber(
+                outcome switch { OperationOutcome.Incremented => "value"u8, OperationOutcome.RangeDeleted => "deleted"u8, _ => "count"u8 }, number);
             return;
         }
 

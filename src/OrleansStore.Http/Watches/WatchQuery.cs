@@ -14,7 +14,7 @@ internal readonly record struct WatchQuery(WatchRequest Request, TimeSpan? Wait,
     private const int MinHeartbeatMilliseconds = 1_000;
     private const int MaxHeartbeatMilliseconds = 30_000;
 
-    private static readonly string[] Names = ["key", "prefix", "start", "end", "from", "initial", "values", "previous", "wait", "files"];
+    private static readonly string[] Names = ["key", "prefix", "start", "end", "from", "initial", "values", "previous", "wait", "files", "revision"];
 
     /// <summary>Reads a query. A parameter with an empty value counts as not given.</summary>
     /// <param name="exchange">The request. Its Last-Event-ID header overrides the query, because a reconnecting browser repeats the original query.</param>
@@ -34,6 +34,9 @@ internal readonly record struct WatchQuery(WatchRequest Request, TimeSpan? Wait,
         var request = keys with
         {
             From = exchange.Headers[HeaderNames.LastEventId] is [{ Length: > 0 } id, ..] ? id : query.NonEmpty(4),
+            FromRevision = MomentText.TryRead(query.NonEmpty(10), time: null, deleted: null, out var moment, out var problem)
+                ? moment.Revision
+                : throw new ProblemException(problem),
             Initial = query.Flag(5, Names[5]) ?? false,
 
             // The value of a name is the description of its file.

@@ -1,6 +1,7 @@
 using OrleansStore.Service.Pipeline;
 using OrleansStore.Service.Routing.Access;
 using OrleansStore.Service.Routing.Keyspaces;
+using OrleansStore.Service.Routing.Transactions;
 
 namespace OrleansStore.Service.Requests;
 
@@ -63,7 +64,9 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
             await router.RequireLevel3Async("A lease of more than one day, of etcd or of Consul", cancellationToken);
         }
 
-        _plan = await router.PlanWriteAsync(transaction, cancellationToken);
+        _plan = await (transaction.NeedsOrdering
+            ? router.PlanOrderedAsync(OrderedTranslation.Translate(transaction), cancellationToken)
+            : router.PlanWriteAsync(transaction, cancellationToken));
     }
 
     public override void RequireAccess(AccessCheck access)
@@ -71,7 +74,7 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
         access.OwnId(identity.Id);
         if (_plan.Keyspaces is null)
         {
-            RequireAccess(access.In(_plan.Router.CheckedKeyspace), _plan.Transaction);
+            RequireAccess(access.In(_plan.Router.CheckedKeyspace), transaction.NeedsOrdering ? transaction : _plan.Transaction);
         }
 
         foreach (var (router, steps) in _plan.Keyspaces ?? [])
@@ -94,7 +97,7 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
     }
 
     public override ValueTask<StoreReply<WriteResult>> RouteAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken) =>
-        _plan.Router.WriteAsync(_plan, identity, context, cancellationToken);
+        transaction.NeedsOrdering ? WriteOrderedAsync(context, cancellationToken) : _plan.Router.WriteAsync(_plan, identity, context, cancellationToken);
 
     public override string StatusOf(StoreReply<WriteResult> result) => result.Result.Status.ToString();
 
@@ -103,6 +106,12 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
         : _plan.Router.TryTakeQuota(_plan.Transaction);
 
     protected override StoreReply<WriteResult> Throttled(KeyspaceRouter router) => new(_plan.Bucket, identity.Id, router.ThrottledWrite());
+
+    private async ValueTask<StoreReply<WriteResult>> WriteOrderedAsync(RequestContext context, CancellationToken cancellationToken)
+    {
+        var reply = await _plan.Router.WriteAsync(_plan, identity, context, cancellationToken);
+        return reply with { Result = OrderedTranslation.TranslateBack(transaction, reply.Result) };
+    }
 
     private static void RequireAccess(AccessCheck access, Transaction steps)
     {
@@ -125,7 +134,7 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
                 access.HeldLock(guard.Key);
                 break;
             case GuardKind.CompareRange:
-                access.Records(StoreAction.Scan, guard.Key.Namespace, guard.Key.Bytes);
+                access.Records(StoreAction.Scan, guard.Range ?? KeyRange.Of(guard.Key.Namespace, guard.Key.Bytes));
                 break;
             default:
                 access.Record(StoreAction.Read, guard.Key);
@@ -143,7 +152,7 @@ internal sealed class CommitRequest(Transaction transaction, RequestIdentity ide
 
         if (step.Kind is OperationKind.GetRange or OperationKind.DeleteRange)
         {
-            access.Records(step.IsRead ? StoreAction.Scan : StoreAction.DeleteRange, step.Key.Namespace, step.Key.Bytes);
+            access.Records(step.IsRead ? StoreAction.Scan : StoreAction.DeleteRange, step.Range ?? KeyRange.Of(step.Key.Namespace, step.Key.Bytes));
             return;
         }
 

@@ -22,6 +22,10 @@ internal sealed class ScanPageRequest(ScanRequest scan) : DataRequest<ScanReply>
         {
             await router.RequireFilesAsync(cancellationToken);
         }
+        else if (scan.IncludeTotals)
+        {
+            await router.RequireLevel3Async("Counting records", cancellationToken);
+        }
     }
 
     public override void RequireAccess(AccessCheck access) =>

@@ -84,6 +84,25 @@ public sealed class RangeRightsTests : IDisposable
         Assert.Equal(ReadStatus.Found, _store.Execute(_app, Get("app/1")).Result.Status);
     }
 
+    [Theory]
+    [InlineData("app/1", "app0", true)]
+    [InlineData("app/1", "app1", false)]
+    [InlineData("app/1", "", false)]
+    [InlineData("", "app/2", false)]
+    public void RangeWithBounds_NeedsTheRightOnAllItsKeys_NotOnlyOnItsStart(string start, string end, bool isAllowed)
+    {
+        var range = KeyRange.Between(start, end);
+
+        Check(new CommitRequest(new([Guard.CompareRange(range, CompareField.Count, CompareOperator.Equal, 2)], []), default));
+        Check(new CommitRequest(new([Guard.Exists(Key("app/1"))], [], otherwise: [Operation.DeleteRange(range)]), default));
+        Check(new CommitRequest(Transaction.Of(Operation.CountRange(range)), default));
+        Check(new ReadRangeRequest(range));
+        Check(new WaitForChangeRequest([KeyRange.OfPrefix("app/"), range], Revision.None, TimeSpan.FromSeconds(1)));
+
+        void Check<T>(StoreRequest<T> request) =>
+            Assert.Equal(isAllowed ? null : ErrorCode.Forbidden, ((StoreException?)Record.Exception(() => _store.Execute(_app, request)))?.Code);
+    }
+
     [Fact]
     public void Refusal_NamesWhatIsNeeded_AndEscapesTheKey()
     {

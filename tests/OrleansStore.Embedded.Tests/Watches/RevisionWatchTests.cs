@@ -1,3 +1,4 @@
+using OrleansStore.Embedded.Tests.Harness;
 using OrleansStore.Service.Requests;
 using OrleansStore.Storage.Testing;
 using static OrleansStore.Embedded.Tests.Watches.OneBucketStore;
@@ -64,6 +65,67 @@ public sealed class RevisionWatchTests : IDisposable
         Assert.Equal([$"Open {current}", $"Compacted {current}"], Texts(refused));
         _store.RunUntil(() => oldest[^1] is { Kind: WatchEventKind.Change } change && change.Revision == current);
         Assert.Equal(ChangeWait.Unknown, _store.Execute(new WaitForChangeRequest([Prefix("z")], Revision.None, Minute)));
+    }
+
+    // etcd lost the deletion at which it was compacted, and the record before it.
+    [Fact]
+    public void CompactionMark_RefusesEarlierStarts_ButKeepsItsOwnRevisionAndRunningWatches()
+    {
+        var first = _store.Put("a");
+        var running = _store.Watch(OfA with { FromRevision = first });
+        var (deleted, last) = (_store.Commit([Operation.Delete(StoreKey.FromText("a"))]), _store.Put("a"));
+
+        _store.Execute(new OrderedRequest(new([OrderedStep.Compact(deleted)])), datacenter: 1);
+
+        var (refused, kept) = (_store.Watch(OfA with { FromRevision = first }, 3), _store.Watch(OfA with { FromRevision = deleted, IncludePrevious = true }));
+        _store.RunUntil(() => (refused.Count, kept.Count, running.Count) == (2, 3, 4));
+        Assert.Equal((WatchEventKind.Compacted, deleted), (refused[1].Kind, refused[1].Oldest));
+        Assert.Equal([$"Open {last}", $"Change {deleted}", $"Change {last}"], Texts(kept));
+        Assert.Equal(first, kept[1].Changes!.Changes[0].Previous!.ModifyRevision);
+        var read = _store.Execute(new ReadRangeRequest(Prefix("a")) { At = first });
+        Assert.Equal((ReadStatus.Compacted, deleted, last), (read.Status, read.OldestRevision, read.CurrentRevision));
+        Assert.Equal(ReadStatus.Found, _store.Execute(new ReadRangeRequest(Prefix("a")) { At = deleted }).Status);
+        Assert.Equal(ChangeWait.Changed, _store.Execute(new WaitForChangeRequest([Prefix("a")], Revision.None, Minute)));
+    }
+
+    [Fact]
+    public void LiftedRevision_CanBeReadAndWatched()
+    {
+        var (lifted, _) = (new Revision(1000), _store.Put("a"));
+        _store.Execute(new OrderedRequest(new([OrderedStep.LiftRevision(lifted)])));
+
+        var (events, next) = (_store.Watch(OfA with { FromRevision = lifted }), _store.Put("a1"));
+
+        _store.RunUntil(() => events.Count == 2);
+        Assert.Equal([$"Open {lifted}", $"Change {next}"], Texts(events));
+        Assert.Single(_store.Execute(new ReadRangeRequest(Prefix("a")) { At = lifted }).Records);
+    }
+
+    // etcd sent no progress to a watch from the past that found no change of its keys.
+    [Fact]
+    public void Progress_IsSent_WhenThePastHasNoChangeOfTheKeys()
+    {
+        var (progress, first, current) = (new WatchProgress(), _store.Put("b"), _store.Put("b"));
+        progress.Request(current);
+
+        var events = _store.Watch(OfA with { FromRevision = first, Progress = progress });
+
+        _store.RunUntil(() => events.Count == 2);
+        Assert.Equal($"Progress {current}", Texts(events)[1]);
+    }
+
+    [Fact]
+    public void KeyThatIsDeletedWithItsRangeAndPutAgain_HasTheRightPast_AndReachesWatches()
+    {
+        var before = _store.Commit([KeyspaceCalls.PutOf("a1", "old"), KeyspaceCalls.PutOf("a2", "old")]);
+        var events = _store.Watch(OfA with { FromRevision = before.Next, IncludePrevious = true });
+
+        _store.Commit([KeyspaceCalls.PutOf("a3", "lost"), Operation.DeleteRange(Prefix("a")), KeyspaceCalls.PutOf("a1", "new")]);
+
+        _store.RunUntil(() => events.Count == 2);
+        Assert.Equal(RecordChangeKind.Put, events[1].Changes!.Changes.Last(static change => change.Key.GetText() == "a1").Kind);
+        var (past, now) = (_store.Execute(new ReadRangeRequest(Prefix("a")) { At = before }), _store.Execute(new ReadRangeRequest(Prefix("a"))));
+        Assert.Equal((2, 2, 1, 1), (past.Count, past.Records.Length, now.Count, now.Records.Length));
     }
 
     [Fact]

@@ -35,6 +35,7 @@ public sealed class AccessMatrixTests(ProtectedCluster cluster)
         ["ReadOnTermsAsync"] = Readers,
         ["ScanAsync"] = Readers,
         ["ScanOnTermsAsync"] = Readers,
+        ["CountRecords"] = Readers,
         ["WatchAsync"] = Readers,
         ["WatchInAsync"] = Readers,
         ["WriteAsync"] = Owners,

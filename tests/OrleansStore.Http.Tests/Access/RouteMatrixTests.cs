@@ -27,6 +27,7 @@ public sealed class RouteMatrixTests(SecuredStore store)
         ["incrementKey"] = new(Writers, "/v1/kv/app/n?increment=1"),
         ["deleteKey"] = new(Writers, "/v1/kv/app/b"),
         ["scan"] = new(Readers, "/v1/kv?prefix=app/"),
+        ["count"] = new(Readers, "/v1/count?prefix=app/"),
         ["deleteKeys"] = new(Writers, "/v1/kv?prefix=app/c"),
         ["watch"] = new(Readers, "/v1/watch?prefix=app/&wait=1ms"),
         ["transact"] = new(Writers, Body: """{"then":[{"delete":{"key":"app/d"}}]}"""),

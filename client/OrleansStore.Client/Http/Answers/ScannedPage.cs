@@ -81,7 +81,7 @@ internal sealed record ScannedPage(IReadOnlyList<StoreItem> Items, string? Next,
         byte[]? value = null;
         DateTimeOffset? expiresAt = null;
         LeaseId? lease = null;
-        var flags = 0u;
+        var flags = 0UL;
         var contentType = StoreItem.DefaultContentType;
         while (JsonFields.Next(ref reader))
         {
@@ -109,9 +109,9 @@ internal sealed record ScannedPage(IReadOnlyList<StoreItem> Items, string? Next,
             {
                 lease = JsonFields.Lease(ref reader);
             }
-            else if (reader.ValueTextEquals("flags"u8))
+            else if (reader.ValueTextEquals("flags"u8) || reader.ValueTextEquals("wideFlags"u8))
             {
-                flags = (uint)JsonFields.Number(ref reader, uint.MaxValue);
+                flags |= JsonFields.Number(ref reader, reader.ValueTextEquals("flags"u8) ? uint.MaxValue : ulong.MaxValue);
             }
             else if (reader.ValueTextEquals("value"u8))
             {
@@ -129,7 +129,7 @@ internal sealed record ScannedPage(IReadOnlyList<StoreItem> Items, string? Next,
             throw new FormatException("An item of the page has no key, revision or size, or its value does not have that size.");
         }
 
-        return new StoreItem(key, new Revision(revision.Value), value, size.Value, contentType) { ExpiresAt = expiresAt, Lease = lease, Flags = flags };
+        return new StoreItem(key, new Revision(revision.Value), value, size.Value, contentType) { ExpiresAt = expiresAt, Lease = lease, WideFlags = flags };
     }
 
     private static StoreKey ReadKey(ref Utf8JsonReader reader)

@@ -11,7 +11,7 @@ internal static class HttpLimits
         request.Range.Namespace == NamespaceId.Default ? request : throw OtherNamespace(request.Range.Namespace, nameof(request));
 
     /// <exception cref="ArgumentException">
-    /// A key is not in the default namespace, an operation deletes a range, or a put has an owner other than a lease.
+    /// A key is not in the default namespace, an operation deletes a limited part of a prefix, or a put has an owner other than a lease.
     /// </exception>
     public static void Check(Transaction transaction)
     {
@@ -30,9 +30,9 @@ internal static class HttpLimits
                 Check(operation.Key);
             }
 
-            if (operation.Kind == OperationKind.DeleteRange)
+            if (operation is { Kind: OperationKind.DeleteRange, Range: null })
             {
-                throw new ArgumentException("Over HTTP, a transaction cannot delete a range. Use DeletePrefixAsync.", nameof(transaction));
+                throw new ArgumentException("Over HTTP, a transaction cannot delete a part of a prefix. Pass a KeyRange instead.", nameof(transaction));
             }
 
             if (operation.Owner is { Kind: not RecordOwnerKind.Lease })

@@ -41,7 +41,7 @@ internal sealed class PutCall : WriteCall
     public static PutCall? TryCreate(Transaction transaction, WriteTicket ticket, bool isDefaultKeyspace)
     {
         if (transaction.IsExtended || transaction.NamesKeyspaces || transaction.UsesFiles
-            || transaction.Operations is not [{ Kind: OperationKind.Put, Flags: 0 } put])
+            || transaction.Operations is not [{ Kind: OperationKind.Put, WideFlags: 0 } put])
         {
             return null;
         }

@@ -16,6 +16,15 @@ internal sealed class ScanCall(ScanOptions options, string? cursor) : ReadCall<S
 
     public override string Operation => "scan";
 
+    /// <summary>Creates the call that counts the records of a scan.</summary>
+    public static JsonCall<RecordCount> Count(ScanOptions options) => new(
+        new("count", HttpMethod.Get, $"/v1/count?{QueryOf(options, includeValues: false).TrimStart('&')}"),
+        static (_, body) =>
+        {
+            var (count, revision) = ContractJson.Read<CountAnswer>(body);
+            return new RecordCount(count, revision);
+        });
+
     public override HttpRequestMessage CreateMessage(Endpoint endpoint) => new(HttpMethod.Get, endpoint.Address(_target));
 
     protected override bool IsAnswer(HttpStatusCode status) => status == HttpStatusCode.OK;
@@ -26,17 +35,21 @@ internal sealed class ScanCall(ScanOptions options, string? cursor) : ReadCall<S
         return ScannedPage.Read(body.Span, options.IncludeValues);
     }
 
-    private static string Target(ScanOptions options, string? cursor)
+    private static string Target(ScanOptions options, string? cursor) =>
+        string.Create(CultureInfo.InvariantCulture, $"/v1/kv?limit={options.PageSize}{QueryOf(options, options.IncludeValues)}")
+        + (cursor is null ? "" : $"&cursor={Uri.EscapeDataString(cursor)}");
+
+    /// <summary>Returns the parameters of the range and the state, each with an ampersand before it.</summary>
+    private static string QueryOf(ScanOptions options, bool includeValues)
     {
-        var target = new StringBuilder("/v1/kv?limit=").Append(CultureInfo.InvariantCulture, $"{options.PageSize}");
-        Append(target, "prefix", options.Prefix);
-        Append(target, "start", options.Start);
-        Append(target, "end", options.End);
-        target.Append(options.IncludeValues ? "&values=true" : "");
-        target.Append(
+        var query = new StringBuilder();
+        Append(query, "prefix", options.Prefix);
+        Append(query, "start", options.Start);
+        Append(query, "end", options.End);
+        query.Append(includeValues ? "&values=true" : "");
+        query.Append(
             options.Consistency == ReadConsistency.Linearizable ? "" : "&" + KeyTarget.QueryOf(options.Consistency, options.Seen, options.MaxStaleness));
-        target.Append(KeyTarget.QueryOf(options.Moment));
-        return (cursor is null ? target : target.Append("&cursor=").Append(Uri.EscapeDataString(cursor))).ToString();
+        return query.Append(KeyTarget.QueryOf(options.Moment)).ToString();
     }
 
     private static void Append(StringBuilder target, string name, ReadOnlyMemory<byte> bytes)

@@ -47,18 +47,25 @@ internal sealed class TransactionCall(Transaction transaction, WriteTicket ticke
     {
         { Outcome: { } outcome } => outcome,
         { Value: not null } => OperationOutcome.Incremented,
+        { Deleted: not null } => OperationOutcome.RangeDeleted,
         { Items: not null } or { Count: not null } or { Compacted: true } => OperationOutcome.Read,
         _ => throw new FormatException("The response has a step without a result."),
     };
 
     private static StepOutcome ResultOf(StepEntry step) => step.Outcome is not null
         ? default
-        : new() { Items = [.. (step.Items ?? []).Select(ToItem)], Number = step.Value ?? step.Count, HasMore = step.More, IsCompacted = step.Compacted };
+        : new()
+        {
+            Items = [.. (step.Items ?? []).Select(ToItem)],
+            Number = step.Value ?? step.Count ?? step.Deleted,
+            HasMore = step.More,
+            IsCompacted = step.Compacted,
+        };
 
     private static StoreItem ToItem(RecordEntry item) => item.Value.Length == item.Size
         ? new(item.Key, item.Revision, item.Value, item.Size, item.ContentType)
         {
-            ExpiresAt = item.Expires?.ToOffset(), Lease = item.Lease, Flags = item.Flags ?? 0,
+            ExpiresAt = item.Expires?.ToOffset(), Lease = item.Lease, WideFlags = item.WideFlags ?? item.Flags ?? 0,
         }
         : throw new FormatException($"The response has a value of {item.Value.Length} bytes, but states a size of {item.Size}.");
 }

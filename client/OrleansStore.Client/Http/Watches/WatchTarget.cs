@@ -28,6 +28,7 @@ internal static class WatchTarget
         }
 
         return token is not null ? target.Append("&from=").Append(token).ToString()
+            : request.FromRevision != Revision.None ? target.Append("&revision=").Append(request.FromRevision).ToString()
             : request.Initial ? target.Append("&initial=true").ToString()
             : target.ToString();
     }

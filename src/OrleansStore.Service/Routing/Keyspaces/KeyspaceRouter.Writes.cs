@@ -19,7 +19,7 @@ internal sealed partial class KeyspaceRouter
     /// <exception cref="StoreException">The store is below feature level 3, or the transaction uses several buckets.</exception>
     public async ValueTask<WritePlan> PlanOrderedAsync(OrderedTransaction transaction, CancellationToken cancellationToken)
     {
-        await RequireLevel3Async("An ordered transaction", cancellationToken);
+        await RequireLevel3Async("A transaction with ranges or ordered steps", cancellationToken);
         return new WritePlan(this, new Transaction(transaction), OrderedPlacement.BucketOf(_map, transaction), split: null, keyspaces: null);
     }
 

@@ -52,7 +52,13 @@ internal sealed class ScanRun(
                 Revision = page.Revision,
                 Oldest = page.Oldest,
                 Totals = page.Totals,
+                CountedAt = page.Totals is null ? null : page.Revision,
             };
+        }
+
+        if (request.IncludeTotals)
+        {
+            return await CountAsync(new Queue<BucketId>(buckets));
         }
 
         var selection = new ScanSelection(request, buckets);
@@ -69,6 +75,20 @@ internal sealed class ScanRun(
 
         var filling = new ScanFilling(request, selected, selection.Bound);
         return await TryReadAsync(filling.TryTakeWork, (_, page) => filling.Add(page)) ? filling.Take() : Failed();
+    }
+
+    private async ValueTask<ScanReply> CountAsync(Queue<BucketId> buckets)
+    {
+        var count = 0L;
+        return await TryReadAsync(TryTakeBucket, (_, page) => count += page.Totals!.Value.Count)
+            ? new ScanReply(ReadStatus.Found, [], null) { Totals = default(PageTotals) with { Count = count } }
+            : Failed();
+
+        bool TryTakeBucket(out BucketId bucket, out ScanRequest page)
+        {
+            page = request;
+            return buckets.TryDequeue(out bucket);
+        }
     }
 
     /// <summary>Whether no key can be in the range.</summary>

@@ -20,7 +20,7 @@ internal static class OrderedPlacement
             ? only
             : throw new StoreException(
                 ErrorCode.CrossBucket,
-                "The keys, ranges and leases of an ordered transaction must be in one bucket. Use a keyspace with one bucket, or begin all keys and "
+                "The keys, ranges and leases of this transaction must be in one bucket. Use a keyspace with one bucket, or begin all keys and "
                 + "ranges with the same partition key in braces, such as {cart-7}/.");
     }
 
