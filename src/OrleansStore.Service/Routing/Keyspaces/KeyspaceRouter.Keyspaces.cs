@@ -13,6 +13,9 @@ internal sealed partial class KeyspaceRouter
     // The routers of the other keyspaces that serve. Replaced as a whole, under _mapLock, and never changed.
     private volatile Dictionary<string, KeyspaceRouter> _keyspaces = [];
 
+    // Guarded by _mapLock. Null while no caller waits for the next topology.
+    private TaskCompletionSource? _nextTopology;
+
     private static readonly TimeSpan TopologyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan TopologyInterval = TimeSpan.FromMilliseconds(10);
 
@@ -33,6 +36,18 @@ internal sealed partial class KeyspaceRouter
 
     /// <summary>Whether this keyspace has not been deleted, as far as this process knows.</summary>
     public bool Exists => IsDefault || _default.FindKeyspace(_map.Keyspace) is not null;
+
+    /// <summary>Completes when this process has adopted another topology. Only the router of the default keyspace follows the topology.</summary>
+    public Task NextTopology
+    {
+        get
+        {
+            lock (_mapLock)
+            {
+                return (_nextTopology ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            }
+        }
+    }
 
     /// <summary>Refuses a caller's request for records while this keyspace is being restored.</summary>
     /// <exception cref="StoreException">It is being restored; transient.</exception>
@@ -107,7 +122,8 @@ internal sealed partial class KeyspaceRouter
         }
     }
 
-    private KeyspaceRouter? Open(string name) => name == Keyspace.DefaultName ? _default : _default._keyspaces.GetValueOrDefault(name);
+    /// <summary>Returns the router of a keyspace that this process knows, without asking other datacenters.</summary>
+    public KeyspaceRouter? Open(string name) => name == Keyspace.DefaultName ? _default : _default._keyspaces.GetValueOrDefault(name);
 
     private KeyspaceRouter? FindKeyspace(KeyspaceId keyspace) => _keyspaces.Values.FirstOrDefault(each => each._map.Keyspace == keyspace);
 
@@ -136,5 +152,7 @@ internal sealed partial class KeyspaceRouter
         }
 
         _keyspaces = next;
+        _nextTopology?.SetResult();
+        _nextTopology = null;
     }
 }

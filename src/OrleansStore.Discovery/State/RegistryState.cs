@@ -1,0 +1,117 @@
+using System.Collections.Immutable;
+using OrleansStore.Discovery.Model;
+using Members = System.Collections.Immutable.ImmutableSortedSet<(string Node, string Id)>;
+
+namespace OrleansStore.Discovery.State;
+
+/// <summary>The whole registry at one revision. Immutable.</summary>
+internal sealed record RegistryState
+{
+    public static readonly RegistryState Empty = new();
+
+    // Indexes of deleted services and nodes are kept, so that a query learns of the deletion. This bounds their number.
+    private const int MaxDeletedTopics = 10_000;
+
+    private static readonly Members NoMembers = Members.Empty.WithComparer(Comparer<(string Node, string Id)>.Create(
+        static (left, right) => string.CompareOrdinal(left.Node, right.Node) is not 0 and var order ? order : string.CompareOrdinal(left.Id, right.Id)));
+
+    /// <summary>The nodes by folded name.</summary>
+    public ImmutableSortedDictionary<string, NodeState> Nodes { get; private init; } =
+        ImmutableSortedDictionary.Create<string, NodeState>(StringComparer.Ordinal);
+
+    /// <summary>The revision of the last change of a node, instance or check.</summary>
+    public Revision Revision { get; private init; }
+
+    public int ItemCount { get; private init; }
+
+    /// <summary>The folded names of the services, in order.</summary>
+    public IEnumerable<string> ServiceNames => Services.Keys;
+
+    private ImmutableSortedDictionary<string, Members> Services { get; init; } = ImmutableSortedDictionary.Create<string, Members>(StringComparer.Ordinal);
+
+    private ImmutableDictionary<Topic, Revision> Indexes { get; init; } = ImmutableDictionary<Topic, Revision>.Empty;
+
+    // Invariant: no topic that is missing from Indexes has changed after this revision.
+    private Revision OldestIndex { get; init; }
+
+    /// <summary>Returns a revision after which the topic has not changed. It is at least 1, and every change of the registry has a higher one.</summary>
+    public ulong IndexOf(Topic topic) => Math.Max(1, Indexes.GetValueOrDefault(topic, OldestIndex).Value);
+
+    public NodeState NodeOf(string foldedName) => Nodes.GetValueOrDefault(foldedName, NodeState.Empty);
+
+    public ImmutableArray<ServiceEntry> EntriesOf(string service) =>
+    [
+        .. from member in Services.GetValueOrDefault(RegistryKeys.Fold(service), NoMembers)
+           let node = Nodes[member.Node]
+           select node.EntryOf(node.Instances[member.Id]),
+    ];
+
+    /// <summary>Returns the state in which every topic counts as changed at the current revision. A listing does not show what was deleted before it.</summary>
+    public RegistryState ForgetIndexes() => this with { Indexes = Indexes.Clear(), OldestIndex = Revision };
+
+    /// <summary>Applies the changes of one revision, and adds the topics that they concern to a set.</summary>
+    public RegistryState Apply(RevisionChanges changes, HashSet<Topic> topics)
+    {
+        var state = this;
+        foreach (var change in changes.Changes)
+        {
+            var record = change.Kind == RecordChangeKind.Put ? change.Record : null;
+            if (change.Key == RegistryKeys.Version)
+            {
+                state = state with { Revision = change.Revision };
+            }
+            else if (RegistryKeys.Parse(change.Key) is var (node, kind, id))
+            {
+                state = state.Apply(node, kind, id, record, topics);
+            }
+        }
+
+        return state.Indexes.Count > state.Nodes.Count + state.Services.Count + MaxDeletedTopics
+            ? state.ForgetIndexes()
+            : state with { Indexes = state.Indexes.SetItems(topics.Select(topic => KeyValuePair.Create(topic, changes.Revision))) };
+    }
+
+    private static IEnumerable<ServiceInstance> InstancesAffected(NodeState node, RecordKind kind, string id)
+    {
+        var instanceId = kind switch
+        {
+            RecordKind.Node => "",
+            RecordKind.Instance => id,
+            _ => node.Checks.GetValueOrDefault(id)?.InstanceId,
+        };
+        return instanceId is null ? [] : instanceId.Length == 0 ? node.Instances.Values : node.Instances.TryGetValue(instanceId, out var one) ? [one] : [];
+    }
+
+    private RegistryState Apply(string name, RecordKind kind, string id, StoreRecord? record, HashSet<Topic> topics)
+    {
+        var before = NodeOf(name);
+        var after = before.Apply(kind, id, record);
+        if (kind is RecordKind.Node or RecordKind.Instance or RecordKind.Check)
+        {
+            topics.UnionWith([Topic.Everything, Topic.Node(name), kind == RecordKind.Check ? Topic.Everything : Topic.Catalog]);
+            topics.UnionWith(InstancesAffected(before, kind, id).Concat(InstancesAffected(after, kind, id)).Select(static each => Topic.Service(each.Service)));
+        }
+
+        var isGone = after.ItemCount == 0 && after.Heartbeats.IsEmpty && after.Version == Revision.None;
+        return this with
+        {
+            Nodes = isGone ? Nodes.Remove(name) : Nodes.SetItem(name, after),
+            Services = kind == RecordKind.Instance
+                ? MoveMember((name, id), before.Instances.GetValueOrDefault(id)?.Service, after.Instances.GetValueOrDefault(id)?.Service)
+                : Services,
+            ItemCount = ItemCount - before.ItemCount + after.ItemCount,
+        };
+    }
+
+    private ImmutableSortedDictionary<string, Members> MoveMember((string Node, string Id) member, string? from, string? to)
+    {
+        var services = Services;
+        if (from is not null)
+        {
+            var (name, rest) = (RegistryKeys.Fold(from), services[RegistryKeys.Fold(from)].Remove(member));
+            services = rest.IsEmpty ? services.Remove(name) : services.SetItem(name, rest);
+        }
+
+        return to is null ? services : services.SetItem(RegistryKeys.Fold(to), services.GetValueOrDefault(RegistryKeys.Fold(to), NoMembers).Add(member));
+    }
+}
