@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using OrleansStore.Discovery;
 using OrleansStore.Http;
 using OrleansStore.Http.Hosting;
 using OrleansStore.Http.Listening;
@@ -24,6 +25,7 @@ namespace OrleansStore.Silo.Hosting;
 internal sealed class DatacenterHost : IAsyncDisposable
 {
     private readonly IDatacenterEngine _engine;
+    private readonly ServiceRegistry _registry;
     private readonly WebApplication _application;
     private readonly List<(Front Front, WebApplication Application)> _fronts;
     private readonly ServerTls? _tls;
@@ -32,6 +34,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
 
     private DatacenterHost(
         IDatacenterEngine engine,
+        ServiceRegistry registry,
         WebApplication application,
         List<(Front Front, WebApplication Application)> fronts,
         ServerTls? tls,
@@ -39,6 +42,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
         TimeProvider time)
     {
         _engine = engine;
+        _registry = registry;
         _application = application;
         _fronts = fronts;
         _tls = tls;
@@ -93,12 +97,14 @@ internal sealed class DatacenterHost : IAsyncDisposable
     {
         var engine = await EngineStart.RunAsync(settings, callers, loggers, time);
         var application = Build(server => server.Listen(settings.Http, endpoint => tls?.Protect(endpoint)), shutdown, callers, loggers);
+        var registry = new ServiceRegistry(engine.Store, new RegistryOptions { CheckNetworks = callers.Facade.CheckNetworks }, time, loggers);
+        var facade = callers.Facade with { Engine = settings.EngineName, Registry = registry };
         List<(Front Front, WebApplication Application)> fronts = [];
         try
         {
-            application.MapOrleansStore(engine.Store, callers.Facade with { Engine = settings.EngineName }, time);
+            application.MapOrleansStore(engine.Store, facade, time);
             await application.StartAsync();
-            foreach (var front in Fronts.Of(settings, engine.Store, tls, callers.Facade, time))
+            foreach (var front in Fronts.Of(settings, engine.Store, tls, facade, time))
             {
                 var server = Build(front.Listen, shutdown, callers, loggers, front.AddServices);
                 fronts.Add((front, server));
@@ -106,12 +112,13 @@ internal sealed class DatacenterHost : IAsyncDisposable
                 await server.StartAsync();
             }
 
-            return new DatacenterHost(engine, application, fronts, tls, settings, time);
+            return new DatacenterHost(engine, registry, application, fronts, tls, settings, time);
         }
         catch (Exception exception)
         {
             await DisposeAsync(fronts);
             await application.DisposeAsync();
+            await registry.DisposeAsync();
             await engine.DisposeAsync();
             if (exception is IOException or SocketException)
             {
@@ -130,7 +137,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
     {
         await _stopping.CancelAsync();
         _engine.Store.PrepareToStop();
-        await Task.WhenAll([_application.StopAsync(), .. _fronts.Select(static each => each.Application.StopAsync())]);
+        await Task.WhenAll([_application.StopAsync(), _registry.StopAsync(), .. _fronts.Select(static each => each.Application.StopAsync())]);
     }
 
     /// <summary>Stops the engine gracefully: transfers leadership to other datacenters and finishes their pending requests.</summary>
@@ -144,6 +151,7 @@ internal sealed class DatacenterHost : IAsyncDisposable
         await _announcing;
         await DisposeAsync(_fronts);
         await _application.DisposeAsync();
+        await _registry.DisposeAsync();
         await _engine.DisposeAsync();
         _tls?.Dispose();
         _stopping.Dispose();

@@ -25,7 +25,12 @@ internal sealed class CallerLimits : IDisposable
         Gateways = new ConnectionLimit("gateway", gateways, time, loggers);
         Accepted = new AcceptBound(highest + ((descriptors - highest) / 4));
         var memory = Math.Min(settings.MemoryLimitBytes ?? long.MaxValue, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
-        Facade = HttpFacadeOptions.ForMemory(memory, settings.Datacenters.Count) with { CorsOrigins = settings.CorsOrigins, OpenId = settings.OpenId };
+        Facade = HttpFacadeOptions.ForMemory(memory, settings.Datacenters.Count) with
+        {
+            CorsOrigins = settings.CorsOrigins,
+            OpenId = settings.OpenId,
+            CheckNetworks = settings.CheckNetworks,
+        };
         Descriptors = new DescriptorWatch(descriptors, highest, DescriptorLimit.FindFree, Http.MakeRoom, time);
     }
 

@@ -124,6 +124,8 @@ internal static class SettingDefinitions
         "BackupHold", "TIME", "The longest time for which one attempt to take a backup delays writes. From 100ms to 5s. Default: 500ms.");
     public static readonly SettingDefinition CorsOrigins = new(
         "CorsOrigins", "ORIGIN,…", "The web origins that may read and write from a browser, such as https://app.example.com, or * for all. Default: none.");
+    public static readonly SettingDefinition CheckNetworks = new(
+        "CheckNetworks", "CIDR,…", "The networks that the HTTP and TCP checks of registered services may call, such as 10.0.0.0/8. Default: none.");
     public static readonly SettingDefinition OidcIssuer = new(
         "OidcIssuer", "URL", "Accept the tokens of this OpenID Connect issuer, such as https://login.example.com/realms/main. Needs --oidc-audience.");
     public static readonly SettingDefinition OidcAudience = new("OidcAudience", "TEXT", "The audience that an OpenID Connect token must name.");
@@ -145,7 +147,7 @@ internal static class SettingDefinitions
         InsecurePeers, Engine, SiloPort, GatewayPort,
         Advertise, Remotes, Clustering, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,
         DatabaseBlocks, DiskAbsence, SweepInterval, BlockScrubInterval, RecordScrubInterval, CopyDeadline,
-        BackupTarget, BackupS3Endpoint, BackupKeyFile, BackupHold,
+        BackupTarget, BackupS3Endpoint, BackupKeyFile, BackupHold, CheckNetworks,
         Blocks, DiskReserve, MemoryLimit, CopyRate, CorsOrigins, OidcIssuer, OidcAudience, OtlpEndpoint, LogLevel, LogFormat, Config,
     ];
 }

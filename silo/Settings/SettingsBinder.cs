@@ -99,6 +99,7 @@ internal sealed class SettingsBinder
             LogFormat = format,
             DataDirectory = _facts.Postgres is null ? _facts.DataDirectory : null,
             CorsOrigins = _values.WebOrigins(SettingDefinitions.CorsOrigins) ?? [],
+            CheckNetworks = _values.Networks(SettingDefinitions.CheckNetworks) ?? [],
             OpenId = OpenIdBinder.Bind(_raw),
         };
     }

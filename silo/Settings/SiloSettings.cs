@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.Logging;
 using OrleansStore.Http;
 
@@ -14,6 +15,9 @@ internal sealed record SiloSettings(IReadOnlyList<DatacenterSettings> Datacenter
 
     /// <summary>The web origins whose pages may call the store.</summary>
     public IReadOnlyList<string> CorsOrigins { get; init; } = [];
+
+    /// <summary>The networks that the HTTP and TCP checks of services may call.</summary>
+    public IReadOnlyList<IPNetwork> CheckNetworks { get; init; } = [];
 
     /// <summary>The OpenID Connect issuer whose tokens the store accepts, if any.</summary>
     public OpenIdOptions? OpenId { get; init; }

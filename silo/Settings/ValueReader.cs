@@ -83,6 +83,15 @@ internal sealed class ValueReader(RawSettings raw)
             ? origins
             : null);
 
+    /// <summary>Networks in CIDR notation. A short form such as <c>10/8</c> is refused, because the parser would read it as another network.</summary>
+    public IPNetwork[]? Networks(SettingDefinition definition) => Read(
+        definition,
+        "must be networks with the length of their prefix, separated by commas, such as 10.0.0.0/8,192.168.1.7/32,fd00::/8",
+        static text => text.Split(',', StringSplitOptions.TrimEntries) is var parts
+            && Array.TrueForAll(parts, static part => IPNetwork.TryParse(part, out var network) && (part.Contains(':') || network.ToString() == part))
+            ? Array.ConvertAll(parts, static part => IPNetwork.Parse(part))
+            : null);
+
     /// <summary>Where to serve HTTP; port 0 is any free one.</summary>
     public IPEndPoint? Address(SettingDefinition definition) => Read(
         definition,

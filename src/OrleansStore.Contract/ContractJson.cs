@@ -90,6 +90,8 @@ internal static class ContractJson
 [JsonSerializable(typeof(CredentialBody)), JsonSerializable(typeof(CredentialsAnswer)), JsonSerializable(typeof(CallerAnswer))]
 [JsonSerializable(typeof(AccessModeBody)), JsonSerializable(typeof(AccessModeAnswer)), JsonSerializable(typeof(AccessStatusAnswer))]
 [JsonSerializable(typeof(BucketAnswer)), JsonSerializable(typeof(EncryptionAnswer))]
+[JsonSerializable(typeof(ServicesAnswer)), JsonSerializable(typeof(ServiceAnswer))]
+[JsonSerializable(typeof(InstanceBody)), JsonSerializable(typeof(HeartbeatBody)), JsonSerializable(typeof(MaintenanceBody))]
 [JsonSerializable(typeof(DisksAnswer)), JsonSerializable(typeof(FileCheckAnswer))]
 [JsonSerializable(typeof(BackupsAnswer)), JsonSerializable(typeof(BackupAnswer)), JsonSerializable(typeof(BackupRecordsAnswer))]
 [JsonSerializable(typeof(OperationsAnswer)), JsonSerializable(typeof(RestoreBody))]

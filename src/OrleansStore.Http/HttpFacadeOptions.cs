@@ -1,3 +1,6 @@
+using System.Net;
+using OrleansStore.Discovery;
+
 namespace OrleansStore.Http;
 
 /// <summary>The limits of the REST facade. Immutable. The defaults need no adjustment.</summary>
@@ -88,6 +91,12 @@ public sealed record HttpFacadeOptions
     /// Credentials that the datacenter knows are always served. In [1, 1,000,000]. Default 20.
     /// </summary>
     public int MaxAuthenticationFailures { get; init; } = 20;
+
+    /// <summary>The networks that the HTTP and TCP checks of registered services may call. Default: none, so such checks are refused.</summary>
+    public IReadOnlyList<IPNetwork> CheckNetworks { get; init; } = [];
+
+    /// <summary>The service registry, if the host shares it with other fronts; not owned. If it is null, the facade runs one of its own.</summary>
+    internal ServiceRegistry? Registry { get; init; }
 
     /// <summary>Returns the defaults, with less memory for bodies and responses if the process has little memory.</summary>
     /// <param name="memoryBytes">The memory limit of the process, such as <see cref="GCMemoryInfo.TotalAvailableMemoryBytes"/>.</param>

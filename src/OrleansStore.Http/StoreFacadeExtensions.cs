@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using OrleansStore.Discovery;
 using OrleansStore.Http.Listening;
 using OrleansStore.Service;
 
@@ -63,7 +64,17 @@ public static class StoreFacadeExtensions
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(timeProvider);
         options.Validate();
-        var log = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger("OrleansStore.Http");
+        var loggers = app.Services.GetRequiredService<ILoggerFactory>();
+        if (options.Registry is null && ServiceRegistry.Supports(store))
+        {
+            var registry = new ServiceRegistry(store, new RegistryOptions { CheckNetworks = options.CheckNetworks }, timeProvider, loggers);
+            options = options with { Registry = registry };
+
+            // The callback cannot wait. If the engine stops before the locks of the checks are released, they expire.
+            app.Lifetime.ApplicationStopped.Register(() => _ = registry.DisposeAsync().AsTask());
+        }
+
+        var log = loggers.CreateLogger("OrleansStore.Http");
         var facade = new StoreFacade(new FacadeContext(store, options, timeProvider, log), app.Services, conventions: null, app.Lifetime.ApplicationStopping);
         app.Lifetime.ApplicationStopped.Register(facade.Dispose);
         app.Use(facade.HandleAsync);

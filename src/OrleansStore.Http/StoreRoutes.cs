@@ -32,6 +32,7 @@ internal static class StoreRoutes
         MapTransactions(data with { Tag = "transactions" });
         MapLocks(data with { Tag = "locks" });
         MapLeases(data with { Tag = "leases" });
+        ServiceRoutes.Map(api with { Tag = "services" }, stopping);
         MapKeyspaces(api with { Tag = "keyspaces" });
         MapAdministration(api);
         MapBuckets(data);

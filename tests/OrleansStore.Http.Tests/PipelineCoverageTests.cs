@@ -19,6 +19,10 @@ public sealed class PipelineCoverageTests
     // These describe the process and not the data, so they make no request.
     private static readonly string[] WithoutRequest = ["getRoot", "getOpenApi", "getLive", "getReady", "getMetrics", "openConsole", "getConsoleFile"];
 
+    // These call the service registry, which makes the requests. It needs a real store, so RouteMatrixTests shows that they are authorized.
+    private static readonly string[] ThroughRegistry =
+        ["listServices", "getService", "registerInstance", "deregisterInstance", "sendHeartbeat", "setMaintenance"];
+
     // Valid requests for the operations for which the template alone is not one. {token} is the token of a held lock.
     private static readonly Dictionary<string, (string Path, string? Body)[]> Samples = new()
     {
@@ -76,7 +80,7 @@ public sealed class PipelineCoverageTests
         await using var host = await TestHost.StartAsync(proxy);
         var token = (await host.SendAsync("POST", "/v1/locks/l")).Member("lock")!;
         var calls = ListCalls();
-        Assert.Empty(Samples.Keys.Concat(WithoutRequest).Except(calls.Select(call => call.Name)));
+        Assert.Empty(Samples.Keys.Concat(WithoutRequest).Concat(ThroughRegistry).Except(calls.Select(call => call.Name)));
         List<string> failures = [];
         foreach (var (name, method, path, body) in calls)
         {
@@ -87,7 +91,7 @@ public sealed class PipelineCoverageTests
             {
                 failures.Add($"{name}: {method} {path} bypasses the pipeline with {string.Join(", ", store.DirectCalls)}.");
             }
-            else if (store.Requests.IsEmpty != WithoutRequest.Contains(name))
+            else if (store.Requests.IsEmpty != WithoutRequest.Concat(ThroughRegistry).Contains(name))
             {
                 failures.Add($"{name}: {method} {path} made {store.Requests.Count} requests and got {reply.Status}. Does it need an entry in Samples?");
             }

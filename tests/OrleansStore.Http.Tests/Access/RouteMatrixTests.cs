@@ -55,6 +55,12 @@ public sealed class RouteMatrixTests(SecuredStore store)
         ["revokeLease"] = new(AnyWriter, $"/v1/leases/{Lease}"),
         ["keepLeaseAlive"] = new(AnyWriter, $"/v1/leases/{Lease}/keep-alive"),
         ["keepLeasesAlive"] = new(AnyWriter, Body: $$"""{"leases":["{{Lease}}"]}"""),
+        ["listServices"] = new(Users),
+        ["getService"] = new(Readers, "/v1/services/app"),
+        ["registerInstance"] = new(Writers, "/v1/services/app/1", """{"port":80,"ttl":"1h"}"""),
+        ["deregisterInstance"] = new(Writers, "/v1/services/app/2"),
+        ["sendHeartbeat"] = new(Writers, "/v1/services/app/1/heartbeat"),
+        ["setMaintenance"] = new(Writers, "/v1/services/app/1/maintenance", """{"enable":false}"""),
         ["listKeyspaces"] = new(Monitors),
         ["getKeyspace"] = new(Monitors, "/v1/keyspaces/default"),
         ["putKeyspace"] = new(Who.Admin, "/v1/keyspaces/matrix", """{"buckets":1}"""),
@@ -146,15 +152,20 @@ public sealed class RouteMatrixTests(SecuredStore store)
         [
             (Who.Anonymous, []),
             (Who.WrongToken, [SecuredStore.Bearer(AccessTokens.Create())]),
-            (Who.Reader, await UserAsync("""{"rules":[{"prefix":"app/","rights":["read"]}]}""")),
-            (Who.OtherWriter, await UserAsync("""{"rules":[{"prefix":"other/","rights":["write","lock"]}]}""")),
-            (Who.Owner, await UserAsync("""{"rules":[{"prefix":"app/","rights":["write","lock"]}]}""")),
+            (Who.Reader, await UserAsync(
+                """{"rules":[{"prefix":"app/","rights":["read"]},{"keyspace":"consul","prefix":"_services/app/","rights":["read"]}]}""")),
+            (Who.OtherWriter, await UserAsync(
+                """{"rules":[{"prefix":"other/","rights":["write","lock"]},{"keyspace":"consul","prefix":"other/","rights":["write"]}]}""")),
+            (Who.Owner, await UserAsync(
+                """{"rules":[{"prefix":"app/","rights":["write","lock"]},{"keyspace":"consul","prefix":"_services/app/","rights":["write"]}]}""")),
             (Who.Monitor, await UserAsync("""{"rights":["monitor"]}""")),
             (Who.Admin, await UserAsync("""{"rights":["admin"]}""")),
         ];
         List<string?> failures = [];
         foreach (var (who, headers) in callers)
         {
+            await store.AdministerAsync("PUT", "/v1/services/app/1", """{"port":80,"ttl":"1h"}""");
+            await store.AdministerAsync("PUT", "/v1/services/app/2", """{"port":80}""");
             var upload = (await store.AdministerAsync("POST", "/v1/uploads", """{"path":"app/u"}""")).Member("upload")!;
 
             // Concurrent refusals share one refresh of the table.

@@ -66,6 +66,28 @@ public sealed class AdministrationTests(ConsoleFixture console)
     }
 
     [BrowserFact]
+    public async Task Service_IsShownAsText_FollowsChanges_AndIsTakenOutOfService()
+    {
+        const string Instance = "/v1/services/%3Cb%3Eorders/a%2Fb%3F";
+        await using var tab = await console.OpenAsync("services");
+        await tab.SeeAsync("No service is registered.");
+        await console.ChangeAsync("PUT", Instance, """{"port":8080,"ttl":"1h"}""");
+        await tab.Link("<b>orders").ClickAsync();
+        await console.ChangeAsync("POST", $"{Instance}/heartbeat", """{"status":"warning","output":"<i>slow</i>"}""");
+        await tab.SeeAsync("<i>slow</i>");
+
+        await tab.ClickAsync("Maintenance a/b?");
+        await tab.Field("Reason").FillAsync("new disk");
+        await tab.AnswerAsync("Take out");
+        await Expect(tab.Main).ToContainTextAsync("new disk");
+        await tab.ClickAsync("Resume a/b?");
+        await Expect(tab.Main).Not.ToContainTextAsync("new disk");
+        await tab.ClickAsync("Deregister a/b?");
+        await tab.AnswerAsync("Deregister");
+        await tab.SeeAsync("The service has no instances.");
+    }
+
+    [BrowserFact]
     public async Task LockAndLease_AreListed_AndEndAfterAConfirmation()
     {
         const string Lock = "/v1/locks/jobs%2F%3Cb%3E%2Fkeep-alive";

@@ -5,6 +5,7 @@ import { keyspacesPage } from '../admin/keyspaces.js';
 import { filesPage } from '../data/files.js';
 import { keysPage } from '../data/keys.js';
 import { locksPage } from '../data/locks.js';
+import { servicesPage } from '../data/services.js';
 import { watchPage } from '../data/watch.js';
 import { overviewPage } from '../overview/overview.js';
 
@@ -15,6 +16,7 @@ export const pages = [
   { id: 'files', title: 'Files', icon: 'file', shortcut: 'f', show: filesPage },
   { id: 'watch', title: 'Watch', icon: 'watch', shortcut: 'w', show: watchPage },
   { id: 'locks', title: 'Locks and leases', icon: 'lock', shortcut: 'l', show: locksPage },
+  { id: 'services', title: 'Services', icon: 'service', shortcut: 'v', show: servicesPage },
   { id: 'keyspaces', title: 'Keyspaces', icon: 'keyspace', shortcut: 's', show: keyspacesPage, group: 'Administration' },
   { id: 'datacenters', title: 'Datacenters', icon: 'datacenter', shortcut: 'd', show: datacentersPage },
   { id: 'backups', title: 'Backups', icon: 'backup', shortcut: 'b', show: backupsPage },
