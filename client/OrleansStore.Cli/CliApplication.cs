@@ -17,6 +17,7 @@ using OrleansStore.Cli.Leases;
 using OrleansStore.Cli.Locks;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Records;
+using OrleansStore.Cli.Services;
 using OrleansStore.Cli.Sessions;
 using OrleansStore.Cli.Transfer;
 using OrleansStore.Cli.Verify;
@@ -123,6 +124,7 @@ internal static class CliApplication
             new LocksCommand(runner),
             new ElectCommand(runner),
             new LeaseCommands(runner),
+            new ServiceCommands(runner),
             new StatusCommand(runner),
             new AccessCommands(runner),
             new CertificatesCommand(runner),

@@ -81,6 +81,9 @@ public sealed partial class HttpStore : IStore, ILockSource, ILeaseSource, IForw
     /// <summary>The backups of the store and their schedules.</summary>
     public StoreBackups Backups => new(_environment);
 
+    /// <summary>The registry of services and their health.</summary>
+    public StoreServices Services => new(_environment);
+
     /// <inheritdoc/>
     ITransport IForwardingStore.Transport => _transport;
 
