@@ -82,6 +82,10 @@ public sealed partial class HttpStore
     public ValueTask<Revision> AdvanceRevisionsAsync(CallOptions? options = null, CancellationToken cancellationToken = default) =>
         _transport.ExecuteAsync(new Request.AdvanceRevisions(options), cancellationToken);
 
+    /// <summary>Raises the revision of this keyspace's only bucket to at least the given one, and marks all earlier revisions as compacted.</summary>
+    internal ValueTask<Revision> LiftRevisionAsync(Revision to, CancellationToken cancellationToken) =>
+        _transport.ExecuteAsync(new Request.LiftRevision(to), cancellationToken);
+
     /// <summary>Shows a bucket of this keyspace, after an optional action: the rest of the route, such as <c>snapshot</c>.</summary>
     internal ValueTask<Contract.BucketAnswer> AdministerBucketAsync(int number, string? action, CancellationToken cancellationToken) =>
         _transport.ExecuteAsync(new Request.AdministerBucket(number, action), cancellationToken);

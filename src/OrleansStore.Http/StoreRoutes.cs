@@ -155,7 +155,8 @@ internal static class StoreRoutes
             .Returns(204, "Deleted.").Fails(KeyspaceNotFound, OutcomeUnknown);
         each.Post("/v1/revisions/advance", "advanceRevisions", RevisionsHandler.AdvanceAsync, "Advances the revisions of a keyspace after a restore.")
             .WithDescription("Raises the revisions of up to 128 buckets to the Unix time in microseconds. Safe to repeat. Needs feature level 3.")
-            .With(Number("cursor", "`next` of the previous response.", 0)).Returns<RevisionsAnswer>();
+            .With(Number("to", "For a keyspace with one bucket: raises its revision to this one, and marks all earlier ones as compacted.", 0))
+            .With(Number("cursor", "`next` of the previous response.", 0)).Returns<RevisionsAnswer>().Fails(CrossBucket);
     }
 
     private static void MapAdministration(RouteGroup api)

@@ -20,6 +20,7 @@ internal sealed class HttpAdministration(CallEnvironment environment)
             measure.Return<T>(_storeWide.RunAsync(AdministrationCalls.MeasureKeyspace(measure.Name), measure.Timeout, cancellationToken)),
         Request.DeleteKeyspace delete => delete.Return<T>(DeleteKeyspaceAsync(delete, cancellationToken)),
         Request.AdvanceRevisions advance => advance.Return<T>(AdvanceRevisionsAsync(advance.Options, cancellationToken)),
+        Request.LiftRevision lift => lift.Return<T>(environment.RunAsync(AdministrationCalls.LiftRevision(lift.To), (TimeSpan?)null, cancellationToken)),
         Request.AdministerBucket bucket =>
             bucket.Return<T>(environment.RunAsync(AdministrationCalls.AdministerBucket(bucket.Number, bucket.Action), (TimeSpan?)null, cancellationToken)),
         Request.AdministerEncryption encryption =>

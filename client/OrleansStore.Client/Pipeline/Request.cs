@@ -81,6 +81,8 @@ internal static class Request
 
     public sealed record AdvanceRevisions(CallOptions? Options) : UnaryRequest<Revision>;
 
+    public sealed record LiftRevision(Revision To) : UnaryRequest<Revision>;
+
     public sealed record AdministerBucket(int Number, string? Action) : UnaryRequest<Contract.BucketAnswer>;
 
     public sealed record AdministerEncryption(bool Rotates) : UnaryRequest<Contract.EncryptionAnswer>;

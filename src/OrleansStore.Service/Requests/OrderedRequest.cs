@@ -13,6 +13,9 @@ internal sealed class OrderedRequest(OrderedTransaction transaction, RequestIden
 
     public override string OperationName => transaction.IsReadOnly ? "read" : "write";
 
+    public override string? ChangeDescription =>
+        transaction.Steps is [{ Kind: OrderedStepKind.LiftRevision } lift] ? $"lift the revision to {lift.Revision.Value}" : null;
+
     public override async ValueTask ValidateAsync(KeyspaceRouter router, RequestContext context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(transaction);
@@ -36,6 +39,13 @@ internal sealed class OrderedRequest(OrderedTransaction transaction, RequestIden
         transaction.IsReadOnly ? router.QueryAsync(_plan, context, cancellationToken) : router.WriteAsync(_plan, identity, context, cancellationToken);
 
     public override string StatusOf(StoreReply<WriteResult> result) => result.Result.Status.ToString();
+
+    public override ErrorCode? ErrorOf(StoreReply<WriteResult> result) => result.Result.Status switch
+    {
+        WriteStatus.Applied => null,
+        WriteStatus.OutcomeUnknown => ErrorCode.OutcomeUnknown,
+        _ => ErrorCode.Unavailable,
+    };
 
     protected override bool TryTakeQuota(KeyspaceRouter router) => router.TryTakeQuota(_plan.Transaction);
 

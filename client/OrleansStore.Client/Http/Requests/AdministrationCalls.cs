@@ -39,6 +39,10 @@ internal static class AdministrationCalls
         new("advance-revisions", HttpMethod.Post, string.Create(CultureInfo.InvariantCulture, $"/v1/revisions/advance?cursor={cursor}")),
         static (_, body) => ContractJson.Read<RevisionsAnswer>(body));
 
+    public static JsonCall<Revision> LiftRevision(Revision to) => new(
+        new("lift-revision", HttpMethod.Post, string.Create(CultureInfo.InvariantCulture, $"/v1/revisions/advance?to={to.Value}")),
+        static (_, body) => ContractJson.Read<RevisionsAnswer>(body).Revision);
+
     public static JsonCall<BucketAnswer> AdministerBucket(int number, string? action) => new(
         action is null ? new("bucket", HttpMethod.Get, $"/v1/buckets/{number}") : new("bucket", HttpMethod.Post, $"/v1/buckets/{number}/{action}"),
         static (_, body) => ContractJson.Read<BucketAnswer>(body));
