@@ -15,6 +15,7 @@ using OrleansStore.Cli.Explain;
 using OrleansStore.Cli.Files;
 using OrleansStore.Cli.Leases;
 using OrleansStore.Cli.Locks;
+using OrleansStore.Cli.Mirror;
 using OrleansStore.Cli.Options;
 using OrleansStore.Cli.Records;
 using OrleansStore.Cli.Services;
@@ -138,6 +139,7 @@ internal static class CliApplication
             new EncryptionCommands(runner),
             new ExportCommand(runner),
             new ImportCommand(runner),
+            new MirrorCommand(runner),
             new BenchCommand(runner),
             new VerifyCommand(runner),
             new SchemaCommands(runner),

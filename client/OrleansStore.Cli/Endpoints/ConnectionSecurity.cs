@@ -48,8 +48,8 @@ internal sealed class ConnectionSecurity
     public HttpMessageHandler CreateHandler(TimeProvider time) =>
         new HandlerFactory(Apply(new StoreClientOptions { ConnectTimeout = Timeout.InfiniteTimeSpan }), time).Create(int.MaxValue);
 
-    /// <summary>Creates the TLS options for connections to a host.</summary>
-    public SslClientAuthenticationOptions CreateTlsOptions(string host)
+    /// <summary>Creates the TLS options for connections to a host, or for a handler that sets the host itself.</summary>
+    public SslClientAuthenticationOptions CreateTlsOptions(string? host)
     {
         var options = HandlerFactory.CreateTlsOptions(Apply(new StoreClientOptions()));
         options.TargetHost = host;

@@ -69,13 +69,25 @@ internal sealed class SecurityOptions
             Headers = headers,
             Token = token,
             Authorities = Find(_authorities, AuthorityVariable) is { } authorities ? ReadAuthorities(authorities, variables) : [],
-            Chain = certificate is null ? [] : ReadChain(certificate, key, variables),
+            Chain = certificate is null ? [] : ReadChain(certificate, key, variables, $"--key or {KeyVariable}"),
             Variables = variables,
         };
         arguments.Refuse("because no endpoint begins with https://", usesTls ? [] : [_authorities, _certificate]);
         return security;
 
         Setting? Find(Option<string?> option, string variable) => FromOption(arguments, option) ?? (usesTls ? FromVariable(host, variable) : null);
+    }
+
+    /// <summary>Reads the certificates for a server other than the store. Variables do not apply to it.</summary>
+    /// <inheritdoc cref="Read" path="/exception"/>
+    public static ConnectionSecurity ReadCertificates(ParseResult arguments, Option<string?> authorities, Option<string?> certificate, Option<string?> key)
+    {
+        arguments.Refuse($"without {certificate.Name}", arguments.Has(certificate) ? [] : [key]);
+        return new ConnectionSecurity
+        {
+            Authorities = FromOption(arguments, authorities) is { } trusted ? ReadAuthorities(trusted, []) : [],
+            Chain = FromOption(arguments, certificate) is { } own ? ReadChain(own, FromOption(arguments, key), [], key.Name) : [],
+        };
     }
 
     private static Setting? FromOption(ParseResult arguments, Option<string?> option) => arguments.GetValue(option) is { } text ? new(text, option.Name) : null;
@@ -93,7 +105,7 @@ internal sealed class SecurityOptions
         return ParseCertificates(file, path);
     }
 
-    private static X509Certificate2Collection ReadChain(Setting certificate, Setting? key, Dictionary<string, string?> variables)
+    private static X509Certificate2Collection ReadChain(Setting certificate, Setting? key, Dictionary<string, string?> variables, string keyOption)
     {
         var file = SecretFile.Read(certificate.Text, certificate.Source);
         var keyFile = key is null ? file : SecretFile.Read(key.Text, key.Source);
@@ -112,7 +124,7 @@ internal sealed class SecurityOptions
         {
             throw new UsageException(
                 $"{(key ?? certificate).Text} does not contain the unencrypted private key of the certificate in {certificate.Text}. " +
-                $"Name the key's file with --key or {KeyVariable}.",
+                $"Name the key's file with {keyOption}.",
                 e);
         }
     }
