@@ -61,7 +61,8 @@ internal sealed class DatacenterHost : IAsyncDisposable
     public string Address => _application.Urls.First();
 
     /// <summary>The addresses of its other fronts.</summary>
-    public IEnumerable<(string Protocol, string Address)> FrontAddresses => _fronts.Select(static each => (each.Front.Protocol, each.Application.Urls.First()));
+    public IEnumerable<(string Protocol, string Address)> FrontAddresses => _fronts.Select(static each =>
+        (each.Front.Protocol, each.Front.IsHttp ? each.Application.Urls.First() : each.Application.Urls.First()["http://".Length..]));
 
     /// <summary>The activity of its buckets in this process.</summary>
     public BucketActivity Activity => _engine.Activity;

@@ -18,6 +18,9 @@ internal sealed record Front(string Name, IPEndPoint Address, Action<KestrelServ
     /// <summary>The keyspace for which the address is announced to the other datacenters; null if it is not announced.</summary>
     public string? Keyspace { get; init; }
 
+    /// <summary>Whether its address is a URL. Otherwise it is only a host and a port.</summary>
+    public bool IsHttp { get; init; } = true;
+
     /// <summary>The name in the output of the server and in announcements.</summary>
     public string Protocol => Name.ToLowerInvariant();
 }

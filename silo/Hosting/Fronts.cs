@@ -1,3 +1,5 @@
+using OrleansStore.Consul;
+using OrleansStore.Discovery;
 using OrleansStore.Http;
 using OrleansStore.Http.Listening;
 using OrleansStore.S3;
@@ -14,6 +16,27 @@ internal static class Fronts
         if (settings.S3 is { } s3)
         {
             yield return new Front("S3", s3.Address, server => server.ListenForS3(s3.Address, tls), app => app.MapS3(store, new(s3.RootKey, limits), time));
+        }
+
+        if (settings.Consul is { } consul)
+        {
+            yield return new Front(
+                "Consul",
+                consul,
+                server => server.Listen(consul, endpoint => tls?.Protect(endpoint)),
+                app => app.MapConsul(store, limits.Registry!, limits, time))
+            {
+                Keyspace = ServiceRegistry.Keyspace,
+            };
+        }
+
+        if (settings.ConsulDns is { } dns)
+        {
+            yield return new Front("DNS", dns, server => server.ListenForConsulDns(dns), static _ => { })
+            {
+                AddServices = services => services.AddConsulDns(store, limits.Registry!, time),
+                IsHttp = false,
+            };
         }
     }
 }

@@ -17,11 +17,19 @@ internal abstract record DatacenterSettings(string Datacenter, IPEndPoint Http)
     /// <summary>Its S3 front, or null if it has none.</summary>
     public S3Settings? S3 { get; init; }
 
+    /// <summary>Where it serves the HTTP API of Consul, or null if it does not.</summary>
+    public IPEndPoint? Consul { get; init; }
+
+    /// <summary>Where it answers DNS queries for services, or null if it does not.</summary>
+    public IPEndPoint? ConsulDns { get; init; }
+
     /// <summary>The ports on which it serves clients. The address is null for a front that is off.</summary>
     public IEnumerable<(string Protocol, IPEndPoint? Address)> Ports =>
     [
         ("HTTP", Http),
         ("S3", S3?.Address),
+        ("Consul", Consul),
+        ("DNS", ConsulDns),
     ];
 
     /// <summary>The engine's name, as <c>--engine</c> takes it.</summary>

@@ -30,6 +30,10 @@ internal static class SettingDefinitions
         "S3Key",
         "ID:SECRET[:KEYSPACE]",
         "An S3 key with all rights in one keyspace. Other users can see flags, so prefer ORLEANSSTORE__S3KEY or a settings file. Default: none.");
+    public static readonly SettingDefinition Consul = new(
+        "Consul", "ADDRESS:PORT", "Serve the HTTP API of Consul at this address. With three datacenters, the first of three ports. Default: off.");
+    public static readonly SettingDefinition ConsulDns = new(
+        "ConsulDns", "ADDRESS:PORT", "Answer DNS queries for services, as Consul does. With three datacenters, the first of three ports. Default: off.");
     public static readonly SettingDefinition Access = new(
         "Access",
         "MODE",
@@ -142,7 +146,7 @@ internal static class SettingDefinitions
     public static readonly IReadOnlyList<SettingDefinition> All =
     [
         Data, HttpPort, PeerPort, Datacenter, Http, PublicHttp, HttpCertificate, HttpKey, HttpClientAuthority,
-        InsecureHttp, S3, S3Key, Access, AccessGrace, RootTokenFile, AuditLog,
+        InsecureHttp, S3, S3Key, Consul, ConsulDns, Access, AccessGrace, RootTokenFile, AuditLog,
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
         Advertise, Remotes, Clustering, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,

@@ -89,6 +89,8 @@ internal sealed class SettingsBinder
         }
 
         datacenters = S3Binder.Bind(_raw, datacenters);
+        datacenters = FrontPorts.Bind(_raw, SettingDefinitions.Consul, datacenters, static (each, address) => each with { Consul = address });
+        datacenters = FrontPorts.Bind(_raw, SettingDefinitions.ConsulDns, datacenters, static (each, address) => each with { ConsulDns = address });
         if (datacenters[0] is EmbeddedSettings embedded)
         {
             CheckTogether(embedded.Engine);

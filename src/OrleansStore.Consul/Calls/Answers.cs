@@ -1,0 +1,82 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using OrleansStore.Http;
+using OrleansStore.Http.Bodies;
+using OrleansStore.Http.Budgets;
+
+namespace OrleansStore.Consul.Calls;
+
+/// <summary>Sends responses. Each releases the request's admission slot first, so that a slow client holds none.</summary>
+internal static class Answers
+{
+    // The time since the last contact with the leader is not measured. Clients compare it with their bound on staleness, so an outage reports a long one.
+    private const string LostContactMilliseconds = "3600000";
+
+    private static readonly JsonSerializerOptions Pretty = new() { WriteIndented = true };
+
+    /// <summary>Adds the headers of a read. Go's client fails without them.</summary>
+    public static void SetIndex(this ConsulCall call, ulong index)
+    {
+        var (headers, isStale) = (call.Exchange.Response.Headers, call.Query.Consistency == ReadConsistency.Eventual);
+        var hasLeader = !isStale || call.Exchange.Facade.Store.NotReadyReason is null;
+        headers["X-Consul-Index"] = Math.Max(index, 1).ToString(CultureInfo.InvariantCulture);
+        headers["X-Consul-KnownLeader"] = hasLeader ? "true" : "false";
+        headers["X-Consul-LastContact"] = hasLeader ? "0" : LostContactMilliseconds;
+    }
+
+    public static async Task SendJsonAsync<T>(this ConsulCall call, T value, int status = StatusCodes.Status200OK)
+    {
+        await StartAsync(call.Exchange, status, "application/json");
+        await JsonSerializer.SerializeAsync(
+            call.Exchange.Response.BodyWriter, value, call.Query.Has("pretty") ? Pretty : JsonSerializerOptions.Default, call.Aborted);
+    }
+
+    public static Task SendEmptyAsync(this ConsulCall call, int status = StatusCodes.Status200OK) => SendBytesAsync(call.Exchange, status, default);
+
+    public static Task SendTextAsync(Exchange exchange, int status, string text) => SendBytesAsync(exchange, status, Encoding.UTF8.GetBytes(text));
+
+    /// <summary>Sends bytes as plain text, which a browser must not run as a page.</summary>
+    public static async Task SendBytesAsync(Exchange exchange, int status, ReadOnlyMemory<byte> bytes)
+    {
+        await StartAsync(exchange, status, bytes.IsEmpty ? null : "text/plain; charset=utf-8");
+        exchange.Response.ContentLength = bytes.Length;
+        await new PacedOutput(exchange.Http, exchange.Facade.Answers).WriteAsync(bytes);
+    }
+
+    /// <summary>Sends an answer that holds records, and counts them against the memory for answers until the client has read them.</summary>
+    public static async Task HoldAsync(this ConsulCall call, IEnumerable<StoreRecord> records, Func<Task> send)
+    {
+        var (budget, bytes) = (call.Exchange.Facade.Answers, records.Sum(static record => (long)record.Key.Bytes.Length + record.Value.Length));
+        var held = bytes > PacedOutput.PieceBytes ? bytes : 0;
+        if (held > 0 && budget.Take(held, held) == 0)
+        {
+            throw new ConsulException(StatusCodes.Status429TooManyRequests, AnswerBudget.Refusal);
+        }
+
+        try
+        {
+            await send();
+        }
+        finally
+        {
+            budget.Return(held);
+        }
+    }
+
+    private static async ValueTask StartAsync(Exchange exchange, int status, string? contentType)
+    {
+        exchange.Leave();
+        await UnreadBody.LeaveAsync(exchange, exchange.Facade.Options.DrainLimitBytes);
+        var response = exchange.Response;
+        (response.StatusCode, response.ContentType, response.Headers.XContentTypeOptions) = (status, contentType, "nosniff");
+
+        // Shared caches do not know that X-Consul-Token is a credential.
+        response.Headers.CacheControl = "no-store";
+        if (exchange.Body.EndsConnection)
+        {
+            response.Headers.Connection = "close";
+        }
+    }
+}

@@ -1,0 +1,120 @@
+using System.Collections.Immutable;
+using OrleansStore.Discovery.Model;
+using OrleansStore.Http.Problems;
+using OrleansStore.Service;
+using OrleansStore.Service.Pipeline;
+using OrleansStore.Service.Requests;
+using OrleansStore.Service.Routing.Scans;
+
+namespace OrleansStore.Consul.Calls;
+
+/// <summary>Reads that first wait for a change if the request has an <c>index</c>. Each sets the index of the response.</summary>
+/// <remarks>A query waits for its own keys or service alone, and holds no admission slot meanwhile.</remarks>
+internal static class BlockingQueries
+{
+    /// <summary>Reads one record. The index is its revision, or that of the read if it does not exist.</summary>
+    public static async ValueTask<StoreRecord?> ReadKeyAsync(this ConsulCall call, StoreKey key)
+    {
+        var (index, request) = (call.Query.Index, new GetRequest(key, call.Query.Consistency));
+        var read = Served((await call.ExecuteAsync(request, isWrite: false)).Result);
+        if (index != Revision.None && !(read.Record?.ModifyRevision > index))
+        {
+            // An existing record proves that nothing changed up to the read, however old the index is. Only the history knows of a deletion.
+            var start = StartOfWait(call, read.Revision);
+            await WaitAsync(call, KeyRange.Of(key), read.Record is not null && read.Revision > start ? read.Revision : start);
+            read = Served((await ReadAgainAsync(call, request)).Result);
+        }
+
+        call.SetIndex((read.Record?.ModifyRevision ?? read.Revision).Value);
+        return read.Record;
+    }
+
+    /// <summary>Reads all records of a range at one revision, which is the index.</summary>
+    public static async ValueTask<ImmutableArray<StoreRecord>> ReadRangeAsync(this ConsulCall call, KeyRange range, bool includeValues)
+    {
+        var (consistency, maxBytes) = (call.Query.Consistency, call.Exchange.Facade.Options.MaxBufferedAnswerBytes);
+        var request = new ReadRangeRequest(range) { IncludeValues = includeValues, Consistency = consistency, MaxBytes = maxBytes };
+        RangeReply read;
+        if (call.Query.Index == Revision.None)
+        {
+            read = Served(await call.ExecuteAsync(request, isWrite: false));
+        }
+        else
+        {
+            var now = Served(await call.ExecuteAsync(new ReadRangeRequest(range) { Limit = 0, Consistency = consistency }, isWrite: false));
+            await WaitAsync(call, range, StartOfWait(call, now.Revision));
+            read = Served(await ReadAgainAsync(call, request));
+        }
+
+        call.SetIndex(read.Revision.Value);
+        return read.More ? throw ConsulException.Failed($"The {read.Count} records have more than {maxBytes} bytes. Read a longer prefix.") : read.Records;
+    }
+
+    /// <summary>Queries the registry, which does the waiting itself.</summary>
+    public static async Task<T> ReadRegistryAsync<T>(
+        this ConsulCall call, Func<RegistryQuery, RequestContext, CancellationToken, Task<RegistryAnswer<T>>> read)
+    {
+        var (query, index) = (new RegistryQuery { AllowStale = call.Query.Consistency == ReadConsistency.Eventual }, call.Query.Index.Value);
+        var answer = index == 0 ? null : await WaitAsync(
+            call, token => read(query with { AfterIndex = index, Wait = call.Query.Wait }, call.Context, token), answer => answer.Index > index);
+        answer ??= await read(query, call.Enter(isWrite: false), call.Aborted);
+        call.SetIndex(answer.Index);
+        return answer.Value;
+    }
+
+    // An index ahead of the leader comes from another store, and must not hide the changes of this one. A replica may simply lag.
+    private static Revision StartOfWait(ConsulCall call, Revision read) =>
+        call.Query.Consistency == ReadConsistency.Linearizable && read < call.Query.Index ? read : call.Query.Index;
+
+    // Every result of the wait leads to a read, which fails by itself if the store is unavailable.
+    private static async Task WaitAsync(ConsulCall call, KeyRange range, Revision after)
+    {
+        var (store, request) = (await call.OpenAsync(), new WaitForChangeRequest([range], after, call.Query.Wait));
+        await WaitAsync(call, token => store.ExecuteAsync(request, call.Context, token).AsTask(), IsChange);
+
+        static bool IsChange(ChangeWait end) => end is ChangeWait.Changed or ChangeWait.Unknown;
+    }
+
+    /// <returns>The default value if the server is stopping.</returns>
+    private static async Task<T?> WaitAsync<T>(ConsulCall call, Func<CancellationToken, Task<T>> wait, Func<T, bool> isChange)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(call.Aborted, call.Front.Stopping);
+        var isWoken = false;
+        call.Exchange.Leave();
+        call.Front.Metrics.BeginWait();
+        try
+        {
+            var result = await wait(ending.Token);
+            isWoken = isChange(result);
+            return result;
+        }
+        catch (OperationCanceledException) when (call.Front.Stopping.IsCancellationRequested)
+        {
+            return default;
+        }
+        finally
+        {
+            call.Front.Metrics.EndWait(isWoken);
+        }
+    }
+
+    // One write can wake more queries than the store admits at once. They were admitted before, so they queue instead of failing.
+    private static async ValueTask<T> ReadAgainAsync<T>(ConsulCall call, StoreRequest<T> request)
+    {
+        await call.Front.Rereads.WaitAsync(call.Aborted);
+        try
+        {
+            return await (await call.OpenAsync()).ExecuteAsync(request, call.Context, call.Aborted);
+        }
+        finally
+        {
+            call.Front.Rereads.Release();
+        }
+    }
+
+    private static ReadResult Served(ReadResult read) =>
+        read.Status is ReadStatus.Found or ReadStatus.NotFound ? read : throw new ProblemException(ProblemDetails.Of(read.Status, read.RetryAfter));
+
+    private static RangeReply Served(RangeReply read) =>
+        read.Status == ReadStatus.Found ? read : throw new ProblemException(ProblemDetails.Of(read.Status, read.RetryAfter));
+}

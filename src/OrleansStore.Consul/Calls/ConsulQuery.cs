@@ -1,0 +1,69 @@
+using System.Globalization;
+using Microsoft.AspNetCore.Http;
+
+namespace OrleansStore.Consul.Calls;
+
+/// <summary>The parameters of a request. Like Consul, it ignores those that it does not know.</summary>
+/// <remarks>Every member throws <see cref="ConsulException"/> if its parameter is malformed.</remarks>
+internal sealed class ConsulQuery(HttpRequest request)
+{
+    private static readonly TimeSpan DefaultWait = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(10);
+
+    // Consul knows these, and ignoring one would return other data than the caller asked for.
+    private static readonly string[] Unsupported = ["filter", "peer", "sameness-group", "hash"];
+
+    /// <summary>The index after which a blocking query wants a change; <see cref="Revision.None"/> if the query does not block.</summary>
+    public Revision Index => new(Text("index") is null ? 0 : Number("index")!.Value);
+
+    /// <summary>How long a blocking query waits.</summary>
+    public TimeSpan Wait => Text("wait") is not { } text ? DefaultWait : GoDuration.Parse(text) switch
+    {
+        null => throw ConsulException.BadRequest("Invalid wait time. It needs a unit, as in 30s."),
+        { Ticks: 0 } => DefaultWait,
+        { } wait => wait < MaxWait ? wait : MaxWait,
+    };
+
+    /// <summary>The default mode and <c>cached</c> may be stale in Consul. Here they are linearizable, and so is a bound on staleness.</summary>
+    public ReadConsistency Consistency => !Has("stale") ? ReadConsistency.Linearizable
+        : Has("consistent") ? throw ConsulException.BadRequest("Cannot specify ?stale with ?consistent, conflicting semantics.")
+        : Has("max_stale") ? ReadConsistency.Linearizable
+        : ReadConsistency.Eventual;
+
+    /// <summary>Whether a parameter is present, whatever its value.</summary>
+    public bool Has(string name) => request.Query.ContainsKey(name);
+
+    /// <summary>Returns the first value; null if it is absent or empty.</summary>
+    public string? Text(string name) => request.Query[name] is [{ Length: > 0 } text, ..] ? text : null;
+
+    public string[] Texts(string name) => [.. request.Query[name].OfType<string>()];
+
+    public ulong? Number(string name) => !Has(name) ? null
+        : ulong.TryParse(Text(name), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
+        : throw ConsulException.BadRequest($"Invalid {name}. It must be a whole number from 0 to {ulong.MaxValue}.");
+
+    /// <summary>Reads a parameter that is true if it has no value.</summary>
+    public bool Flag(string name) => Has(name) && Text(name) switch
+    {
+        null or "1" or "t" or "T" or "true" or "True" or "TRUE" => true,
+        "0" or "f" or "F" or "false" or "False" or "FALSE" => false,
+        _ => throw ConsulException.BadRequest($"Invalid value for ?{name}. It must be true or false."),
+    };
+
+    /// <summary>Checks the parameters that all calls share.</summary>
+    public void Validate()
+    {
+        if (Array.Find(Unsupported, name => Text(name) is not null) is { } unsupported)
+        {
+            throw ConsulException.Unsupported($"the parameter {unsupported}");
+        }
+
+        string?[] tenants = [Text("ns"), Text("partition"), request.Headers["X-Consul-Namespace"], request.Headers["X-Consul-Partition"]];
+        if (Array.Exists(tenants, static name => name is not (null or "" or "default")))
+        {
+            throw ConsulException.Unsupported("namespaces or partitions other than default");
+        }
+
+        _ = (Index, Wait, Consistency);
+    }
+}

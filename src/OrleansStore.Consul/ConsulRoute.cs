@@ -1,0 +1,15 @@
+using OrleansStore.Consul.Calls;
+
+namespace OrleansStore.Consul;
+
+/// <summary>One call of Consul's HTTP API.</summary>
+/// <param name="Method">The HTTP method.</param>
+/// <param name="Path">The path after <c>/v1/</c>. If it ends with a slash, the rest of a request's path is the argument.</param>
+/// <param name="Handler">Answers the request.</param>
+internal sealed record ConsulRoute(string Method, string Path, Func<ConsulCall, Task> Handler)
+{
+    /// <summary>The name in metrics, traces and the audit log.</summary>
+    public string Name { get; } = $"{Method} {Path.TrimEnd('/')}";
+
+    public bool Matches(ReadOnlySpan<char> path) => Path[^1] == '/' ? path.StartsWith(Path, StringComparison.Ordinal) : path.SequenceEqual(Path);
+}

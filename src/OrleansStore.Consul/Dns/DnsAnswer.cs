@@ -1,0 +1,6 @@
+using DNS.Protocol.ResourceRecords;
+
+namespace OrleansStore.Consul.Dns;
+
+/// <summary>A record of the answer section, and the additional record that is sent or left out together with it.</summary>
+internal sealed record DnsAnswer(IResourceRecord Record, IResourceRecord? Additional = null);

@@ -1,0 +1,71 @@
+using System.Net;
+using System.Security.Claims;
+using DNS.Protocol;
+using OrleansStore.Discovery;
+using OrleansStore.Discovery.Model;
+using OrleansStore.Service;
+using OrleansStore.Service.Requests;
+
+namespace OrleansStore.Consul.Dns;
+
+/// <summary>Answers questions from what this process knows of the registry, also without a majority.</summary>
+/// <remarks>DNS has no credentials, so every query has the rights of the anonymous user. Safe for concurrent use.</remarks>
+internal sealed class DnsResolver(IStoreService store, ServiceRegistry registry)
+{
+    // Resolvers give up after a few seconds.
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+    private static readonly RegistryQuery Stale = new() { AllowStale = true };
+
+    public async Task<(ResponseCode Code, List<DnsAnswer> Answers)> ResolveAsync(Question question, IPAddress? client, CancellationToken cancellationToken)
+    {
+        var context = new RequestContext(Timeout, store.FindAccessControl()?.Authenticator.Anonymous ?? new ClaimsPrincipal()) { Address = client };
+        var text = question.Name.ToString();
+        var name = ConsulName.Parse(text, registry.Datacenters);
+        try
+        {
+            return name.Kind switch
+            {
+                NameKind.Service => Found(await ResolveServiceAsync(question, name, context, cancellationToken)),
+                NameKind.Node => Found(await ResolveNodeAsync(question, name, context, cancellationToken)),
+                NameKind.Address => Found(DnsRecords.DecodeAddress(name.Subject) is { } address ? DnsRecords.OfHosts(question, [address]) : null),
+                NameKind.Parent => Found(question.Type == RecordType.SOA && !text.Contains('.') ? [new DnsAnswer(DnsRecords.Authority)] : []),
+                NameKind.Foreign => (ResponseCode.Refused, []),
+                NameKind.Unsupported => (ResponseCode.NotImplemented, []),
+                _ => Found(null),
+            };
+        }
+        catch (StoreException failure)
+        {
+            return failure.Code switch
+            {
+                ErrorCode.Forbidden or ErrorCode.Unauthenticated => (ResponseCode.Refused, []),
+                ErrorCode.BadRequest => Found(null),
+                _ => (ResponseCode.ServerFailure, []),
+            };
+        }
+    }
+
+    // A name that exists without records of the requested type is no error. Otherwise the query for AAAA would hide the result for A.
+    private static (ResponseCode, List<DnsAnswer>) Found(List<DnsAnswer>? answers) =>
+        answers is null ? (ResponseCode.NameError, []) : (ResponseCode.NoError, answers);
+
+    private async Task<List<DnsAnswer>?> ResolveServiceAsync(Question question, ConsulName name, RequestContext context, CancellationToken cancellationToken)
+    {
+        var datacenters = registry.Datacenters;
+        var entries = (await registry.GetServiceAsync(name.Subject, Stale, context, cancellationToken)).Value
+            .Where(entry => entry.Status != CheckStatus.Critical && (name.Datacenter is null || name.Datacenter == entry.Instance.Datacenter))
+            .Where(entry => name.Tag is null || entry.Instance.Tags.Contains(name.Tag, StringComparer.OrdinalIgnoreCase))
+            .Shuffle()
+            .OrderBy(entry => (uint)datacenters.IndexOf(entry.Instance.Datacenter))
+            .ToList();
+        return entries.Count == 0 ? null
+            : question.Type == RecordType.SRV ? DnsRecords.OfServices(question, entries)
+            : DnsRecords.OfHosts(question, entries.ConvertAll(static entry => entry.Address));
+    }
+
+    private async Task<List<DnsAnswer>?> ResolveNodeAsync(Question question, ConsulName name, RequestContext context, CancellationToken cancellationToken) =>
+        (await registry.GetNodeAsync(name.Subject, Stale, context, cancellationToken)).Value?.Node is { } node
+        && (name.Datacenter is null || name.Datacenter == node.Datacenter)
+            ? DnsRecords.OfHosts(question, [node.Address])
+            : null;
+}

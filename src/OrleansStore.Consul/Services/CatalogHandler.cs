@@ -1,0 +1,76 @@
+using OrleansStore.Consul.Calls;
+using OrleansStore.Discovery.Model;
+
+namespace OrleansStore.Consul.Services;
+
+/// <summary>Serves <c>/v1/catalog</c>.</summary>
+internal static class CatalogHandler
+{
+    public static async Task RegisterAsync(ConsulCall call)
+    {
+        var body = await call.ReadFieldsAsync();
+        var skipsNode = body.Flag("SkipNodeUpdate");
+        var node = new RegistryNode(ReadNodeName(body), body.Text("Address") ?? (skipsNode ? "" : throw ConsulException.BadRequest("Must provide address")))
+        {
+            Id = body.Text("ID") ?? "",
+            Datacenter = ReadDatacenter(call, body) ?? "",
+            Metadata = body.TextMap("NodeMeta"),
+            TaggedAddresses = body.TextMap("TaggedAddresses"),
+        };
+        var registration = new Registration(node)
+        {
+            Instance = body.Contains("Service") ? Definitions.ReadInstance(body.Object("Service"), "Service") : null,
+            Checks = [.. Definitions.ListChecks(body).Select(Definitions.ReadCatalogCheck)],
+            SkipNodeUpdate = skipsNode,
+        };
+        await call.Registry.RegisterAsync(registration, call.Enter(isWrite: true), call.Aborted);
+        await call.SendJsonAsync(true);
+    }
+
+    // As in Consul, removing something that does not exist succeeds.
+    public static async Task DeregisterAsync(ConsulCall call)
+    {
+        var body = await call.ReadFieldsAsync();
+        var (node, instance, check, _) = (ReadNodeName(body), body.Text("ServiceID"), body.Text("CheckID"), ReadDatacenter(call, body));
+        var context = call.Enter(isWrite: true);
+        await (instance is not null ? call.Registry.DeregisterInstanceAsync(node, instance, context, call.Aborted)
+            : check is not null ? call.Registry.DeregisterCheckAsync(node, check, context, call.Aborted)
+            : call.Registry.DeregisterNodeAsync(node, context, call.Aborted));
+        await call.SendJsonAsync(true);
+    }
+
+    public static Task ListDatacentersAsync(ConsulCall call) => call.SendJsonAsync(call.Registry.Datacenters);
+
+    public static async Task ListNodesAsync(ConsulCall call)
+    {
+        var selection = new Selection(call);
+        var nodes = await call.ReadNodesAsync(wakeOnHealth: false);
+        await call.SendJsonAsync(nodes.Select(static entry => entry.Node).Where(selection.Includes).Select(Shapes.Node));
+    }
+
+    public static async Task ListServicesAsync(ConsulCall call)
+    {
+        var selection = new Selection(call);
+        var services = await call.ReadRegistryAsync((query, context, token) => call.Registry.ListServicesAsync(wakeOnHealth: false, query, context, token));
+        await call.SendJsonAsync(services
+            .Select(service => (service.Name, Entries: service.Entries.RemoveAll(entry => !selection.Includes(entry.Node, entry.Instance))))
+            .Where(static service => !service.Entries.IsEmpty)
+            .ToDictionary(static service => service.Name, static service => service.Entries.SelectMany(static entry => entry.Instance.Tags).Distinct()));
+    }
+
+    public static async Task GetServiceAsync(ConsulCall call) => await call.SendJsonAsync((await call.ReadInstancesAsync()).Select(Shapes.CatalogService));
+
+    public static async Task GetNodeAsync(ConsulCall call) => await call.SendJsonAsync(await call.ReadNodeAsync(call.ReadArgument("node name")) is { } entry
+        ? new { Node = Shapes.Node(entry.Node), Services = Shapes.ServicesById(entry.Instances) }
+        : null);
+
+    public static async Task ListNodeServicesAsync(ConsulCall call)
+    {
+        var entry = await call.ReadNodeAsync(call.ReadArgument("node name"));
+        await call.SendJsonAsync(new { Node = entry is null ? null : Shapes.Node(entry.Node), Services = (entry?.Instances ?? []).Select(Shapes.Service) });
+    }
+
+    private static string ReadNodeName(JsonFields body) => body.Text("Node") ?? throw ConsulException.BadRequest("Must provide node");
+
+    private static string? ReadDatacenter(ConsulCall call, JsonFields body) => call.RequireDatacenter(body.Text("Datacenter") ?? call.Query.Text("dc"));
+}

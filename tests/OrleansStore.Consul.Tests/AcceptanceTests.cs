@@ -1,0 +1,44 @@
+using System.Diagnostics;
+using OrleansStore.Cli.Tests.Support;
+using OrleansStore.Client.Tests.Support;
+using OrleansStore.Integration.Harness;
+
+namespace OrleansStore.Consul.Tests;
+
+[Trait("Category", "Slow")]
+public sealed class AcceptanceTests
+{
+    [ScriptFact]
+    public Task EveryCaseOfTheAcceptanceScript_HoldsOnOrleans() => CheckAsync($"--silo-port {FreePorts.Take(3)} --gateway-port {FreePorts.Take(3)}");
+
+    [ScriptFact]
+    [Trait("Category", "Long")]
+    public Task EveryCaseOfTheAcceptanceScript_HoldsOnTheEmbeddedEngine() => CheckAsync($"--engine embedded --peer-port {FreePorts.Take(3)}");
+
+    private static async Task CheckAsync(string engine)
+    {
+        using var folder = new TestFolder();
+        var (http, dns) = (FreePorts.Take(3), FreePorts.Take(3));
+        await using var server = new SiloRun(
+            folder.Path, $"{engine} --buckets 4 --http-port 0 --consul 127.0.0.1:{http} --consul-dns 127.0.0.1:{dns} --check-networks 127.0.0.1/32");
+        await server.ReadyAsync(3);
+
+        string[] arguments = [ScriptFactAttribute.Script, $"http://127.0.0.1:{http + 1}", "--dns", $"127.0.0.1:{dns + 1}", "--port", $"{FreePorts.Take(4)}"];
+        using var script = Process.Start(new ProcessStartInfo("python3", arguments) { RedirectStandardOutput = true })!;
+        var output = await script.StandardOutput.ReadToEndAsync();
+        await script.WaitForExitAsync();
+
+        Assert.True(script.ExitCode == 0, $"{output}\n{server.Errors}");
+        Assert.Equal(0, await server.TerminateAsync());
+    }
+}
+
+/// <summary>A test that needs Python, and the acceptance script beside the repository.</summary>
+public sealed class ScriptFactAttribute : FactAttribute
+{
+    public ScriptFactAttribute() => Skip = new ProgramFactAttribute("python3").Skip
+        ?? (File.Exists(Script) ? null : $"This test needs {Script}. The variable CONSUL_CHECK may name another path.");
+
+    internal static string Script { get; } = Environment.GetEnvironmentVariable("CONSUL_CHECK")
+        ?? Path.Combine(Path.GetDirectoryName(Repository.Root)!, "shared", "checks", "consul-check.py");
+}

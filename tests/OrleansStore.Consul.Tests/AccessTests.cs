@@ -1,0 +1,84 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Consul;
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansStore.Consul.Tests.Support;
+using OrleansStore.Http.Hosting;
+using OrleansStore.Integration.Harness;
+
+namespace OrleansStore.Consul.Tests;
+
+[Trait("Category", "Integration")]
+[Collection(SharedStore.Name)]
+public sealed class AccessTests(ConsulStore store)
+{
+    [Fact]
+    public async Task EveryRoute_RefusesAnUnknownToken()
+    {
+        foreach (var route in ConsulRoutes.All)
+        {
+            var (status, body) = await store.SendAsync(route.Method, $"{route.Path}{(route.Path[^1] == '/' ? "x" : "")}?token={Guid.NewGuid()}");
+
+            Assert.True(status == 403 && body.StartsWith("ACL not found", StringComparison.Ordinal), $"{route.Name}: {status} {body}");
+        }
+    }
+
+    [Fact]
+    public async Task User_HasOnlyTheRightsOfItsRoles()
+    {
+        using var user = store.Connect(await store.CreateUserAsync("app", "app/"));
+        var (own, foreign) = ((await user.Session.Create()).Response, (await store.Client.Session.Create()).Response);
+
+        Assert.True((await user.KV.Acquire(new("app/lock") { Session = own })).Response);
+        Assert.Single((await user.KV.List("app/")).Response);
+        Assert.Equal(own, (await user.Session.Renew(own)).Response.ID);
+        await DeniedAsync(user.KV.Get("secret"));
+        await DeniedAsync(user.KV.Get("secret", new QueryOptions { WaitIndex = ulong.MaxValue }));
+        await DeniedAsync(user.KV.Keys(""));
+        await DeniedAsync(user.KV.DeleteTree("ap"));
+        await DeniedAsync(user.KV.Txn([new("app/a", KVTxnVerb.Set), new("secret", KVTxnVerb.Get)]));
+        await DeniedAsync(user.KV.Acquire(new("app/other") { Session = foreign }));
+        await DeniedAsync(user.Session.Destroy(foreign));
+        await DeniedAsync(user.Agent.ServiceRegister(new() { Name = "private" }));
+        await DeniedAsync(user.Health.Service("private"));
+        Assert.True((await user.Session.Destroy(own)).Response);
+    }
+
+    // Consul accepts the empty header that many clients send when they have no token.
+    [Fact]
+    public async Task EmptyToken_IsAnonymous()
+    {
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { DefaultRequestHeaders = { { "X-Consul-Token", "" } } };
+
+        Assert.Equal("[]", await client.GetStringAsync($"{store.Endpoint}/v1/health/service/{ConsulStore.PublicPrefix}none?token="));
+        Assert.Equal(HttpStatusCode.Forbidden, (await client.GetAsync($"{store.Endpoint}/v1/kv/a")).StatusCode);
+        Assert.Equal(HttpStatusCode.Forbidden, (await client.PutAsync($"{store.Endpoint}/v1/session/create", null)).StatusCode);
+    }
+
+    [Fact]
+    public async Task Front_ServesTls_AndLimitsTheSizeOfAnswers()
+    {
+        using var folder = new TestFolder();
+        using var authority = new TestAuthority();
+        var (chain, key) = authority.Issue("localhost");
+        await Task.WhenAll(File.WriteAllTextAsync(folder.Child("pem"), chain), File.WriteAllTextAsync(folder.Child("key"), key));
+        using var tls = new HttpTlsOptions(folder.Child("pem"), folder.Child("key")).Load("one", NullLoggerFactory.Instance, TimeProvider.System);
+        var front = await store.ServeConsulAsync(new() { MaxBufferedAnswerBytes = 100_000 }, tls);
+        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        trust.CustomTrustStore.Add(authority.Certificate);
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = trust } });
+        client.DefaultRequestHeaders.Add("X-Consul-Token", store.RootToken);
+        var root = $"https://localhost:{new Uri(front.Urls.First()).Port}/v1/kv/large";
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(i => store.Client.KV.Put(new($"large/{i}") { Value = new byte[60_000] })));
+
+        Assert.Equal(new byte[60_000], await client.GetByteArrayAsync($"{root}/1?raw"));
+        Assert.Equal(HttpStatusCode.InternalServerError, (await client.GetAsync($"{root}/?recurse")).StatusCode);
+    }
+
+    private static async Task DeniedAsync(Task call)
+    {
+        var refusal = await Assert.ThrowsAsync<ConsulRequestException>(() => call);
+        Assert.Equal(HttpStatusCode.Forbidden, refusal.StatusCode);
+        Assert.Contains("Permission denied", refusal.Message, StringComparison.Ordinal);
+    }
+}

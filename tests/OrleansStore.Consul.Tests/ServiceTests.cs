@@ -1,0 +1,102 @@
+using System.Net;
+using System.Net.Sockets;
+using Consul;
+using OrleansStore.Consul.Tests.Support;
+
+namespace OrleansStore.Consul.Tests;
+
+[Trait("Category", "Integration")]
+[Collection(SharedStore.Name)]
+public sealed class ServiceTests(ConsulStore store)
+{
+    private IAgentEndpoint Agent => store.Client.Agent;
+
+    // Adapters for Eureka and Nacos served only one of the two forms, in which Node is once a text and once an object.
+    [Fact]
+    public async Task Instance_AppearsInAgentCatalogAndHealth()
+    {
+        await Agent.ServiceDeregister("orders-1");
+        await Agent.ServiceRegister(new()
+        {
+            ID = "orders-1",
+            Name = "orders",
+            Port = 80,
+            Tags = ["blue"],
+            Meta = new Dictionary<string, string> { ["Release_Name"] = "2" },
+            Check = new() { TTL = TimeSpan.FromHours(1), DeregisterCriticalServiceAfter = TimeSpan.FromSeconds(5) },
+        });
+        Assert.Empty((await store.Client.Health.Service("orders", null, passingOnly: true)).Response);
+        await Agent.PassTTL("service:orders-1", "well");
+
+        var healthy = Assert.Single((await store.Client.Health.Service("orders", "blue", passingOnly: true)).Response);
+        var listed = Assert.Single((await store.Client.Catalog.Service("orders")).Response);
+        Assert.Equal(("127.0.0.1", 80, "well"), (healthy.Node.Address, healthy.Service.Port, Assert.Single(healthy.Checks).Output));
+        Assert.Equal((healthy.Node.Name, "2"), (listed.Node, listed.ServiceMeta["Release_Name"]));
+        Assert.Equal(await Agent.GetNodeName(), listed.Node);
+        Assert.Equal(["blue"], (await store.Client.Catalog.Services()).Response["orders"]);
+        Assert.Equal("orders", (await Agent.Services()).Response["orders-1"].Service);
+        Assert.Equal(HealthStatus.Passing, (await Agent.Checks()).Response["service:orders-1"].Status);
+        Assert.Contains((await store.Client.Health.State(HealthStatus.Any)).Response, static check => check.ServiceName == "orders");
+        Assert.Empty((await store.Client.Health.Service("orders", "green")).Response);
+    }
+
+    [Fact]
+    public async Task CatalogRegistration_IsSelectedByNodeMetadata()
+    {
+        await store.SendAsync("PUT", "catalog/register", """{"Node":"db","Address":"127.0.0.9","NodeMeta":{"rack":"a:1"},"Service":{"Service":"sql"}}""");
+
+        Assert.Equal((200, """{"sql":[]}"""), await store.SendAsync("GET", "catalog/services?node-meta=rack:a:1&dc=one"));
+        Assert.Equal((200, "[]"), await store.SendAsync("GET", "catalog/service/sql?node-meta=rack:b"));
+        Assert.Equal("sql", Assert.Single((await store.Client.Catalog.Node("db")).Response.Services).Key);
+        await store.Client.Catalog.Deregister(new() { Node = "db" });
+        Assert.Equal((200, "null"), await store.SendAsync("GET", "catalog/node/db"));
+    }
+
+    [LinuxFact]
+    public async Task TwoMachines_MayUseTheSameServiceId()
+    {
+        using var handler = new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectFromSecondAddressAsync };
+        using var other = new HttpClient(handler);
+        using var body = new StringContent("""{"Name":"twins"}""");
+
+        await Agent.ServiceRegister(new() { Name = "twins" });
+        (await other.PutAsync($"{store.Endpoint}/v1/agent/service/register?token={store.RootToken}", body)).EnsureSuccessStatusCode();
+        Assert.Equal(2, (await store.Client.Catalog.Service("twins")).Response.Length);
+        await Agent.ServiceDeregister("twins");
+
+        Assert.Equal("127.0.0.2", Assert.Single((await store.Client.Catalog.Service("twins")).Response).Address);
+    }
+
+    [Fact]
+    public async Task FailedCheck_EndsItsSession_InTheSameWrite()
+    {
+        await Agent.CheckRegister(new() { Name = "alive", TTL = TimeSpan.FromHours(1), Status = HealthStatus.Passing });
+        var session = (await store.Client.Session.Create(new SessionEntry { Checks = ["serfHealth", "alive"], Behavior = SessionBehavior.Delete })).Response;
+        await store.Client.KV.Acquire(new("tied/a") { Session = session });
+
+        await Agent.FailTTL("alive", "broken");
+
+        Assert.Null((await store.Client.Session.Info(session)).Response);
+        Assert.Null((await store.Client.KV.Get("tied/a")).Response);
+        await Agent.CheckDeregister("alive");
+    }
+
+    [Fact]
+    public async Task Maintenance_ShowsInTheStatusOfTheAgentsHealth()
+    {
+        await Agent.ServiceRegister(new() { Name = "paused" });
+        Assert.Equal((200, "passing"), await store.SendAsync("GET", "agent/health/service/name/paused?format=text"));
+
+        await Agent.EnableServiceMaintenance("paused", "upgrade");
+
+        Assert.Equal((503, "critical"), await store.SendAsync("GET", "agent/health/service/id/paused?format=text"));
+    }
+
+    private static async ValueTask<Stream> ConnectFromSecondAddressAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        socket.Bind(new IPEndPoint(IPAddress.Parse("127.0.0.2"), 0));
+        await socket.ConnectAsync(context.DnsEndPoint, cancellationToken);
+        return new NetworkStream(socket, ownsSocket: true);
+    }
+}
