@@ -23,6 +23,23 @@ public sealed class ScanTests(RealStore real)
     }
 
     [Fact]
+    public async Task Count_GivesARevision_AtWhichScanAndWatchContinue()
+    {
+        await PutAsync("{s-count}a", "{s-count}b");
+        var counted = (await _ostore.RunAsync("count", "{s-count}", "--output", "json")).Ends(ExitCode.Ok).Json;
+        var revision = counted.GetProperty("revision").GetUInt64();
+
+        var replaced = (await _ostore.RunAsync("txn", "--put", "{s-count}b=new", "--delete-prefix", "{s-count}")).Ends(ExitCode.Ok);
+
+        Assert.Equal((2, "deleted {s-count}: 2"), (counted.GetProperty("count").GetInt32(), replaced.Lines[0]));
+        Assert.Equal(["1"], (await _ostore.RunAsync("count", "{s-count}")).Ends(ExitCode.Ok).Lines);
+        Assert.Equal(["{s-count}a", "{s-count}b"], await KeysAsync("--prefix", "{s-count}", "--revision", $"{revision}"));
+        var watched = (await _ostore.RunAsync("watch", "{s-count}a", "--revision", $"{revision + 1}", "--count", "1")).Ends(ExitCode.Ok);
+        Assert.Contains("delete", Assert.Single(watched.Lines), StringComparison.Ordinal);
+        (await _ostore.RunAsync("watch", "a", "--revision", "0")).Ends(ExitCode.Usage);
+    }
+
+    [Fact]
     public async Task Scan_EscapesWhatCannotBeSeen()
     {
         await PutAsync("s2/\n\u001b[31m");

@@ -7,7 +7,7 @@ internal sealed class OperationConverter : IConverter<Operation, OperationSurrog
     // The kind of an increment with an expiry. A silo of release 0.2 refuses it, where it would otherwise ignore the expiry.
     private const OperationKind ExpiringIncrement = (OperationKind)(0x80 | (int)OperationKind.Increment);
 
-    // The kinds of steps with bounds. A silo of release 0.2 refuses them, where it would otherwise take the start for a prefix.
+    // The kinds of steps with bounds. A silo of release 0.2 refuses them instead of taking the start for a prefix.
     private const OperationKind BoundedGet = (OperationKind)(0x80 | (int)OperationKind.GetRange);
     private const OperationKind BoundedDelete = (OperationKind)(0x80 | (int)OperationKind.DeleteRange);
 
