@@ -1,5 +1,6 @@
 using OrleansStore.Consul;
 using OrleansStore.Discovery;
+using OrleansStore.Etcd;
 using OrleansStore.Http;
 using OrleansStore.Http.Listening;
 using OrleansStore.S3;
@@ -13,6 +14,15 @@ internal static class Fronts
 {
     public static IEnumerable<Front> Of(DatacenterSettings settings, IStoreService store, ServerTls? tls, HttpFacadeOptions limits, TimeProvider time)
     {
+        if (settings.Etcd is { } etcd)
+        {
+            yield return new Front("etcd", etcd.Address, server => server.ListenForEtcd(etcd.Address, tls), EtcdServer.MapEtcd)
+            {
+                AddServices = services => services.AddEtcd(store, new(etcd.Keyspace, limits), time),
+                Keyspace = etcd.Keyspace,
+            };
+        }
+
         if (settings.S3 is { } s3)
         {
             yield return new Front("S3", s3.Address, server => server.ListenForS3(s3.Address, tls), app => app.MapS3(store, new(s3.RootKey, limits), time));

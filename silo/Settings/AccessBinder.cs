@@ -1,11 +1,15 @@
 using System.Net;
 using OrleansStore.Datacenters.Access;
+using OrleansStore.Datacenters.Links;
 
 namespace OrleansStore.Silo.Settings;
 
 /// <summary>Reads the settings of access control.</summary>
 internal static class AccessBinder
 {
+    // The fronts whose clients send tokens. An S3 client sends only signatures.
+    private static readonly SettingDefinition[] TokenFronts = [SettingDefinitions.Consul, SettingDefinitions.Etcd];
+
     /// <summary>Returns the options, apart from those that depend on the HTTP address of a datacenter.</summary>
     public static AccessControlOptions Bind(ValueReader values)
     {
@@ -18,6 +22,14 @@ internal static class AccessBinder
             AuditLogFile = values.Text(SettingDefinitions.AuditLog),
         };
     }
+
+    /// <summary>Determines who can reach the fronts that take tokens. Their own binders report an invalid address.</summary>
+    /// <param name="raw">The raw values.</param>
+    /// <param name="isEncrypted">Whether they serve TLS, or the operator has stated that a proxy does.</param>
+    public static HttpExposure ExposureOfFronts(RawSettings raw, bool isEncrypted) => TokenFronts.Max(front =>
+        raw.Find(front) is { } value && PeerEndpoint.TryParse(value.Text, out var endpoint) && IPAddress.TryParse(endpoint.Host, out var listened)
+            ? ExposureOf(listened, advertised: null, isEncrypted)
+            : HttpExposure.Loopback);
 
     /// <summary>Determines who can reach a datacenter's HTTP API.</summary>
     /// <param name="listened">The address that it listens on.</param>

@@ -14,6 +14,9 @@ internal abstract record DatacenterSettings(string Datacenter, IPEndPoint Http)
     /// <summary>The certificate files for HTTPS, or null for plain HTTP.</summary>
     public HttpTlsOptions? Tls { get; init; }
 
+    /// <summary>Its etcd front, or null if it has none.</summary>
+    public EtcdSettings? Etcd { get; init; }
+
     /// <summary>Its S3 front, or null if it has none.</summary>
     public S3Settings? S3 { get; init; }
 
@@ -27,6 +30,7 @@ internal abstract record DatacenterSettings(string Datacenter, IPEndPoint Http)
     public IEnumerable<(string Protocol, IPEndPoint? Address)> Ports =>
     [
         ("HTTP", Http),
+        ("etcd", Etcd?.Address),
         ("S3", S3?.Address),
         ("Consul", Consul),
         ("DNS", ConsulDns),

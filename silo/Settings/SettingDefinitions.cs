@@ -34,6 +34,10 @@ internal static class SettingDefinitions
         "Consul", "ADDRESS:PORT", "Serve the HTTP API of Consul at this address. With three datacenters, the first of three ports. Default: off.");
     public static readonly SettingDefinition ConsulDns = new(
         "ConsulDns", "ADDRESS:PORT", "Answer DNS queries for services, as Consul does. With three datacenters, the first of three ports. Default: off.");
+    public static readonly SettingDefinition Etcd = new(
+        "Etcd", "ADDRESS:PORT", "Serve the etcd v3 protocol at this address. With three datacenters, the first of three ports. Default: off.");
+    public static readonly SettingDefinition EtcdKeyspace = new(
+        "EtcdKeyspace", "NAME", "The keyspace that etcd clients use. It is created with one bucket on first use. Default: etcd.");
     public static readonly SettingDefinition Access = new(
         "Access",
         "MODE",
@@ -146,7 +150,7 @@ internal static class SettingDefinitions
     public static readonly IReadOnlyList<SettingDefinition> All =
     [
         Data, HttpPort, PeerPort, Datacenter, Http, PublicHttp, HttpCertificate, HttpKey, HttpClientAuthority,
-        InsecureHttp, S3, S3Key, Consul, ConsulDns, Access, AccessGrace, RootTokenFile, AuditLog,
+        InsecureHttp, S3, S3Key, Consul, ConsulDns, Etcd, EtcdKeyspace, Access, AccessGrace, RootTokenFile, AuditLog,
         Peer, Peers, Join, Buckets, Primary, PeerCertificate, PeerKey, PeerAuthority,
         InsecurePeers, Engine, SiloPort, GatewayPort,
         Advertise, Remotes, Clustering, Storage, Postgres, EncryptionKeyFile, EncryptionKeyCommand,

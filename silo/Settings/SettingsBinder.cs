@@ -40,6 +40,7 @@ internal sealed class SettingsBinder
     {
         _raw = raw;
         _values = new ValueReader(raw);
+        _isInsecureHttp = _values.Switch(SettingDefinitions.InsecureHttp);
         _facts = new StoreFacts(
             _values.Text(SettingDefinitions.Data) ?? DefaultData,
             _values.Number(SettingDefinitions.Buckets),
@@ -60,7 +61,7 @@ internal sealed class SettingsBinder
                 ScrubInterval = _values.Duration(SettingDefinitions.RecordScrubInterval, TimeSpan.FromDays(30)) ?? new SiloOptions().ScrubInterval,
             })
         {
-            Access = AccessBinder.Bind(_values),
+            Access = AccessBinder.Bind(_values) with { Http = AccessBinder.ExposureOfFronts(raw, IsEncrypted) },
             Blocks = BlocksBinder.Bind(raw),
             Backup = BackupBinder.Bind(raw),
             Encryption = new EncryptionOptions
@@ -69,8 +70,10 @@ internal sealed class SettingsBinder
                 KeyCommand = _values.Text(SettingDefinitions.EncryptionKeyCommand),
             },
         };
-        _isInsecureHttp = _values.Switch(SettingDefinitions.InsecureHttp);
     }
+
+    /// <summary>Whether clients are served over TLS, or the operator has stated that a proxy provides it.</summary>
+    private bool IsEncrypted => _isInsecureHttp || _raw.Find(SettingDefinitions.HttpCertificate) is not null;
 
     /// <summary>Reads the remaining settings.</summary>
     /// <returns>To be used only if no mistakes were added.</returns>
@@ -88,6 +91,7 @@ internal sealed class SettingsBinder
             datacenters = [.. datacenters.Select(datacenter => datacenter with { Tls = tls })];
         }
 
+        datacenters = EtcdBinder.Bind(_raw, datacenters);
         datacenters = S3Binder.Bind(_raw, datacenters);
         datacenters = FrontPorts.Bind(_raw, SettingDefinitions.Consul, datacenters, static (each, address) => each with { Consul = address });
         datacenters = FrontPorts.Bind(_raw, SettingDefinitions.ConsulDns, datacenters, static (each, address) => each with { ConsulDns = address });
@@ -187,8 +191,8 @@ internal sealed class SettingsBinder
         Require(SettingDefinitions.Http, name);
         var http = _values.Address(SettingDefinitions.Http) ?? new IPEndPoint(IPAddress.Loopback, 0);
         var clients = _values.Origin(SettingDefinitions.PublicHttp);
-        var exposure = AccessBinder.ExposureOf(http.Address, clients, _isInsecureHttp || _raw.Find(SettingDefinitions.HttpCertificate) is not null);
-        var facts = _facts with { Access = _facts.Access with { Http = exposure } };
+        var exposure = AccessBinder.ExposureOf(http.Address, clients, IsEncrypted);
+        var facts = _facts with { Access = _facts.Access with { Http = exposure > _facts.Access.Http ? exposure : _facts.Access.Http } };
         if (isOrleans)
         {
             return [new OrleansBinder(_raw, facts).BindOne(name.Text, http) with { PublicHttp = clients }];

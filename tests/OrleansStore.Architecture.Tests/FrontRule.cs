@@ -6,7 +6,7 @@ namespace OrleansStore.Architecture.Tests;
 /// <summary>A front only creates requests and executes them. It cannot skip a stage of the pipeline, or act with the store's own principal.</summary>
 internal static class FrontRule
 {
-    public static readonly string[] Fronts = ["OrleansStore.Http", "OrleansStore.Grains", "OrleansStore.S3", "OrleansStore.Consul"];
+    public static readonly string[] Fronts = ["OrleansStore.Http", "OrleansStore.Grains", "OrleansStore.S3", "OrleansStore.Consul", "OrleansStore.Etcd"];
 
     private static readonly string[] ForbiddenTypes =
         ["InternalPrincipal", "KeyspaceRouter", "StoreRouter", "RequestPipeline", "CoordinationSteps", "CoordinationListing"];

@@ -1,0 +1,137 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Etcdserverpb;
+using Grpc.Core;
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansStore.Client;
+using OrleansStore.Etcd.Tests.Support;
+using OrleansStore.Http.Hosting;
+using OrleansStore.Integration.Harness;
+using static OrleansStore.Etcd.Tests.Support.Connection;
+
+namespace OrleansStore.Etcd.Tests;
+
+[Trait("Category", "Integration")]
+public sealed class AccessTests(GuardedEtcdStore store) : IClassFixture<GuardedEtcdStore>
+{
+    [Fact]
+    public async Task Stranger_IsRefused_CreatesNoKeyspace_AndLearnsOnlyTheAddressThatItCalled()
+    {
+        var name = store.NewName();
+        var endpoint = new Uri((await store.ServeAsync(EtcdStore.OptionsFor(name))).Urls.First());
+        using Connection anonymous = new(endpoint), unknown = new(endpoint, token: AccessTokens.Create());
+
+        await RefusedAsync(StatusCode.InvalidArgument, "etcdserver: user name is empty", anonymous.PutAsync("a"));
+        await RefusedAsync(StatusCode.InvalidArgument, "etcdserver: user name is empty", anonymous.Watch().NextAsync());
+        await RefusedAsync(StatusCode.Unauthenticated, "etcdserver: invalid auth token", unknown.GetAsync("a"));
+        await RefusedAsync(StatusCode.InvalidArgument, "etcdserver: user name is empty", anonymous.PutAsync("not read", new string('v', 2_200_000)));
+        var login = new Auth.AuthClient(anonymous.Channel).AuthenticateAsync(new() { Name = new string('n', 100_000) });
+        await RefusedAsync(StatusCode.InvalidArgument, "etcdserver: request is too large", login.ResponseAsync);
+        var members = await new Cluster.ClusterClient(anonymous.Channel).MemberListAsync(new());
+
+        Assert.Equal(endpoint, new Uri(Assert.Single(members.Members).ClientURLs[0]));
+        Assert.DoesNotContain(await store.Store.ListKeyspacesAsync(default), keyspace => keyspace.Name == name);
+    }
+
+    [Fact]
+    public async Task Login_NeedsATokenOfTheNamedUser_AndItsResultWorksInJson()
+    {
+        var (user, token) = await CreateUserAsync();
+        using var etcd = new Connection(store.Endpoint, $"{user}/");
+        var auth = new Auth.AuthClient(etcd.Channel);
+
+        foreach (var (name, password) in new[] { (user, "wrong"), (user, ""), ("root", token.Token!) })
+        {
+            var attempt = auth.AuthenticateAsync(new() { Name = name, Password = password }).ResponseAsync;
+            await RefusedAsync(StatusCode.InvalidArgument, "etcdserver: authentication failed, invalid user ID or password", attempt);
+        }
+
+        var login = await auth.AuthenticateAsync(new() { Name = user, Password = token.Token });
+        etcd.Http.DefaultRequestHeaders.TryAddWithoutValidation("Authorization", login.Token);
+        Assert.Equal(200, (await etcd.PostAsync("/v3/kv/put", $$"""{"key": "{{etcd.Key("a").ToBase64()}}"}""")).Status);
+        await Until.TrueAsync("the refusal is logged", async () => (await store.ReadAuditLogAsync()).Contains("Authenticate", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task User_ReachesOnlyItsPrefix_InEveryKindOfRequest()
+    {
+        var (user, token) = await CreateUserAsync();
+        using Connection etcd = new(store.Endpoint, $"{user}/", token.Token), root = store.Connect(store.RootToken);
+        var foreignLease = await root.GrantAsync();
+        var revision = await root.PutAsync("secret", lease: foreignLease);
+        var (secret, all) = (root.Key("secret"), Bytes("\0"));
+        var hidden = new TxnRequest { Failure = { new RequestOp { RequestRange = new() { Key = secret } } } };
+
+        await etcd.PutAsync("a", lease: await etcd.GrantAsync());
+        await etcd.Locks.LockAsync(new() { Name = etcd.Key("lock") });
+        Assert.Equal(2, (await etcd.ListAsync()).Count);
+        Assert.Empty((await etcd.Leases.LeaseTimeToLiveAsync(new() { ID = foreignLease, Keys = true })).Keys);
+        Task[] calls =
+        [
+            etcd.Keys.RangeAsync(new() { Key = etcd.Start, RangeEnd = all, CountOnly = true }).ResponseAsync,
+            etcd.Keys.DeleteRangeAsync(new() { Key = secret }).ResponseAsync,
+            etcd.Keys.TxnAsync(new() { Compare = { new Compare { Key = secret } } }).ResponseAsync,
+            etcd.Keys.TxnAsync(new() { Success = { new RequestOp { RequestTxn = hidden } } }).ResponseAsync,
+            etcd.Keys.CompactAsync(new() { Revision = revision }).ResponseAsync,
+            etcd.Leases.LeaseRevokeAsync(new() { ID = foreignLease }).ResponseAsync,
+            etcd.Locks.UnlockAsync(new() { Key = secret }).ResponseAsync,
+        ];
+        await Task.WhenAll(calls.Select(call => RefusedAsync(StatusCode.PermissionDenied, "etcdserver: permission denied", call)));
+    }
+
+    [Fact]
+    public async Task Watch_IsRefusedAloneOutsideThePrefix_AndEndsWithItsToken()
+    {
+        var (user, token) = await CreateUserAsync();
+        using var etcd = new Connection(store.Endpoint, $"{user}/", token.Token);
+        using var stream = etcd.Watch();
+
+        var refused = await stream.CreateAsync(new() { Key = Bytes("other") });
+        var allowed = await stream.CreateAsync(new() { Key = etcd.Start, RangeEnd = etcd.End });
+        await store.Administrator.Access.DeleteCredentialAsync(token.Credential.Id);
+
+        Assert.Equal((true, "rpc error: code = PermissionDenied desc = etcdserver: permission denied"), (refused.Canceled, refused.CancelReason));
+        Assert.False(allowed.Canceled);
+        await RefusedAsync(StatusCode.Unauthenticated, "etcdserver: invalid auth token", stream.NextAsync());
+    }
+
+    [Fact]
+    public async Task ClientCertificate_NamesTheUser_OverGrpcAndJson()
+    {
+        using var folder = new TestFolder();
+        using TestAuthority authority = new(), foreign = new();
+        var (user, _) = await CreateUserAsync();
+        await store.Administrator.Access.CreateCredentialAsync(user, new() { Kind = CredentialKind.Certificate, Subject = user });
+        var (chain, key) = authority.Issue("localhost");
+        await Task.WhenAll(File.WriteAllTextAsync(folder.Child("pem"), chain + "\n" + key), File.WriteAllTextAsync(folder.Child("ca"), authority.Pem));
+        using var tls = new HttpTlsOptions(folder.Child("pem"), folder.Child("pem")) { ClientAuthorityPath = folder.Child("ca") }
+            .Load("one", NullLoggerFactory.Instance, TimeProvider.System);
+        var endpoint = new Uri((await store.ServeAsync(EtcdStore.OptionsFor("etcd"), tls)).Urls.First());
+        using Connection trusted = Connect(authority), forged = Connect(foreign);
+
+        await trusted.PutAsync("a");
+
+        Assert.Equal("1", (string?)(await trusted.PostAsync("/v3/kv/range", $$"""{"key": "{{trusted.Key("a").ToBase64()}}"}""")).Body["count"]);
+        await RefusedAsync(StatusCode.Unauthenticated, "etcdserver: invalid auth token", forged.GetAsync("a"));
+
+        Connection Connect(TestAuthority issuer)
+        {
+            var (certificate, secret) = issuer.Issue(user, TestAuthority.ClientRole);
+            var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+            trust.CustomTrustStore.Add(authority.Certificate);
+            var own = X509CertificateLoader.LoadPkcs12(X509Certificate2.CreateFromPem(certificate, secret).Export(X509ContentType.Pkcs12), password: null);
+            var options = new SslClientAuthenticationOptions { CertificateChainPolicy = trust, LocalCertificateSelectionCallback = (_, _, _, _, _) => own };
+            return new Connection(new UriBuilder(endpoint) { Host = "localhost" }.Uri, $"{user}/", tls: options);
+        }
+    }
+
+    /// <summary>Creates a user that may write the keys that begin with its name.</summary>
+    private async Task<(string User, IssuedCredential Token)> CreateUserAsync()
+    {
+        var (name, access) = (store.NewName(), store.Administrator.Access);
+        await access.PutRoleAsync(new(name) { Rules = [new("etcd", Encoding.UTF8.GetBytes($"{name}/"), KeyRights.Read | KeyRights.Write)] });
+        await access.PutUserAsync(name, [name]);
+        return (name, await access.CreateCredentialAsync(name));
+    }
+}
