@@ -14,7 +14,8 @@ namespace OrleansStore.Service.Fronts;
 /// <param name="time">The clock.</param>
 internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvider time)
 {
-    private static readonly TimeSpan MarkerTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PrepareTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(50);
 
     // Kubernetes compacts by itself after 10 minutes at most, and the default 4 MiB would hold only one replaced value of the largest size.
     private static readonly KeyspacePolicy Policy = new() { History = TimeSpan.FromHours(1), HistoryBytes = 256 * 1024 * 1024 };
@@ -117,13 +118,26 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
     private async Task<StoreRouter> PrepareAsync()
     {
         await LevelGate.RequireAsync(((StoreRouter)store).DefaultKeyspace.Status, time, $"Serving the keyspace {name}", CancellationToken.None);
-        var opened = await TryOpenAsync(CancellationToken.None) ?? await CreateAsync();
-        RequireOneBucket(opened.DefaultKeyspace);
 
-        // A restore loads only into an empty keyspace.
-        opened.DefaultKeyspace.RequireOpen();
-        await LeaveRevisionZeroAsync(opened);
-        return _prepared = opened;
+        // If another datacenter creates the keyspace at the same time, this one can open it and write to it only a moment later.
+        for (var started = time.GetTimestamp(); time.GetElapsedTime(started) < PrepareTimeout; await Task.Delay(RetryInterval, time))
+        {
+            if ((await TryOpenAsync(CancellationToken.None) ?? await TryCreateAsync()) is not { } opened)
+            {
+                continue;
+            }
+
+            RequireOneBucket(opened.DefaultKeyspace);
+
+            // A restore loads only into an empty keyspace.
+            opened.DefaultKeyspace.RequireOpen();
+            if (await TryLeaveRevisionZeroAsync(opened))
+            {
+                return _prepared = opened;
+            }
+        }
+
+        throw NotReady();
     }
 
     private async ValueTask<StoreRouter?> TryOpenAsync(CancellationToken cancellationToken)
@@ -138,7 +152,7 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
         }
     }
 
-    private async Task<StoreRouter> CreateAsync()
+    private async Task<StoreRouter?> TryCreateAsync()
     {
         try
         {
@@ -149,7 +163,7 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
             // Another datacenter was first, or the change may have taken effect. Opening the keyspace shows whether it exists.
         }
 
-        return await TryOpenAsync(CancellationToken.None) ?? throw NotReady();
+        return await TryOpenAsync(CancellationToken.None);
     }
 
     private void RequireOneBucket(KeyspaceRouter router)
@@ -160,22 +174,19 @@ internal sealed class FrontKeyspace(IStoreService store, string name, TimeProvid
         }
     }
 
-    private async Task LeaveRevisionZeroAsync(StoreRouter opened)
+    private async Task<bool> TryLeaveRevisionZeroAsync(StoreRouter opened)
     {
-        var context = new RequestContext(MarkerTimeout, InternalPrincipal.Store);
+        var context = new RequestContext(PrepareTimeout, InternalPrincipal.Store);
 
         // Revisions never decrease, so the nearest replica is enough. A datacenter can then serve local reads after a restart without a majority.
         if (await ReadRevisionAsync(opened, ReadConsistency.Eventual, context, CancellationToken.None) != Revision.None)
         {
-            return;
+            return true;
         }
 
         var put = Transaction.Of(Operation.Put(Marker, ReadOnlyMemory<byte>.Empty), Guard.NotExists(Marker));
         var (_, _, written) = await opened.WriteAsync(put, default, context, CancellationToken.None);
-        if (written.Status is not (WriteStatus.Applied or WriteStatus.PreconditionFailed))
-        {
-            throw NotReady();
-        }
+        return written.Status is WriteStatus.Applied or WriteStatus.PreconditionFailed;
     }
 
     private StoreException NotReady() =>
