@@ -1,0 +1,140 @@
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.History;
+using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Buckets.Replicas.Queues;
+using OrleansStore.Consensus;
+
+namespace OrleansStore.Buckets.Replicas.Leader;
+
+/// <summary>Connects the work that a leader starts on its own to the replica's proposals, applied changes and ticks.</summary>
+internal sealed class LeaderDuties
+{
+    private readonly RaftCore _core;
+    private readonly AppliedState _applied;
+    private readonly ReplicaClock _clock;
+    private readonly ProposalQueue _proposals;
+    private readonly ReplicaEffects _effects;
+
+    public LeaderDuties(
+        RaftCore core, AppliedState applied, ReplicaClock clock, ProposalQueue proposals, BlockedRequests blocked, Responder responder, ReplicaEffects effects,
+        BucketReplicaOptions options)
+    {
+        (_core, _applied, _clock, _proposals, _effects) = (core, applied, clock, proposals, effects);
+        Tenure = new LeaderTenure(core, applied, clock);
+        Settings = new SettingsProposer(core, applied, clock, proposals);
+        Locks = new LockKeeper(Tenure, applied, clock, proposals, responder, options.Raft.TickInterval);
+        Leases = new LeaseKeeper(Tenure, applied, clock, proposals, responder, options.MaxClockDifference);
+        Outbox = new OutboxSender(Tenure, applied, clock, proposals, effects);
+        Transactions = new TransactionResolver(Tenure, applied, clock, blocked, effects);
+        Tenure.Began += OnTenureBegan;
+        Tenure.Ended += OnTenureEnded;
+    }
+
+    public LeaderTenure Tenure { get; }
+
+    public SettingsProposer Settings { get; }
+
+    public LockKeeper Locks { get; }
+
+    public LeaseKeeper Leases { get; }
+
+    public OutboxSender Outbox { get; }
+
+    public TransactionResolver Transactions { get; }
+
+    /// <summary>Proposes the commands of this turn in one append, after the settings that they need.</summary>
+    public void ProposeAll()
+    {
+        Settings.InsertMissing();
+        if (_proposals.UnproposedCount == 0)
+        {
+            return;
+        }
+
+        var batch = _proposals.ProposeAll();
+        if (batch.DroppedOwnCommand)
+        {
+            Settings.OnRefused();
+        }
+
+        Leases.OnProposed(batch.Result);
+        Locks.OnProposed(_core.LastEntry.Index);
+    }
+
+    /// <summary>Updates the deadlines and deliveries from the changes of one command, before the applied index advances to its entry.</summary>
+    public void Observe(ReadOnlySpan<ChangeEvent> changes)
+    {
+        foreach (ref readonly var change in changes)
+        {
+            Locks.ObserveCheckpoint(change);
+            if (change.Record.Namespace == NamespaceId.Contents && _core.Role == RaftRole.Leader)
+            {
+                _effects.ContentChanges.Add(change);
+            }
+        }
+
+        if (!Tenure.WasActive)
+        {
+            return;
+        }
+
+        foreach (ref readonly var change in changes)
+        {
+            if (change.Record.IsLockEntry)
+            {
+                Locks.ObserveEntry(change);
+            }
+            else
+            {
+                Leases.Observe(change);
+                Outbox.Observe(change);
+            }
+        }
+    }
+
+    /// <summary>Proposes the deadlines of leases and locks, and one command at a time that expires locks or records.</summary>
+    /// <param name="acceptsWrites">Whether there is capacity for the checkpoints of locks.</param>
+    /// <returns>Whether the deletion of expired locks was proposed.</returns>
+    public bool ProposeExpiries(bool acceptsWrites)
+    {
+        if (_core.Role == RaftRole.Leader)
+        {
+            Leases.ProposeExpiries(isBeforeSleep: false);
+        }
+
+        if (acceptsWrites)
+        {
+            Locks.ProposeCheckpoints();
+        }
+
+        if (_core.Role != RaftRole.Leader)
+        {
+            _proposals.IsExpiryPending = false;
+        }
+        else if (!_proposals.IsExpiryPending && Locks.FindExpired() is { } deletion)
+        {
+            _proposals.IsExpiryPending = true;
+            _proposals.AddOwn(deletion);
+            return true;
+        }
+        else if (!_proposals.IsExpiryPending && _applied.State.NextDueTime is { } due && due <= _clock.ReadBucketTime())
+        {
+            _proposals.IsExpiryPending = true;
+            _proposals.AddOwn(new AdvanceTimeCommand(_clock.ReadBucketTime()));
+        }
+
+        return false;
+    }
+
+    private void OnTenureBegan()
+    {
+        Locks.OnTenureBegan();
+        Leases.OnTenureBegan();
+    }
+
+    private void OnTenureEnded()
+    {
+        Locks.OnTenureEnded();
+        Leases.OnTenureEnded();
+    }
+}

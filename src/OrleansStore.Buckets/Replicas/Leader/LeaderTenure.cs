@@ -1,0 +1,43 @@
+using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Consensus;
+
+namespace OrleansStore.Buckets.Replicas.Leader;
+
+/// <summary>The period in which this replica leads and has applied an entry of its term. Only then is its state current enough for a leader's duties.</summary>
+internal sealed class LeaderTenure(RaftCore core, AppliedState applied, ReplicaClock clock)
+{
+    // The term for which the handlers of Began have run; None if this replica may not serve.
+    private Term _term;
+
+    /// <summary>Raised by <see cref="Check"/> once for each term. A new leader takes over the deadlines of locks and leases here.</summary>
+    public event Action? Began;
+
+    /// <summary>Raised by <see cref="Check"/> when it finds that the tenure is over. It is not raised if the next one has already begun.</summary>
+    public event Action? Ended;
+
+    /// <summary>The result of the last <see cref="Check"/>.</summary>
+    public bool WasActive => _term != Term.None;
+
+    /// <summary>When the last tenure began.</summary>
+    public MonotonicTime Since { get; private set; }
+
+    /// <summary>Returns whether this replica is in a tenure now, and raises the events if that has changed.</summary>
+    public bool Check()
+    {
+        if (core.Role != RaftRole.Leader || applied.Term != core.Term)
+        {
+            if (WasActive)
+            {
+                _term = Term.None;
+                Ended?.Invoke();
+            }
+        }
+        else if (_term != core.Term)
+        {
+            (_term, Since) = (core.Term, clock.Now);
+            Began?.Invoke();
+        }
+
+        return WasActive;
+    }
+}

@@ -1,0 +1,64 @@
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Files;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Consensus;
+
+namespace OrleansStore.Buckets.Replicas.LocalState;
+
+/// <summary>Determines whether commands would make a state larger, for the limits on memory, disk space and quotas.</summary>
+internal static class StateGrowth
+{
+    /// <summary>Whether any of the entries creates a record or replaces a value with a longer one.</summary>
+    public static bool Grows(BucketState state, ReadOnlySpan<Entry> entries)
+    {
+        foreach (ref readonly var entry in entries)
+        {
+            if (entry.Type == EntryType.Normal && !entry.Data.IsEmpty && CommandCodec.Decode(entry.Data) switch
+                {
+                    TransactionCommand command => Grows(state, command.Transaction),
+                    PrepareCommand prepare => Grows(state, prepare.Part.Transaction),
+                    _ => false,
+                })
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether a transaction creates a record or replaces a value with a longer one.</summary>
+    public static bool Grows(BucketState state, Transaction transaction)
+    {
+        foreach (var operation in transaction.AllOperations)
+        {
+            if (Grows(state, operation))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>An increment counts only if it creates a record. The few digits that it may add are ignored.</summary>
+    public static bool Grows(BucketState state, Operation operation) =>
+        Stores(state, operation) && !(state.Records.TryGet(operation.Key, out var record) && record.ValueBytes >= operation.Value.Length);
+
+    public static bool OnlyDeletes(BucketState state, Transaction transaction)
+    {
+        foreach (var operation in transaction.AllOperations)
+        {
+            if (Stores(state, operation))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    // The upkeep of files counts as deleting, because it frees the space of their blocks.
+    private static bool Stores(BucketState state, Operation operation) =>
+        !operation.IsDeletion && !operation.IsRead && !FileGrowth.IsUpkeep(state.Records, operation);
+}

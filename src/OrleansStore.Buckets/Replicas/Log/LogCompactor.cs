@@ -1,0 +1,118 @@
+using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Consensus;
+
+namespace OrleansStore.Buckets.Replicas.Log;
+
+/// <summary>Drops the entries that are no longer needed: from memory soon after they are applied, and from storage once a snapshot covers them.</summary>
+/// <remarks>Keeping applied entries in memory until the next snapshot would double the memory cost of records.</remarks>
+internal sealed class LogCompactor(RaftCore core, AppliedState applied, ReplicaConditions conditions, WriteQueue writes, BucketReplicaOptions options)
+{
+    // Recent entries stay in memory for members that lag slightly when this replica becomes leader. The amount is a fraction of the state size, because a
+    // snapshot is cheaper for a larger lag.
+    private const long MinRecentLogBytes = 64 * 1024;
+    private const long MaxRecentLogBytes = 4 * 1024 * 1024;
+    private const int RecentLogDivisor = 16;
+
+    // The log retained for members that are catching up, as a multiple of the minimum snapshot interval and of the state size. For a larger lag, a snapshot is
+    // cheaper.
+    private const int LaggingLogIntervals = 4;
+    private const int LaggingLogStates = 2;
+
+    // The log that a witness retains for an absent voter: normally, and when memory or disk space is short. Only the other voters hold older entries.
+    private const long MaxWitnessLogBytes = 16 * 1024 * 1024;
+    private const long MinWitnessLogBytes = 1024 * 1024;
+
+    private long _bytesSinceTrim;
+
+    public void CountApplied(long bytes) => _bytesSinceTrim += bytes;
+
+    /// <summary>Drops applied entries from memory that no member is known to need.</summary>
+    public void TrimMemory()
+    {
+        var recent = Math.Clamp(applied.State.RecordBytes / RecentLogDivisor, MinRecentLogBytes, MaxRecentLogBytes);
+        if (_bytesSinceTrim < recent || applied.IsWitness || applied.State.IsHollow)
+        {
+            return;
+        }
+
+        _bytesSinceTrim = 0;
+        var last = FindUnneeded();
+        last = last < core.AppliedIndex ? last : core.AppliedIndex;
+        if (last < core.FirstIndex)
+        {
+            return;
+        }
+
+        var entries = core.Entries(core.FirstIndex, last).Span;
+        var dropped = entries.Length;
+        for (var bytes = 0L; dropped > 0 && (bytes += entries[dropped - 1].SizeBytes) <= recent;)
+        {
+            dropped--;
+        }
+
+        if (dropped > 0)
+        {
+            core.Compact(entries[dropped - 1].Index);
+        }
+    }
+
+    /// <summary>Drops the log, here and in storage, as far as a durable snapshot allows (invariant "snapshot before truncation").</summary>
+    public void CompactUnder(RaftSnapshot snapshot)
+    {
+        var covered = snapshot.Metadata.LastEntry;
+        var last = applied.VacatedAt >= covered.Index ? covered.Index
+            : applied.IsWitness || applied.State.IsHollow ? FindWitnessCompactionPoint(covered.Index)
+            : FindCompactionPoint(covered.Index);
+        if (last >= core.FirstIndex)
+        {
+            core.Compact(last);
+        }
+
+        // The in-memory log may already start after the snapshot. The stored log must not.
+        writes.Compact(last < covered.Index ? new EntryId(core.TermAt(last) ?? Term.None, last) : covered);
+    }
+
+    // A follower does not know the progress of the others. While all members are reachable, the leader keeps them up to date, and the recent entries are enough
+    // for the next leader.
+    private LogIndex FindUnneeded() =>
+        core.Role == RaftRole.Leader ? core.HeldByAll(countSilent: !conditions.IsMemoryShort)
+        : conditions.Unreachable.Count == 0 || conditions.IsMemoryShort ? core.DurableIndex
+        : LogIndex.None;
+
+    /// <summary>Returns the last entry that a full replica may drop after a snapshot.</summary>
+    private LogIndex FindCompactionPoint(LogIndex covered)
+    {
+        // Keep the entries after the snapshot that a member is receiving. Otherwise it would need another one, and would never catch up if snapshots are taken
+        // faster than they are sent.
+        var served = core.ServedIndex;
+        var laggingLogBytes = conditions.IsSpaceShort
+            ? 0
+            : Math.Max(LaggingLogIntervals * options.MinSnapshotLogBytes, LaggingLogStates * applied.State.RecordBytes);
+
+        // A member without free space accepts no entries, and their data may have been deleted since. A snapshot frees its space.
+        var trailingLogBytes = conditions.IsSpaceShort || core.Spared.Count > 0 ? 0 : options.TrailingLogBytes;
+        var bytes = 0L;
+        var entries = core.Entries(core.FirstIndex, covered).Span;
+        var dropped = entries.Length;
+        while (dropped > 0 && bytes + entries[dropped - 1].SizeBytes <= (entries[dropped - 1].Index > served ? laggingLogBytes : trailingLogBytes))
+        {
+            bytes += entries[--dropped].SizeBytes;
+        }
+
+        return new LogIndex(core.FirstIndex.Value + (ulong)dropped - 1);
+    }
+
+    /// <summary>Returns the last entry that a witness may drop after a snapshot.</summary>
+    private LogIndex FindWitnessCompactionPoint(LogIndex covered)
+    {
+        var capacity = conditions.IsMemoryShort || conditions.IsSpaceShort ? MinWitnessLogBytes : MaxWitnessLogBytes;
+        var entries = core.Entries(core.FirstIndex, covered).Span;
+        var dropped = entries.Length;
+        while (dropped > 0 && entries[dropped - 1].Index > applied.State.Stateless.Held && (capacity -= entries[dropped - 1].SizeBytes) >= 0)
+        {
+            dropped--;
+        }
+
+        return new LogIndex(core.FirstIndex.Value + (ulong)dropped - 1);
+    }
+}

@@ -1,0 +1,176 @@
+using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Consensus;
+using OrleansStore.Diagnostics;
+
+namespace OrleansStore.Buckets.Replicas.Log;
+
+/// <summary>Decides when the replica takes a snapshot, and tracks the ones that it has taken and received (Raft section 7).</summary>
+internal sealed class SnapshotKeeper(
+    RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, LogCompactor compactor, ReplicaEffects effects,
+    long minLogBytes, RaftSnapshot? loaded)
+{
+    // A sleeping replica keeps a log of at most its state size divided by this number. The request that wakes it waits for that log to be applied, and a
+    // snapshot loads faster.
+    private const int SleepingLogDivisor = 4;
+
+    // When disk space is short, the minimum snapshot interval is divided by this number.
+    private const int ShortIntervalDivisor = 16;
+
+    // The estimated size of a snapshot without its records and history.
+    private const long OverheadBytes = 64 * 1024;
+
+    // The delay before retrying a snapshot that failed, for example for lack of space.
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+
+    // The states of snapshots that the core was given and has not installed, by handle.
+    private readonly Dictionary<ulong, BucketState> _received = [];
+    private long _logBytesSinceSnapshot;
+
+    // The record bytes of the newest snapshot, and the sizes that the one in progress covers.
+    private long _latestRecordBytes = loaded is null ? 0 : applied.State.RecordBytes;
+    private (long RecordBytes, long LogBytes) _ordered;
+    private MonotonicTime _retryAt;
+
+    // Set if a snapshot is needed however short the log is, for example by a member that lacks entries. Cleared when a snapshot completes or fails.
+    private bool _isWanted;
+
+    /// <summary>The newest durable snapshot, or null if there is none.</summary>
+    public RaftSnapshot? Latest { get; private set; } = loaded;
+
+    /// <inheritdoc cref="BucketReplica.DamagedSnapshot"/>
+    public LogIndex Damaged { get; set; }
+
+    /// <summary>Whether the driver is saving a snapshot.</summary>
+    public bool IsTaking { get; private set; }
+
+    /// <summary>Whether a received snapshot waits to be installed.</summary>
+    public bool IsReceiving => _received.Count > 0;
+
+    /// <summary>Whether a snapshot is wanted and has not been ordered.</summary>
+    public bool IsOrderDue => _isWanted && !IsTaking;
+
+    private LogIndex LatestIndex => Latest?.Metadata.Index ?? LogIndex.None;
+
+    // A log-only snapshot taken at any other point could replace the full one that a leader sends.
+    private bool MayTake => !applied.State.IsHollow || applied.IsWitness || applied.VacatedAt == applied.Index;
+
+    public void CountApplied(long bytes)
+    {
+        _logBytesSinceSnapshot += bytes;
+        compactor.CountApplied(bytes);
+    }
+
+    /// <summary>Has a flush order a snapshot as soon as it can, however short the log is.</summary>
+    public void Request() => _isWanted = true;
+
+    /// <summary>As <see cref="Request"/>, if an index is applied and the newest snapshot does not cover it.</summary>
+    public void RequestCovering(LogIndex index) => _isWanted |= MayTake && index <= applied.Index && index > LatestIndex;
+
+    /// <summary>Returns a snapshot that reaches an index and from which a member can continue with the log. If there is none, one is requested.</summary>
+    public RaftSnapshot? FindSendable(LogIndex minIndex)
+    {
+        if (applied.State.IsHollow)
+        {
+            return null;
+        }
+
+        if (Latest is { } latest && LatestIndex != Damaged && LatestIndex.Next >= core.FirstIndex && LatestIndex >= minIndex)
+        {
+            return latest;
+        }
+
+        Request();
+        return null;
+    }
+
+    /// <summary>Orders a snapshot if one is due, and trims the log in memory.</summary>
+    public void AfterFlush()
+    {
+        OrderIfDue();
+
+        // Keep the entries after the snapshot that a member is waiting for. Otherwise it would need another snapshot, and might never catch up.
+        if (!_isWanted)
+        {
+            compactor.TrimMemory();
+        }
+    }
+
+    /// <summary>Compacts the log again under the newest snapshot, because less of it is needed now.</summary>
+    public void CompactAgain()
+    {
+        if (Latest is { } latest)
+        {
+            compactor.CompactUnder(latest);
+        }
+    }
+
+    public void OnSaved(RaftSnapshot snapshot)
+    {
+        IsTaking = _isWanted = false;
+        Invariant.Check(snapshot.Metadata.Index <= applied.Index, $"a snapshot at {snapshot.Metadata.Index} was not taken here: applied {applied.Index}");
+        if (snapshot.Metadata.Index <= LatestIndex)
+        {
+            // A snapshot of the leader has overtaken it.
+            return;
+        }
+
+        Latest = snapshot;
+        _latestRecordBytes = _ordered.RecordBytes;
+        compactor.CompactUnder(snapshot);
+    }
+
+    public void OnSaveFailed()
+    {
+        IsTaking = _isWanted = false;
+        _logBytesSinceSnapshot += _ordered.LogBytes;
+        _retryAt = clock.Now + RetryDelay;
+    }
+
+    /// <summary>Keeps the state of a leader's snapshot until it is installed or discarded.</summary>
+    public void AddReceived(RaftSnapshot snapshot, BucketState state) => _received[snapshot.Handle] = state;
+
+    public void DiscardReceived(RaftSnapshot snapshot) => _received.Remove(snapshot.Handle);
+
+    /// <summary>Replaces the applied state with that of a received snapshot.</summary>
+    public void Install(RaftSnapshot snapshot)
+    {
+        var isReceived = _received.Remove(snapshot.Handle, out var state);
+        Invariant.Check(isReceived && state is not null, $"snapshot {snapshot.Metadata.LastEntry} has no state");
+        Invariant.Check(!state.IsHollow, $"snapshot {snapshot.Metadata.LastEntry} of a leader has no records");
+        applied.Install(state, snapshot.Metadata);
+        Latest = snapshot;
+        (_logBytesSinceSnapshot, _latestRecordBytes, _ordered, _isWanted) = (0, state.RecordBytes, default, false);
+    }
+
+    private void OrderIfDue()
+    {
+        if (IsTaking || !MayTake || applied.Index <= LatestIndex || applied.Index != core.AppliedIndex)
+        {
+            return;
+        }
+
+        // A snapshot frees the log since the last snapshot, and the records deleted since. Without counting the latter, an emptied bucket would keep its old
+        // snapshot.
+        var state = applied.State;
+        var gain = _logBytesSinceSnapshot + Math.Max(0, _latestRecordBytes - state.RecordBytes);
+        var minGain = conditions.IsSpaceShort ? minLogBytes / ShortIntervalDivisor : minLogBytes;
+
+        // Snapshot early if memory is short, because the log uses memory. Also do so if a member is short of resources: it accepts no entries, so the leader
+        // retains them until the next snapshot.
+        var isDueEarly = conditions.IsSpaceShort || conditions.IsMemoryShort || core.Spared.Count > 0 || core.Hibernation == HibernationPhase.Asleep;
+        var allowed = isDueEarly ? state.RecordBytes / SleepingLogDivisor : state.RecordBytes;
+        if ((!_isWanted && gain < Math.Max(minGain, allowed)) || clock.Now < _retryAt)
+        {
+            return;
+        }
+
+        IsTaking = true;
+        _ordered = (state.RecordBytes, _logBytesSinceSnapshot);
+        _logBytesSinceSnapshot = 0;
+        effects.Snapshot = new SnapshotOrder(state.TakeView(), new SnapshotMetadata(applied.Index, applied.Term, core.Config))
+        {
+            ExpectedBytes = state.RecordBytes + state.HistoryBytes + OverheadBytes,
+        };
+    }
+}

@@ -1,0 +1,81 @@
+using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Buckets.Replicas.Log;
+using OrleansStore.Consensus;
+
+namespace OrleansStore.Buckets.Replicas.Members;
+
+/// <summary>Decides when this replica campaigns without waiting for an election timeout, and when it gives up its leadership.</summary>
+internal sealed class Leadership(
+    RaftCore core, AppliedState applied, ReplicaClock clock, ReplicaConditions conditions, WriteQueue writes, TimeSpan stallTimeout)
+{
+    private MonotonicTime _lastHandOverAt;
+
+    /// <summary>
+    /// Campaigns if this replica is first in the campaign order, unless a campaign is running. A new campaign would discard the votes in flight, so requests
+    /// that arrive faster than votes would keep the group without a leader.
+    /// </summary>
+    public void CampaignIfFirst()
+    {
+        if (conditions.CampaignsFirst && core.Role == RaftRole.Follower)
+        {
+            core.Campaign(clock.Now);
+        }
+    }
+
+    /// <summary>Starts to replace the leader if the link to it broke.</summary>
+    public void OnLinkLost(ReplicaId peer)
+    {
+        if (core.Leader != peer || core.Role != RaftRole.Follower || core.Hibernation != HibernationPhase.Awake)
+        {
+            return;
+        }
+
+        if (conditions.CampaignsFirst)
+        {
+            core.Campaign(clock.Now);
+        }
+        else
+        {
+            core.SuspectLeader(clock.Now);
+        }
+    }
+
+    /// <summary>Returns whether a replica that accepts writes is about to take over from this leader, which lacks the capacity for them.</summary>
+    public bool ExpectsSuccessor()
+    {
+        if (!core.IsSpared)
+        {
+            return false;
+        }
+
+        // A sleeping leader does not transfer leadership.
+        core.Wake(clock.Now);
+        return core.TransferTarget != ReplicaId.None || core.FindRelief() != ReplicaId.None;
+    }
+
+    /// <summary>
+    /// Transfers leadership if this replica must not lead, has low election priority, or its storage has stalled. A leader applies and answers only entries
+    /// that are durable locally, whatever the followers hold. Its heartbeats would otherwise block all clients for as long as the disk stalls.
+    /// </summary>
+    public void HandOverIfUnfit()
+    {
+        // A sleeping leader serves no requests, and the driver deactivates it before a transfer could finish.
+        if (core.Role != RaftRole.Leader || core.Hibernation == HibernationPhase.Asleep || core.TransferTarget != ReplicaId.None
+            || (!applied.State.IsHollow && clock.Now - _lastHandOverAt < stallTimeout))
+        {
+            return;
+        }
+
+        var successor = core.IsSpared ? core.FindRelief() : ReplicaId.None;
+        if (successor == ReplicaId.None && (writes.IsStalledFor(stallTimeout) || !core.MayLead || core.Stateless.Contains(core.Id)))
+        {
+            successor = core.FindSuccessor();
+        }
+
+        if (successor != ReplicaId.None)
+        {
+            _lastHandOverAt = clock.Now;
+            core.TransferLeadership(clock.Now, successor);
+        }
+    }
+}

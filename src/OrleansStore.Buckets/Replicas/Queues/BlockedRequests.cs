@@ -1,0 +1,133 @@
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Consensus;
+
+namespace OrleansStore.Buckets.Replicas.Queues;
+
+/// <summary>The requests that wait for keys that a prepared cross-bucket transaction has locked.</summary>
+/// <remarks>
+/// A waiting request holds no locks in this bucket. Only writes, outcome queries, reads, and the votes of transactions that visit buckets in ascending order
+/// wait, so there is no deadlock. A later request queues behind earlier ones for the same keys, so there is no starvation.
+/// </remarks>
+internal sealed class BlockedRequests(RaftCore core, AppliedState applied, ReplicaClock clock, Responder responder)
+{
+    // In arrival order.
+    private readonly List<(ulong Token, BucketRequest Request)> _requests = [];
+
+    // The keys that the blocked writes and prepare requests need.
+    private readonly KeyLocks _wantedKeys = new();
+
+    // Prepare requests that are proposed but not yet answered, by token, and their keys. The state takes their locks only when they are applied.
+    private readonly Dictionary<ulong, Transaction> _preparing = [];
+    private readonly KeyLocks _preparingKeys = new();
+    private bool _mayProceed;
+
+    public int Count => _requests.Count;
+
+    /// <summary>Whether requests are waiting, and one of their obstacles may be gone.</summary>
+    public bool IsRetryDue => _mayProceed && _requests.Count > 0;
+
+    /// <summary>Whether a key of a transaction is locked, or an earlier request is waiting for it.</summary>
+    public bool IsAnyKeyTaken(Transaction transaction) =>
+        applied.State.IsBlocked(transaction) || _preparingKeys.Blocks(transaction) || _wantedKeys.Blocks(transaction);
+
+    /// <summary>Whether the prepare request of a transaction is waiting here.</summary>
+    public bool HasPrepareOf(PartId id) => _requests.Exists(each => each.Request is PartRequest { Command: PrepareCommand prepare } && prepare.Part.Id == id);
+
+    /// <summary>Lets a request wait, or redirects it if this replica does not lead.</summary>
+    public void Add(ulong token, BucketRequest request)
+    {
+        if (core.Role != RaftRole.Leader)
+        {
+            responder.Refuse(token, request, Refusal.NotLeader);
+            return;
+        }
+
+        _requests.Add((token, request));
+        if (request is WriteRequest write)
+        {
+            _wantedKeys.Add(write.Transaction);
+        }
+        else if (request is PartRequest { Command: PrepareCommand prepare })
+        {
+            _wantedKeys.Add(prepare.Part.Transaction);
+        }
+    }
+
+    /// <summary>Has the next flush retry the waiting requests, for example because locks were released.</summary>
+    public void RequestRetry() => _mayProceed = true;
+
+    /// <summary>Removes all requests, so that the caller can retry them in arrival order.</summary>
+    public (ulong Token, BucketRequest Request)[] TakeForRetry()
+    {
+        _mayProceed = false;
+        return TakeAll();
+    }
+
+    /// <summary>Reserves the keys of a prepare request until it is answered.</summary>
+    public void ReserveKeys(ulong token, Transaction transaction)
+    {
+        _preparing[token] = transaction;
+        _preparingKeys.Add(transaction);
+    }
+
+    /// <summary>Releases the reserved keys of the prepare requests that have been answered.</summary>
+    public void ReleaseAnswered(List<BucketReply> replies)
+    {
+        if (_preparing.Count == 0)
+        {
+            return;
+        }
+
+        foreach (var reply in replies)
+        {
+            if (reply.Vote is not null && _preparing.Remove(reply.Token, out var transaction))
+            {
+                _preparingKeys.Remove(transaction);
+                RequestRetry();
+            }
+        }
+    }
+
+    /// <summary>Redirects all requests, because this replica no longer leads.</summary>
+    public void RefuseAll()
+    {
+        foreach (var (token, request) in TakeAll())
+        {
+            responder.Refuse(token, request, Refusal.NotLeader);
+        }
+    }
+
+    public void Expire()
+    {
+        var hasExpired = false;
+        foreach (var (token, request) in _requests)
+        {
+            if (clock.Now >= request.Deadline)
+            {
+                hasExpired = true;
+                responder.Refuse(token, request, Refusal.Throttled);
+            }
+        }
+
+        if (hasExpired)
+        {
+            // Add the others again, to rebuild the set of wanted keys.
+            foreach (var (token, request) in TakeAll().Where(each => clock.Now < each.Request.Deadline))
+            {
+                Add(token, request);
+            }
+
+            RequestRetry();
+        }
+    }
+
+    private (ulong Token, BucketRequest Request)[] TakeAll()
+    {
+        var all = _requests.ToArray();
+        _requests.Clear();
+        _wantedKeys.Clear();
+        return all;
+    }
+}

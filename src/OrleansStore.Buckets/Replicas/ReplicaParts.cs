@@ -1,0 +1,106 @@
+using OrleansStore.Buckets.Replicas.Leader;
+using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Buckets.Replicas.Log;
+using OrleansStore.Buckets.Replicas.Members;
+using OrleansStore.Buckets.Replicas.Queues;
+using OrleansStore.Buckets.Replicas.Raft;
+using OrleansStore.Buckets.Replicas.Requests;
+using OrleansStore.Buckets.Replicas.Sleep;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Consensus;
+
+namespace OrleansStore.Buckets.Replicas;
+
+/// <summary>Creates the parts of a <see cref="BucketReplica"/> and connects them. Each part depends only on parts that are created before it.</summary>
+/// <remarks>Only the replica uses this class. A part receives its collaborators through its constructor.</remarks>
+internal sealed class ReplicaParts
+{
+    public ReplicaParts(
+        RaftCore core, ReplicaEffects effects, BucketReplicaOptions options, RaftStartState start, BucketState state, RaftSnapshot? snapshot, WallTime? dueTime,
+        ReplicaTime time)
+    {
+        // The state and the inputs of the driver.
+        Applied = new AppliedState(core.Id, state, start.Applied, snapshot?.Metadata.Term ?? Term.None);
+        Clock = new ReplicaClock(Applied, time);
+        Replay = new DeferredReplay(core, Applied, Conditions);
+        Uncommitted = new UncommittedState(core, Applied);
+
+        // The waiting requests and the duties of a leader.
+        Responder = new Responder(effects, core, Applied, options.ThrottleDelay);
+        Election = new ElectionWaiters(Clock, Responder);
+        Proposals = new ProposalQueue(core, Applied, Clock, Responder);
+        ReadQueue = new ReadQueue(core, Clock, Responder);
+        Blocked = new BlockedRequests(core, Applied, Clock, Responder);
+        Acknowledgements = new AcknowledgementQueue(core, Applied, Clock, Conditions, Responder);
+        Duties = new LeaderDuties(core, Applied, Clock, Proposals, Blocked, Responder, effects, options);
+        Backlog = new Backlog(Election, Proposals, ReadQueue, Duties.Locks, Blocked, Acknowledgements, options.MaxPendingRequests);
+
+        // The log and the members.
+        Writes = new WriteQueue(effects, Clock, options.MaxWriteBytes, start.HardState.Commit, start.Compacted.Index);
+        var compactor = new LogCompactor(core, Applied, Conditions, Writes, options);
+        Snapshots = new SnapshotKeeper(core, Applied, Clock, Conditions, compactor, effects, options.MinSnapshotLogBytes, snapshot);
+        Leadership = new Leadership(core, Applied, Clock, Conditions, Writes, options.StallPatience);
+        Members = new LogOnlyMembers(core, Applied, Clock, Conditions, Snapshots, effects, options.MinSnapshotLogBytes);
+        Dropper = new RecordDropper(core, Applied, Uncommitted, Conditions, Snapshots, Members);
+
+        // The handling of requests, sleep, and the output of the core.
+        var admission = new WriteAdmission(Applied, Conditions, Duties.Settings, Leadership);
+        var reader = new StateReader(core, Applied, Uncommitted, Clock, options);
+        Reads = new ReadHandler(core, Applied, Clock, reader, ReadQueue, Blocked, Backlog, Duties.Locks, Duties.Leases, Responder);
+        Votes = new VoteHandler(core, Applied, Clock, admission, Proposals, Blocked, Duties.Tenure, Duties.Settings, Acknowledgements, Responder);
+        var writes = new WriteHandler(core, Applied, Clock, admission, Proposals, Blocked, Reads, Acknowledgements, Responder);
+        Requests = new RequestDispatcher(core, Clock, Conditions, Backlog, Election, ReadQueue, Blocked, writes, Votes, Reads, Leadership, Responder);
+        Sleep = new SleepPolicy(core, Applied, Clock, Conditions, Backlog, Snapshots, Duties.Leases, Leadership, options);
+        DueTime = new DueTimeKeeper(core, Applied, Clock, Replay, Writes, dueTime);
+        var applier = new EntryApplier(core, Applied, Uncommitted, Clock, Proposals, Blocked, Requests, Duties, DueTime, Snapshots, Members);
+        Readys = new ReadyProcessor(core, Clock, Writes, applier, ReadQueue, Requests, effects);
+    }
+
+    public AppliedState Applied { get; }
+
+    public ReplicaClock Clock { get; }
+
+    public ReplicaConditions Conditions { get; } = new();
+
+    public DeferredReplay Replay { get; }
+
+    public UncommittedState Uncommitted { get; }
+
+    public Responder Responder { get; }
+
+    public ElectionWaiters Election { get; }
+
+    public ProposalQueue Proposals { get; }
+
+    public ReadQueue ReadQueue { get; }
+
+    public BlockedRequests Blocked { get; }
+
+    public AcknowledgementQueue Acknowledgements { get; }
+
+    public LeaderDuties Duties { get; }
+
+    public Backlog Backlog { get; }
+
+    public WriteQueue Writes { get; }
+
+    public SnapshotKeeper Snapshots { get; }
+
+    public Leadership Leadership { get; }
+
+    public LogOnlyMembers Members { get; }
+
+    public RecordDropper Dropper { get; }
+
+    public ReadHandler Reads { get; }
+
+    public VoteHandler Votes { get; }
+
+    public RequestDispatcher Requests { get; }
+
+    public SleepPolicy Sleep { get; }
+
+    public DueTimeKeeper DueTime { get; }
+
+    public ReadyProcessor Readys { get; }
+}

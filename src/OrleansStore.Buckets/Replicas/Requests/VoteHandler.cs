@@ -1,0 +1,110 @@
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.Replicas.Leader;
+using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Buckets.Replicas.Queues;
+using OrleansStore.Buckets.StateMachine;
+using OrleansStore.Consensus;
+
+namespace OrleansStore.Buckets.Replicas.Requests;
+
+/// <summary>Handles the requests that prepare, commit, abort or query this bucket's part of a cross-bucket transaction, on the leader.</summary>
+internal sealed class VoteHandler(
+    RaftCore core, AppliedState applied, ReplicaClock clock, WriteAdmission admission, ProposalQueue proposals, BlockedRequests blocked, LeaderTenure tenure,
+    SettingsProposer settings, AcknowledgementQueue acknowledgements, Responder responder)
+{
+    // How long a new leader waits for prepare requests before it votes no on an unknown part. Without this delay, a transaction that wakes buckets would fail,
+    // and would fail again once they slept.
+    private static readonly TimeSpan PrepareGrace = TimeSpan.FromMilliseconds(500);
+
+    // Whether a request is blocked until that time is over.
+    private bool _isWaitingForGrace;
+
+    public void Accept(ulong token, PartRequest request)
+    {
+        if (request.Command is PrepareCommand { Part: var part })
+        {
+            Prepare(token, request, part);
+        }
+        else if (request.Command is ResolveCommand { Finished.IsEmpty: true } query && applied.State.FindVote(query.Id) is { } known
+            && (known.Status != VoteStatus.Yes || query.Verdict is PartVerdict.Settle or PartVerdict.Ask))
+        {
+            // A vote in the log is permanent, so any replica may report it.
+            Reply(token, request, known);
+        }
+        else if (request.Command is ResolveCommand { Verdict: PartVerdict.Settle } late && blocked.HasPrepareOf(late.Id))
+        {
+            // The prepare request is queued here, so its sender is still active.
+            Reply(token, request, new Vote(VoteStatus.None, new WriteResult(WriteStatus.LockHeld, Revision.None)));
+        }
+        else if (request.Command is not ResolveCommand resolve || settings.LevelOfProposals < FeatureLevels.Coordination)
+        {
+            Reply(token, request, new Vote(VoteStatus.None, new WriteResult(WriteStatus.NotUpgraded, Revision.None)));
+        }
+        else if (resolve.Verdict == PartVerdict.Settle && MayPrepareStillArrive())
+        {
+            _isWaitingForGrace = true;
+            blocked.Add(token, request);
+        }
+        else
+        {
+            // Never rejected for lack of space, because the yes vote reserved it.
+            proposals.Add(token, request, new ResolveCommand(clock.ReadBucketTime(), resolve.Id, resolve.Verdict, resolve.Finished));
+        }
+    }
+
+    /// <summary>Answers a request with a vote. A yes to a prepare request is acknowledged like a write.</summary>
+    public void Reply(ulong token, BucketRequest request, Vote vote)
+    {
+        var isYes = vote.Status is VoteStatus.Yes or VoteStatus.Committed;
+        var reply = new BucketReply(token)
+        {
+            Vote = isYes ? new Vote(vote.Status, vote.Result with { DurableCopies = core.CountDurableCopies(applied.Index) }, vote.Time) : vote,
+        };
+        if (isYes && request is PartRequest { Command: PrepareCommand })
+        {
+            acknowledgements.Acknowledge(request, reply);
+        }
+        else
+        {
+            responder.Reply(reply);
+        }
+    }
+
+    public void Tick()
+    {
+        if (_isWaitingForGrace && !MayPrepareStillArrive())
+        {
+            _isWaitingForGrace = false;
+            blocked.RequestRetry();
+        }
+    }
+
+    private bool MayPrepareStillArrive() => !tenure.Check() || clock.Now - tenure.Since < PrepareGrace;
+
+    private void Prepare(ulong token, PartRequest request, TransactionPart part)
+    {
+        if (applied.State.FindVote(part.Id, part) is { } known)
+        {
+            Reply(token, request, known);
+        }
+        else if (admission.FindObstacle(request, part) is { } obstacle)
+        {
+            Reply(token, request, new Vote(VoteStatus.None, responder.RetryLater(obstacle)));
+        }
+        else if (!blocked.IsAnyKeyTaken(part.Transaction))
+        {
+            blocked.ReserveKeys(token, part.Transaction);
+            proposals.Add(token, request, new PrepareCommand(clock.ReadBucketTime(), part));
+        }
+        else if (request.Waits)
+        {
+            blocked.Add(token, request);
+        }
+        else
+        {
+            // A no vote is binding only once it is in the log. A delayed attempt then finds it there.
+            proposals.Add(token, request, new ResolveCommand(clock.ReadBucketTime(), part.Id, PartVerdict.Settle));
+        }
+    }
+}

@@ -1,0 +1,63 @@
+using OrleansStore.Buckets.Commands;
+using OrleansStore.Buckets.Files;
+using OrleansStore.Buckets.Parts;
+using OrleansStore.Buckets.Records;
+using OrleansStore.Buckets.Replicas.Leader;
+using OrleansStore.Buckets.Replicas.LocalState;
+using OrleansStore.Buckets.Replicas.Members;
+using OrleansStore.Buckets.Restores;
+using OrleansStore.Buckets.StateMachine;
+
+namespace OrleansStore.Buckets.Replicas.Requests;
+
+/// <summary>Finds the reasons for which a leader refuses a transaction before proposing it: capacity, quotas, restores and feature levels.</summary>
+internal sealed class WriteAdmission(AppliedState applied, ReplicaConditions conditions, SettingsProposer settings, Leadership leadership)
+{
+    private BucketState State => applied.State;
+
+    /// <summary>Returns the status with which a write is refused for lack of disk space or memory, or null if it may proceed.</summary>
+    public WriteStatus? FindShortage(Transaction transaction) =>
+        conditions.RefusesWritesWith is { } status && (conditions.RefusesDeletes || (!IsExempt(transaction) && NeedsCapacity(transaction, status)))
+            ? ThrottleIfHandingOver(status)
+            : null;
+
+    /// <summary>Whether a quota refuses a request. Locks and leases stay usable, so that their holders can clean up.</summary>
+    public bool ExceedsQuota(BucketRequest request, Transaction transaction) =>
+        (request.IsOverQuota && transaction.AllOperations.Any(each => each.Key.Namespace != NamespaceId.System && StateGrowth.Grows(State, each)))
+        || (request.IsOverFileQuota && transaction.AllOperations.Any(each => FileGrowth.AddsBytes(State.Records, each)));
+
+    /// <summary>Returns the reason that a restore or the features of a transaction keep it from being proposed, or null if it can be.</summary>
+    public WriteStatus? FindObstacle(Transaction transaction) =>
+        State.IsClosedFor(transaction) ? WriteStatus.Unavailable
+        : transaction.NeedsCoordination || RestoreStep.IsStep(transaction) ? FindUnsupported(transaction)
+        : null;
+
+    /// <summary>Returns the reason the bucket cannot vote on its part of a cross-bucket transaction, or null if it can.</summary>
+    public WriteStatus? FindObstacle(PartRequest request, TransactionPart part)
+    {
+        if (conditions.RefusesWritesWith is { } status && (conditions.RefusesDeletes || NeedsCapacity(part.Transaction, status)))
+        {
+            return ThrottleIfHandingOver(status);
+        }
+
+        // A retry of a request that has committed, or may commit, must learn that outcome instead of failing on the quota.
+        return FindUnsupported(part.Transaction) ?? (ExceedsQuota(request, part.Transaction) && !State.Knows(part) ? WriteStatus.QuotaExceeded : null);
+    }
+
+    private static bool IsExempt(Transaction transaction) =>
+        OutboxKeys.IsDelivery(transaction) || BucketSurvey.IsSeal(transaction) || RestoreStep.Ends(transaction);
+
+    private static ushort LevelOf(Transaction transaction) => TransactionCodec.NeedsLevel3(transaction) ? FeatureLevels.Restore : FeatureLevels.Coordination;
+
+    private bool NeedsCapacity(Transaction transaction, WriteStatus shortage) =>
+        shortage == WriteStatus.MemoryFull ? StateGrowth.Grows(State, transaction) : !StateGrowth.OnlyDeletes(State, transaction);
+
+    // The caller repeats a throttled write, and then reaches the successor.
+    private WriteStatus ThrottleIfHandingOver(WriteStatus shortage) => leadership.ExpectsSuccessor() ? WriteStatus.Throttled : shortage;
+
+    // This checks the store-wide floor, not just this bucket's level, because the other participants of a transaction must also support the protocol.
+    private WriteStatus? FindUnsupported(Transaction transaction) =>
+        settings.LevelOfProposals < LevelOf(transaction) ? WriteStatus.NotUpgraded
+        : State.HasTooLargeRange(transaction) ? WriteStatus.RangeTooLarge
+        : null;
+}
